@@ -55,9 +55,10 @@ def ask_duckdb(request):
     elif catalog in attached:
         connection = attached[catalog]
     else:
-        connection = attached[catalog] = open_duckdb()
+        connection = open_duckdb()
         access = request.get("access", "AUTHORIZATION_TYPE 'none'")
         connection.execute(f"ATTACH 'samsa' AS samsa (TYPE iceberg, ENDPOINT '{catalog}', {access})")
+        attached[catalog] = connection
     return connection.execute(request["sql"])
 
 
