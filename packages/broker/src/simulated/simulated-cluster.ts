@@ -152,6 +152,13 @@ export class SimulatedCluster {
     return this.#lives.get(id)?.node.inspect();
   }
 
+  /** The topics that are tables, as a running node sees them. */
+  tablesOf(id: number): Node["tables"] {
+    const life = this.#lives.get(id);
+    assert(life !== undefined, `node ${id} is running`);
+    return life.node.tables;
+  }
+
   /** Whether every replica of every partition is in sync, according to the nodes. */
   get isWhole(): boolean {
     return this.ids.every((id) => {

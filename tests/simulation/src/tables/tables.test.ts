@@ -1,0 +1,16 @@
+/**
+ * Tables while leaders change and the store forgets answers.
+ *   npm run simulate -- 100 --of tables    more seeds
+ */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";
+import { runTablesScenario } from "./tables-scenario.ts";
+
+for (const seed of chosenSeeds([1])) {
+  test(`seed ${seed}: each record is one row, whoever leads and whatever the store does`, async () => {
+    const result = await runTablesScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
+    assert(result.rows > 100 && result.leaders > 1 && result.troubles > 20, JSON.stringify(result));
+    assert.deepEqual(await runTablesScenario(seed), result, "the second run is the same");
+  });
+}
