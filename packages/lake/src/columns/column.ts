@@ -12,6 +12,8 @@ export type ColumnType =
   | "timestamptz"
   | `decimal(${number}, ${number})`;
 
+const supportedTypes = /^(?:boolean|int|long|double|string|binary|date|time|timestamptz|decimal\(.*\))$/;
+
 /** A field of Iceberg's schema. */
 export interface Column {
   readonly id: number;
@@ -39,6 +41,11 @@ const recordColumnIds: ReadonlySet<number> = new Set(recordColumns.map(({ id }) 
 /** Whether the column is one that every table has. */
 export function isRecordColumn({ id }: Column): boolean {
   return recordColumnIds.has(id);
+}
+
+/** Other engines can add columns of any type, such as lists. Samsa's files do not have those, which engines read as null. */
+export function isSupported({ type }: Column): boolean {
+  return typeof type === "string" && supportedTypes.test(type);
 }
 
 /** Engines ignore the case of names. */

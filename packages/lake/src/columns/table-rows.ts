@@ -5,7 +5,7 @@
  */
 import { exactText } from "../exact-json.ts";
 import { cellOfDeclared, cellOfJson } from "./cells.ts";
-import { type Cell, type Column, isRecordColumn, nameKey } from "./column.ts";
+import { type Cell, type Column, isRecordColumn, nameKey, recordColumns } from "./column.ts";
 import type { DecodedRecord } from "./decoded-record.ts";
 
 export interface TableRows {
@@ -20,15 +20,10 @@ export interface TableRows {
 export function tableRows(columns: readonly Column[], records: readonly DecodedRecord[]): TableRows {
   const cells = columns.map(() => new Array<Cell>(records.length).fill(null));
   const places = new Map(columns.map(({ name }, index) => [nameKey(name), index]));
-  const cellsOf = (name: string): Cell[] => cells[places.get(name) ?? -1] ?? [];
-  const [partitions, offsets, timestamps, keys, headers, unfit] = [
-    cellsOf("kafka_partition"),
-    cellsOf("kafka_offset"),
-    cellsOf("kafka_timestamp"),
-    cellsOf("kafka_key"),
-    cellsOf("kafka_headers"),
-    cellsOf("kafka_unfit"),
-  ];
+  // By their ids, because engines can rename them.
+  const [partitions = [], offsets = [], timestamps = [], keys = [], headers = [], unfit = []] = recordColumns.map(
+    ({ id }) => cells[columns.findIndex((column) => column.id === id)],
+  );
   const fill = new RowFiller(columns, cells, places);
   let unfitCount = 0;
   for (const [row, record] of records.entries()) {

@@ -2,11 +2,17 @@
  * Reads data files back, also those that other engines wrote. Columns are found by their field ids: names change, and a
  * file may be older than a column.
  */
-import { zstdDecompressSync } from "node:zlib";
+import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from "node:zlib";
 import { parquetMetadata, parquetReadObjects, type SchemaElement } from "hyparquet";
 import type { Cell, Column, ColumnType } from "../columns/column.ts";
 
 const textTypes: ReadonlySet<string | undefined> = new Set(["UTF8", "ENUM", "JSON"]);
+/** The library has snappy itself. Spark's default is gzip. */
+const compressors = {
+  ZSTD: (part: Uint8Array) => zstdDecompressSync(part),
+  GZIP: (part: Uint8Array) => gunzipSync(part),
+  BROTLI: (part: Uint8Array) => brotliDecompressSync(part),
+};
 
 /** Rejects if the file is corrupt, or if its compression is not supported. */
 export async function readParquet(bytes: Buffer, columns: readonly Column[]): Promise<Cell[][]> {
@@ -15,7 +21,6 @@ export async function readParquet(bytes: Buffer, columns: readonly Column[]): Pr
   const names = new Map(metadata.schema.map(({ field_id, name }) => [field_id, name]));
   const plain = { ...metadata, schema: metadata.schema.map(withoutMeaning) };
   const wanted = columns.flatMap(({ id }) => names.get(id) ?? []);
-  const compressors = { ZSTD: (part: Uint8Array) => zstdDecompressSync(part) };
   const rows = await parquetReadObjects({ file, metadata: plain, columns: wanted, compressors, utf8: false });
   return columns.map(({ id, type }) => {
     const name = names.get(id);

@@ -3,6 +3,7 @@
  * the metadata.
  */
 import type { Random } from "@samsa/env";
+import { isSupported } from "../columns/column.ts";
 import type { TableRows } from "../columns/table-rows.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
 import { ParquetFile } from "../files/parquet-file.ts";
@@ -47,8 +48,8 @@ export async function appendRows(
   const updates: Update[] = [...grown];
   const entries: ManifestEntry[] = [];
   if (rows.rowCount > 0) {
-    const parquet = new ParquetFile(rows.columns);
-    parquet.add(rows.cells);
+    const parquet = new ParquetFile(rows.columns.filter(isSupported));
+    parquet.add(rows.columns.flatMap((column, index) => (isSupported(column) ? [rows.cells[index] ?? []] : [])));
     entries.push(addedEntry(await storeDataFile({ warehouse, random }, metadata.location, parquet.finish(), nowMs)));
   }
   const { deleted = new Map() } = rows;

@@ -1,5 +1,5 @@
 /** The files of a snapshot. */
-import type { Cell, Column } from "../columns/column.ts";
+import { type Cell, type Column, isSupported } from "../columns/column.ts";
 import {
   entryStatus,
   type ManifestEntry,
@@ -9,8 +9,9 @@ import {
   readManifestList,
 } from "../files/manifest.ts";
 import { readParquet } from "../files/read-parquet.ts";
+import { writtenMs } from "./file-names.ts";
 import { type DeletedRows, readDeletes } from "./row-deletes.ts";
-import { currentSnapshot, type Snapshot, type TableMetadata } from "./table-metadata.ts";
+import { currentSchema, currentSnapshot, type Snapshot, type TableMetadata } from "./table-metadata.ts";
 import type { Warehouse } from "./warehouse.ts";
 
 export interface ListedManifest {
@@ -57,11 +58,15 @@ async function liveEntries(warehouse: Warehouse, manifest: ManifestFile): Promis
     }));
 }
 
-/** Resolves to undefined if rows are deleted in another way than by their positions. Rejects with `ObjectStoreError`. */
+/**
+ * Resolves to undefined if rows are deleted in another way than by their positions, or if another engine has partitioned
+ * the table. Rejects with `ObjectStoreError`.
+ */
 export async function deletedRows(
   warehouse: Warehouse,
   manifests: readonly ListedManifest[],
 ): Promise<DeletedRows | undefined> {
+  if (manifests.some(({ manifest }) => manifest.partition_spec_id !== 0)) return undefined;
   const deleted = new Map<string, Set<number>>();
   for (const { data_file } of manifests.filter(isOfDeletes).flatMap(({ entries }) => entries)) {
     const isRead = await readDeletes(warehouse, data_file, (path, position) => {
@@ -76,6 +81,13 @@ export async function deletedRows(
 
 export function isOfDeletes({ manifest }: ListedManifest): boolean {
   return manifest.content !== manifestContent.data;
+}
+
+/** Returns a test for data files whose rows can be written again without a loss. */
+export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) => boolean {
+  const areAllSupported = currentSchema(metadata).fields.every(isSupported);
+  return ({ data_file: { file_path: path, file_format: format } }) =>
+    writtenMs(path) !== undefined || (areAllSupported && format.toUpperCase() === "PARQUET");
 }
 
 /** Reads the rows of a data file that are not deleted. Rejects with `ObjectStoreError`, or if the file is corrupt. */

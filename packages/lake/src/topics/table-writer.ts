@@ -19,9 +19,7 @@ import {
   topicOf,
 } from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
-import { expiredSnapshots } from "../upkeep/expire-snapshots.ts";
-import { mergedFiles, mergeFiles } from "../upkeep/merge-files.ts";
-import { removeOrphans } from "../upkeep/remove-orphans.ts";
+import { Upkeep } from "../upkeep/upkeep.ts";
 import { columnsWithFractions, widenColumns } from "../upkeep/widen-columns.ts";
 import type { ValueReader } from "../values/value-reader.ts";
 import { uuidOf } from "./random-uuid.ts";
@@ -48,13 +46,12 @@ export interface TableWriterOptions extends TableTopic {
  * made for a query contains only what was there before it.
  */
 const datedBackMs = 10_000;
-/** Files that nobody needs are deleted once a day, or after so many versions of the metadata. */
-const cleaning = { intervalMs: 86_400_000, versions: 2000 };
 /** Another writer of the same table has been faster. */
 const conflictsMax = 20;
 
 export class TableWriter {
   readonly versions: TableVersions;
+  readonly upkeep: Upkeep;
   readonly #options: TableWriterOptions;
   readonly #reader: TopicReader;
   /** Empty if each record is a row. */
@@ -66,15 +63,18 @@ export class TableWriter {
   /** Columns of whole numbers that cannot have fractions. */
   readonly #wholeColumns = new Set<string>();
   #changing: Promise<unknown> = Promise.resolve();
-  /** The number of changes when files were merged the last time. */
-  #tidiedUpTo = 0;
-  #cleaned = { atMs: Number.NEGATIVE_INFINITY, version: 0 };
 
   constructor(options: TableWriterOptions) {
     this.#options = options;
     this.versions = options.versions;
     this.#reader = new TopicReader(options.kafka, options, options.values);
     this.#keys = new KeyIndex(options.versions, options.keysMax);
+    this.upkeep = new Upkeep({
+      ...options,
+      clock: options.kafka.cluster.world.clock,
+      exclusively: (work) => this.#exclusively(work),
+      datedMs: () => this.#datedMs(),
+    });
   }
 
   /** The number of keys in memory. */
@@ -109,13 +109,13 @@ export class TableWriter {
   }
 
   #empty() {
-    const { topic, topicId, isLatest, random, kafka } = this.#options;
+    const { topic, topicId, isLatest, random } = this.#options;
     const { columns, lastId } = firstColumns;
     return newMetadata({
       ...{ topic, topicId, isLatest, columns, lastColumnId: lastId },
       uuid: uuidOf(random.bytes(16)),
       location: this.versions.location,
-      nowMs: kafka.cluster.world.clock.nowMs() - datedBackMs,
+      nowMs: this.#datedMs(),
     });
   }
 
@@ -201,35 +201,8 @@ export class TableWriter {
     return changed;
   }
 
-  /**
-   * Merges small files, expires snapshots, and now and then deletes files that nobody needs. Rejects with
-   * `ObjectStoreError`, `LakeError`, or the error of a file that cannot be read.
-   */
-  async tidyUp(): Promise<void> {
-    const { name, random, logger, kafka } = this.#options;
-    const { clock } = kafka.cluster.world;
-    const { versions } = this;
-    const sequenceNumber = (await versions.load())?.metadata["last-sequence-number"] ?? 0;
-    if (sequenceNumber < this.#tidiedUpTo + mergedFiles) return;
-    const { warehouse } = versions;
-    const datedMs = () => clock.nowMs() - datedBackMs;
-    const exclusively = <Result>(work: () => Promise<Result>) => this.#exclusively(work);
-    const options = { warehouse, versions, random, clock, exclusively, datedMs };
-    const merged = await mergeFiles(options);
-    // If there were too few files of one size, the next change can add the missing one.
-    this.#tidiedUpTo = merged > 0 ? sequenceNumber : sequenceNumber - mergedFiles + 1;
-    if (merged > 0) logger.debug(`Merged files of the table ${name}`, { files: merged });
-    await this.#exclusively(async () => {
-      const version = await versions.load();
-      const updates = version === undefined ? [] : expiredSnapshots(version.metadata, clock.nowMs());
-      if (version !== undefined && updates.length > 0) await versions.commit(version, { updates, nowMs: datedMs() });
-    });
-    const number = (await versions.load())?.number ?? 0;
-    const isDue = clock.monotonicMs() - this.#cleaned.atMs >= cleaning.intervalMs;
-    if (!isDue && number < this.#cleaned.version + cleaning.versions) return;
-    this.#cleaned = { atMs: clock.monotonicMs(), version: number };
-    const removed = await removeOrphans(warehouse, versions, clock.nowMs());
-    if (removed > 0) logger.info(`Deleted old files of the table ${name}`, { files: removed });
+  #datedMs(): number {
+    return this.#options.kafka.cluster.world.clock.nowMs() - datedBackMs;
   }
 
   async #append(version: TableVersion, from: ReadonlyMap<number, number>): Promise<void> {
@@ -241,8 +214,8 @@ export class TableWriter {
       ? latestRecords(this.#keys, metadata, all)
       : { records: all, deleted: new Map(), unfitDeleted: 0 };
     const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
-    const { random, kafka } = this.#options;
-    const nowMs = kafka.cluster.world.clock.nowMs() - datedBackMs;
+    const { random } = this.#options;
+    const nowMs = this.#datedMs();
     const access = { warehouse: this.versions.warehouse, random, versions: this.versions };
     const fractions = columnsWithFractions(current.columns, records, this.#wholeColumns);
     if (fractions.size > 0) {

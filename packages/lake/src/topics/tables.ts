@@ -203,7 +203,7 @@ export class Tables {
       if ((kept.problem?.times ?? 0) > 1) this.#logger.info(`The table ${name} is up to date again`);
       kept.problem = undefined;
     } catch (error) {
-      const message = Error.isError(error) ? error.message : String(error);
+      const message = messageOf(error);
       const isOf = error instanceof LakeError || error instanceof ObjectStoreError ? error.problem : undefined;
       const isRefused = isOf === "refused";
       const times = kept.problem?.message === message ? kept.problem.times + 1 : 1;
@@ -216,8 +216,9 @@ export class Tables {
 
   /** Never rejects: the table is complete without it, only slower. */
   async #tidyUp({ table: { name }, writer }: Kept): Promise<void> {
-    await writer.tidyUp().catch((error: unknown) => {
-      if (!this.#isClosed) this.#logger.warn(`The files of the table ${name} could not be tidied up`, { error });
+    await writer.upkeep.runIfDue().catch((error: unknown) => {
+      if (!this.#isClosed)
+        this.#logger.warn(`The files of the table ${name} could not be tidied up: ${messageOf(error)}`);
     });
   }
 
@@ -245,7 +246,7 @@ export class Tables {
     if (!table.isLed) return isDue ? writer.report().catch(() => {}) : undefined;
     const isFarBehind = async () => (await writer.lag(writer.versions.last).catch(() => 0)) >= lagMax;
     if (isDue || (await isFarBehind())) await this.#catchUp(kept);
-    if (isDue && kept.problem === undefined) await this.#tidyUp(kept);
+    if (kept.problem === undefined) await this.#tidyUp(kept);
   }
 
   /** Completes the commits that are being made, unless that takes long: a writer can end at any time. */
@@ -261,4 +262,8 @@ export class Tables {
       });
     });
   }
+}
+
+function messageOf(error: unknown): string {
+  return Error.isError(error) ? error.message : String(error);
 }

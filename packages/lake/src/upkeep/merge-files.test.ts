@@ -2,11 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
+import type { Column } from "../columns/column.ts";
 import { firstColumns, grownColumns } from "../columns/grown-columns.ts";
 import { tableRows } from "../columns/table-rows.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
 import { appendRows } from "../table/append-rows.ts";
-import { currentManifests } from "../table/live-files.ts";
+import { currentManifests, isRewritable } from "../table/live-files.ts";
 import { StoredVersions } from "../table/stored-versions.ts";
 import { currentSchema, newMetadata, offsetsOf, type Snapshot, type TableMetadata } from "../table/table-metadata.ts";
 import { MemoryStore } from "../testing/memory-store.ts";
@@ -71,10 +72,12 @@ async function openTable() {
   };
 }
 
-test("sixteen small files become one, with the rows that are added meanwhile", async () => {
+test("small files become one, with the rows that are added meanwhile", async () => {
   const { append, merge, files, warehouse, versions } = await openTable();
-  for (let n = 0; n < 15; n++) await append({ n, [`f${n}`]: n / 2 });
-  assert.equal(await merge(), 0);
+  for (let n = 0; n < 15; n++) {
+    if (n === 3) assert.equal(await merge(), 0);
+    await append({ n, [`f${n}`]: n / 2 });
+  }
   await append({ n: 15 });
   const merged = await merge(async (work) => {
     await append({ n: 16 });
@@ -94,11 +97,43 @@ test("sixteen small files become one, with the rows that are added meanwhile", a
   assert.equal(metadata?.snapshots.at(-1)?.summary["total-data-files"], "2");
 });
 
-test("files are merged with others of a similar size", () => {
+test("columns of types that only other engines write stop neither commits nor merges, and keep their values", async () => {
+  const { append, merge, files, warehouse, versions } = await openTable();
+  await append({ n: 0 });
+  const version = await versions.load();
+  assert(version !== undefined);
+  const list = { type: "list", "element-id": 10, element: "string", "element-required": false };
+  const added = [
+    { id: 8, name: "score", required: false, type: "float" },
+    { id: 9, name: "labels", required: false, type: list },
+  ] as unknown as Column[];
+  const before = currentSchema(version.metadata);
+  const renamed = before.fields.map((column) => (column.name === "kafka_offset" ? { ...column, name: "at" } : column));
+  const updates = [
+    { action: "add-schema", schema: { ...before, fields: [...renamed, ...added] }, "last-column-id": 10 },
+    { action: "set-current-schema", "schema-id": -1 },
+  ] as const;
+  const { metadata } = await versions.commit(version, { updates, nowMs: startMs });
+  for (let n = 1; n < 4; n++) await append({ n, score: 0.5 });
+  assert.equal(await merge(), 4);
+  const rows = await rowsOf(warehouse, "orders");
+  assert.deepEqual(
+    rows.map(({ at, kafka_unfit }) => [at, kafka_unfit]),
+    [0n, 1n, 2n, 3n].map((offset) => [offset, offset === 0n ? null : '{"score":0.5}']),
+  );
+  const [own] = await files();
+  assert(own !== undefined);
+  const ofSpark = { ...own, data_file: { ...own.data_file, file_path: "s3://lake/shop/orders/data/00000-1.parquet" } };
+  assert.deepEqual([ofSpark].filter(isRewritable(metadata)), []);
+  assert.deepEqual([ofSpark].filter(isRewritable(version.metadata)), [ofSpark]);
+});
+
+test("a file is merged when the smaller ones together are as large", () => {
   const entry = (bytes: number) => ({ data_file: { file_size_in_bytes: bytes } }) as ManifestEntry;
   const small = Array.from({ length: 16 }, () => entry(1000));
   assert.equal(filesToMerge([...small, entry(10_000_000)]).length, 16);
-  assert.equal(filesToMerge([...small.slice(1), entry(10_000_000)]).length, 0);
+  assert.equal(filesToMerge([...small.slice(13), entry(10_000_000)]).length, 0);
+  assert.equal(filesToMerge([1, 1, 1, 3, 13].map((megabytes) => entry(megabytes * 1e6))).length, 4);
   assert.equal(filesToMerge(Array.from({ length: 50 }, () => entry(40_000_000))).length, 0);
   assert.equal(filesToMerge(Array.from({ length: 16 }, () => entry(12_000_000))).length, 5);
 });

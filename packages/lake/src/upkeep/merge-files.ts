@@ -3,20 +3,30 @@
  * Deleted rows are left out, and the deletes of all other files become one file.
  */
 import type { World } from "@samsa/env";
+import { isSupported } from "../columns/column.ts";
 import { entryStatus, type ManifestEntry } from "../files/manifest.ts";
 import { ParquetFile } from "../files/parquet-file.ts";
 import { LakeError } from "../lake-error.ts";
 import type { TableAccess } from "../table/append-rows.ts";
 import { addedEntry, storeDataFile } from "../table/data-files.ts";
-import { currentManifests, deletedRows, isOfDeletes, type ListedManifest, readRows } from "../table/live-files.ts";
+import {
+  currentManifests,
+  deletedRows,
+  isOfDeletes,
+  isRewritable,
+  type ListedManifest,
+  readRows,
+} from "../table/live-files.ts";
 import { type DeletedRows, storeDeletes } from "../table/row-deletes.ts";
 import { snapshotChange } from "../table/snapshot-changes.ts";
 import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 
-/** So many files of a similar size become one. So each row is written again a few times at most. */
-export const mergedFiles = 16;
+/** Fewer files are not worth a commit. */
+const dataFilesMin = 4;
+const deleteFilesMin = 16;
 /** Files from this size on are only merged when most of their rows are deleted. */
 const largeBytes = 32 * 1024 * 1024;
+/** Files up to this size are merged with any others. */
 const smallestBytes = 64 * 1024;
 /** So much is read at once. */
 const mergedBytesMax = 2 * largeBytes;
@@ -43,12 +53,13 @@ export async function mergeFiles(options: MergeOptions): Promise<number> {
   const manifests = await currentManifests(warehouse, version.metadata);
   const deleted = await deletedRows(warehouse, manifests);
   if (deleted === undefined) return 0;
-  const chosen = filesToMerge(
-    manifests.filter((each) => !isOfDeletes(each)).flatMap(({ entries }) => entries),
-    deleted,
-  );
+  const files = manifests.filter((each) => !isOfDeletes(each)).flatMap(({ entries }) => entries);
+  const chosen = filesToMerge(files.filter(isRewritable(version.metadata)), deleted);
   const filesOfDeletes = manifests.filter(isOfDeletes).reduce((sum, { entries }) => sum + entries.length, 0);
-  if (chosen.length === 0 && filesOfDeletes < mergedFiles) return 0;
+  // Spark leaves the deletes of the files that it has merged, and the table's count of rows is too low until they are gone.
+  const paths = new Set(files.map(({ data_file }) => data_file.file_path));
+  const hasOutdatedDeletes = [...deleted.keys()].some((path) => !paths.has(path));
+  if (chosen.length === 0 && filesOfDeletes < deleteFilesMin && !hasOutdatedDeletes) return 0;
   const merged = await writeMerged(options, version.metadata, chosen, deleted);
   for (let conflicts = 0; ; conflicts++) {
     try {
@@ -73,7 +84,7 @@ async function writeMerged(
   chosen: readonly ManifestEntry[],
   deleted: DeletedRows,
 ): Promise<MergedFiles> {
-  const { fields: columns } = currentSchema(metadata);
+  const columns = currentSchema(metadata).fields.filter(isSupported);
   const file = new ParquetFile(columns);
   const moved = new Map<string, Int32Array>();
   let rows = 0;
@@ -93,8 +104,8 @@ async function writeMerged(
 }
 
 /**
- * Returns files of similar sizes, in the order in which they were added, and those of whose rows more than half are deleted.
- * Returns none if there are too few.
+ * Returns the smallest files, in the order in which they were added, and those of whose rows more than half are deleted.
+ * No file is larger than the smaller ones together, so a row's file doubles with each merge.
  */
 export function filesToMerge(
   entries: readonly ManifestEntry[],
@@ -105,12 +116,14 @@ export function filesToMerge(
     (deleted.get(file_path)?.size ?? 0) > record_count / 2 && bytes > smallestBytes && bytes <= mergedBytesMax;
   const emptied = entries.filter(isEmptied);
   const small = entries.filter((entry) => entry.data_file.file_size_in_bytes < largeBytes && !isEmptied(entry));
-  const classes = Map.groupBy(small, ({ data_file: { file_size_in_bytes: bytes } }) =>
-    Math.max(0, Math.ceil(Math.log(bytes / smallestBytes) / Math.log(mergedFiles))),
-  );
-  const [, similar = []] =
-    [...classes].toSorted(([a], [b]) => a - b).find(([, each]) => each.length >= mergedFiles) ?? [];
-  const oldestFirst = similar.toSorted((a, b) => (a.sequence_number ?? 0) - (b.sequence_number ?? 0));
+  small.sort((a, b) => a.data_file.file_size_in_bytes - b.data_file.file_size_in_bytes);
+  let [count, smallerBytes] = [0, 0];
+  for (const [index, { data_file }] of small.entries()) {
+    if (data_file.file_size_in_bytes <= Math.max(smallerBytes, smallestBytes)) count = index + 1;
+    smallerBytes += data_file.file_size_in_bytes;
+  }
+  const smallest = count < dataFilesMin ? [] : small.slice(0, count);
+  const oldestFirst = smallest.toSorted((a, b) => (a.sequence_number ?? 0) - (b.sequence_number ?? 0));
   const chosen: ManifestEntry[] = [];
   let bytes = 0;
   for (const entry of [...emptied, ...oldestFirst]) {

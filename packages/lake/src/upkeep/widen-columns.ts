@@ -4,13 +4,13 @@
  * Iceberg does not allow that for a column, so a new one takes its name, and the rows are written again. Old snapshots
  * keep the old column. Large tables stay as they are: there the fractions stand in `kafka_unfit`.
  */
-import { type Cell, type Column, isRecordColumn } from "../columns/column.ts";
+import { type Cell, type Column, isRecordColumn, isSupported } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { entryStatus } from "../files/manifest.ts";
 import { ParquetFile } from "../files/parquet-file.ts";
 import type { TableAccess } from "../table/append-rows.ts";
 import { addedEntry, storeDataFile } from "../table/data-files.ts";
-import { currentManifests, deletedRows, isOfDeletes, readRows } from "../table/live-files.ts";
+import { currentManifests, deletedRows, isOfDeletes, isRewritable, readRows } from "../table/live-files.ts";
 import { snapshotChange } from "../table/snapshot-changes.ts";
 import { currentSchema, currentSnapshot, nextSchemaId } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
@@ -53,15 +53,16 @@ export async function widenColumns(
   const snapshot = currentSnapshot(metadata);
   const manifests = await currentManifests(warehouse, metadata);
   const deleted = await deletedRows(warehouse, manifests);
-  if (deleted === undefined || Number(snapshot?.summary["total-records"] ?? 0) > rowsMax) return names;
-  const { fields } = currentSchema(metadata);
+  const old = manifests.filter((each) => !isOfDeletes(each)).flatMap(({ entries }) => entries);
+  const isLarge = Number(snapshot?.summary["total-records"] ?? 0) > rowsMax;
+  if (deleted === undefined || isLarge || !old.every(isRewritable(metadata))) return names;
   let lastId = metadata["last-column-id"];
-  const columns = fields.map(
+  const columns = currentSchema(metadata).fields.map(
     (column): Column => (names.has(column.name) ? { ...column, id: ++lastId, type: "double" } : column),
   );
-  const old = manifests.filter((each) => !isOfDeletes(each)).flatMap(({ entries }) => entries);
-  const isChanged = (index: number) => columns[index]?.id !== fields[index]?.id;
-  const file = new ParquetFile(columns);
+  const fields = currentSchema(metadata).fields.filter(isSupported);
+  const isChanged = (index: number) => names.has(fields[index]?.name ?? "");
+  const file = new ParquetFile(columns.filter(isSupported));
   const rounded = new Set<string>();
   for (const entry of old) {
     const cells = await readRows(warehouse, entry, { columns: fields, deleted });

@@ -1,0 +1,78 @@
+/** Decides when the files of a table are merged, its snapshots expire, and the files that nobody needs are deleted. */
+import type { Clock, Logger, Random } from "@samsa/env";
+import type { TableVersions } from "../table/table-versions.ts";
+import { expiredSnapshots } from "./expire-snapshots.ts";
+import { type MergeOptions, mergeFiles } from "./merge-files.ts";
+import { removeOrphans } from "./remove-orphans.ts";
+
+export interface UpkeepOptions extends Pick<MergeOptions, "exclusively" | "datedMs"> {
+  /** The name of the table. */
+  readonly name: string;
+  readonly versions: TableVersions;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** A busy table is tidied up after so many snapshots, a quiet one so long after its last. */
+const tidying = { snapshots: 16, quietMs: 10_000 };
+/** Files that nobody needs are deleted once a day, or after so many versions of the metadata. */
+const cleaning = { intervalMs: 86_400_000, versions: 2000 };
+
+export class Upkeep {
+  readonly #options: UpkeepOptions;
+  /** The newest snapshot, and when it was seen first. */
+  #newest = { sequenceNumber: 0, seenMs: 0 };
+  /** The sequence number at the last run. */
+  #tidied = 0;
+  #cleaned = { atMs: Number.NEGATIVE_INFINITY, version: 0 };
+
+  constructor(options: UpkeepOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Sends no request if nothing is due. What fails is not repeated before it is due again. Rejects with
+   * `ObjectStoreError`, `LakeError`, or the error of a file that cannot be read.
+   */
+  async runIfDue(): Promise<void> {
+    const { versions, clock } = this.#options;
+    const { last } = versions;
+    if (last === undefined) return;
+    const nowMs = clock.monotonicMs();
+    const sequenceNumber = last.metadata["last-sequence-number"];
+    if (sequenceNumber !== this.#newest.sequenceNumber) this.#newest = { sequenceNumber, seenMs: nowMs };
+    // The numbers of a rebuilt table begin again.
+    const snapshots = Math.abs(sequenceNumber - this.#tidied);
+    if (snapshots >= (nowMs - this.#newest.seenMs >= tidying.quietMs ? 1 : tidying.snapshots)) {
+      this.#tidied = sequenceNumber;
+      // Also if merging fails, because each commit writes the list of all snapshots.
+      await this.#merge().finally(() => this.#expire());
+    }
+    if (nowMs - this.#cleaned.atMs >= cleaning.intervalMs || last.number >= this.#cleaned.version + cleaning.versions) {
+      this.#cleaned = { atMs: nowMs, version: last.number };
+      await this.#clean();
+    }
+  }
+
+  async #merge(): Promise<void> {
+    const { name, versions, logger } = this.#options;
+    const merged = await mergeFiles({ ...this.#options, warehouse: versions.warehouse });
+    if (merged > 0) logger.debug(`Merged files of the table ${name}`, { files: merged });
+  }
+
+  #expire(): Promise<void> {
+    const { versions, clock, exclusively, datedMs } = this.#options;
+    return exclusively(async () => {
+      const version = await versions.load();
+      const updates = version === undefined ? [] : expiredSnapshots(version.metadata, clock.nowMs());
+      if (version !== undefined && updates.length > 0) await versions.commit(version, { updates, nowMs: datedMs() });
+    });
+  }
+
+  async #clean(): Promise<void> {
+    const { name, versions, clock, logger } = this.#options;
+    const removed = await removeOrphans(versions.warehouse, versions, clock.nowMs());
+    if (removed > 0) logger.info(`Deleted old files of the table ${name}`, { files: removed });
+  }
+}
