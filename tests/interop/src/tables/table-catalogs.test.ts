@@ -48,7 +48,7 @@ test("a topic is a table in another catalog, with each record once", { timeout: 
   context.after(() => kafka.close());
   const place = ["--bootstrap-server", setup.bootstrap, "--tables-url", own];
   assert.match(await samsa("topics", "create", "orders", "--table", ...place), /The table orders/);
-  await using readers = openReaders(store.environment);
+  await using readers = openReaders();
   const producer = kafka.producer();
   let sent = 0;
   const send = () => producer.send("orders", { value: JSON.stringify({ [`n${sent >> 4}`]: ++sent }) });

@@ -2,19 +2,16 @@
  * A topic under load is a table, while the writer of the table, the broker and the object store are killed in turn. In
  * the end each record of the topic is one row, and each key has its latest row in a table with only those.
  *
- * 6 kills by default; `SAMSA_TABLE_KILLS=50` for more. The store is a folder, which nobody can kill, or an S3 server with
+ * 6 kills by default; `SAMSA_TABLE_KILLS=100` for more. The store is a folder, which nobody can kill, or an S3 server with
  * `SAMSA_TABLE_STORE=bucket`.
  */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { type TestContext, test } from "node:test";
+import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Kafka } from "@samsa/client";
+import type { Kafka } from "@samsa/client";
 import { run } from "../processes.ts";
-import { freePorts, type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker } from "../targets.ts";
-import { S3Server } from "./s3-server.ts";
+import type { RunningBroker } from "../targets.ts";
+import { TablePlace } from "./table-place.ts";
 import { openReaders } from "./table-readers.ts";
 
 const kills = Number(process.env.SAMSA_TABLE_KILLS ?? 6);
@@ -30,35 +27,6 @@ async function writerOf({ daemon }: RunningBroker): Promise<number> {
     if (writer > 0) return writer;
     await sleep(100);
   }
-}
-
-interface Place {
-  /** Undefined for a folder. */
-  readonly store: S3Server | undefined;
-  readonly setup: NodeSetup;
-  readonly kafka: Kafka;
-  readonly catalog: string;
-}
-
-async function openPlace(context: TestContext): Promise<Place> {
-  const store = process.env.SAMSA_TABLE_STORE === "bucket" ? await S3Server.start() : undefined;
-  context.after(() => store?.[Symbol.asyncDispose]());
-  Object.assign(process.env, store?.environment);
-  const folder = mkdtempSync(join(tmpdir(), "samsa-tables-"));
-  context.after(() => rmSync(folder, { recursive: true }));
-  const [port = 0] = await freePorts(1);
-  const properties = {
-    "samsa.tables.place": store === undefined ? folder : "s3://lake/shop",
-    "samsa.tables.port": String(port),
-    "samsa.tables.commit.interval.ms": "200",
-  };
-  const setup = await setUpNode({ properties });
-  const kafka = new Kafka({ brokers: setup.bootstrap, timeoutMs: 60_000 });
-  context.after(async () => {
-    await kafka.close();
-    removeSetup(setup);
-  });
-  return { store, setup, kafka, catalog: `http://127.0.0.1:${port}` };
 }
 
 /** Sends records until `end` is called, which resolves to their number. */
@@ -88,29 +56,27 @@ function startLoad(kafka: Kafka): { end(): Promise<number> } {
   };
 }
 
-test(`each record is one row after ${kills} kills`, { timeout: 1_200_000 }, async (context) => {
-  const { store, setup, kafka, catalog } = await openPlace(context);
-  let broker = await startBroker("samsa", setup);
-  context.after(() => broker.kill());
+test(`each record is one row after ${kills} kills`, { timeout: 1_200_000 }, async () => {
+  await using place = await TablePlace.open({ "samsa.tables.commit.interval.ms": "200" });
+  const { store, kafka, catalog } = place;
   await kafka.admin().topics.create([{ name: "orders", partitions, configs: { "samsa.table.name": "orders" } }]);
   const latest = { "samsa.table.name": "customers", "samsa.table.latest": "true" };
   await kafka.admin().topics.create([{ name: "customers", partitions, configs: latest }]);
   const load = startLoad(kafka);
-  context.after(() => load.end());
   const killed = { writer: 0, broker: 0, store: 0 };
   const victims = store === undefined ? (["writer", "broker"] as const) : (["writer", "broker", "store"] as const);
   for (let kill = 0; kill < kills; kill++) {
     await sleep(500 + Math.random() * 2500);
     const victim = victims[kill % victims.length] ?? "writer";
     if (victim === "broker") {
-      await broker.kill();
-      broker = await startBroker("samsa", setup);
+      await place.broker.kill();
+      await place.startBroker();
     } else if (victim === "store") {
       await store?.kill();
       await sleep(Math.random() * 3000);
       await store?.start();
     } else {
-      process.kill(await writerOf(broker), "SIGKILL");
+      process.kill(await writerOf(place.broker), "SIGKILL");
     }
     killed[victim]++;
   }
@@ -119,7 +85,7 @@ test(`each record is one row after ${kills} kills`, { timeout: 1_200_000 }, asyn
   const places = Array.from({ length: partitions }, (_, partition) => ({ topic: "orders", partition }));
   const ends = await kafka.admin().records.offsets(places, "latest");
   const expected = ends.map(({ partition, offset }) => [partition, offset, offset, offset]);
-  await using readers = openReaders(store?.environment);
+  await using readers = openReaders();
   const sql = `SELECT kafka_partition, count(*), count(DISTINCT kafka_offset), max(kafka_offset) + 1
     FROM samsa.kafka.orders GROUP BY 1 ORDER BY 1`;
   const ask = () => readers.ask({ engine: "duckdb", catalog, sql });

@@ -1,5 +1,6 @@
-/** DuckDB and pyiceberg, which read tables in a program that stays open. */
+/** DuckDB, pyiceberg and Spark, which read tables in programs that stay open. */
 import { once } from "node:events";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { paths } from "../install.ts";
@@ -16,14 +17,24 @@ export interface TableQuestion {
   readonly access?: unknown;
 }
 
-export interface TableReaders extends AsyncDisposable {
+export interface TableReaders<Question = TableQuestion> extends AsyncDisposable {
   /** Returns the rows. Rejects with the reader's error. */
-  ask(question: TableQuestion): Promise<readonly (readonly unknown[])[]>;
+  ask(question: Question): Promise<readonly (readonly unknown[])[]>;
 }
 
-export function openReaders(env: Record<string, string> = {}): TableReaders {
-  const program = join(import.meta.dirname, "..", "..", "clients", "tables.py");
-  const daemon = startDaemon(paths.tablesPython, [program], { env, keepsInput: true });
+const programs = join(import.meta.dirname, "..", "..", "clients");
+
+export function openReaders(): TableReaders {
+  return openProgram(paths.tablesPython, [join(programs, "tables.py")]);
+}
+
+/** The catalog is called `samsa`. */
+export function openSpark(catalog: string): TableReaders<Pick<TableQuestion, "sql">> {
+  return openProgram(paths.sparkPython, [join(programs, "spark.py"), catalog, paths.sparkLibs]);
+}
+
+function openProgram<Question>(python: string, args: readonly string[]): TableReaders<Question> {
+  const daemon = startDaemon(python, args, { cwd: tmpdir(), keepsInput: true });
   const { stdin, stdout } = daemon.process;
   if (stdin === null || stdout === null) throw new Error("the readers have no input or output");
   const lines = createInterface(stdout);

@@ -1,65 +1,37 @@
 /** DuckDB and pyiceberg read topics as tables, by Samsa's catalog and from the files alone. */
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Kafka } from "@samsa/client";
+import type { Kafka } from "@samsa/client";
 import { Registry } from "@samsa/registry";
-import { run } from "../processes.ts";
-import {
-  freePorts,
-  type NodeSetup,
-  type RunningBroker,
-  removeSetup,
-  samsaCommand,
-  setUpNode,
-  startBroker,
-} from "../targets.ts";
+import { freePorts } from "../targets.ts";
+import { TablePlace } from "./table-place.ts";
 import { openReaders, type TableReaders } from "./table-readers.ts";
 
-let setup: NodeSetup;
-let broker: RunningBroker;
+let place: TablePlace;
 let catalog: string;
-let folder: string;
 let readers: TableReaders;
 let kafka: Kafka;
 let registry: Registry;
 
 before(async () => {
-  const [port = 0, registryPort = 0] = await freePorts(2);
-  setup = await setUpNode();
-  folder = join(setup.directory, "tables");
-  broker = await startBroker("samsa", setup, {
-    "samsa.tables.place": folder,
-    "samsa.tables.port": String(port),
+  const [registryPort = 0] = await freePorts(1);
+  place = await TablePlace.open({
     "samsa.tables.commit.interval.ms": "1000",
     "samsa.registry.port": String(registryPort),
   });
+  ({ catalog, kafka } = place);
   registry = new Registry({ url: `http://127.0.0.1:${registryPort}` });
-  catalog = `http://localhost:${port}`;
   readers = openReaders();
-  kafka = new Kafka({ brokers: setup.bootstrap });
 });
 
 after(async () => {
   await readers?.[Symbol.asyncDispose]();
-  await kafka?.close();
-  await broker?.stop();
-  removeSetup(setup);
+  await place?.[Symbol.asyncDispose]();
 });
 
-async function samsa(...args: string[]): Promise<string> {
-  const [command, all] = samsaCommand(args);
-  return (await run(command, all)).stdout.toString();
-}
-
-const topicArgs = () => ["--bootstrap-server", setup.bootstrap, "--tables-url", catalog];
-
 test("each SELECT has the record that was acknowledged just before it", async () => {
-  assert.match(
-    await samsa("topics", "create", "orders", "--table", "--partitions", "3", ...topicArgs()),
-    /The table orders/,
-  );
+  assert.match(await place.topics("create", "orders", "--table", "--partitions", "3"), /The table orders/);
   const producer = kafka.producer();
   for (let cents = 1; cents <= 20; cents++) {
     await producer.send("orders", { key: String(cents), value: JSON.stringify({ city: "Oslo", cents }) });
@@ -67,15 +39,16 @@ test("each SELECT has the record that was acknowledged just before it", async ()
     assert.deepEqual(await readers.ask({ engine: "duckdb", catalog, sql }), [["Oslo", cents, cents]]);
   }
   const sql = "SELECT count(*), sum(cents) FROM iceberg";
-  for (const place of [{ catalog, table: "orders" }, { folder: join(folder, "orders") }])
-    assert.deepEqual(await readers.ask({ engine: "pyiceberg", ...place, sql }), [[20, 210]]);
-  assert.deepEqual(await readers.ask({ engine: "duckdb", folder: join(folder, "orders"), sql }), [[20, 210]]);
+  const folder = `${place.location}/orders`;
+  for (const way of [{ catalog, table: "orders" }, { folder }])
+    assert.deepEqual(await readers.ask({ engine: "pyiceberg", ...way, sql }), [[20, 210]]);
+  assert.deepEqual(await readers.ask({ engine: "duckdb", folder, sql }), [[20, 210]]);
   // The column was one of whole numbers.
   await producer.send("orders", { value: '{"cents":0.5}' });
   const total = "SELECT sum(cents) FROM samsa.kafka.orders";
   assert.deepEqual(await readers.ask({ engine: "duckdb", catalog, sql: total }), [[210.5]]);
   assert.deepEqual(await readers.ask({ engine: "pyiceberg", catalog, table: "orders", sql }), [[21, 210.5]]);
-  const [table] = JSON.parse(await samsa("tables", "--url", catalog, "--json"));
+  const [table] = JSON.parse(await place.tables("--json"));
   assert.deepEqual([table.name, table.rows, table.lag, table.unfitRows], ["orders", 21, 0, 0]);
 });
 
@@ -88,11 +61,11 @@ const events = [
 ];
 
 test("columns have the names and types of the fields, and kafka_unfit what does not fit", async () => {
-  await samsa("topics", "create", "web.events-1", ...topicArgs());
+  await place.topics("create", "web.events-1");
   const producer = kafka.producer();
   const [first, ...others] = events;
   await producer.send("web.events-1", { value: first ?? null, headers: { trace: "1" } });
-  await samsa("topics", "alter", "web.events-1", "--table", "--table-name", "events", ...topicArgs());
+  await place.topics("alter", "web.events-1", "--table", "--table-name", "events");
   for (const value of others) await producer.send("web.events-1", { key: "k", value });
   const sql = (table: string) =>
     `SELECT "user name", "a.b", "Ærø", rate, id::VARCHAR, tags, new, kafka_offset, kafka_key, kafka_headers, kafka_unfit FROM ${table} ORDER BY kafka_offset`;
@@ -106,7 +79,7 @@ test("columns have the names and types of the fields, and kafka_unfit what does 
   assert.deepEqual(byDuckdb, expected);
   const byPyiceberg = await readers.ask({ engine: "pyiceberg", catalog, table: "events", sql: sql("iceberg") });
   assert.deepEqual(byPyiceberg, expected);
-  assert.match(await samsa("tables", "events", "--url", catalog), /events +web\.events-1 +4 +2 /);
+  assert.match(await place.tables("events"), /events +web\.events-1 +4 +2 /);
 });
 
 test("a schema determines the types, also of decimals and times", async () => {
@@ -122,7 +95,7 @@ test("a schema determines the types, also of decimals and times", async () => {
       { name: "raw", type: "bytes" },
     ],
   });
-  await samsa("topics", "create", "sales", "--table", ...topicArgs());
+  await place.topics("create", "sales", "--table");
   const bytes = Buffer.from([0xff, 0x85]);
   const sale = { price: bytes, sum: bytes, day: 20_000, opens: 3_600_000, sold: 1_700_000_000_123_456, raw: bytes };
   await kafka.producer({ value }).send("sales", { value: sale });
@@ -134,16 +107,7 @@ test("a schema determines the types, also of decimals and times", async () => {
 });
 
 test("a table with --latest has exactly the newest row of each key, also when files are merged", async () => {
-  const created = await samsa(
-    "topics",
-    "create",
-    "customers",
-    "--table",
-    "--latest",
-    "--partitions",
-    "2",
-    ...topicArgs(),
-  );
+  const created = await place.topics("create", "customers", "--table", "--latest", "--partitions", "2");
   assert.match(created, /The table customers/);
   const producer = kafka.producer();
   const latest = new Map<string, string>();
@@ -164,7 +128,7 @@ test("a table with --latest has exactly the newest row of each key, also when fi
     assert.deepEqual(await byDuckdb(), expected());
     if (visits % 5 === 0) assert.deepEqual(await byPyiceberg(), expected());
   }
-  const state = async () => JSON.parse(await samsa("tables", "customers", "--url", catalog, "--json"))[0];
+  const state = () => place.shown("customers");
   for (const endMs = Date.now() + 60_000; (await state()).files > 20 && Date.now() < endMs; ) await sleep(200);
   const { files, rows, isLatest } = await state();
   assert(files <= 20);
@@ -174,24 +138,24 @@ test("a table with --latest has exactly the newest row of each key, also when fi
 });
 
 test("a table with a row for each record becomes one with the latest rows", async () => {
-  await samsa("topics", "create", "members", "--table", ...topicArgs());
+  await place.topics("create", "members", "--table");
   const producer = kafka.producer();
   for (let n = 1; n <= 6; n++) await producer.send("members", { key: `m${n % 2}`, value: JSON.stringify({ n }) });
   const ask = () =>
     readers.ask({ engine: "duckdb", catalog, sql: "SELECT n::INT FROM samsa.kafka.members ORDER BY 1" });
   assert.equal((await ask()).length, 6);
-  await samsa("topics", "alter", "members", "--table", "--latest", ...topicArgs());
+  await place.topics("alter", "members", "--table", "--latest");
   assert.equal((await ask()).length, 6);
-  await samsa("topics", "alter", "members", "--table", "--latest", "--replace-table", ...topicArgs());
+  await place.topics("alter", "members", "--table", "--latest", "--replace-table");
   assert.deepEqual(await ask(), [[5], [6]]);
 });
 
 test("rows that DuckDB deletes are gone, also when files are merged", async () => {
-  await samsa("topics", "create", "visits", "--table", ...topicArgs());
+  await place.topics("create", "visits", "--table");
   const producer = kafka.producer();
   const ask = (sql: string) => readers.ask({ engine: "duckdb", catalog, sql });
   const all = "SELECT count(*)::INT, sum(n)::INT FROM samsa.kafka.visits";
-  const files = async () => JSON.parse(await samsa("tables", "visits", "--url", catalog, "--json"))[0].files;
+  const files = async () => (await place.shown("visits")).files;
   let sum = 0;
   for (let n = 1; n <= 18; n++) {
     await producer.send("visits", { value: JSON.stringify({ n }) });
