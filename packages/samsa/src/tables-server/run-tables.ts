@@ -5,6 +5,7 @@ import { jsonValues, registryValues, StoredVersions, Tables, type TableVersions 
 import type { CatalogSettings } from "@samsa/lake/catalog-settings";
 import { RegistryApi, registrySettings } from "@samsa/registry/api";
 import { SchemaStore } from "@samsa/registry/values";
+import type { FastifyInstance } from "fastify";
 import { clusterLogin } from "../http-security/cluster-login.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import { People } from "../http-security/people.ts";
@@ -30,6 +31,9 @@ export interface RunTablesOptions extends LogOptions {
   /** The registry is beside the same node. */
   readonly ownRegistry?: true;
 }
+
+/** After a node was killed and started again, its previous server can have the port for some seconds. */
+const listening = { attemptsMax: 60, pauseMs: 500 };
 
 /** Resolves when the server has stopped. */
 export async function runTables(options: RunTablesOptions): Promise<void> {
@@ -79,20 +83,32 @@ export async function runTables(options: RunTablesOptions): Promise<void> {
     await people?.close();
     stopped.resolve();
   }, logger);
-  if (port >= 0) {
-    try {
-      const listening = await server.listen({ host, port });
-      const address = certificate === undefined ? listening : listening.replace("http:", "https:");
-      logger.info("The catalog of the tables is ready", { address, place: options.place });
-    } catch (error) {
-      const reason = Error.isError(error) ? error.message : String(error);
-      logger.warn(
-        `The catalog of the tables has no port: ${reason}. The tables are written all the same. --override samsa.tables.port=NUMBER changes the port`,
-      );
-    }
-  }
+  if (port >= 0) await listen(server, { ...setup, place: options.place }, world);
   sendReady();
   await stopped.promise;
+}
+
+/** Resolves after the first attempt. The others follow in the background. */
+async function listen(
+  server: FastifyInstance,
+  options: ServerSetup & Pick<RunTablesOptions, "place">,
+  world: World,
+  attempt = 1,
+): Promise<void> {
+  const { host, port, certificate, place } = options;
+  try {
+    const url = await server.listen({ host, port });
+    const address = certificate === undefined ? url : url.replace("http:", "https:");
+    world.logger.info("The catalog of the tables is ready", { address, place });
+  } catch (error) {
+    const reason = Error.isError(error) ? error.message : String(error);
+    if (attempt === 1)
+      world.logger.warn(
+        `The catalog of the tables has no port: ${reason}. The tables are written all the same. --override samsa.tables.port=NUMBER changes the port`,
+      );
+    if (attempt < listening.attemptsMax)
+      world.clock.setTimer(listening.pauseMs, () => void listen(server, options, world, attempt + 1));
+  }
 }
 
 function openPlace(place: string, world: World): (table: string) => TableVersions {

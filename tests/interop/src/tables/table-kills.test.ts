@@ -6,6 +6,7 @@
  * `SAMSA_TABLE_STORE=bucket`.
  */
 import assert from "node:assert/strict";
+import { createServer } from "node:net";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kafka } from "@samsa/client";
@@ -103,4 +104,14 @@ test(`each record is one row after ${kills} kills`, { timeout: 1_200_000 }, asyn
   assert.deepEqual(await readers.ask(byPyiceberg), lastOfEach);
   const distinct = "SELECT count(DISTINCT n) FROM iceberg";
   assert.deepEqual(await readers.ask({ engine: "pyiceberg", catalog, table: "orders", sql: distinct }), [[sent]]);
+});
+
+test("the catalog gets its port when the writer of a killed broker has released it", async () => {
+  await using place = await TablePlace.open();
+  const holder = createServer().listen(Number(new URL(place.catalog).port), "127.0.0.1").unref();
+  await place.kafka.admin().topics.create([{ name: "orders", configs: { "samsa.table.name": "orders" } }]);
+  await place.broker.daemon.said(/The catalog of the tables has no port/);
+  holder.close();
+  await place.broker.daemon.said(/The catalog of the tables is ready/);
+  assert.equal((await place.shown("orders")).rows, 0);
 });
