@@ -34,7 +34,10 @@ export async function runConnectBench(name: keyof typeof sizes): Promise<void> {
     await onOneBroker("apache-kafka", async ({ setup }) => {
       await using kafka = new Kafka({ brokers: setup.bootstrap });
       for (const side of sides) {
-        const worker = side === "samsa" ? await startSamsaWorker(setup) : await startKafkaWorker(setup, "debezium");
+        const worker =
+          side === "samsa"
+            ? await startSamsaWorker(setup)
+            : await startKafkaWorker(setup, "debezium", { isMeasured: true });
         try {
           const run = await Run.start(side, { worker, server, kafka });
           await run.insert(warmUpRows);

@@ -15,6 +15,7 @@
  *   npm run bench -- search           records a second that the console searches; [quick]
  *   npm run bench -- connect          what a changed row costs from PostgreSQL to its topic, beside Debezium; [quick]
  *   npm run bench -- tiered           what segments in an object store cost, beside Apache Kafka; [quick]
+ *   npm run bench -- lake             what a record costs from its topic to its table, beside Iceberg's sink; [quick]
  *   npm run bench -- web              memory and CPU of web pages that wait for records; [quick]
  *   npm run bench -- codec            our codecs against other npm clients'
  *   npm run bench -- import           what importing `samsa` and startNode() cost
@@ -94,6 +95,12 @@ switch (name) {
     await runTieredBench(words.includes("quick") ? "quick" : "full");
     break;
   }
+  case "lake": {
+    const { runLakeBench } = await import("./lake.ts");
+    useOwnDirectory();
+    await runLakeBench(words.includes("quick") ? "quick" : "full");
+    break;
+  }
   case "web": {
     const { runWebBench } = await import("./web.ts");
     useOwnDirectory();
@@ -113,7 +120,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are side-by-side [quick], compaction [quick], groups [quick], share [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are side-by-side [quick], compaction [quick], groups [quick], share [quick], cluster [quick], security [quick], client [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }

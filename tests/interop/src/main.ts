@@ -3,6 +3,7 @@
  *   npm run interop                      the core of them, on Samsa: what must hold before a change lands
  *   npm run interop -- all               everything; broker tests run on Apache Kafka too, to check the tests
  *   npm run interop -- client-matrix     one suite
+ *   SAMSA_INTEROP_BROKER=samsa npm run interop -- all     on one of the brokers only: samsa or apache-kafka
  *   npm run soak                         the long campaigns
  */
 import { spawn } from "node:child_process";
@@ -257,7 +258,8 @@ async function passes(suite: Suite, broker: BrokerKind): Promise<boolean> {
   const title = `\n── interop: ${suite.name} on ${broker}`;
   if (atOnce === 1) console.log(title);
   const files = globSync(join(tests, `{interop,crash}/src/**/${suite.file ?? suite.name}.test.ts`));
-  const child = spawn(process.execPath, ["--test", "--test-reporter=spec", ...files], {
+  // A failed test can leave a program running, which would keep its suite from ending.
+  const child = spawn(process.execPath, ["--test", "--test-reporter=spec", "--test-force-exit", ...files], {
     stdio: atOnce === 1 ? "inherit" : ["inherit", "pipe", "pipe"],
     env: { ...process.env, ...suite.environment, SAMSA_INTEROP_BROKER: broker },
   });
@@ -282,8 +284,9 @@ async function judge(suite: Suite, broker: BrokerKind): Promise<void> {
   lines.push(`  ${isOk ? "ok    " : "FAILED"} ${seconds} s  ${suite.name} on ${broker}${again}`);
 }
 
+const onlyBroker = isCore ? "samsa" : process.env.SAMSA_INTEROP_BROKER;
 const runs = chosen.flatMap((suite) =>
-  (isCore ? (["samsa"] as const) : suite.brokers).map((each) => [suite, each] as const),
+  suite.brokers.filter((each) => each === (onlyBroker ?? each)).map((each) => [suite, each] as const),
 );
 const inTurn = async () => {
   for (let next = runs.shift(); next !== undefined; next = runs.shift()) await judge(...next);

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Daemon, startDaemon } from "../processes.ts";
 import {
   brokerUnderTest,
+  type ConnectProgram,
   freePorts,
   kafkaConnectWorker,
   type NodeSetup,
@@ -82,9 +83,14 @@ export function startWorkerAt(port: number, command: [string, string[]]): Promis
   return start(port, command, /Connect worker is ready/);
 }
 
-export async function startKafkaWorker(setup: NodeSetup, group = "connect"): Promise<ConnectWorker> {
+export async function startKafkaWorker(
+  setup: NodeSetup,
+  group = "connect",
+  program: ConnectProgram = {},
+): Promise<ConnectWorker> {
   const [port = 0] = await freePorts(1);
-  return start(port, kafkaConnectWorker(kafkaWorkerFile(setup, port, group)), /Finished starting connectors and tasks/);
+  const command = kafkaConnectWorker(kafkaWorkerFile(setup, port, group), program);
+  return start(port, command, /Finished starting connectors and tasks/);
 }
 
 async function start(port: number, command: [string, string[]], ready: RegExp): Promise<ConnectWorker> {

@@ -10,25 +10,12 @@ import { createServer } from "node:net";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kafka } from "@samsa/client";
-import { run } from "../processes.ts";
-import type { RunningBroker } from "../targets.ts";
 import { TablePlace } from "./table-place.ts";
 import { openReaders } from "./table-readers.ts";
 
 const kills = Number(process.env.SAMSA_TABLE_KILLS ?? 6);
 const partitions = 3;
 const customers = 100;
-
-/** The process that the broker starts for its tables. */
-async function writerOf({ daemon }: RunningBroker): Promise<number> {
-  const args = ["-P", String(daemon.process.pid), "-f", "^samsa tables"];
-  for (;;) {
-    const { stdout } = await run("pgrep", args, { exitCodes: [0, 1] });
-    const writer = Number(stdout.toString().trim());
-    if (writer > 0) return writer;
-    await sleep(100);
-  }
-}
 
 /** Sends records until `end` is called, which resolves to their number. */
 function startLoad(kafka: Kafka): { end(): Promise<number> } {
@@ -77,7 +64,7 @@ test(`each record is one row after ${kills} kills`, { timeout: 1_200_000 }, asyn
       await sleep(Math.random() * 3000);
       await store?.start();
     } else {
-      process.kill(await writerOf(place.broker), "SIGKILL");
+      process.kill(await place.writer(), "SIGKILL");
     }
     killed[victim]++;
   }
@@ -108,7 +95,9 @@ test(`each record is one row after ${kills} kills`, { timeout: 1_200_000 }, asyn
 
 test("the catalog gets its port when the writer of a killed broker has released it", async () => {
   await using place = await TablePlace.open();
-  const holder = createServer().listen(Number(new URL(place.catalog).port), "127.0.0.1").unref();
+  const holder = createServer()
+    .listen(Number(new URL(place.catalog).port), "127.0.0.1")
+    .unref();
   await place.kafka.admin().topics.create([{ name: "orders", configs: { "samsa.table.name": "orders" } }]);
   await place.broker.daemon.said(/The catalog of the tables has no port/);
   holder.close();

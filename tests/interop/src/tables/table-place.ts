@@ -1,5 +1,6 @@
 /** A node whose tables are in a folder, or in the bucket of an S3 server with `SAMSA_TABLE_STORE=bucket`. */
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { run } from "../processes.ts";
 import {
@@ -30,12 +31,12 @@ export class TablePlace implements AsyncDisposable {
   readonly location: string;
   readonly catalog: string;
   readonly kafka: Kafka;
-  readonly #setup: NodeSetup;
+  readonly setup: NodeSetup;
   readonly #settings: Record<string, string>;
   #broker: RunningBroker | undefined;
 
   private constructor(setup: NodeSetup, store: S3Server | undefined, port: number, settings: Record<string, string>) {
-    this.#setup = setup;
+    this.setup = setup;
     this.store = store;
     this.location = store === undefined ? join(setup.directory, "tables") : "s3://lake/shop";
     this.catalog = `http://127.0.0.1:${port}`;
@@ -59,12 +60,30 @@ export class TablePlace implements AsyncDisposable {
   }
 
   async startBroker(): Promise<void> {
-    this.#broker = await startBroker("samsa", this.#setup, this.#settings);
+    this.#broker = await startBroker("samsa", this.setup, this.#settings);
+  }
+
+  /** Waits for the process that the broker starts for its tables, and returns its id. */
+  async writer(): Promise<number> {
+    const args = ["-P", String(this.broker.daemon.process.pid), "-f", "^samsa tables"];
+    for (;;) {
+      const { stdout } = await run("pgrep", args, { exitCodes: [0, 1] });
+      const writer = Number(stdout.toString().trim());
+      if (writer > 0) return writer;
+      await sleep(100);
+    }
+  }
+
+  /** Loads the table as an engine does, which commits the records that it lacks. */
+  async commit(table: string): Promise<void> {
+    const response = await fetch(`${this.catalog}/v1/namespaces/kafka/tables/${table}`);
+    const text = await response.text();
+    if (!response.ok) throw new Error(text);
   }
 
   /** Runs `samsa topics …`, and returns its output. */
   topics(...args: string[]): Promise<string> {
-    return samsa("topics", ...args, "--bootstrap-server", this.#setup.bootstrap, "--tables-url", this.catalog);
+    return samsa("topics", ...args, "--bootstrap-server", this.setup.bootstrap, "--tables-url", this.catalog);
   }
 
   /** Runs `samsa tables …`, and returns its output. */
@@ -80,7 +99,7 @@ export class TablePlace implements AsyncDisposable {
     await this.kafka.close();
     await this.#broker?.stop();
     await this.store?.[Symbol.asyncDispose]();
-    removeSetup(this.#setup);
+    removeSetup(this.setup);
   }
 }
 

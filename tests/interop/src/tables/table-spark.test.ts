@@ -29,12 +29,6 @@ after(async () => {
 const spark = (sql: string) => sparkProgram.ask({ sql });
 const duckdb = (sql: string) => readers.ask({ engine: "duckdb", catalog: place.catalog, sql });
 
-/** Loading a table commits the records that it lacks. */
-async function commit(table: string): Promise<void> {
-  const response = await fetch(`${place.catalog}/v1/namespaces/kafka/tables/${table}`);
-  assert.equal(response.status, 200, await response.text());
-}
-
 async function untilShown(table: string, holds: (shown: ShownTable) => boolean): Promise<void> {
   for (const endMs = Date.now() + 60_000; !holds(await place.shown(table)); await sleep(200))
     assert(Date.now() < endMs, `${await place.tables(table)}\n${place.broker.daemon.output().slice(-3000)}`);
@@ -83,7 +77,7 @@ test("a table with the latest rows stays right when Spark merges its files", asy
   const all = "SELECT kafka_key, n FROM samsa.kafka.customers ORDER BY n";
   for (let n = 1; n <= 30; n++) {
     await producer.send("customers", { key: `c${n % 3}`, value: JSON.stringify({ n }) });
-    await commit("customers");
+    await place.commit("customers");
     if (n % 10 !== 8) continue;
     const expected = [n - 2, n - 1, n].map((each) => [`c${each % 3}`, each]);
     assert.deepEqual(await spark(all), expected);
@@ -105,7 +99,7 @@ test("the table goes on when Spark deletes rows, and renames, adds and drops col
   await spark("UPDATE samsa.kafka.visits SET score = 0.5, labels = array('a', 'b') WHERE n = 1");
   for (let n = 5; n <= 24; n++) {
     await send(n);
-    await commit("visits");
+    await place.commit("visits");
   }
   await untilShown("visits", ({ files, lag }) => files <= 4 && lag === 0);
   const counts = "SELECT count(*), count(first_page), count(page), count(agent), sum(score) FROM samsa.kafka.visits";
@@ -122,7 +116,7 @@ test("1,440 commits end in a handful of files, while Spark merges the same table
   const write = async () => {
     const values = Array.from({ length: recordsEach }, () => JSON.stringify({ id: `O-${++sent}`, cents: sent }));
     await Promise.all(values.map((value) => producer.send("orders", { value })));
-    await commit("orders");
+    await place.commit("orders");
   };
   const merges = { done: 0, lost: 0 };
   const merge = async () => {
