@@ -6,8 +6,8 @@ const exact = JSON as unknown as {
   rawJSON(text: string): unknown;
 };
 
-/** Without such a number, the fast parser is exact, too. */
-const longNumber = /\d{16}/;
+/** Without such a number, the fast parser is exact, too. V8 searches several times faster than for `\d{16}`. */
+const longNumber = new RegExp("\\d".repeat(16));
 
 /** Returns integers beyond 2^53 as bigints. Throws `SyntaxError`. */
 export function parseExact(text: string): unknown {

@@ -6,7 +6,7 @@ import { parquetMetadata, parquetReadObjects } from "hyparquet";
 import type { Cell, Column } from "../columns/column.ts";
 import { readManifest, writeManifest } from "./manifest.ts";
 import { ParquetFile } from "./parquet-file.ts";
-import { readParquet } from "./read-parquet.ts";
+import { readParquet, readParquetParts } from "./read-parquet.ts";
 
 const types = ["boolean", "int", "long", "double", "string", "binary", "date", "timestamptz", "decimal(9, 2)"] as const;
 const columns = types.map((type, index): Column => ({ id: index + 1, name: `c ${type}`, required: false, type }));
@@ -68,6 +68,19 @@ test("a data file can be read back, also with renamed, new and wider columns", a
   const large = { id: 1, name: "sum", required: false, type: "decimal(38, 0)" } as const;
   const decimals = [[-(10n ** 30n), 1n, null]];
   assert.deepEqual(await readParquet(written([large], decimals).bytes, [large]), decimals);
+});
+
+test("a large file is read in parts, and small row groups together", async () => {
+  const column = { id: 1, name: "id", required: false, type: "string" } as const;
+  const ids = Array.from({ length: 130_000 }, (_, row) => (row % 500 === 7 ? null : `Tromsø ${row}`));
+  const file = new ParquetFile([column]);
+  file.add([ids.slice(0, 120_000)]);
+  file.add([ids.slice(120_000)]);
+  const { bytes } = file.finish();
+  const rows: (number | undefined)[] = [];
+  for await (const [values] of readParquetParts(bytes, [column])) rows.push(values?.length);
+  assert.deepEqual(rows, [100_000, 30_000]);
+  assert.deepEqual(await readParquet(bytes, [column]), [ids]);
 });
 
 test("a manifest returns its entries, with snapshot ids of 63 bits", async () => {

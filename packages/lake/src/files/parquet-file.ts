@@ -1,7 +1,7 @@
 /** Data files: writes rows as Parquet, with the field ids by which Iceberg finds columns. */
 import { zstdCompressSync } from "node:zlib";
 import type { SchemaElement } from "hyparquet";
-import { ByteWriter, ParquetWriter } from "hyparquet-writer";
+import { ByteWriter, type ColumnSource, ParquetWriter } from "hyparquet-writer";
 import type { Cell, Column, ColumnType } from "../columns/column.ts";
 import { type ColumnMetrics, MetricsCollector } from "./column-metrics.ts";
 
@@ -27,7 +27,8 @@ const physicalTypes: Readonly<Record<string, Physical>> = {
   },
 };
 
-const rowGroupRows = 100_000;
+export const rowGroupRows = 100_000;
+const sampleRows = 1000;
 /** The precision up to which a decimal fits into 64 bits. */
 const longPrecisionMax = 18;
 const largeDecimalBytes = 16;
@@ -62,7 +63,10 @@ export class ParquetFile {
 
   /** `cells`: the values of each column. */
   add(cells: readonly (readonly Cell[])[]): void {
-    const columnData = this.#columns.map(({ name }, index) => ({ name, data: (cells[index] ?? []) as Cell[] }));
+    const columnData = this.#columns.map(({ name, type }, index) => {
+      const data = (cells[index] ?? []) as Cell[];
+      return type === "string" ? textColumn(name, data) : { name, data };
+    });
     void this.#writer.write({ columnData, rowGroupSize: rowGroupRows });
     this.#metrics.add(cells);
     this.#rows += cells[0]?.length ?? 0;
@@ -78,6 +82,17 @@ export interface FinishedFile {
   readonly bytes: Buffer;
   readonly rows: number;
   readonly metrics: ColumnMetrics;
+}
+
+/**
+ * The library's bounds and encoding of texts would take a third of a commit's time. The manifest has the bounds of the
+ * whole file. Texts that repeat stay as they are, for the library's dictionary.
+ */
+function textColumn(name: string, texts: Cell[]): ColumnSource {
+  const sample = texts.slice(0, sampleRows);
+  if (new Set(sample).size < sampleRows * 0.9) return { name, data: texts, statistics: false };
+  const data = texts.map((text) => (text === null ? null : Buffer.from(text as string)));
+  return { name, data, statistics: false, encoding: "PLAIN" };
 }
 
 function physicalTypeOf(type: ColumnType): Physical {

@@ -3,8 +3,9 @@
  * file may be older than a column.
  */
 import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from "node:zlib";
-import { parquetMetadata, parquetReadObjects, type SchemaElement } from "hyparquet";
+import { type ColumnData, type FileMetaData, parquetMetadata, parquetRead, type SchemaElement } from "hyparquet";
 import type { Cell, Column, ColumnType } from "../columns/column.ts";
+import { rowGroupRows } from "./parquet-file.ts";
 
 const textTypes: ReadonlySet<string | undefined> = new Set(["UTF8", "ENUM", "JSON"]);
 /** The library has snappy itself. Spark's default is gzip. */
@@ -14,18 +15,48 @@ const compressors = {
   BROTLI: (part: Uint8Array) => brotliDecompressSync(part),
 };
 
-/** Rejects if the file is corrupt, or if its compression is not supported. */
-export async function readParquet(bytes: Buffer, columns: readonly Column[]): Promise<Cell[][]> {
+/**
+ * Yields the values of each column, for a part of the rows at a time: decoded rows take many times their size in the file.
+ * Rejects if the file is corrupt, or if its compression is not supported.
+ */
+export async function* readParquetParts(bytes: Buffer, columns: readonly Column[]): AsyncGenerator<Cell[][]> {
   const file = bytes.buffer.slice(bytes.byteOffset, bytes.byteOffset + bytes.length) as ArrayBuffer;
   const metadata = parquetMetadata(file);
   const names = new Map(metadata.schema.map(({ field_id, name }) => [field_id, name]));
   const plain = { ...metadata, schema: metadata.schema.map(withoutMeaning) };
   const wanted = columns.flatMap(({ id }) => names.get(id) ?? []);
-  const rows = await parquetReadObjects({ file, metadata: plain, columns: wanted, compressors, utf8: false });
-  return columns.map(({ id, type }) => {
-    const name = names.get(id);
-    return rows.map((row) => (name === undefined ? null : cellOf(type, row[name] as Stored)));
-  });
+  for (const { rowStart, rowEnd } of partsOf(metadata)) {
+    const chunks: ColumnData[] = [];
+    const onChunk = (chunk: ColumnData) => void chunks.push(chunk);
+    await parquetRead({ file, metadata: plain, columns: wanted, rowStart, rowEnd, compressors, utf8: false, onChunk });
+    const cells = columns.map(({ id, type }) => {
+      const values = new Array<Cell>(rowEnd - rowStart).fill(null);
+      for (const { columnData, rowStart: first } of chunks.filter(({ columnName }) => columnName === names.get(id)))
+        for (let row = 0; row < columnData.length; row++)
+          values[first - rowStart + row] = cellOf(type, columnData[row] as Stored);
+      return values;
+    });
+    yield cells;
+  }
+}
+
+/** Like `readParquetParts`, with all rows at once. */
+export async function readParquet(bytes: Buffer, columns: readonly Column[]): Promise<Cell[][]> {
+  const parts: Cell[][][] = [];
+  for await (const part of readParquetParts(bytes, columns)) parts.push(part);
+  return columns.map((_, index) => ([] as Cell[]).concat(...parts.map((part) => part[index] ?? [])));
+}
+
+/** Small row groups are read together, so that they become one when they are written again. */
+function partsOf({ row_groups: groups }: FileMetaData): readonly { rowStart: number; rowEnd: number }[] {
+  const parts: { rowStart: number; rowEnd: number }[] = [];
+  for (const rows of groups.map(({ num_rows }) => Number(num_rows))) {
+    const last = parts.at(-1);
+    const rowStart = last?.rowEnd ?? 0;
+    if (last !== undefined && rowStart + rows - last.rowStart <= rowGroupRows) last.rowEnd += rows;
+    else parts.push({ rowStart, rowEnd: rowStart + rows });
+  }
+  return parts;
 }
 
 type Stored = boolean | number | bigint | string | Uint8Array | null | undefined;

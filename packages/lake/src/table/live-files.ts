@@ -8,7 +8,7 @@ import {
   readManifest,
   readManifestList,
 } from "../files/manifest.ts";
-import { readParquet } from "../files/read-parquet.ts";
+import { readParquetParts } from "../files/read-parquet.ts";
 import { writtenMs } from "./file-names.ts";
 import { type DeletedRows, readDeletes } from "./row-deletes.ts";
 import { currentSchema, currentSnapshot, type Snapshot, type TableMetadata } from "./table-metadata.ts";
@@ -90,13 +90,16 @@ export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) =>
     writtenMs(path) !== undefined || (areAllSupported && format.toUpperCase() === "PARQUET");
 }
 
-/** Reads the rows of a data file that are not deleted. Rejects with `ObjectStoreError`, or if the file is corrupt. */
-export async function readRows(
+/** Yields the rows of a data file that are not deleted, in parts. Rejects with `ObjectStoreError`, or if the file is corrupt. */
+export async function* readRows(
   warehouse: Warehouse,
   { data_file: { file_path: path } }: ManifestEntry,
   { columns, deleted }: { readonly columns: readonly Column[]; readonly deleted: DeletedRows },
-): Promise<Cell[][]> {
-  const cells = await readParquet(await warehouse.read(path), columns);
+): AsyncGenerator<Cell[][]> {
   const gone = deleted.get(path);
-  return gone === undefined ? cells : cells.map((values) => values.filter((_, row) => !gone.has(row)));
+  let first = 0;
+  for await (const cells of readParquetParts(await warehouse.read(path), columns)) {
+    yield gone === undefined ? cells : cells.map((values) => values.filter((_, row) => !gone.has(first + row)));
+    first += cells[0]?.length ?? 0;
+  }
 }

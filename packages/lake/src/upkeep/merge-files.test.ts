@@ -129,12 +129,14 @@ test("columns of types that only other engines write stop neither commits nor me
 });
 
 test("a file is merged when the smaller ones together are as large", () => {
-  const entry = (bytes: number) => ({ data_file: { file_size_in_bytes: bytes } }) as ManifestEntry;
+  const entry = (bytes: number, rows = 1) =>
+    ({ data_file: { file_size_in_bytes: bytes, record_count: rows } }) as ManifestEntry;
   const small = Array.from({ length: 16 }, () => entry(1000));
   assert.equal(filesToMerge([...small, entry(10_000_000)]).length, 16);
   assert.equal(filesToMerge([...small.slice(13), entry(10_000_000)]).length, 0);
   assert.equal(filesToMerge([1, 1, 1, 3, 13].map((megabytes) => entry(megabytes * 1e6))).length, 4);
   assert.equal(filesToMerge(Array.from({ length: 50 }, () => entry(40_000_000))).length, 0);
+  assert.equal(filesToMerge(Array.from({ length: 50 }, () => entry(4_000_000, 2_000_000))).length, 0);
   assert.equal(filesToMerge(Array.from({ length: 16 }, () => entry(12_000_000))).length, 5);
 });
 

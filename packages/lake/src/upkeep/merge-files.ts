@@ -28,7 +28,8 @@ const deleteFilesMin = 16;
 const largeBytes = 32 * 1024 * 1024;
 /** Files up to this size are merged with any others. */
 const smallestBytes = 64 * 1024;
-/** So much is read at once. */
+const rowBytesMin = 32;
+/** So much is merged at once. */
 const mergedBytesMax = 2 * largeBytes;
 /** Manifests with fewer files are merged, too. */
 const manifestFilesMin = 1000;
@@ -93,9 +94,11 @@ async function writeMerged(
     const positions = new Int32Array(count);
     for (let row = 0; row < count; row++) positions[row] = deleted.get(path)?.has(row) === true ? -1 : rows++;
     moved.set(path, positions);
-    file.add(await readRows(warehouse, entry, { columns, deleted }));
-    // Readers of the catalog come first.
-    await new Promise<void>((resolve) => clock.defer(resolve));
+    for await (const cells of readRows(warehouse, entry, { columns, deleted })) {
+      file.add(cells);
+      // Readers of the catalog come first.
+      await new Promise<void>((resolve) => clock.defer(resolve));
+    }
   }
   if (rows === 0) return { moved, added: undefined };
   const stored = await storeDataFile({ warehouse, random }, metadata.location, file.finish(), clock.nowMs());
@@ -112,26 +115,33 @@ export function filesToMerge(
   deleted: DeletedRows = new Map(),
 ): readonly ManifestEntry[] {
   // Otherwise a large file would stay for ever, with the deletes of all its rows.
-  const isEmptied = ({ data_file: { file_path, record_count, file_size_in_bytes: bytes } }: ManifestEntry) =>
-    (deleted.get(file_path)?.size ?? 0) > record_count / 2 && bytes > smallestBytes && bytes <= mergedBytesMax;
+  const isEmptied = (entry: ManifestEntry) =>
+    (deleted.get(entry.data_file.file_path)?.size ?? 0) > entry.data_file.record_count / 2 &&
+    sizeOf(entry) > smallestBytes &&
+    sizeOf(entry) <= mergedBytesMax;
   const emptied = entries.filter(isEmptied);
-  const small = entries.filter((entry) => entry.data_file.file_size_in_bytes < largeBytes && !isEmptied(entry));
-  small.sort((a, b) => a.data_file.file_size_in_bytes - b.data_file.file_size_in_bytes);
+  const small = entries.filter((entry) => sizeOf(entry) < largeBytes && !isEmptied(entry));
+  small.sort((a, b) => sizeOf(a) - sizeOf(b));
   let [count, smallerBytes] = [0, 0];
-  for (const [index, { data_file }] of small.entries()) {
-    if (data_file.file_size_in_bytes <= Math.max(smallerBytes, smallestBytes)) count = index + 1;
-    smallerBytes += data_file.file_size_in_bytes;
+  for (const [index, size] of small.map(sizeOf).entries()) {
+    if (size <= Math.max(smallerBytes, smallestBytes)) count = index + 1;
+    smallerBytes += size;
   }
   const smallest = count < dataFilesMin ? [] : small.slice(0, count);
   const oldestFirst = smallest.toSorted((a, b) => (a.sequence_number ?? 0) - (b.sequence_number ?? 0));
   const chosen: ManifestEntry[] = [];
   let bytes = 0;
   for (const entry of [...emptied, ...oldestFirst]) {
-    bytes += entry.data_file.file_size_in_bytes;
+    bytes += sizeOf(entry);
     if (bytes > mergedBytesMax) break;
     chosen.push(entry);
   }
   return chosen.length > 1 || emptied.length > 0 ? chosen : [];
+}
+
+/** The work of a merge depends on the rows, however well they are compressed. */
+function sizeOf({ data_file }: ManifestEntry): number {
+  return Math.max(data_file.file_size_in_bytes, data_file.record_count * rowBytesMin);
 }
 
 /** Resolves to false if the files are not all in the table any more. */

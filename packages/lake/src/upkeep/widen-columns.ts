@@ -65,11 +65,12 @@ export async function widenColumns(
   const file = new ParquetFile(columns.filter(isSupported));
   const rounded = new Set<string>();
   for (const entry of old) {
-    const cells = await readRows(warehouse, entry, { columns: fields, deleted });
-    for (const [index, { name }] of fields.entries())
-      if (isChanged(index) && !cells[index]?.every(isExactFraction)) rounded.add(name);
-    if (rounded.size === 0)
-      file.add(cells.map((values, index) => (isChanged(index) ? values.map(fractionOf) : values)));
+    for await (const cells of readRows(warehouse, entry, { columns: fields, deleted })) {
+      for (const [index, { name }] of fields.entries())
+        if (isChanged(index) && !cells[index]?.every(isExactFraction)) rounded.add(name);
+      if (rounded.size === 0)
+        file.add(cells.map((values, index) => (isChanged(index) ? values.map(fractionOf) : values)));
+    }
   }
   if (rounded.size > 0) return rounded;
   const stored = await storeDataFile({ warehouse, random }, metadata.location, file.finish(), nowMs);
