@@ -44,14 +44,37 @@ async function has(page: Page, count: number): Promise<void> {
 
 const upTo = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index));
 
-test("a network that breaks off twenty times loses and repeats nothing", async () => {
+function lookAt(page: Page): Promise<void> {
+  return page.evaluate(() => {
+    // A connection that was used a moment ago is not in doubt.
+    const { now } = Date;
+    Date.now = () => now() + 2000;
+    document.dispatchEvent(new Event("visibilitychange"));
+  });
+}
+
+test("a hundred cuts, silences and sleeps lose and repeat nothing", async () => {
   const { page, topic } = await openReader();
-  for (let value = 1; value <= 200; value++) {
-    await producer.send(topic, { value: String(value) });
-    if (value % 10 === 0) gateway.cut();
+  const session = await page.context().newCDPSession(page);
+  let sent = 1;
+  const send = () => Promise.all(Array.from({ length: 5 }, () => producer.send(topic, { value: String(sent++) })));
+  for (let round = 1; round <= 100; round++) {
+    await send();
+    if (round % 10 === 3) {
+      gateway.silence();
+      await send();
+      await lookAt(page);
+    } else if (round % 10 === 7) {
+      await session.send("Page.setWebLifecycleState", { state: "frozen" });
+      await send();
+      gateway.cut();
+      await session.send("Page.setWebLifecycleState", { state: "active" });
+    } else gateway.cut();
+    // So that the next round has a connection to break.
+    await send();
+    await has(page, sent);
   }
-  await has(page, 201);
-  assert.deepEqual(await page.evaluate(() => readByPage), upTo(201));
+  assert.deepEqual(await page.evaluate(() => readByPage), upTo(sent));
   await page.close();
 });
 
@@ -62,12 +85,7 @@ for (const group of [undefined, "watchers"]) {
     gateway.silence();
     await producer.send(topic, { value: "1" });
     const startedMs = performance.now();
-    await page.evaluate(() => {
-      // A connection that was used a moment ago is not in doubt.
-      const { now } = Date;
-      Date.now = () => now() + 2000;
-      document.dispatchEvent(new Event("visibilitychange"));
-    });
+    await lookAt(page);
     await has(page, 2);
     assert(performance.now() - startedMs < 5000, `it took ${performance.now() - startedMs} ms`);
     assert.deepEqual(await page.evaluate(() => readByPage), upTo(2));

@@ -3,11 +3,13 @@
  * start one on the directory of the other.
  */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePorts } from "./free-ports.ts";
 import { kafkaDirectory, kafkaVersion, paths } from "./install.ts";
 import { type Daemon, type RunResult, run, startDaemon } from "./processes.ts";
+
+export { freePorts };
 
 export type BrokerKind = "samsa" | "apache-kafka";
 
@@ -97,27 +99,6 @@ export async function askKafkaTool(mainClass: string, args: readonly string[], i
 /** The command that runs Samsa's command line with the current Node. */
 export function samsaCommand(args: readonly string[]): [string, string[]] {
   return [process.execPath, [join(root, "packages/samsa/src/main.ts"), ...args]];
-}
-
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(
-    Array.from(
-      { length: count },
-      () =>
-        new Promise<ReturnType<typeof createServer>>((resolve, reject) => {
-          const server = createServer();
-          server.once("error", reject);
-          server.listen(0, "127.0.0.1", () => resolve(server));
-        }),
-    ),
-  );
-  const ports = servers.map((server) => {
-    const address = server.address();
-    if (address === null || typeof address === "string") throw new Error("no port");
-    return address.port;
-  });
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
 }
 
 export interface NodeSetup {

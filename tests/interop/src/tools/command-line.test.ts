@@ -191,6 +191,9 @@ test("under the names of Kafka's scripts our commands print what they print", as
       .replaceAll(/UNKNOWN \d+|4\.4-IV\d/g, "<newest>")
       .replaceAll(/ Elr:( N\/A)? LastKnownElr:( N\/A)?/g, "")
       .replaceAll(/(?<=^1 \S{22}) \d+ 0 <time> <time>/gm, "");
-  for (const [index, call] of calls.entries())
-    assert.equal(still(await underKafkasName(call)), still(theirs[index] ?? ""), call);
+  for (const [index, call] of calls.entries()) {
+    // Kafka's tool lists groups in the order of their hashes.
+    const lines = (text: string) => (call === "kafka-consumer-groups --list" ? text.split("\n").sort() : text);
+    assert.deepEqual(lines(still(await underKafkasName(call))), lines(still(theirs[index] ?? "")), call);
+  }
 });
