@@ -2,35 +2,26 @@
  * What was read from the object store lately: chunks of segments, and their indexes.
  *
  * Invariants: concurrent requests for the same item load it once; the items take at most `bytesMax`, not counting those
- * that are being loaded, of which there are at most `loadsMax`. Items that nobody has used yet are removed last, so that
- * a reader finds what was loaded for it.
+ * that are being loaded, by at most `loadsMax` requests.
  */
 export interface Loaded<T> {
   readonly value: T;
   readonly sizeInBytes: number;
 }
 
-interface Item extends Loaded<unknown> {
-  isUsed: boolean;
-}
-
 export class ObjectCache {
-  readonly #bytesMax: number;
+  readonly bytesMax: number;
   readonly #loadsMax: number;
   /** The least recently used item comes first. */
-  readonly #items = new Map<string, Item>();
+  readonly #items = new Map<string, Loaded<unknown>>();
   readonly #loading = new Map<string, Promise<void>>();
   readonly #queue: (() => void)[] = [];
   #running = 0;
   #bytes = 0;
 
   constructor({ bytesMax, loadsMax }: { readonly bytesMax: number; readonly loadsMax: number }) {
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
     this.#loadsMax = loadsMax;
-  }
-
-  get sizeInBytes(): number {
-    return this.#bytes;
   }
 
   has(key: string): boolean {
@@ -41,21 +32,26 @@ export class ObjectCache {
   use<T>(key: string): T | undefined {
     const item = this.#items.get(key);
     if (item === undefined) return undefined;
-    item.isUsed = true;
     this.#items.delete(key);
     this.#items.set(key, item);
     return item.value as T;
   }
 
-  /** Resolves when the item is here. Rejects like `load`. */
-  load<T>(key: string, load: () => Promise<Loaded<T>>): Promise<void> {
-    if (this.#items.has(key)) return Promise.resolve();
-    const known = this.#loading.get(key);
-    if (known !== undefined) return known;
+  /**
+   * Resolves when the item of the first key is here. Unless it is here or on its way, `load` is called, and returns an item
+   * for each key. Rejects like `load`.
+   */
+  load<T>(keys: readonly string[], load: () => Promise<readonly Loaded<T>[]>): Promise<void> {
+    const [first = ""] = keys;
+    if (this.has(first)) return this.#loading.get(first) ?? Promise.resolve();
     const loading = this.#inTurn(load)
-      .then((loaded) => this.#add(key, loaded))
-      .finally(() => this.#loading.delete(key));
-    this.#loading.set(key, loading);
+      .then((items) => {
+        for (const [index, item] of items.entries()) this.#add(keys[index] ?? "", item);
+      })
+      .finally(() => {
+        for (const key of keys) this.#loading.delete(key);
+      });
+    for (const key of keys) this.#loading.set(key, loading);
     return loading;
   }
 
@@ -72,16 +68,14 @@ export class ObjectCache {
     }
   }
 
-  #add(key: string, { value, sizeInBytes }: Loaded<unknown>): void {
-    this.#items.set(key, { value, sizeInBytes, isUsed: false });
-    this.#bytes += sizeInBytes;
-    for (const onlyUsed of [true, false]) {
-      for (const [other, item] of this.#items) {
-        if (this.#bytes <= this.#bytesMax) return;
-        if (other === key || (onlyUsed && !item.isUsed)) continue;
-        this.#items.delete(other);
-        this.#bytes -= item.sizeInBytes;
-      }
+  #add(key: string, item: Loaded<unknown>): void {
+    this.#bytes += item.sizeInBytes - (this.#items.get(key)?.sizeInBytes ?? 0);
+    this.#items.delete(key);
+    this.#items.set(key, item);
+    for (const [oldest, { sizeInBytes }] of this.#items) {
+      if (this.#bytes <= this.bytesMax || oldest === key) return;
+      this.#items.delete(oldest);
+      this.#bytes -= sizeInBytes;
     }
   }
 }

@@ -17,7 +17,9 @@ import type { TieredPartition } from "../layout/object-names.ts";
 import { collectAborted, offsetBefore, positionOf } from "../layout/segment-indexes.ts";
 import type { RemoteSegment } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
+import { RecentReads } from "./recent-reads.ts";
 import {
+  addPart,
   Missing,
   type SegmentHead,
   type SegmentStoreOptions,
@@ -37,6 +39,8 @@ const unreadableMs = 10_000;
 const unreadableMax = 1000;
 /** The smallest batch of any message format, with the fields that are read here. */
 const headerBytesMin = 27;
+/** The readers share this part of the cache. The rest is for indexes, and for what is read only once. */
+const sharedPart = 0.75;
 
 export class RemoteReader {
   readonly #options: SegmentStoreOptions;
@@ -46,11 +50,13 @@ export class RemoteReader {
   readonly #loading = new Map<string, (() => void)[]>();
   /** Until when a read that failed for good fails again without a request, by partition and offset. */
   readonly #unreadable = new Map<string, number>();
+  readonly #recent: RecentReads;
   #isClosed = false;
 
   constructor(world: World, options: SegmentStoreOptions) {
     this.#options = options;
     this.#clock = world.clock;
+    this.#recent = new RecentReads(world.clock);
     this.#logger = world.logger.child("RemoteStorage");
   }
 
@@ -67,7 +73,7 @@ export class RemoteReader {
     if (this.#clock.monotonicMs() < unreadableUntilMs) return emptyRead(errorCode.CORRUPT_MESSAGE);
     try {
       const result = this.#attempt(partition, request);
-      if (!(result instanceof Missing)) return result;
+      if (!(result instanceof Missing)) return result();
       this.#load(partition, request, { first: result, arrived });
       return undefined;
     } catch (error) {
@@ -165,8 +171,8 @@ export class RemoteReader {
     this.#unreadable.set(keyOf(partition, request), this.#clock.monotonicMs() + unreadableMs);
   }
 
-  /** Throws `UnreadableObjectError`. */
-  #attempt(partition: RemotePartition, request: ReadRequest): ReadResult | Missing {
+  /** Returns a function that answers the reader, and reads ahead for it. Throws `UnreadableObjectError`. */
+  #attempt(partition: RemotePartition, request: ReadRequest): (() => ReadResult) | Missing {
     const { log, remote } = partition;
     const segment = remote.at(request.offset, log);
     if (segment === undefined || segment.startOffset > request.offset) {
@@ -183,11 +189,13 @@ export class RemoteReader {
         ? this.#aborted(partition, { from: request.offset, to: endOffset })
         : [];
     if (aborted instanceof Missing) return aborted;
-    void stored
-      .following(head, position)
-      ?.load()
-      .catch(() => {});
-    return { error: errorCode.NONE, parts, sizeInBytes, cutShort, abortedTransactions: aborted, release() {} };
+    return () => {
+      const read = { topicId: partition.topicId, partition: partition.partition, offset: request.offset, endOffset };
+      const streak = parts.length === 0 ? 0 : this.#recent.add(read);
+      const shareBytes = (sharedPart * this.#options.cache.bytesMax) / this.#recent.readersInOrder;
+      if (streak > 0) stored.readAhead(head, position, { streak, shareBytes });
+      return { error: errorCode.NONE, parts, sizeInBytes, cutShort, abortedTransactions: aborted, release() {} };
+    };
   }
 
   /**
@@ -287,12 +295,4 @@ function collectBatches(stored: StoredSegment, head: SegmentHead, request: ReadR
 function lastOffsetOf(header: Buffer): number {
   // Before v2, this field of a message is its last offset.
   return recordBatch.magic(header, 0) === 2 ? recordBatch.lastOffset(header, 0) : recordBatch.baseOffset(header, 0);
-}
-
-/** Joins neighbours in memory, since each part is sent by itself. */
-function addPart(parts: Buffer[], batch: Buffer): void {
-  const last = parts.at(-1);
-  if (last?.buffer === batch.buffer && last.byteOffset + last.length === batch.byteOffset) {
-    parts[parts.length - 1] = Buffer.from(last.buffer, last.byteOffset, last.length + batch.length);
-  } else parts.push(batch);
 }

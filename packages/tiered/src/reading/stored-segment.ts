@@ -7,6 +7,7 @@
 import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { compression, inflateWork } from "@samsa/protocol/records";
+import type { ByteRange } from "../layout/chunk-index.ts";
 import { type IndexName, parseManifest, type SegmentEncryption, type SegmentManifest } from "../layout/manifest.ts";
 import { segmentObjects, type TieredPartition } from "../layout/object-names.ts";
 import type { SegmentIndexes } from "../layout/segment-indexes.ts";
@@ -35,11 +36,16 @@ export interface SegmentHead {
   /** All leader epochs up to the end of the segment, as a checkpoint file has them. */
   readonly epochCheckpoint: Buffer;
   readonly decrypt: ((bytes: Buffer) => Buffer) | undefined;
-  /** The size of the ranges that are read and cached: whole chunks. */
+  /** The size of the ranges that are cached: whole chunks, if these are compressed or encrypted. */
   readonly rangeBytes: number;
 }
 
-const rangeBytesWanted = 4 * 1024 * 1024;
+const rangeBytesWanted = 1024 * 1024;
+/** Several ranges are read with one request. */
+const requestBytesMax = 4 * 1024 * 1024;
+const aheadBytesMax = 2 * requestBytesMax;
+/** A fetch usually ends in another range than the one in which it begins. */
+const rangesOfFetch = 2;
 
 export interface SegmentStoreOptions {
   readonly world: Pick<World, "threads">;
@@ -53,6 +59,13 @@ export interface SegmentStoreOptions {
 
 /** Returns a function that decrypts a chunk or an index of the segment. Both throw an `Error` with the reason. */
 export type Decryption = (encryption: SegmentEncryption) => (bytes: Buffer) => Buffer;
+
+export interface ReaderInOrder {
+  /** The number of its reads so far. */
+  readonly streak: number;
+  /** Its share of the cache. */
+  readonly shareBytes: number;
+}
 
 export class StoredSegment {
   readonly segment: RemoteSegment;
@@ -75,45 +88,69 @@ export class StoredSegment {
   }
 
   head(): SegmentHead | Missing {
-    return this.#item(`${this.segment.id}/head`, () => this.#loadHead());
+    const { cache } = this.#options;
+    const key = `${this.segment.id}/head`;
+    return cache.use<SegmentHead>(key) ?? new Missing(() => cache.load([key], async () => [await this.#loadHead()]));
   }
 
-  /** Returns the bytes of the segment; `to` must not be beyond its end. They are copied if two ranges have them. */
+  /** Returns the bytes of the segment; `to` must not be beyond its end. They are copied if two requests have loaded them. */
   bytes(head: SegmentHead, from: number, to: number): Buffer | Missing {
     const { rangeBytes } = head;
     const first = Math.floor(from / rangeBytes);
     const last = Math.floor((to - 1) / rangeBytes);
     const parts: Buffer[] = [];
     for (let index = first; index <= last; index++) {
-      const range = this.#range(head, index);
-      if (range instanceof Missing) return range;
+      const range = this.#options.cache.use<Buffer>(this.#rangeKey(index));
+      if (range === undefined) return new Missing(() => this.#load(head, index, last));
       const start = index * rangeBytes;
-      parts.push(range.subarray(Math.max(0, from - start), to - start));
+      addPart(parts, range.subarray(Math.max(0, from - start), to - start));
     }
     return parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
   }
 
-  /** Returns what a reader that goes on from `position` will need next, if it is not there yet. */
-  following(head: SegmentHead, position: number): Missing | undefined {
-    const index = Math.floor(position / head.rangeBytes);
-    const isInOrder = index === 0 || this.#options.cache.has(this.#rangeKey(index - 1));
-    const next = index + 1;
-    const isThere = next * head.rangeBytes >= this.segment.sizeInBytes || this.#options.cache.has(this.#rangeKey(next));
-    if (!isInOrder || isThere) return undefined;
-    return new Missing(() => this.#options.cache.load(this.#rangeKey(next), () => this.#loadRange(head, next)));
+  /** Loads what a reader that continues at `position` will need next: more with each read, up to its share. */
+  readAhead(head: SegmentHead, position: number, { streak, shareBytes }: ReaderInOrder): void {
+    const { rangeBytes } = head;
+    const count = Math.min(
+      streak,
+      Math.ceil(aheadBytesMax / rangeBytes),
+      Math.floor(shareBytes / rangeBytes) - rangesOfFetch,
+    );
+    const current = Math.floor(position / rangeBytes);
+    const final = Math.floor((this.segment.sizeInBytes - 1) / rangeBytes);
+    const last = Math.min(final, current + count);
+    let first = current + 1;
+    while (first <= last && this.#options.cache.has(this.#rangeKey(first))) first++;
+    // Waits until half of them are missing, so that the requests are large. The reader gets the error when it is there.
+    if (first <= last && first - current - 1 <= count / 2) this.#load(head, first, last).catch(() => {});
   }
 
   #rangeKey(index: number): string {
     return `${this.segment.id}/${index}`;
   }
 
-  #range(head: SegmentHead, index: number): Buffer | Missing {
-    return this.#item(this.#rangeKey(index), () => this.#loadRange(head, index));
+  /** Loads the range `first`, and the missing ones that follow up to `last`, as far as one request can have them. */
+  #load(head: SegmentHead, first: number, last: number): Promise<void> {
+    const { cache } = this.#options;
+    const keys = [this.#rangeKey(first)];
+    if (!isPlain(head)) return cache.load(keys, async () => [await this.#loadChunks(head, first)]);
+    const countMax = Math.min(last - first + 1, requestBytesMax / head.rangeBytes);
+    while (keys.length < countMax && !cache.has(this.#rangeKey(first + keys.length)))
+      keys.push(this.#rangeKey(first + keys.length));
+    return cache.load(keys, async () => {
+      const { rangeBytes } = head;
+      const to = Math.min(this.segment.sizeInBytes, (first + keys.length) * rangeBytes);
+      const bytes = await this.#get({ from: first * rangeBytes, to });
+      const ranges = keys.map((_, index) => bytes.subarray(index * rangeBytes, (index + 1) * rangeBytes));
+      return ranges.map((value) => ({ value, sizeInBytes: value.length }));
+    });
   }
 
-  #item<T>(key: string, load: () => Promise<Loaded<T>>): T | Missing {
-    const { cache } = this.#options;
-    return cache.use<T>(key) ?? new Missing(() => cache.load(key, load));
+  async #get(place: ByteRange): Promise<Buffer> {
+    const { log } = this.#objects;
+    const stored = await this.#readable(log, () => this.#options.store.get(log, place));
+    if (stored.length !== place.to - place.from) throw new UnreadableObjectError(`${log} is truncated`);
+    return stored;
   }
 
   async #loadHead(): Promise<Loaded<SegmentHead>> {
@@ -141,7 +178,8 @@ export class StoredSegment {
       transactions: part("transaction"),
     };
     const { chunkBytes } = manifest.chunks;
-    const rangeBytes = Math.max(1, Math.floor(rangeBytesWanted / chunkBytes)) * chunkBytes;
+    const wholeChunksBytes = Math.max(1, Math.floor(rangeBytesWanted / chunkBytes)) * chunkBytes;
+    const rangeBytes = isPlain({ manifest }) ? rangeBytesWanted : wholeChunksBytes;
     const state = { producerSnapshot: part("producerSnapshot"), epochCheckpoint: part("leaderEpoch") };
     return { value: { manifest, indexes, ...state, decrypt, rangeBytes }, sizeInBytes: bytes.length };
   }
@@ -164,17 +202,15 @@ export class StoredSegment {
     }
   }
 
-  async #loadRange(head: SegmentHead, index: number): Promise<Loaded<Buffer>> {
+  async #loadChunks(head: SegmentHead, index: number): Promise<Loaded<Buffer>> {
     const { log } = this.#objects;
     const { chunks, isCompressed } = head.manifest;
     const perRange = head.rangeBytes / chunks.chunkBytes;
     const first = index * perRange;
     const last = Math.min(chunks.count, first + perRange) - 1;
     const place = { from: chunks.place(first).from, to: chunks.place(last).to };
-    const stored = await this.#readable(log, () => this.#options.store.get(log, place));
-    if (stored.length !== place.to - place.from) throw new UnreadableObjectError(`${log} is truncated`);
+    const stored = await this.#get(place);
     const { decrypt = (chunk: Buffer) => chunk } = head;
-    if (!isCompressed && head.decrypt === undefined) return { value: stored, sizeInBytes: stored.length };
     const parts: Buffer[] = [];
     for (let chunk = first; chunk <= last; chunk++) {
       const { from, to } = chunks.place(chunk);
@@ -209,4 +245,17 @@ export class StoredSegment {
       throw error;
     }
   }
+}
+
+/** Whether a range of the segment is the same range of its object. */
+function isPlain({ manifest }: Pick<SegmentHead, "manifest">): boolean {
+  return !manifest.isCompressed && manifest.encryption === undefined;
+}
+
+/** Joins neighbours in memory, so that they need not be copied or sent one by one. */
+export function addPart(parts: Buffer[], part: Buffer): void {
+  const last = parts.at(-1);
+  if (last?.buffer === part.buffer && last.byteOffset + last.length === part.byteOffset) {
+    parts[parts.length - 1] = Buffer.from(last.buffer, last.byteOffset, last.length + part.length);
+  } else parts.push(part);
 }
