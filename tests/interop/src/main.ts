@@ -116,6 +116,7 @@ const suites: readonly Suite[] = [
     file: "tables",
     environment: { SAMSA_TABLE_STORE: "bucket" },
   },
+  { name: "table-outage", needs: ["s3-server"], brokers: ["samsa"], environment: { SAMSA_TABLE_STORE: "bucket" } },
   { name: "table-selects", needs: ["tables"], brokers: ["samsa"] },
   { name: "table-spark", needs: ["tables", "spark"], brokers: ["samsa"] },
   {

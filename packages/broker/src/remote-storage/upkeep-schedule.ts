@@ -4,7 +4,7 @@
  *
  * Invariant: nothing is copied, released or removed before all earlier records of the partition were replayed.
  */
-import { type Logger, ObjectStoreError, type Timer, type World } from "@samsa/env";
+import { DiskTimeLeft, type Logger, ObjectStoreError, type Timer, type World } from "@samsa/env";
 import { remoteStorageHolder } from "@samsa/log";
 import { isTiered } from "@samsa/metadata/configuration";
 import { configResourceType, errorCode } from "@samsa/protocol";
@@ -20,7 +20,6 @@ import {
 } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
 import type { Partitions } from "../partitions/partitions.ts";
-import { DiskTimeLeft } from "./disk-time-left.ts";
 import { identityOf, type KnownPartition, type KnownPartitions } from "./known-partitions.ts";
 import type { MetadataTopic } from "./metadata-topic.ts";
 import { PartitionTasks } from "./partition-tasks.ts";
@@ -71,7 +70,11 @@ export class UpkeepSchedule {
       this.#failed(partition, error, delayMs);
     this.#tasks = new PartitionTasks({ clock: world.clock, tasksMax, failed });
     const directories = () => partitions.store.directories.map(({ path }) => path);
-    this.#disks = new DiskTimeLeft({ world, logger, directories, place: store.place });
+    this.#disks = new DiskTimeLeft({
+      ...{ world, logger, directories },
+      trouble: `Segments cannot be copied to ${store.place} and stay here`,
+      recovery: `Segments are copied to ${store.place} again`,
+    });
   }
 
   get isRunning(): boolean {
@@ -155,7 +158,7 @@ export class UpkeepSchedule {
       }
     }
     const isBehind = this.#tasks.areFailing && [...this.figures().values()].some(({ lagSegments }) => lagSegments > 0);
-    void this.#disks.check({ areCopiesFailing: isBehind });
+    void this.#disks.check({ hasTrouble: isBehind });
   }
 
   #copy(partition: Partition, known: KnownPartition): void {

@@ -3,7 +3,7 @@
  * it commits to every table.
  */
 import type { Kafka } from "@samsa/client";
-import { type Logger, ObjectStoreError, type Timer, type World } from "@samsa/env";
+import { DiskTimeLeft, type Logger, ObjectStoreError, type Timer, type World } from "@samsa/env";
 import { LakeError } from "../lake-error.ts";
 import { keysInMemoryMax } from "../latest/key-index.ts";
 import type { TableTopic } from "../table/table-metadata.ts";
@@ -30,6 +30,8 @@ export interface TablesOptions {
   readonly versionsOf: (table: string) => TableVersions;
   readonly values: ValueReader;
   readonly commitIntervalMs: number;
+  /** The node's log directories, which fill while retention waits for a table. */
+  readonly logDirectories?: readonly string[];
   /** Called with the offsets below which the table has all records of the topic, by partition. */
   readonly committed: (topic: TableTopic, offsets: ReadonlyMap<number, number>) => void;
 }
@@ -55,6 +57,7 @@ const lagMax = 50_000;
 export class Tables {
   readonly #options: TablesOptions;
   readonly #logger: Logger;
+  readonly #disks: DiskTimeLeft;
   /** By topic: two topics can name the same table, which belongs to one of them. */
   #kept: ReadonlyMap<string, Kept> = new Map();
   #timer: Timer | undefined;
@@ -64,6 +67,12 @@ export class Tables {
   constructor(options: TablesOptions) {
     this.#options = options;
     this.#logger = options.world.logger.child("Tables");
+    this.#disks = new DiskTimeLeft({
+      world: options.world,
+      logger: this.#logger,
+      directories: () => options.logDirectories ?? [],
+      trouble: "Retention waits for a table that cannot be written",
+    });
     this.#check();
   }
 
@@ -160,7 +169,7 @@ export class Tables {
     await kept.writer.replace();
     kept.problem = undefined;
     void this.#catchUp(kept);
-    return stateOf(kept);
+    return this.#stateOf(kept);
   }
 
   writerOf(name: string): TableWriter {
@@ -185,14 +194,21 @@ export class Tables {
   async states(rights: Pick<CatalogRights, "readable">): Promise<readonly TableState[]> {
     const readable = await this.#readable(rights);
     return Promise.all(
-      readable.toSorted((a, b) => (a.table.name < b.table.name ? -1 : 1)).map((each) => stateOf(each)),
+      readable.toSorted((a, b) => (a.table.name < b.table.name ? -1 : 1)).map((each) => this.#stateOf(each)),
     );
   }
 
   /** Returns undefined if the topic is no table. */
   async state(topic: string): Promise<TableState | undefined> {
     const kept = this.#kept.get(topic);
-    return kept && stateOf(kept);
+    return kept && this.#stateOf(kept);
+  }
+
+  async #stateOf(kept: Kept): Promise<TableState> {
+    const state = await stateOf(kept);
+    const { forecast } = this.#disks;
+    if (state.problem === null || !state.lag || forecast === undefined) return state;
+    return { ...state, problem: `${state.problem.replace(/\.$/, "")}. Retention waits for the table: ${forecast}.` };
   }
 
   /** Never rejects: the reason is kept for `samsa tables`, and logged when it changes. */
@@ -233,6 +249,7 @@ export class Tables {
         this.#busy--;
       });
     }
+    void this.#disks.check({ hasTrouble: [...this.#kept.values()].some(({ problem }) => (problem?.times ?? 0) > 1) });
     this.#timer = this.#options.world.clock.setTimer(checkIntervalMs, () => this.#check());
   }
 

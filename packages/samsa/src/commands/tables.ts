@@ -9,6 +9,7 @@ interface ServeOptions {
   readonly catalog?: string;
   readonly registry?: string;
   readonly ownRegistry?: true;
+  readonly logDirectories: readonly string[];
 }
 
 export function define(command: Command, terminal: Terminal): void {
@@ -16,6 +17,7 @@ export function define(command: Command, terminal: Terminal): void {
     .command("serve", { hidden: true })
     .argument("<place>", "the folder, the bucket or the catalog")
     .argument("<milliseconds>", "between two commits")
+    .option("--log-directories <paths...>", "of the node", [])
     .option("--registry <url>", "the schema registry")
     .option("--own-registry", "it is beside the same node")
     .option("--catalog <json>", "the settings of the catalog, if the place is one")

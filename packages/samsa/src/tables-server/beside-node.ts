@@ -1,7 +1,7 @@
 /** Runs the server of a node's tables in a separate process, from the moment when a topic is a table. */
 import type { ChildProcess } from "node:child_process";
 import type { Node, TopicTable } from "@samsa/broker";
-import type { BrokerConfig } from "@samsa/metadata/configuration";
+import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
 import { type BesideNodeOptions, runBesideNode } from "../server-setup/run-beside-node.ts";
 import { type TablesSettings, tablesHostKey } from "../settings/own-keys.ts";
 import type { TopicsMessage, WrittenMessage } from "./messages.ts";
@@ -21,6 +21,7 @@ export function runTablesBesideNode(
 ): () => Promise<void> {
   const { host, port, place, catalog, commitIntervalMs } = settings;
   const catalogArgs = catalog === undefined ? [] : ["--catalog", JSON.stringify(catalog)];
+  const directoryArgs = logDirectories(config).map((directory) => `--log-directories=${directory}`);
   const registryArgs =
     registry !== undefined
       ? ["--registry", registry, "--own-registry"]
@@ -44,7 +45,7 @@ export function runTablesBesideNode(
         remedy: "set samsa.tables.port=-1, which writes the tables without a catalog",
       },
       name: "server of the tables",
-      args: ["tables", "serve", place, String(commitIntervalMs), ...registryArgs, ...catalogArgs],
+      args: ["tables", "serve", place, String(commitIntervalMs), ...registryArgs, ...catalogArgs, ...directoryArgs],
       log,
       world,
       begun(begun) {

@@ -26,6 +26,7 @@ export interface RunTablesOptions extends LogOptions {
   /** If the place is a catalog. */
   readonly catalog?: CatalogSettings;
   readonly commitIntervalMs: number;
+  readonly logDirectories: readonly string[];
   /** The URL of the schema registry. */
   readonly registry?: string;
   /** The registry is beside the same node. */
@@ -58,6 +59,7 @@ export async function runTables(options: RunTablesOptions): Promise<void> {
         ? jsonValues
         : registryValues(schemasAt(options.registry, options, { setup, world })),
     commitIntervalMs: options.commitIntervalMs,
+    logDirectories: options.logDirectories,
     committed({ topicId }, offsets) {
       const message: WrittenMessage = { kind: "table written", topicId, offsets };
       process.send?.(message, undefined, undefined, () => {});

@@ -1,9 +1,10 @@
 /**
- * How long the disks of the log directories last. While segments cannot be copied, none is deleted, and the disks fill.
+ * How long the disks of the log directories last. While an object store is away, retention waits, and the disks fill.
  *
  * Invariant: the rate is that of the last ten minutes at most, whoever fills the disk.
  */
-import type { Logger, World } from "@samsa/env";
+import type { Logger } from "./logger.ts";
+import type { World } from "./world.ts";
 
 const windowMs = 600_000;
 
@@ -22,15 +23,17 @@ export interface DiskTimeLeftOptions {
   readonly logger: Logger;
   /** The log directories. */
   readonly directories: () => readonly string[];
-  /** Names the store. */
-  readonly place: string;
+  /** What warnings begin with. */
+  readonly trouble: string;
+  /** Logged when a trouble with a warning is over. */
+  readonly recovery?: string;
 }
 
 export class DiskTimeLeft {
   readonly #options: DiskTimeLeftOptions;
   /** By directory, oldest first. */
   readonly #samples = new Map<string, Sample[]>();
-  /** What the last warning said; undefined while segments are copied. */
+  /** What the last warning said; undefined without a trouble. */
   #warnedSecondsLeft: number | undefined;
 
   constructor(options: DiskTimeLeftOptions) {
@@ -42,21 +45,23 @@ export class DiskTimeLeft {
     return this.#first?.secondsLeft;
   }
 
-  /**
-   * Called regularly. While segments are not copied, warns at once, and whenever half of the remaining time is over.
-   */
-  async check({ areCopiesFailing }: { readonly areCopiesFailing: boolean }): Promise<void> {
-    const { logger, place } = this.#options;
-    await this.#measure();
+  /** For example "the disk of /data is full in 3 hours"; undefined while none is filling. */
+  get forecast(): string | undefined {
     const first = this.#first;
-    if (!areCopiesFailing) {
-      if (this.#warnedSecondsLeft !== undefined) logger.info(`Segments are copied to ${place} again`);
+    return first && `the disk of ${first.directory} is full in ${inWords(first.secondsLeft)}`;
+  }
+
+  /** Called regularly. During a trouble, warns at once, and whenever half of the remaining time is over. */
+  async check({ hasTrouble }: { readonly hasTrouble: boolean }): Promise<void> {
+    const { logger, trouble, recovery } = this.#options;
+    await this.#measure();
+    const { seconds } = this;
+    if (!hasTrouble) {
+      if (this.#warnedSecondsLeft !== undefined && recovery !== undefined) logger.info(recovery);
       this.#warnedSecondsLeft = undefined;
-    } else if (first !== undefined && first.secondsLeft <= (this.#warnedSecondsLeft ?? Number.POSITIVE_INFINITY) / 2) {
-      this.#warnedSecondsLeft = first.secondsLeft;
-      const { directory, secondsLeft } = first;
-      const time = inWords(secondsLeft);
-      logger.warn(`Segments cannot be copied to ${place} and stay here: the disk of ${directory} is full in ${time}`);
+    } else if (seconds !== undefined && seconds <= (this.#warnedSecondsLeft ?? Number.POSITIVE_INFINITY) / 2) {
+      this.#warnedSecondsLeft = seconds;
+      logger.warn(`${trouble}: ${this.forecast}`);
     }
   }
 

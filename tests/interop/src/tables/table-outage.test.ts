@@ -1,0 +1,22 @@
+/** The S3 server of the tables is away while their topic fills the broker's disk. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { TablePlace } from "./table-place.ts";
+
+test("while the store is away, the table says how long the disk will last", { timeout: 240_000 }, async () => {
+  await using place = await TablePlace.open({ "samsa.tables.commit.interval.ms": "200" });
+  const { store, broker, kafka } = place;
+  assert(store !== undefined, "needs SAMSA_TABLE_STORE=bucket");
+  await place.topics("create", "orders", "--table");
+  await store.kill();
+  const producer = kafka.producer();
+  const forecast = /Retention waits for .*: the disk of \S+ is full in \d+ \w+/;
+  while (!forecast.test(broker.daemon.output()) || !forecast.test(await place.tables())) {
+    await producer.send("orders", { value: Buffer.alloc(500_000) });
+    await sleep(50);
+  }
+  await store.start();
+  while ((await place.shown("orders")).lag !== 0);
+  assert.doesNotMatch(await place.tables(), forecast);
+});
