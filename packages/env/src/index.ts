@@ -2,6 +2,5 @@
  * The interfaces to the outside world, and their real implementations. The simulated ones are `@samsa/env/simulated`.
  */
 
-export { DiskTimeLeft } from "./disk-time-left.ts";
 export { createRealWorld } from "./real/world.ts";
 export * from "./seams.ts";

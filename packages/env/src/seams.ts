@@ -4,6 +4,7 @@
 
 export { type BufferPoolOptions, createBufferPool } from "./buffer-pool.ts";
 export type { Clock, Timer } from "./clock.ts";
+export { DiskTimeLeft } from "./disk-time-left.ts";
 export {
   type File,
   type FileLock,

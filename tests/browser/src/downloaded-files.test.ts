@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { kafkaTool } from "@samsa/interop-tests/targets";
+import { courses } from "./courses.ts";
 import { quiet } from "./drive-figure.ts";
 import { openIntroduction, ways } from "./introduction-under-test.ts";
 
@@ -17,12 +18,7 @@ after(() => rmSync(directory, { recursive: true }));
 
 test("Kafka reads the log's files that the page gives out", async () => {
   const page = await introduction.openPage("#segments");
-  const buttons = ["Write three days", "Next", "I do not know", "Write three more", "Write three more"];
-  for (const button of [...buttons, "Next", "I do not know", "Keep the last of each", "Next", "I do not know"]) {
-    await ways.pointer(page, button);
-    await quiet(page);
-  }
-  for (const button of ["Send the reader away", "Next", "Show the files"]) {
+  for (const button of courses.segments?.buttons ?? []) {
     await ways.pointer(page, button);
     await quiet(page);
   }

@@ -72,7 +72,11 @@ test("a share group has its lag, its members, and what became of its records", a
   assert.deepEqual((await row.getByRole("cell").allTextContents()).slice(1, 4), ["share", "1", "205"]);
   await row.getByRole("link", { name: "resizing" }).click();
   await page.getByText("A share group with 1 member").waitFor();
-  const amount = (title: string) => page.locator("dl.shared > div", { hasText: title }).locator("dd").first();
+  const amount = (title: string) =>
+    page
+      .locator("dl.shared > div", { hasText: new RegExp(`^${title}`) })
+      .locator("dd")
+      .first();
   assert.equal(await amount("Archived").textContent(), "1");
   assert.notEqual(await amount("Redelivered").textContent(), "0");
   // Only a Samsa node knows this number.
