@@ -144,6 +144,8 @@ class ClusterScenario {
     const producers = [this.#produce("a"), this.#produce("b"), this.#transact()];
     const protocol = this.#director.random.integer(2) === 0 ? "classic" : "consumer";
     const readers = ["reader-1", "reader-2"].map((host) => this.#consume(host, protocol));
+    // They can fail long before they are awaited.
+    for (const work of [watching, ...producers, ...readers]) work.catch(() => {});
     await this.#strike(admin);
     this.#isWritten = true;
     await this.#within("the producers", Promise.all(producers));
