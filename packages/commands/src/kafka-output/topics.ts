@@ -53,7 +53,7 @@ export function logDirectoryLines(
       brokers: Array.from(brokers, ([broker, all]) => ({
         broker,
         logDirs: all.map(({ path, replicas }) => ({
-          partitions: replicas.map(({ topic, partition, sizeInBytes, offsetLag, isFuture }) => ({
+          partitions: replicas.toSorted(byPartition).map(({ topic, partition, sizeInBytes, offsetLag, isFuture }) => ({
             partition: `${topic}-${partition}`,
             size: sizeInBytes,
             offsetLag,
@@ -66,4 +66,8 @@ export function logDirectoryLines(
       version: 1,
     }),
   ]);
+}
+
+function byPartition(one: TopicPartition, other: TopicPartition): number {
+  return one.topic === other.topic ? one.partition - other.partition : one.topic < other.topic ? -1 : 1;
 }

@@ -68,6 +68,11 @@ test("a user logs in with her password, and may do what she is allowed to", asyn
   assert.equal(gone?.error?.code, "RESOURCE_NOT_FOUND");
   assert.equal(await refusal("guessed"), "SASL_AUTHENTICATION_FAILED");
   assert.equal(await refusal("pass,word=ж"), "TOPIC_AUTHORIZATION_FAILED");
+  await using hers = new Kafka({
+    brokers: node.addresses.SASL_PLAINTEXT,
+    sasl: { mechanism: "SCRAM-SHA-512", username: "mia", password: "pass,word=ж" },
+  });
+  await assert.rejects(hers.admin().users.describe(), { code: "CLUSTER_AUTHORIZATION_FAILED" });
 
   const allowed = {
     resourceType: "TOPIC",

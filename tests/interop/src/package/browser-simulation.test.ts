@@ -63,7 +63,8 @@ test("the whole broker is in the bundle, and nothing of Node's", () => {
   }
   assert.deepEqual(
     bundle.inputs.filter((path) => path.includes("/real/") || path.includes("-native.ts")),
-    [],
+    // It uses only what browsers have, too.
+    ["packages/env/src/real/web-socket.ts"],
   );
 });
 

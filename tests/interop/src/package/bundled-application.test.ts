@@ -82,7 +82,7 @@ before(async () => {
     "client.js": client,
     "streams.js": streams,
     "webpack.cjs": webpackConfiguration,
-    "index.html": '<script type="module" src="./client.js"></script>',
+    "index.html": '<script type="module" src="./streams.js"></script>',
     "app/layout.js": "export default ({ children }) => <html><body>{children}</body></html>;",
     "app/page.js": "export default () => <p>hello</p>;",
     "app/api/sql/route.js": sqlRoute,
@@ -156,7 +156,7 @@ test("by Next, with a route that asks SQL", async () => {
   await run("npx", ["next", "build"], { cwd: project, env, timeoutMs: installMsMax });
 });
 
-test("a page for browsers is not built, because the client needs Node", async () => {
+test("a page for browsers is not built with streams, which need Node", async () => {
   const { stdout, stderr } = await run("npx", ["vite", "build"], { cwd: project, exitCodes: [1] });
-  assert.match(stdout.toString() + stderr, /"Kafka" is not exported by .*samsa\/dist\/needs-node\.js/);
+  assert.match(stdout.toString() + stderr, /"\w+" is not exported by .*samsa\/dist\/needs-node\.js/);
 });

@@ -74,8 +74,8 @@ for (const { name, program, add, again, node } of managers) {
   });
 }
 
-/** 23 MB on Linux; LMDB's package with all its binaries would add 13 MB. */
-const installedKilobytesMax = 25_000;
+/** 33 MB on Linux; LMDB's package with all its binaries would add 13 MB. */
+const installedKilobytesMax = 35_000;
 
 test("it takes little of the disk", async () => {
   const { stdout } = await run("du", ["-sk", "--apparent-size", "node_modules"], { cwd: join(place, "npm") });

@@ -63,7 +63,8 @@ export class UsersAdmin {
       target: "any",
       api: describeApi,
       deadline: this.#requests.deadline(options),
-      message: () => ({ users: names?.map((name) => ({ name })) ?? null }),
+      // Both null and an empty list stand for all users, but Apache Kafka fails to send a refusal for null.
+      message: () => ({ users: (names ?? []).map((name) => ({ name })) }),
       check: ({ errorCode, errorMessage }) => checkCode(errorCode, "DescribeUserScramCredentials", errorMessage),
     });
     const inOrder =
