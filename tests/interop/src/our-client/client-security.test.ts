@@ -96,7 +96,7 @@ describe("who is not let in hears why", () => {
     test(`a wrong password by ${mechanism}`, () =>
       isRefused(
         { brokers: node.addresses.SASL_PLAINTEXT, sasl: { mechanism, ...user, password: "guessed" } },
-        new RegExp(`^the login by ${mechanism} to 127.0.0.1:\\d+ was refused`),
+        new RegExp(`^authentication with ${mechanism} at 127.0.0.1:\\d+ failed with SASL_AUTHENTICATION_FAILED`),
       ));
   }
   test("a token that has run out", () =>
@@ -115,5 +115,8 @@ describe("who is not let in hears why", () => {
   test("no certificate where one is asked for", () =>
     isRefused({ brokers: node.addresses.SSL, tls: { ca: node.ca } }, /127.0.0.1:\d+.*certificate/));
   test("no login where one is asked for", () =>
-    isRefused({ brokers: node.addresses.SASL_PLAINTEXT, timeoutMs: 1000 }, /127.0.0.1:\d+.*login/));
+    isRefused(
+      { brokers: node.addresses.SASL_PLAINTEXT, timeoutMs: 1000 },
+      /127.0.0.1:\d+.*does it require authentication/,
+    ));
 });
