@@ -8,7 +8,7 @@ import { createTopics } from "@samsa/interop-tests/admin";
 import { paths } from "@samsa/interop-tests/install";
 import { type Daemon, startDaemon } from "@samsa/interop-tests/processes";
 import type { BrokerKind, NodeSetup } from "@samsa/interop-tests/targets";
-import { cpuSecondsOf } from "./cpu.ts";
+import { cpuSecondsOf, type MemoryField, memoryMbOf } from "./cpu.ts";
 import { produceUntilAcknowledged } from "./raw-load.ts";
 
 const root = join(import.meta.dirname, "..", "..");
@@ -75,9 +75,8 @@ export class Broker {
     return [result, delay];
   }
 
-  memoryMb(field: "VmRSS" | "VmHWM" | "RssAnon"): number {
-    const match = new RegExp(`${field}:\\s+(\\d+) kB`).exec(readFileSync(`/proc/${this.pid}/status`, "utf8"));
-    return Number(match?.[1] ?? Number.NaN) / 1024;
+  memoryMb(field: MemoryField): number {
+    return memoryMbOf(this.pid, field);
   }
 
   /** Resolves when a produce to the partition is acknowledged; creates the topic if it is missing. */

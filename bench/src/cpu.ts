@@ -1,4 +1,4 @@
-/** The CPU time of a process as reported by Linux, in ticks of a hundredth of a second. */
+/** The CPU time and the memory of a process as reported by Linux. The time has ticks of a hundredth of a second. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
@@ -10,4 +10,11 @@ export function cpuSecondsOf(pid: number): number {
     .replace(/^.*\) /, "")
     .split(" ");
   return (Number(fields[11]) + Number(fields[12])) / clockTicksPerSecond;
+}
+
+export type MemoryField = "VmRSS" | "VmHWM" | "RssAnon";
+
+export function memoryMbOf(pid: number, field: MemoryField): number {
+  const match = new RegExp(`${field}:\\s+(\\d+) kB`).exec(readFileSync(`/proc/${pid}/status`, "utf8"));
+  return Number(match?.[1] ?? Number.NaN) / 1024;
 }

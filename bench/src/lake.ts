@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { startKafkaWorker } from "@samsa/interop-tests/connect-workers";
 import { install, paths } from "@samsa/interop-tests/install";
 import { TablePlace } from "@samsa/interop-tests/table-place";
-import { cpuSecondsOf } from "./cpu.ts";
+import { cpuSecondsOf, memoryMbOf } from "./cpu.ts";
 import { median } from "./report.ts";
 
 /** The first round is a warm-up. */
@@ -56,9 +56,9 @@ async function measure(place: TablePlace, writer: Writer, { rounds, records }: (
       while ((await writer.rows()) < (round + 1) * records) await sleep(100);
       const each = used();
       if (writer.merges) await untilIdle(writer.pid);
-      const memory = /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${writer.pid}/status`, "utf8"))?.[1];
+      const memoryMb = Math.round(memoryMbOf(writer.pid, "VmHWM"));
       const figures = `${each.toFixed(1)} CPU-µs a record, ${used().toFixed(1)} until it is idle`;
-      console.log(`${writer.name}, round ${round}: ${figures}; peak memory ${Math.round(Number(memory) / 1024)} MB`);
+      console.log(`${writer.name}, round ${round}: ${figures}; peak memory ${memoryMb} MB`);
       if (round === 0) continue;
       written.push(each);
       merged.push(used());

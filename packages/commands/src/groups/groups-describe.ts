@@ -2,6 +2,7 @@
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
 import { assignment } from "../cluster-command/partition-names.ts";
 import { groupMembers, groupPositions, groupState } from "../kafka-output/groups.ts";
+import { byPartition } from "../terminal/by-partition.ts";
 import { type OutputOptions, print, printErrors, unlessRefused } from "../terminal/output.ts";
 import { readableDuration } from "../terminal/readable.ts";
 import { table, unknown } from "../terminal/table.ts";
@@ -135,17 +136,15 @@ async function positionsOf(admin: Admin, { groupId, members }: Group): Promise<P
       const none = { topic, partition, offset: null, leaderEpoch: -1, endOffset, lag: null, waitingMs: null };
       return error === undefined ? none : { ...none, error };
     });
-  return [...offsets, ...unread]
-    .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
-    .map((position) => {
-      const member = owners.find(isSame(position))?.member;
-      const reader = {
-        memberId: member?.memberId ?? null,
-        host: member?.host ?? null,
-        clientId: member?.clientId ?? null,
-      };
-      return { group: groupId, ...position, ...reader };
-    });
+  return [...offsets, ...unread].toSorted(byPartition).map((position) => {
+    const member = owners.find(isSame(position))?.member;
+    const reader = {
+      memberId: member?.memberId ?? null,
+      host: member?.host ?? null,
+      clientId: member?.clientId ?? null,
+    };
+    return { group: groupId, ...position, ...reader };
+  });
 }
 
 /** A group that could not be described, for the JSON output. */

@@ -1,5 +1,6 @@
 /** The output formats of kafka-topics.sh, kafka-get-offsets.sh and kafka-log-dirs.sh. */
 import type { Admin, TopicPartition } from "@samsa/client";
+import { byPartition } from "../terminal/by-partition.ts";
 import { lines } from "./kafka-lines.ts";
 
 interface DescribedTopic {
@@ -66,8 +67,4 @@ export function logDirectoryLines(
       version: 1,
     }),
   ]);
-}
-
-function byPartition(one: TopicPartition, other: TopicPartition): number {
-  return one.topic === other.topic ? one.partition - other.partition : one.topic < other.topic ? -1 : 1;
 }

@@ -21,6 +21,7 @@ import { showChanges } from "../reassignment/show-changes.ts";
 import { nameOf } from "../reassignment/sizes.ts";
 import { type Change, removeThrottles, setMoveThrottles, setThrottles } from "../reassignment/throttle.ts";
 import { isWanted, partitionsOf, type WantedOptions, wantedChanges } from "../reassignment/wanted.ts";
+import { byPartition } from "../terminal/by-partition.ts";
 import { confirmed } from "../terminal/confirm.ts";
 import { print, succeeded } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
@@ -95,7 +96,7 @@ export function define(command: Command, terminal: Terminal): void {
 async function list({ terminal, admin, options }: Run): Promise<void> {
   if (options.topics !== undefined)
     throw new StartError("Specify a change: --brokers, --replication-factor, --balance or --remove-broker.");
-  const found = (await admin.partitions.reassignments()).toSorted(byName);
+  const found = (await admin.partitions.reassignments()).toSorted(byPartition);
   const ids = (brokers: readonly number[]) => (brokers.length === 0 ? "-" : brokers.join());
   print(terminal, options, found, () =>
     table(found, {
@@ -300,8 +301,4 @@ async function clear({ terminal, admin, options }: Run): Promise<void> {
 
 function counted(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? "" : "s"}`;
-}
-
-function byName(a: { topic: string; partition: number }, b: { topic: string; partition: number }): number {
-  return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
 }
