@@ -215,6 +215,12 @@ export class PartitionLog {
     else this.#state.holds.set(holder, offset);
   }
 
+  /** Records from this offset on must stay in the log, in its files or in remote storage. Infinite without a hold. */
+  get heldFrom(): number {
+    const others = [...this.#state.holds].filter(([holder]) => holder !== remoteStorageHolder);
+    return Math.min(...others.map(([, offset]) => offset));
+  }
+
   /** Returns the number and the size of the closed segments that start at or above `offset`. */
   closedFrom(offset: number): { readonly segments: number; readonly sizeInBytes: number } {
     const { all } = this.#state.segments;

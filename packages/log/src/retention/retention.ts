@@ -1,6 +1,6 @@
 /**
  * Selects the segments that a partition's retention removes: those below the log start offset, and with the delete
- * policy those over the configured size or age. A tiered log has limits of its own for its files.
+ * policy those over the configured size or age. A tiered log has limits of its own for its files, with any policy.
  *
  * Invariants: only the oldest segments are removed, in order, and none that reaches above the high watermark; an empty
  * active segment is kept.
@@ -23,7 +23,8 @@ export function expiredSegments(state: PartitionState, nowMs: number): Expired {
     if (!isReplicated(state, count)) break;
     count++;
   }
-  if (!config.cleanupDelete) return { deletable: count, isAll: false };
+  // Deleting the files of copied segments loses no records, so it does not depend on the policy.
+  if (!config.cleanupDelete && !isCopied) return { deletable: count, isAll: false };
   const below = count;
   const bytesMax = isCopied ? config.localRetentionBytes : config.retentionBytes;
   const ageMsMax = isCopied ? config.localRetentionMs : config.retentionMs;

@@ -176,9 +176,13 @@ async function raiseStart({ world }: UpkeepOptions, partition: RemotePartition):
   if (startOffset > log.logStartOffset) await log.incrementLogStartOffset(startOffset);
 }
 
-/** Returns the end offset (exclusive) of the oldest segments that are over `retention.ms` or `retention.bytes`. */
+/**
+ * Returns the end offset (exclusive) of the oldest segments that are over `retention.ms` or `retention.bytes`, and that
+ * nobody holds.
+ */
 async function expiredUpTo({ log, remote }: RemotePartition, nowMs: number): Promise<number> {
-  const { retentionBytes, retentionMs } = log.config;
+  const { cleanupDelete, retentionBytes, retentionMs } = log.config;
+  if (!cleanupDelete) return 0;
   const segments = remote.readable(log);
   let excess = Number.NEGATIVE_INFINITY;
   if (retentionBytes !== Number.POSITIVE_INFINITY) {
@@ -187,10 +191,11 @@ async function expiredUpTo({ log, remote }: RemotePartition, nowMs: number): Pro
     const all = [...segments, ...uncopied];
     excess = all.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, -retentionBytes);
   }
+  const { heldFrom } = log;
   let expired = 0;
   for (const { endOffset, maxTimestamp, sizeInBytes } of segments) {
     const isOld = nowMs - Number(maxTimestamp) > retentionMs;
-    if (!isOld && excess < sizeInBytes) break;
+    if (endOffset >= heldFrom || (!isOld && excess < sizeInBytes)) break;
     excess -= sizeInBytes;
     expired = endOffset + 1;
   }
