@@ -10,9 +10,9 @@ export function stateOf({ status: { connector, tasks } }: ListedConnector): stri
 /** How long the oldest record waits that is not written yet. Returns undefined if the worker does not know. */
 export function waitingMsOf({ progress }: ListedConnector, nowMs: number): number | undefined {
   if (progress === undefined) return undefined;
-  const { behind_ms: waitingMs, behind_bytes: bytes, newest_change_ms: newestMs } = progress;
+  const { behind_ms: waitingMs, behind_records: records, behind_bytes: bytes, newest_change_ms: newestMs } = progress;
   if (waitingMs !== null) return waitingMs;
-  if (bytes === 0) return 0;
+  if ((records ?? bytes) === 0) return 0;
   return newestMs === null ? undefined : Math.max(0, nowMs - newestMs);
 }
 

@@ -17,3 +17,11 @@ test("the workers of each connector are listed, unless there is only one", () =>
   assert.match(lines[2] ?? "", /1 {2}b:8083$/);
   assert.doesNotMatch(connectorTable([connector("files", "b:8083")], 0), /8083/);
 });
+
+test("an unknown lag is shown as unknown", () => {
+  const unknown = { behind_records: null, behind_bytes: null, behind_ms: null, newest_change_ms: null };
+  const shown = (known: object): string =>
+    connectorTable([{ ...connector("rows", "a:8083"), progress: { records: 5, skipped: 1, ...unknown, ...known } }], 0);
+  assert.match(shown({}), /5 +1 +unknown +-$/m);
+  assert.match(shown({ behind_records: 0 }), /5 +1 +0 /);
+});

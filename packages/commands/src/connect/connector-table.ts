@@ -30,7 +30,7 @@ function progressColumns(nowMs: number): Columns<ListedConnector> {
     BEHIND: ({ progress }) => {
       if (progress === undefined) return "-";
       if (progress.behind_records !== null) return progress.behind_records;
-      return progress.behind_bytes === null ? "-" : readableSize(progress.behind_bytes);
+      return progress.behind_bytes === null ? "unknown" : readableSize(progress.behind_bytes);
     },
     AGE: (connector) => {
       const waitingMs = waitingMsOf(connector, nowMs);

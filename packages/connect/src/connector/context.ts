@@ -70,12 +70,16 @@ export interface SinkContext<Definitions extends SettingDefinitions> extends Con
 /** Stored in Kafka as text, so without secrets. */
 export type TaskSettings = Readonly<Record<string, string>>;
 
+/** A missing field keeps its last value. */
 export interface SourceLag {
-  readonly behindRecords?: number;
-  /** Such as bytes of a database's log. */
-  readonly behindBytes?: number;
+  /** Records that are not yielded yet; null if that is unknown. */
+  readonly behindRecords?: number | null;
+  /** Such as bytes of a database's log; null if that is unknown. */
+  readonly behindBytes?: number | null;
   /** When the newest change that was read happened at the source. */
   readonly newestChangeMs?: number;
+  /** Why some records are not delivered although the task runs, and what to do. The status shows it until it is null. */
+  readonly problem?: string | null;
 }
 
 export interface SourceContext<Definitions extends SettingDefinitions> extends ConnectorContext<Definitions> {

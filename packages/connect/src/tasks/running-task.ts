@@ -66,11 +66,17 @@ export class RunningTask {
     while (!signal.aborted) {
       const sinceMs = clock.monotonicMs();
       let isReported = false;
+      let trace: string | undefined;
       const worked = (): void => {
         if (isReported || signal.aborted) return;
         isReported = true;
         this.#hasFailed = false;
-        report("RUNNING", undefined);
+        report("RUNNING", trace);
+      };
+      const problem = (reason: string | undefined): void => {
+        if (reason === trace) return;
+        trace = reason;
+        if (isReported && !signal.aborted) report("RUNNING", trace);
       };
       // After a failure it must first show that it works, or not fail for a while.
       let trial: Timer | undefined;
@@ -79,7 +85,7 @@ export class RunningTask {
         else worked();
       };
       try {
-        await run(signal, { started, worked });
+        await run(signal, { started, worked, problem });
         return;
       } catch (error) {
         trial?.cancel();

@@ -179,9 +179,6 @@ class SinkTask {
         await this.#write(converted);
         progress.worked();
         counts.newestMs = batch.at(-1)?.timestamp;
-        const lag = consumer.lag().reduce((sum, { records }) => sum + (records || 0), 0);
-        // The records of this batch count as finished only when the next one is asked for.
-        counts.behindRecords = Math.max(0, lag - batch.length);
       }
     } finally {
       await this.#deadLetters?.close();

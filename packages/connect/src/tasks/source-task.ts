@@ -13,6 +13,7 @@ import type { Offsets, StoredOffset } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecords, type Stage, withoutData } from "./bad-records.ts";
 import { isRefusal, type RecordForTopic, refusedAmong } from "./refused-records.ts";
+import { ReportedLag } from "./source-lag.ts";
 import { aborted, connectorContext, endMsMax, type TaskContext } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
 
@@ -85,6 +86,7 @@ class SourceTask {
   readonly #producer: Producer<Bytes, Bytes>;
   readonly #topics: KnownTopics;
   readonly #bad: BadRecords;
+  readonly #lag: ReportedLag;
   #waiting: SourceBatch[] = [];
   #waitingRecords = 0;
   #hasEnded = false;
@@ -101,6 +103,7 @@ class SourceTask {
       replicationFactor: framework["topic.creation.default.replication.factor"],
     });
     this.#bad = new BadRecords(context);
+    this.#lag = new ReportedLag(context.counts);
   }
 
   async run(): Promise<void> {
@@ -116,6 +119,7 @@ class SourceTask {
       await Promise.race([this.#commitAll(ending.signal), reading.then(() => aborted(ending.signal))]);
     } finally {
       signal.removeEventListener("abort", stop);
+      this.#lag.end();
       ending.abort();
       this.#wake();
       await this.#ended(reading);
@@ -134,7 +138,7 @@ class SourceTask {
   }
 
   async #read(signal: AbortSignal): Promise<void> {
-    const { connectorName, counts } = this.#context;
+    const { connectorName, progress } = this.#context;
     const { connector, storage } = this.#options;
     const offsetOf = (partition: SourcePartition) => storage.offsets.get(connectorName, partition);
     const batches = connector.read({
@@ -145,16 +149,16 @@ class SourceTask {
       onCommitted: (committed) => {
         this.#committed = committed;
       },
-      report: ({ behindRecords, behindBytes, newestChangeMs }) => {
-        if (behindRecords !== undefined) counts.behindRecords = behindRecords;
-        if (behindBytes !== undefined) counts.behindBytes = behindBytes;
-        if (newestChangeMs !== undefined) counts.newestMs = newestChangeMs;
+      report: (lag) => {
+        this.#lag.report(lag);
+        if (lag.problem !== undefined && !signal.aborted) progress.problem(lag.problem ?? undefined);
       },
     });
     for await (const batch of batches) {
       if (signal.aborted) return;
       this.#waiting.push(batch);
       this.#waitingRecords += batch.records.length;
+      this.#lag.setUncommitted(this.#waitingRecords);
       this.#wake();
       while (this.#waitingRecords >= waitingRecordsMax && !signal.aborted) await this.#next();
     }
@@ -185,6 +189,7 @@ class SourceTask {
       this.#waiting = [];
       await this.#commit(batches);
       this.#waitingRecords -= batches.reduce((sum, { records }) => sum + records.length, 0);
+      this.#lag.setUncommitted(this.#waitingRecords);
       this.#wake();
     }
   }

@@ -13,6 +13,8 @@ export interface TaskProgress {
   readonly started: () => void;
   /** The task has done a part of its work. */
   readonly worked: () => void;
+  /** The task runs, but cannot deliver some records. Undefined clears the problem. */
+  readonly problem: (reason: string | undefined) => void;
 }
 
 export interface TaskCounts {
@@ -20,6 +22,7 @@ export interface TaskCounts {
   records: number;
   /** Records that are left out because of their data. */
   skipped: number;
+  /** The lag of a source; undefined if it is unknown. */
   behindRecords: number | undefined;
   behindBytes: number | undefined;
   /** When the newest record that is written was made. */

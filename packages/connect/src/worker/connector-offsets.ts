@@ -4,6 +4,7 @@ import { ConnectError } from "../connect-error.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
 import { type JsonObject, objectIn } from "../storage/json-objects.ts";
 import type { Storage } from "../storage/storage.ts";
+import { type SinkLag, sinkLag } from "./sink-lag.ts";
 
 export interface OffsetEntry {
   readonly partition: JsonObject;
@@ -35,18 +36,9 @@ export class ConnectorOffsets {
     }));
   }
 
-  /** How far a sink is behind: records, and how long the oldest of them waits. */
-  async behind({
-    name,
-    config,
-  }: ConfiguredConnector): Promise<{ readonly records: number; readonly waitingMs: number }> {
-    const committed = await this.#committed(groupOf(name, config));
-    const late = committed.filter(({ lag = 0 }) => lag > 0);
-    const waiting = late.length === 0 ? [] : await this.#kafka.admin().groups.waitingMs(late);
-    return {
-      records: late.reduce((sum, { lag = 0 }) => sum + lag, 0),
-      waitingMs: Math.max(0, ...waiting.map(({ waitingMs = 0 }) => waitingMs)),
-    };
+  /** Rejects if the lag of the sink is unknown. */
+  behind({ name, config }: ConfiguredConnector): Promise<SinkLag> {
+    return sinkLag(this.#kafka, groupOf(name, config), config);
   }
 
   /** The connector must be stopped. `entries`: undefined resets everything. */

@@ -51,18 +51,22 @@ export async function countsOfAll({ worker, look }: ConnectCall): Promise<(name:
 
 /** How much each connector has done, and how far behind it is. Kafka Connect has no such answer. */
 export async function progressOf(worker: Worker, name: string, counts: Counts) {
-  const { config } = worker.connector(name);
-  const sum = (values: readonly (number | undefined)[]) =>
-    values.some((value) => value !== undefined) ? values.reduce<number>((all, value) => all + (value ?? 0), 0) : null;
+  const { config, tasks } = worker.connector(name);
+  const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
+  // The lag is unknown unless every task runs and knows its own.
+  const lag = (values: readonly (number | undefined)[]): number | null => {
+    const known = values.filter((value) => value !== undefined);
+    return known.length > 0 && known.length === tasks.length && known.length === values.length ? sum(known) : null;
+  };
   const newest = counts.flatMap(({ newestMs }) => newestMs ?? []);
   const isSink = typeOf(worker, config["connector.class"]) === "sink";
   // One group that cannot be described must not hide the other connectors.
   const behind = isSink ? await worker.offsets.behind(worker.connector(name)).catch(() => undefined) : undefined;
   return {
-    records: sum(counts.map(({ records }) => records)) ?? 0,
-    skipped: sum(counts.map(({ skipped }) => skipped)) ?? 0,
-    behind_records: behind?.records ?? sum(counts.map(({ behindRecords }) => behindRecords)),
-    behind_bytes: sum(counts.map(({ behindBytes }) => behindBytes)),
+    records: sum(counts.map(({ records }) => records)),
+    skipped: sum(counts.map(({ skipped }) => skipped)),
+    behind_records: behind?.records ?? lag(counts.map(({ behindRecords }) => behindRecords)),
+    behind_bytes: lag(counts.map(({ behindBytes }) => behindBytes)),
     behind_ms: behind?.waitingMs ?? null,
     newest_change_ms: newest.length === 0 ? null : Math.max(...newest),
   };

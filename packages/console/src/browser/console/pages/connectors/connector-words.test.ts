@@ -21,6 +21,6 @@ test("the lag is in records or bytes, with the age of the oldest", () => {
   assert.equal(lag(1, null, null), "1 record");
   assert.equal(lag(0, null, 0), "nothing");
   assert.equal(lag(null, 2048, 1000), "2 KB, 1 second");
-  assert.equal(lag(null, null, null), "");
+  assert.equal(lag(null, null, null), "unknown");
   assert.equal(lagInWords({ progress: null } as Connector), "");
 });

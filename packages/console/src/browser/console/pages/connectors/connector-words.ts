@@ -19,6 +19,7 @@ export function messagesIn(trace: string): string {
 export function lagInWords({ progress }: Connector): string {
   if (progress === null) return "";
   const { behindRecords, behindBytes, waitingMs } = progress;
+  if (behindRecords === null && behindBytes === null) return "unknown";
   const isNothing = behindRecords === 0 || (behindRecords === null && behindBytes === 0);
   if (isNothing) return "nothing";
   const amount =

@@ -1,0 +1,68 @@
+/** The lag of a connector is exact or unknown, and never 0 while records wait. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { type RunningNode, startNode } from "samsa";
+import { ConfigurationRefused, type SourceLag, sink, source } from "../connector/index.ts";
+import { ReportedLag } from "../tasks/source-lag.ts";
+import { noCounts } from "../tasks/task-context.ts";
+import { openTestWorker, type TestWorker, until } from "../testing/open-worker.ts";
+
+const failure = Promise.withResolvers<never>();
+let report: ((lag: SourceLag) => void) | undefined;
+const connectors = {
+  reporting: source({
+    config: {},
+    async *read(context) {
+      report = context.report;
+      yield await failure.promise;
+    },
+  }),
+  failing: sink({ config: {}, write: () => Promise.reject(new ConfigurationRefused("The target is gone.")) }),
+};
+
+let node: RunningNode;
+let opened: TestWorker;
+before(async () => {
+  node = await startNode();
+  opened = await openTestWorker(node.bootstrapServers, { connectors });
+});
+after(async () => {
+  await opened[Symbol.asyncDispose]();
+  await node.stop();
+});
+
+test("a source's lag includes the records that are read and not committed", () => {
+  const counts = noCounts();
+  const lag = new ReportedLag(counts);
+  lag.setUncommitted(3);
+  assert.equal(counts.behindRecords, undefined);
+  lag.report({ behindBytes: 0 });
+  assert.equal(counts.behindRecords, 3);
+  lag.report({ behindRecords: 4 });
+  assert.equal(counts.behindRecords, 7);
+});
+
+test("a source's problem is in its status until it is cleared, and its lag is unknown after a failure", async () => {
+  const { worker, kafka } = opened;
+  await worker.configure("in", { "connector.class": "reporting" });
+  await until(kafka, () => report !== undefined);
+  const status = () => worker.storage.statuses.tasks("in").get(0);
+  report?.({ behindRecords: 0, problem: "The folder is missing." });
+  await until(kafka, () => status()?.state === "RUNNING" && status()?.trace === "The folder is missing.");
+  report?.({ problem: null });
+  await until(kafka, () => status()?.trace === undefined);
+  assert.equal(worker.counts("in")[0]?.behindRecords, 0);
+  failure.reject(new ConfigurationRefused("The source is gone."));
+  await opened.reaches("in", "FAILED", 0);
+  report?.({ behindRecords: 0 });
+  assert.equal(worker.counts("in")[0]?.behindRecords, undefined);
+});
+
+test("a sink that has committed no offset is behind by all records of its topics", async () => {
+  const { worker, kafka } = opened;
+  await kafka.admin().topics.create([{ name: "rows", partitions: 2 }]);
+  await using producer = kafka.producer();
+  for (const partition of [0, 1, 1]) await producer.send("rows", { value: "1", partition });
+  await worker.configure("out", { "connector.class": "failing", topics: "rows, missing" }, { initialState: "STOPPED" });
+  assert.equal((await worker.offsets.behind(worker.connector("out"))).records, 3);
+});
