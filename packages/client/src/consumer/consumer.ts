@@ -143,16 +143,20 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /**
-   * Yields lists of records of one partition: those that have already been fetched, at most `recordsMax`. All of them
-   * are finished when the loop asks for the next list.
+   * Yields lists of records of one partition: those that have already been fetched, at most `recordsMax`. A list also
+   * ends with the record that reaches `bytesMax`, after decompression. All of them are finished when the loop asks for
+   * the next list.
    */
   batches({
     recordsMax = 500,
+    bytesMax = Number.MAX_SAFE_INTEGER,
   }: {
     readonly recordsMax?: number;
+    readonly bytesMax?: number;
   } = {}): AsyncGenerator<readonly ConsumedRecord<Key, Value>[], void, undefined> {
     checkCount("consumer.batches", "recordsMax", recordsMax);
-    return this.#loops.marked(this.#batches(recordsMax));
+    checkCount("consumer.batches", "bytesMax", bytesMax);
+    return this.#loops.marked(this.#batches(recordsMax, bytesMax));
   }
 
   async *#records(): AsyncGenerator<ConsumedRecord<Key, Value>, void, undefined> {
@@ -176,13 +180,16 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     }
   }
 
-  async *#batches(recordsMax: number): AsyncGenerator<readonly ConsumedRecord<Key, Value>[], void, undefined> {
+  async *#batches(
+    recordsMax: number,
+    bytesMax: number,
+  ): AsyncGenerator<readonly ConsumedRecord<Key, Value>[], void, undefined> {
     await this.#start();
     try {
       for (;;) {
         const first = await this.#ready.next();
         if (first === undefined) return;
-        const taken = [first, ...takeMore(first.state, recordsMax - 1)];
+        const taken = takeMore(first, recordsMax, bytesMax);
         first.progress.join(taken.length);
         const records: ConsumedRecord<Key, Value>[] = [];
         for (const each of taken) {

@@ -30,7 +30,7 @@ export const methodsOfConfigsAdmin: Readonly<Record<"describe" | "list" | "alter
 };
 
 export const methodsOfConsumer: Readonly<Record<"batches" | "run" | "commitOffsets" | "seek" | "pause" | "resume" | "subscribe" | "close", FunctionShape>> = {
-  "batches": {"place":"consumer.batches","parameters":[{"name":"options","shape":{"fields":{"recordsMax?":"number"}},"isOptional":true}],"isPromise":false},
+  "batches": {"place":"consumer.batches","parameters":[{"name":"options","shape":{"fields":{"recordsMax?":"number","bytesMax?":"number"}},"isOptional":true}],"isPromise":false},
   "run": {"place":"consumer.run","parameters":[{"name":"handler","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"concurrency?":"number"}},"isOptional":true}],"isPromise":true},
   "commitOffsets": {"place":"consumer.commitOffsets","parameters":[{"name":"offsets","shape":{"list":{"fields":{"topic":"text","partition":"number","offset":"number","leaderEpoch?":"number","metadata?":"text"}}},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "seek": {"place":"consumer.seek","parameters":[{"name":"to","shape":{"oneOf":[{"fields":{"topic":"text","partition":"number","offset":"number"}},{"fields":{"topic":"text","partition":"number","timestamp":"number"}}]},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},

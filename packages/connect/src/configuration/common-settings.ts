@@ -175,5 +175,6 @@ export const overrides = {
     values: ["none", "gzip", "snappy", "lz4", "zstd"],
     importance: "low",
   },
-  "producer.override.max.request.size": { type: "int", default: 1_048_576, min: 1, importance: "low" },
+  // Higher than Kafka's default, so that the topic's max.message.bytes alone decides.
+  "producer.override.max.request.size": { type: "int", default: 64 * 1024 * 1024, min: 1, importance: "low" },
 } as const satisfies SettingDefinitions;

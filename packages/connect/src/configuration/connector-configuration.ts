@@ -21,6 +21,7 @@ import type { Texts } from "../storage/configurations.ts";
 import type { Transform } from "../transforms/index.ts";
 import { commonSettings, overrides, sinkSettings, sourceSettings } from "./common-settings.ts";
 import { didYouMean } from "./nearest-name.ts";
+import { newTopicSettings } from "./new-topics.ts";
 import { withOwnDefaults } from "./own-defaults.ts";
 import { type ConnectorPlugin, findPlugin, type Plugins } from "./plugins.ts";
 import { type GivenSettings, readSettings } from "./read-settings.ts";
@@ -46,6 +47,8 @@ export interface ConnectorConfiguration {
   readonly own: Settings<SettingDefinitions>;
   readonly converters: Converters;
   readonly transform: Transform;
+  /** The settings of topics that a source creates. */
+  readonly newTopicConfigs: Texts;
   readonly mistakes: readonly SettingMistake[];
   /** Settings that change nothing here, for the log. */
   readonly ignored: readonly string[];
@@ -101,9 +104,11 @@ export async function readConfiguration(
       connector.copiesBytes ? plainConverter : simpleHeaderConverter,
     ),
   };
+  const newTopics = newTopicSettings(plugin.type === "source" ? resolved.texts : {});
   const definitions = {
     ...commonSettings,
     ...ofType,
+    ...newTopics.definitions,
     ...connector.config,
     ...chain.definitions,
     ...used,
@@ -119,6 +124,7 @@ export async function readConfiguration(
     own: own.values,
     converters: made,
     transform: chain.apply,
+    newTopicConfigs: newTopics.configs,
     mistakes: onceEach(mistakes.map(({ setting, message }) => ({ setting, message: resolved.hide(message) }))),
     ignored: others.ignored,
     hide: resolved.hide,

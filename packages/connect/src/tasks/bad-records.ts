@@ -1,8 +1,7 @@
 /** What happens to a record that cannot be processed: the task stops, or the record is left out, with a dead letter. */
-import type { KafkaError } from "@samsa/client";
 import { reasonOf } from "../connect-error.ts";
 import { Unavailable } from "../converters/index.ts";
-import type { RecordForTopic } from "./refused-records.ts";
+import type { RecordForTopic } from "./send-records.ts";
 import { type TaskContext, TaskStopped } from "./task-context.ts";
 
 /** Connect's names for where a record has failed. */
@@ -30,7 +29,7 @@ export interface BadRecord {
 const prefix = "__connect.errors.";
 
 /** For a letter that its topic refuses, too: it says only what it is about. Throws the refusal if it does so already. */
-export function withoutData({ topic, record }: RecordForTopic, refusal: KafkaError): RecordForTopic {
+export function withoutData({ topic, record }: RecordForTopic, refusal: Error): RecordForTopic {
   if (record.key === null && record.value === null) throw refusal;
   const headers = Array.isArray(record.headers) ? record.headers.filter(({ key }) => key.startsWith(prefix)) : [];
   return { topic, record: { ...record, key: null, value: null, headers } };

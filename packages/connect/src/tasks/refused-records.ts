@@ -1,12 +1,8 @@
 /** Finds the records that Kafka refuses because of their data, such as those that are larger than their topic allows. */
-import { KafkaError, type Producer, type RecordToSend } from "@samsa/client";
+import { KafkaError, type Producer } from "@samsa/client";
+import { type RecordForTopic, sendRecords } from "./send-records.ts";
 
 type Bytes = Uint8Array | null;
-
-export interface RecordForTopic {
-  readonly topic: string;
-  readonly record: RecordToSend<Bytes, Bytes>;
-}
 
 /** Everything else may pass, or is a missing permission, which somebody may grant. */
 const refusals: ReadonlySet<string> = new Set([
@@ -20,7 +16,11 @@ const refusals: ReadonlySet<string> = new Set([
 ]);
 
 export function isRefusal(error: unknown): error is KafkaError {
-  return KafkaError.is(error) && refusals.has(error.code);
+  return KafkaError.is(error) && refusals.has(error.code) && !error.retriable;
+}
+
+export function isTooLarge({ code }: KafkaError): boolean {
+  return code === "MESSAGE_TOO_LARGE" || code === "RECORD_LIST_TOO_LARGE";
 }
 
 /** Tries ever smaller parts, in transactions that are aborted. Rejects if something else than the data is wrong. */
@@ -46,7 +46,7 @@ async function refusalOf(
   const triedOnly = new Error("The records were only tried.");
   try {
     await producer.transaction(async (transaction) => {
-      await Promise.all(records.map(({ topic, record }) => transaction.send(topic, record)));
+      await sendRecords(transaction, records);
       throw triedOnly;
     });
   } catch (error) {

@@ -9,7 +9,8 @@ import { RecordRefused } from "../connector/index.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { patternOf } from "../transforms/patterns.ts";
 import { BadRecords, type Stage, withoutData } from "./bad-records.ts";
-import { isRefusal, type RecordForTopic } from "./refused-records.ts";
+import { isRefusal } from "./refused-records.ts";
+import type { RecordForTopic } from "./send-records.ts";
 import { connectorContext, endMsMax, sleep, type TaskContext, unlessAborted } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
 
@@ -25,6 +26,8 @@ const commitMs = 1000;
 /** How often new topics are looked for if `topics.regex` is set. */
 const topicsMs = 30_000;
 const deadLetterBytesMax = 2 ** 30;
+/** A batch for a sink ends with the record that reaches this size, after decompression. */
+export const sinkBatchBytesMax = 4 * 1024 * 1024;
 
 export async function runSink(context: TaskContext, connector: SinkConnector): Promise<void> {
   const { kafka, configuration, connectorName, signal } = context;
@@ -159,14 +162,14 @@ class SinkTask {
     this.#bad = new BadRecords(context);
     const { framework } = context.configuration;
     const replicationFactor = framework["errors.deadletterqueue.topic.replication.factor"];
-    this.#topics = new KnownTopics(context.kafka, { partitions: 1, replicationFactor });
+    this.#topics = new KnownTopics(context.kafka, () => ({ partitions: 1, replicationFactor, configs: {} }));
   }
 
   async run(consumer: Consumer<Buffer | null, Buffer | null>): Promise<void> {
     const { counts, configuration, progress } = this.#context;
     const recordsMax = configuration.framework["consumer.override.max.poll.records"];
     try {
-      for await (const batch of consumer.batches({ recordsMax })) {
+      for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax })) {
         const topicIds = new Map(batch.map(({ topic }) => [topic, topicIdOf(this.#context, topic)]));
         const converted: Converted[] = [];
         for (const consumed of batch) {

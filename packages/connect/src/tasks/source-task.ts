@@ -4,16 +4,17 @@
  * Invariants: records and the offset after them are committed in one transaction; a position is read only after the
  * predecessor is fenced, so nothing is read twice or left out.
  */
-import type { Kafka, KafkaError, Producer, Transaction } from "@samsa/client";
-import type { SourceBatch, SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
+import type { Kafka, Producer } from "@samsa/client";
+import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import { toJsonValue } from "../converters/json-values.ts";
-import { canonicalJson } from "../storage/json-objects.ts";
-import type { Offsets, StoredOffset } from "../storage/offsets.ts";
+import type { Offsets } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecords, type Stage, withoutData } from "./bad-records.ts";
-import { isRefusal, type RecordForTopic, refusedAmong } from "./refused-records.ts";
+import { isRefusal, isTooLarge, refusedAmong } from "./refused-records.ts";
+import { type RecordForTopic, recordBytes, sendRecords } from "./send-records.ts";
 import { ReportedLag } from "./source-lag.ts";
+import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
 import { aborted, connectorContext, endMsMax, type TaskContext } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
 
@@ -53,9 +54,6 @@ interface ToSend extends RecordForTopic {
   readonly given: GivenRecord | undefined;
 }
 
-/** Records that are read while others are being committed. */
-const waitingRecordsMax = 5000;
-
 export async function runSource(context: TaskContext, options: SourceTaskOptions): Promise<void> {
   const { kafka, configuration, signal } = context;
   const { framework } = configuration;
@@ -86,9 +84,8 @@ class SourceTask {
   readonly #producer: Producer<Bytes, Bytes>;
   readonly #topics: KnownTopics;
   readonly #bad: BadRecords;
+  readonly #queue = new SourceQueue();
   readonly #lag: ReportedLag;
-  #waiting: SourceBatch[] = [];
-  #waitingRecords = 0;
   #hasEnded = false;
   #wake = (): void => {};
   #committed: (offset: SourceOffset, partition: SourcePartition) => void = () => {};
@@ -97,11 +94,13 @@ class SourceTask {
     this.#context = context;
     this.#options = options;
     this.#producer = producer;
-    const { framework } = context.configuration;
-    this.#topics = new KnownTopics(context.kafka, {
+    const { framework, newTopicConfigs } = context.configuration;
+    this.#topics = new KnownTopics(context.kafka, (topic) => ({
       partitions: framework["topic.creation.default.partitions"],
       replicationFactor: framework["topic.creation.default.replication.factor"],
-    });
+      // A compacted topic would refuse dead letters without a key, and drop others.
+      configs: topic === framework["errors.deadletterqueue.topic.name"] ? {} : newTopicConfigs,
+    }));
     this.#bad = new BadRecords(context);
     this.#lag = new ReportedLag(context.counts);
   }
@@ -156,11 +155,10 @@ class SourceTask {
     });
     for await (const batch of batches) {
       if (signal.aborted) return;
-      this.#waiting.push(batch);
-      this.#waitingRecords += batch.records.length;
-      this.#lag.setUncommitted(this.#waitingRecords);
+      this.#queue.add(batch);
+      this.#lag.setUncommitted(this.#queue.records);
       this.#wake();
-      while (this.#waitingRecords >= waitingRecordsMax && !signal.aborted) await this.#next();
+      while (this.#queue.isFull && !signal.aborted) await this.#next();
     }
     this.#hasEnded = true;
     this.#wake();
@@ -180,21 +178,20 @@ class SourceTask {
 
   async #commitAll(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      if (this.#waiting.length === 0) {
+      const batches = this.#queue.take();
+      if (batches.length === 0) {
         if (this.#hasEnded) await aborted(signal);
         else await this.#next();
         continue;
       }
-      const batches = this.#waiting;
-      this.#waiting = [];
       await this.#commit(batches);
-      this.#waitingRecords -= batches.reduce((sum, { records }) => sum + records.length, 0);
-      this.#lag.setUncommitted(this.#waitingRecords);
+      this.#queue.release(batches);
+      this.#lag.setUncommitted(this.#queue.records);
       this.#wake();
     }
   }
 
-  async #commit(batches: readonly SourceBatch[]): Promise<void> {
+  async #commit(batches: readonly QueuedBatch[]): Promise<void> {
     const { counts } = this.#context;
     let toSend: ToSend[] = [];
     let skipped = 0;
@@ -205,9 +202,7 @@ class SourceTask {
         else toSend.push(converted);
       }
     }
-    const offsets = new Map(
-      batches.map(({ offset, partition = {} }) => [canonicalJson(partition), { offset, partition }]),
-    );
+    const offsets = new Map(batches.map((batch) => [batch.partitionId, batch]));
     for (;;) {
       toSend = await this.#withTopics(toSend);
       try {
@@ -228,33 +223,26 @@ class SourceTask {
     for (const { offset, partition } of offsets.values()) this.#committed(offset, partition);
   }
 
-  async #send(toSend: readonly ToSend[], offsets: readonly StoredOffset[]): Promise<void> {
+  /** `newest`: the last batch of each source partition. */
+  async #send(toSend: readonly ToSend[], newest: readonly QueuedBatch[]): Promise<void> {
     const { storage } = this.#options;
-    const stored: (() => void)[] = [];
-    await this.#producer.transaction((transaction: Transaction<Bytes, Bytes>) => {
-      for (const { topic, record, given } of toSend) {
-        const delivery = transaction.send(topic, record);
-        const onStored = given?.onStored;
-        if (onStored === undefined) continue;
-        delivery.then(
-          ({ offset }) => stored.push(() => onStored(offset)),
-          () => {},
-        );
-      }
-      for (const { offset, partition } of offsets) {
-        const { key, value } = storage.offsets.record(this.#context.connectorName, partition, offset);
-        transaction.send(storage.topic, { key: Buffer.from(key), value: Buffer.from(JSON.stringify(value)) });
-      }
+    const positions = newest.map(({ partition, offset, offsetJson }): RecordForTopic => {
+      const { key } = storage.offsets.record(this.#context.connectorName, partition, offset);
+      return { topic: storage.topic, record: { key: Buffer.from(key), value: Buffer.from(offsetJson) } };
     });
-    for (const call of stored) call();
+    const offsets = await this.#producer.transaction((transaction) =>
+      sendRecords(transaction, [...toSend, ...positions]),
+    );
+    for (const [index, offset] of offsets.entries()) toSend[index]?.given?.onStored?.(offset);
   }
 
-  /** Creates missing topics. Records for a topic that cannot exist are refused. */
+  /** Creates missing topics. Records are refused if their topic cannot exist, or if they are too large for it. */
   async #withTopics(toSend: ToSend[]): Promise<ToSend[]> {
-    const refused = new Map<ToSend, KafkaError>();
+    const refused = new Map<ToSend, Error>();
     for (const [topic, records] of Map.groupBy(toSend, (each) => each.topic)) {
       try {
         if (await this.#topics.require(topic)) this.#context.usesTopic(topic);
+        for (const [record, error] of await this.#tooLargeAmong(topic, records)) refused.set(record, error);
       } catch (error) {
         if (!isRefusal(error)) throw error;
         for (const record of records) refused.set(record, error);
@@ -263,13 +251,24 @@ class SourceTask {
     return refused.size === 0 ? toSend : this.#withTopics(this.#replaced(toSend, refused));
   }
 
+  /** Avoids aborted transactions, whose records consumers with `read_uncommitted` would get. */
+  async #tooLargeAmong(topic: string, records: readonly ToSend[]): Promise<readonly (readonly [ToSend, Error])[]> {
+    // The topic's limit applies after compression.
+    if (this.#context.configuration.framework["producer.override.compression.type"] !== "none") return [];
+    const largest = records.reduce((bytes, { record }) => Math.max(bytes, recordBytes(record)), 0);
+    const bytesMax = await this.#topics.exceededLimit(topic, largest);
+    if (bytesMax === undefined) return [];
+    return records.filter(({ record }) => recordBytes(record) > bytesMax).map((each) => [each, tooLarge(each)]);
+  }
+
   /** Leaves out refused records, or has their dead letters in their place. */
-  #replaced(toSend: readonly ToSend[], refused: ReadonlyMap<ToSend, KafkaError>): ToSend[] {
+  #replaced(toSend: readonly ToSend[], refused: ReadonlyMap<ToSend, Error>): ToSend[] {
     return toSend.flatMap((each) => {
       const error = refused.get(each);
       if (error === undefined) return [each];
       if (each.given === undefined) return [{ ...withoutData(each, error), given: undefined }];
-      const letter = this.#bad.refuse(badRecord(each.given), "KAFKA_PRODUCE", error);
+      const reason = isRefusal(error) && isTooLarge(error) ? tooLarge(each) : error;
+      const letter = this.#bad.refuse(badRecord(each.given), "KAFKA_PRODUCE", reason);
       return letter === undefined ? [] : [{ ...letter, given: undefined }];
     });
   }
@@ -306,10 +305,12 @@ class SourceTask {
       for (const header of changed.headers)
         headers.push({ key: header.key, value: await converters.header.toBytes(changed.topic, header) });
       stage = "KAFKA_PRODUCE";
-      const size = (key?.length ?? 0) + (value?.length ?? 0);
+      const size = recordBytes({ key, value, headers });
       const sizeMax = framework["producer.override.max.request.size"];
       if (size > sizeMax)
-        throw new Error(`It has ${size} bytes, more than producer.override.max.request.size=${sizeMax}.`);
+        throw new Error(
+          `It has ${size} bytes. Raise producer.override.max.request.size=${sizeMax}, and the topic's max.message.bytes if that is lower.`,
+        );
       const { partition, timestampMs } = changed;
       return {
         topic: changed.topic,
@@ -327,6 +328,14 @@ class SourceTask {
       return letter && { ...letter, given: undefined };
     }
   }
+}
+
+function tooLarge({ topic, record }: RecordForTopic): Error {
+  const size = recordBytes(record);
+  const enough = 2 ** Math.ceil(Math.log2(size + 1024));
+  return new Error(
+    `It has ${size} bytes, more than the topic allows. Raise the limit: samsa configs alter topic ${topic} max.message.bytes=${enough}`,
+  );
 }
 
 /** As readable as it gets: the converters may be what has failed. */

@@ -5,16 +5,21 @@ export interface NewTopics {
   /** -1: the broker's default. */
   readonly partitions: number;
   readonly replicationFactor: number;
+  readonly configs: Readonly<Record<string, string>>;
 }
+
+/** Kafka's default of `max.message.bytes`, without the batch's header. A lower limit is found by sending. */
+const defaultRecordBytesMax = 1024 * 1024;
 
 export class KnownTopics {
   readonly #kafka: Kafka;
-  readonly #settings: NewTopics;
+  readonly #settingsOf: (topic: string) => NewTopics;
   readonly #known = new Set<string>();
+  readonly #recordBytesMax = new Map<string, number>();
 
-  constructor(kafka: Kafka, settings: NewTopics) {
+  constructor(kafka: Kafka, settingsOf: (topic: string) => NewTopics) {
     this.#kafka = kafka;
-    this.#settings = settings;
+    this.#settingsOf = settingsOf;
   }
 
   /** Returns true the first time. Whoever may not create a topic gets the producer's error. */
@@ -23,10 +28,11 @@ export class KnownTopics {
     const { topics } = this.#kafka.admin();
     const [found] = await topics.describe([name]);
     if (found?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") {
-      const { partitions, replicationFactor } = this.#settings;
+      const { partitions, replicationFactor, configs } = this.#settingsOf(name);
       const [created] = await topics.create([
         {
           name,
+          configs,
           ...(partitions > 0 ? { partitions } : {}),
           ...(replicationFactor > 0 ? { replicationFactor } : {}),
         },
@@ -37,5 +43,17 @@ export class KnownTopics {
     }
     this.#known.add(name);
     return true;
+  }
+
+  /** Returns the topic's `max.message.bytes` if a record of this size exceeds it. It is read again before each refusal. */
+  async exceededLimit(name: string, sizeInBytes: number): Promise<number | undefined> {
+    if (sizeInBytes <= (this.#recordBytesMax.get(name) ?? defaultRecordBytesMax)) return undefined;
+    const keys = ["max.message.bytes"];
+    const [found] = await this.#kafka.admin().configs.describe([{ type: "topic", name }], { keys });
+    // Without the permission to read it, the broker's response to the record decides.
+    const value = found?.error === undefined ? found?.configs[0]?.value : undefined;
+    const bytesMax = Number(value ?? Number.POSITIVE_INFINITY);
+    this.#recordBytesMax.set(name, bytesMax);
+    return sizeInBytes > bytesMax ? bytesMax : undefined;
   }
 }

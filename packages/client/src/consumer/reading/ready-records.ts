@@ -99,18 +99,29 @@ function takeFrom(state: PartitionState): Taken | undefined {
   return { state, progress: state.progress, raw };
 }
 
-/** A corrupted record is thrown when it is its turn, after the records before it were processed. */
-export function takeMore(state: PartitionState, countMax: number): Taken[] {
-  const all: Taken[] = [];
+/**
+ * Returns the first record and those that follow it. A corrupted record is thrown when it is its turn, after the
+ * records before it were processed.
+ */
+export function takeMore(first: Taken, countMax: number, bytesMax: number): Taken[] {
+  const { state } = first;
+  const all: Taken[] = [first];
+  let bytes = sizeOf(first.raw);
   try {
-    while (all.length < countMax && state.hasReady) {
+    while (all.length < countMax && bytes < bytesMax && state.hasReady) {
       const taken = takeFrom(state);
-      if (taken !== undefined) all.push(taken);
+      if (taken === undefined) continue;
+      all.push(taken);
+      bytes += sizeOf(taken.raw);
     }
   } catch (error) {
     if (!KafkaError.is(error)) throw error;
   }
   return all;
+}
+
+function sizeOf({ key, value, headers }: RawRecord): number {
+  return (key?.length ?? 0) + (value?.length ?? 0) + (headers === undefined ? 0 : headers.end - headers.headersStart);
 }
 
 export function finish({ progress, raw }: Taken): void {

@@ -1,0 +1,39 @@
+/** Sends any number of records in a transaction, within the producer's memory. */
+import type { RecordToSend, Transaction } from "@samsa/client";
+
+type Bytes = Uint8Array | null;
+
+export interface RecordForTopic {
+  readonly topic: string;
+  readonly record: RecordToSend<Bytes, Bytes>;
+}
+
+/** Less than half of the producer's `bufferBytes`, which is what one partition may use. */
+const unacknowledgedBytesMax = 8 * 1024 * 1024;
+/** The framing of a record in a batch, at most. */
+const overheadBytes = 32;
+
+export function recordBytes({ key, value, headers }: RecordForTopic["record"]): number {
+  let bytes = (key?.length ?? 0) + (value?.length ?? 0);
+  if (Array.isArray(headers)) for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0);
+  return bytes;
+}
+
+/** Resolves with the offsets of the records when all are acknowledged. */
+export async function sendRecords(
+  transaction: Transaction<Bytes, Bytes>,
+  records: readonly RecordForTopic[],
+): Promise<readonly number[]> {
+  const offsets: number[] = [];
+  let deliveries: Promise<{ readonly offset: number }>[] = [];
+  let bytes = 0;
+  for (const [index, { topic, record }] of records.entries()) {
+    deliveries.push(transaction.send(topic, record));
+    bytes += recordBytes(record) + overheadBytes;
+    if (bytes < unacknowledgedBytesMax && index < records.length - 1) continue;
+    for (const { offset } of await Promise.all(deliveries)) offsets.push(offset);
+    deliveries = [];
+    bytes = 0;
+  }
+  return offsets;
+}

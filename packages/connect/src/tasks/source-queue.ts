@@ -1,0 +1,96 @@
+/**
+ * The batches that a source has yielded, until they are committed.
+ *
+ * Invariant: the source is read only while the queue is below its limits, so it holds at most these and one batch.
+ */
+import type { Data, SourceBatch, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
+import { valueBytes } from "../connector/value-bytes.ts";
+import { canonicalJson } from "../storage/json-objects.ts";
+import { TaskStopped } from "./task-context.ts";
+
+const queuedRecordsMax = 5000;
+export const queuedBytesMax = 16 * 1024 * 1024;
+
+export interface QueuedBatch {
+  readonly records: readonly SourceRecord[];
+  readonly partition: SourcePartition;
+  /** The same text for the same partition. */
+  readonly partitionId: string;
+  readonly offset: SourceOffset;
+  /** The offset when it was yielded. The source may change its object afterwards. */
+  readonly offsetJson: string;
+  readonly sizeInBytes: number;
+}
+
+export class SourceQueue {
+  #waiting: QueuedBatch[] = [];
+  #batches = 0;
+  #records = 0;
+  #bytes = 0;
+
+  get records(): number {
+    return this.#records;
+  }
+
+  get isFull(): boolean {
+    // A batch without records needs memory, too.
+    return Math.max(this.#records, this.#batches) >= queuedRecordsMax || this.#bytes >= queuedBytesMax;
+  }
+
+  /** Throws TaskStopped if the batch does not have the documented form. */
+  add({ records, offset, partition = {} }: SourceBatch): void {
+    if (!Array.isArray(records)) throw new TaskStopped("The source must yield { records: […], offset: {…} }.");
+    const offsetJson = jsonOf("offset", offset);
+    const partitionId = jsonOf("partition", partition, canonicalJson);
+    let sizeInBytes = offsetJson.length;
+    for (const { key, value, headers = [] } of records as readonly SourceRecord[]) {
+      sizeInBytes += dataBytes("value", value) + dataBytes("key", key ?? noData);
+      for (const header of headers) sizeInBytes += valueBytes(header.value);
+    }
+    const batch = { records, partition, partitionId, offset, offsetJson, sizeInBytes };
+    this.#waiting.push(batch);
+    this.#count(batch, 1);
+  }
+
+  /** Returns the batches that wait. They count until they are released. */
+  take(): readonly QueuedBatch[] {
+    return this.#waiting.splice(0);
+  }
+
+  release(batches: readonly QueuedBatch[]): void {
+    for (const batch of batches) this.#count(batch, -1);
+  }
+
+  #count({ records, sizeInBytes }: QueuedBatch, sign: 1 | -1): void {
+    this.#batches += sign;
+    this.#records += sign * records.length;
+    this.#bytes += sign * sizeInBytes;
+  }
+}
+
+const noData: Data = { value: null };
+
+/** A value that is not wrapped would be written as null. */
+function dataBytes(field: "key" | "value", data: Data): number {
+  const isObject = typeof data === "object" && data !== null;
+  if (isObject && ("value" in data || isEmptyData(data))) return valueBytes(data.value);
+  throw new TaskStopped(
+    `The source has yielded a record whose ${field} is not wrapped. Write { ${field}: { value: … } }, with an optional schema beside the inner value.`,
+  );
+}
+
+function isEmptyData(data: object): boolean {
+  return Object.getPrototypeOf(data) === Object.prototype && Object.keys(data).every((name) => name === "schema");
+}
+
+function jsonOf(field: string, value: unknown, write: (value: unknown) => string | undefined = JSON.stringify): string {
+  const message = `The source has yielded a batch whose ${field} is not a JSON object. Write a bigint as a string.`;
+  let json: string | undefined;
+  try {
+    json = write(value);
+  } catch (error) {
+    throw new TaskStopped(message, { cause: error });
+  }
+  if (json === undefined) throw new TaskStopped(message);
+  return json;
+}

@@ -1,0 +1,106 @@
+/** The tasks of own connectors: large records, and batches that have the wrong form. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { type RunningNode, startNode } from "samsa";
+import { type SourceBatch, sink, source } from "../connector/index.ts";
+import { openTestWorker, type TestWorker, until } from "../testing/open-worker.ts";
+import { sinkBatchBytesMax } from "./sink-task.ts";
+import { queuedBytesMax } from "./source-queue.ts";
+
+let node: RunningNode;
+before(async () => {
+  node = await startNode();
+});
+after(() => node.stop());
+
+const once = (batch: unknown) =>
+  source({
+    config: { topic: "string" },
+    async *read({ offset }) {
+      if (offset === undefined) yield batch as SourceBatch;
+    },
+  });
+
+/** Resolves with the trace if the task fails before it has written so many records. */
+async function outcomeOf({ worker, kafka }: TestWorker, name: string, count: number): Promise<string | undefined> {
+  const trace = () => worker.storage.statuses.tasks(name).get(0)?.trace;
+  await until(kafka, () => trace() !== undefined || worker.counts(name)[0]?.records === count);
+  return trace();
+}
+
+test("a batch that exceeds the producer's memory is committed, and a sink gets it in batches of limited size", async () => {
+  const value = { value: Buffer.alloc(100_000, "x") };
+  const sizes: number[] = [];
+  const connectors = {
+    pages: once({ records: Array.from({ length: 1200 }, () => ({ value })), offset: {} }),
+    sizes: sink({ config: {}, write: (records) => void sizes.push(records.length * value.value.length) }),
+  };
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors });
+  const { worker, kafka } = opened;
+  // The broker compresses, so that one fetch returns many times the limit.
+  const compressed = { "topic.creation.default.compression.type": "zstd" };
+  await worker.configure("pages", { "connector.class": "pages", topic: "pages", ...compressed });
+  assert.equal(await outcomeOf(opened, "pages", 1200), undefined);
+  await worker.configure("sizes", { "connector.class": "sizes", topics: "pages", "value.converter": "bytes" });
+  await until(kafka, () => worker.counts("sizes")[0]?.records === 1200);
+  assert.equal(Math.max(...sizes), Math.ceil(sinkBatchBytesMax / 100_000) * 100_000);
+  for (const name of worker.names) await worker.delete(name);
+});
+
+test("a source is read only a limited number of bytes ahead, and its offset is stored as it was yielded", async () => {
+  const value = { value: { row: { body: "x".repeat(500_000) } } };
+  let aheadMax = 0;
+  const rows = source({
+    config: { topic: "string" },
+    async *read() {
+      const offset = { count: 0 };
+      let stored = 0;
+      const onStored = (): void => void stored++;
+      while (++offset.count <= 80) {
+        aheadMax = Math.max(aheadMax, offset.count - stored);
+        yield { records: [{ value, onStored }], offset };
+      }
+    },
+  });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { rows } });
+  const { worker } = opened;
+  await worker.configure("rows", { "connector.class": "rows", topic: "rows" });
+  assert.equal(await outcomeOf(opened, "rows", 80), undefined);
+  assert.equal(aheadMax, Math.ceil(queuedBytesMax / 500_000));
+  await worker.storage.ofSources.caughtUp();
+  assert.deepEqual(worker.storage.ofSources.offsets.get("rows", {}), { count: 80 });
+  await worker.delete("rows");
+});
+
+test("a record above 1 MB needs only the topic's max.message.bytes, which the error names", async () => {
+  const large = once({ records: [{ value: { value: "x".repeat(1_500_000) } }], offset: {} });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { large } });
+  const { worker } = opened;
+  await worker.configure("refused", { "connector.class": "large", topic: "small" });
+  const advice = /1500000 bytes.*samsa configs alter topic small max\.message\.bytes=2097152/;
+  assert.match((await outcomeOf(opened, "refused", 1)) ?? "", advice);
+  const limit = { "topic.creation.default.max.message.bytes": "2097152" };
+  await worker.configure("allowed", { "connector.class": "large", topic: "large", ...limit });
+  assert.equal(await outcomeOf(opened, "allowed", 1), undefined);
+  for (const name of worker.names) await worker.delete(name);
+});
+
+test("a source fails with advice if a value is not wrapped, or if its offset is not JSON", async () => {
+  const record = { value: { value: 1 } };
+  const wrong: Readonly<Record<string, readonly [batch: object, advice: RegExp]>> = {
+    object: [{ records: [{ value: { id: 1 } }], offset: {} }, /value is not wrapped/],
+    bytes: [{ records: [{ value: Buffer.alloc(0) }], offset: {} }, /value is not wrapped/],
+    key: [{ records: [{ ...record, key: "a" }], offset: {} }, /key is not wrapped/],
+    bigint: [{ records: [record], offset: { id: 1n } }, /offset is not a JSON object.*bigint/],
+    missing: [{ records: [record] }, /offset is not a JSON object/],
+    partition: [{ records: [record], offset: {}, partition: { id: 1n } }, /partition is not a JSON object/],
+  };
+  const connectors = Object.fromEntries(Object.entries(wrong).map(([name, [batch]]) => [name, once(batch)]));
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors });
+  for (const [name, [, advice]] of Object.entries(wrong)) {
+    await opened.worker.configure(name, { "connector.class": name, topic: "wrong", "errors.tolerance": "all" });
+    assert.match((await outcomeOf(opened, name, 1)) ?? "", advice);
+    await opened.reaches(name, "FAILED", 0);
+    await opened.worker.delete(name);
+  }
+});
