@@ -194,6 +194,14 @@ export class PartitionLog {
     this.#state.onOtherChange = changed;
   }
 
+  /**
+   * Called before each compaction, for the lowest offset that a follower has yet to copy from this log. Tombstones and
+   * transaction markers are kept from there on.
+   */
+  set lowestFollowerOffset(offset: () => number) {
+    this.#state.lowestFollowerOffset = offset;
+  }
+
   /** Sets the topic's configuration. Retention and compaction start only after the first call. */
   updateConfig(config: LogConfig): void {
     const state = this.#state;

@@ -56,6 +56,7 @@ export interface ReadHint {
 }
 
 const nothing = (): void => {};
+const noFollowers = (): number => Number.POSITIVE_INFINITY;
 
 /**
  * The fields that an append needs come first, so that they are in two CPU cache lines instead of five: with many
@@ -85,6 +86,8 @@ export class PartitionState {
   truncations = 0;
   /** See `PartitionLog.onOtherChange`. */
   onOtherChange: () => void = nothing;
+  /** See `PartitionLog.lowestFollowerOffset`. */
+  lowestFollowerOffset: () => number = noFollowers;
   /** The oldest records may only be in remote storage. */
   isTiered: boolean;
   /** The offsets that retention must not reach, by holder. See `PartitionLog.holdRetention`. */

@@ -32,6 +32,8 @@ export interface StorageContext {
    * full disk; any other error takes the directory offline and is reported there.
    */
   checkpointRecoveryPoints(): Promise<void>;
+  /** Writes the cleaner's checkpoint. Rejects like `checkpointRecoveryPoints`. */
+  checkpointCleaner(): Promise<void>;
   /** A write of the partition failed on a full disk. The partition stays online, and its next write tries again. */
   foundNoRoom(partition: string): void;
   /** An operation in this directory failed permanently (any error but a full disk). Called once per error. */

@@ -212,6 +212,14 @@ const suites: readonly Suite[] = [
     environment: { SAMSA_CRASH_KILLS: "1000" },
     soak: true,
   },
+  {
+    name: "long-returning-replicas",
+    needs: [],
+    brokers: ["samsa"],
+    file: "returning-replicas",
+    environment: { SAMSA_SEEDS: "50" },
+    soak: true,
+  },
   { name: "transaction-kills", needs: [], brokers: ["samsa"] },
   { name: "mutants", needs: [], brokers: ["samsa"] },
   { name: "streams-mutants", needs: ["java-clients"], brokers: ["samsa"] },
@@ -258,7 +266,7 @@ const atOnce = isCore ? 2 : 1;
 async function passes(suite: Suite, broker: BrokerKind): Promise<boolean> {
   const title = `\n── interop: ${suite.name} on ${broker}`;
   if (atOnce === 1) console.log(title);
-  const files = globSync(join(tests, `{interop,crash}/src/**/${suite.file ?? suite.name}.test.ts`));
+  const files = globSync(join(tests, `{interop,crash,simulation}/src/**/${suite.file ?? suite.name}.test.ts`));
   // A failed test can leave a program running, which would keep its suite from ending.
   const child = spawn(process.execPath, ["--test", "--test-reporter=spec", "--test-force-exit", ...files], {
     stdio: atOnce === 1 ? "inherit" : ["inherit", "pipe", "pipe"],

@@ -215,6 +215,11 @@ export class PartitionLeadership {
     return lowest;
   }
 
+  /** The lowest log end offset of all followers, in sync or not; -1 if one has not fetched in this epoch. */
+  get lowestEndOffset(): number {
+    return Math.min(...this.#followers.map(({ endOffset }) => endOffset));
+  }
+
   /** The lowest log start offset of all live replicas. */
   lowWatermark(logStartOffset: number): number {
     let lowest = logStartOffset;

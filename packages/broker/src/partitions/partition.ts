@@ -513,7 +513,7 @@ export class Partition {
     const { logEndOffset } = this.log;
     if (isNewEpoch) this.log.assignEpoch(this.leaderEpoch, logEndOffset);
     if (this.#replicaCount > 1) {
-      this.#leadership ??= new PartitionLeadership(this.#surroundings);
+      this.#leadership ??= this.#newLeadership();
       this.#leadership.update(this.#image, logEndOffset);
       this.#inSyncCount = this.#leadership.inSyncCount;
     } else {
@@ -521,6 +521,11 @@ export class Partition {
     }
     this.#advance(0);
     this.#alter(this.#leadership?.more(this.log.highWatermark));
+  }
+
+  #newLeadership(): PartitionLeadership {
+    this.log.lowestFollowerOffset = () => this.#leadership?.lowestEndOffset ?? Number.POSITIVE_INFINITY;
+    return new PartitionLeadership(this.#surroundings);
   }
 
   #advance(bytes: number): void {

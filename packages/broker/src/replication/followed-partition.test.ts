@@ -36,6 +36,7 @@ async function openFollower() {
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
   const partition = new Partition({ log, surroundings: new TestSurroundings(1, world.clock), image });
   const followed = new FollowedPartition(partition, {
+    nodeId: 1,
     clock: world.clock,
     logger: world.logger,
     leaderLog: () => assert.fail("the leader is not asked where its log lies"),

@@ -3,7 +3,8 @@
  * it diverges from the leader's.
  *
  * Invariants: the log grows by the leader's batches, unchanged and in order; nothing is done to it when the leader
- * epoch is over.
+ * epoch is over; batches with removed records only continue a log that this leader has filled from its start
+ * (docs/design/replication.md#compaction).
  */
 import type { Clock, Logger, SharedBuffer } from "@samsa/env";
 import type { AppendResult, PartitionLog } from "@samsa/log";
@@ -23,6 +24,7 @@ interface EpochEnd {
 }
 
 export interface FollowedPartitionOptions {
+  readonly nodeId: number;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly leaderLog: (followed: FollowedPartition) => Pick<LeaderLog, "offsets" | "lastRemoteRecord">;
@@ -45,6 +47,8 @@ export class FollowedPartition {
   readonly #options: FollowedPartitionOptions;
   /** Work that takes longer than an append is in progress; the other partitions are fetched meanwhile. */
   #isBusy = false;
+  /** The log was empty in this leader epoch, and has not been in sync since. */
+  #isNewCopy = false;
   #failures = 0;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
   #lastLoggedError = "";
@@ -98,29 +102,48 @@ export class FollowedPartition {
     else if (error !== errorCode.NONE) this.#pause(error);
     else if (divergingEpoch.epoch >= 0 || divergingEpoch.endOffset >= 0)
       this.#takeTime(() => this.#change((log) => log.truncateTo(truncationOffset(log, divergingEpoch))));
-    else {
-      try {
-        const appendError = await this.#append(data, frame);
-        if (appendError === errorCode.NONE) this.#failures = 0;
-        else this.#pause(appendError);
-      } catch (problem) {
-        this.#failed(problem);
-      }
+    else await this.#takeRecords(data, frame).catch((problem: unknown) => this.#failed(problem));
+  }
+
+  async #takeRecords(data: FetchResponsePartitionData, frame: SharedBuffer): Promise<void> {
+    const { log } = this.partition;
+    const batches = batchesToFollow(data.records ?? Buffer.alloc(0), this.leaderEpoch);
+    this.#isNewCopy ||= isBlank(log);
+    if (!this.#isNewCopy && lacksRecords(batches, log.logEndOffset)) {
+      this.#takeTime(() => this.#copyAgain(Number(data.logStartOffset)));
+      return;
     }
+    const error = await this.#append(batches, data, frame);
+    if (error === errorCode.NONE) this.#failures = 0;
+    else this.#pause(error);
+  }
+
+  /** The removed records may have been tombstones or transaction markers for records in this log. */
+  #copyAgain(leaderStartOffset: number): Promise<void> {
+    return this.#change(async (log) => {
+      this.#options.logger.info("Copying the log again, because the leader has compacted records that it lacks", {
+        partition: log.name,
+        ourEnd: log.logEndOffset,
+      });
+      await log.truncateFullyAndStartAt(leaderStartOffset);
+      this.#isNewCopy = true;
+    });
   }
 
   /** Returns the error code of the append. Rejects with `FileSystemError`, or if the batches are invalid. */
   async #append(
-    { records, highWatermark, logStartOffset }: FetchResponsePartitionData,
+    batches: Buffer,
+    { highWatermark, logStartOffset }: FetchResponsePartitionData,
     frame: SharedBuffer,
   ): Promise<number> {
-    const batches = batchesToFollow(records ?? Buffer.alloc(0), this.leaderEpoch);
     const error = await this.partition.follow(this.leaderEpoch, async (log) => {
       if (reachesBelow(batches, log)) await log.truncateFullyAndStartAt(recordBatch.baseOffset(batches, 0));
       const result = batches.length === 0 ? undefined : await appendTo(log, batches, frame);
       if (result !== undefined && result.error !== errorCode.NONE) return result.error;
       this.partition.followed({ bytes: batches.length, highWatermark: Number(highWatermark) });
       this.recordsBehind = Math.max(0, Number(highWatermark) - log.logEndOffset);
+      // A leader of Apache Kafka keeps no tombstones for a replica that falls behind later.
+      if (this.recordsBehind === 0 && this.partition.isInSync(this.#options.nodeId)) this.#isNewCopy = false;
       if (logStartOffset > log.logStartOffset) await log.incrementLogStartOffset(Number(logStartOffset));
       return errorCode.NONE;
     });
@@ -216,6 +239,25 @@ const passing: ReadonlySet<number> = new Set([
 
 function appendTo(log: PartitionLog, records: Buffer, owner: SharedBuffer): Promise<AppendResult> {
   return new Promise((resolve) => log.appendAtOffsets({ records, owner }, resolve));
+}
+
+/** A transaction can be open although DeleteRecords has removed all of its records. */
+function isBlank(log: PartitionLog): boolean {
+  if (log.localStartOffset < log.logEndOffset) return false;
+  return log.activeProducers.every(({ currentTxnStartOffset }) => currentTxnStartOffset < 0);
+}
+
+/** Whether an offset between `from` and the end of the batches has no record, which results from compaction. */
+function lacksRecords(batches: Buffer, from: number): boolean {
+  let next = from;
+  for (let at = 0; batches.length - at >= recordBatchHeaderBytes; at += recordBatch.sizeInBytes(batches, at)) {
+    // Older formats have no count of records.
+    if (recordBatch.magic(batches, at) < 2) return false;
+    const end = recordBatch.lastOffset(batches, at) + 1;
+    if (end - next > recordBatch.recordCount(batches, at)) return true;
+    next = end;
+  }
+  return false;
 }
 
 /**

@@ -21,11 +21,8 @@ const cleaner = {
   ...{ isEnabled: true, backoffMs: 300, dedupeBufferBytes: 1 << 20, loadFactor: 0.9 },
   ioBytesPerSecondMax: Number.MAX_VALUE,
 };
-/**
- * A replica that is away for longer than `delete.retention.ms` misses markers that were deleted meanwhile, as in Apache
- * Kafka.
- */
-const deleteRetentionMs = 5000;
+/** Shorter than the time for which replicas are away. */
+const deleteRetentionMs = 100;
 const compacted = { cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0.01, deleteRetentionMs };
 const ways: Readonly<Record<string, TestLogs>> = {
   "records are deleted": { config: small },

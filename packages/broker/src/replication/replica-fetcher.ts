@@ -79,8 +79,9 @@ export class ReplicaFetcher {
 
   /** Starts following the partition, or starts again in another leader epoch. */
   follow(partition: Partition): void {
-    const { world, logger, fetchSettings } = this.#surroundings;
+    const { nodeId, world, logger, fetchSettings } = this.#surroundings;
     const followed = new FollowedPartition(partition, {
+      nodeId,
       clock: world.clock,
       logger,
       leaderLog: (of) => this.#leaderLog(of),

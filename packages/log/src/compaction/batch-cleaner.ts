@@ -4,7 +4,7 @@
  * A record is kept if it is the latest of its key, or comes after the last offset in the offset map. A tombstone is
  * removed when its batch's delete horizon has passed. The horizon is set by the first cleaning that finds the tombstone
  * still needed. Records of aborted transactions are removed at once. Markers are removed when no batch of their
- * transaction is left and their horizon has passed.
+ * transaction is left and their horizon has passed. Unlike in Kafka, no horizon passes from `tombstonesKeptFrom` on.
  *
  * Invariants: batches must be passed in the order of the log; kept records keep their offsets; the batch with a
  * producer's last sequence and the last batch of the cleaned range are kept, even if they are empty.
@@ -34,6 +34,8 @@ export interface BatchCleanerOptions {
   readonly lastOfProducers: ReadonlyMap<number, LastOfProducer>;
   readonly nowMs: number;
   readonly deleteRetentionMs: number;
+  /** Tombstones and markers at or above this offset are kept, even if their horizon has passed. */
+  readonly tombstonesKeptFrom: number;
   /** The exclusive end of the cleaned range. */
   readonly upTo: number;
 }
@@ -48,6 +50,7 @@ export class BatchCleaner {
   #discardsRecords = false;
   /** The delete horizon of the current batch; undefined if it has none. */
   #horizonMs: number | undefined;
+  #isHorizonPast = false;
   #isControl = false;
   #canDiscard = false;
   /** The batch must be kept even without records, because of its offset or its producer's sequence. */
@@ -92,7 +95,10 @@ export class BatchCleaner {
     this.#canDiscard = this.#options.transactions.canDiscard(b, at);
     this.#isControl = recordBatch.isControl(b, at);
     this.#horizonMs = recordBatch.hasDeleteHorizon(b, at) ? Number(recordBatch.baseTimestamp(b, at)) : undefined;
-    this.#discardsRecords = this.#canDiscard && (!this.#isControl || this.#isHorizonPast());
+    const { nowMs, tombstonesKeptFrom } = this.#options;
+    this.#isHorizonPast =
+      this.#horizonMs !== undefined && this.#horizonMs <= nowMs && recordBatch.lastOffset(b, at) < tombstonesKeptFrom;
+    this.#discardsRecords = this.#canDiscard && (!this.#isControl || this.#isHorizonPast);
     this.#staysEmpty = this.#mustStay(b, at);
     return !this.#discardsRecords || this.#staysEmpty;
   }
@@ -111,10 +117,6 @@ export class BatchCleaner {
     return anew;
   }
 
-  #isHorizonPast(): boolean {
-    return this.#horizonMs !== undefined && this.#horizonMs <= this.#options.nowMs;
-  }
-
   #mustStay(b: Buffer, at: number): boolean {
     const lastOffset = recordBatch.lastOffset(b, at);
     if (lastOffset + 1 === this.#options.upTo) return true;
@@ -131,6 +133,6 @@ export class BatchCleaner {
     // A record without a key was written before the topic was compacted.
     if (record.keyLength < 0) return false;
     if (record.offset < map.get(record.bytes, record.keyStart, record.keyLength)) return false;
-    return record.valueLength >= 0 || !this.#isHorizonPast();
+    return record.valueLength >= 0 || !this.#isHorizonPast;
   }
 }

@@ -190,6 +190,21 @@ test("a tombstone goes when its delete horizon has passed", async () => {
   assert(!(await committed(t)).some((record) => record.key === "a"));
 });
 
+test("a tombstone is kept past its delete horizon until all followers have copied it", async () => {
+  const t = await opened({ deleteRetentionMs: 0 });
+  await t.append(keyed("a", "one"));
+  await t.append(buildRecordBatch({ records: [{ timestamp: 5, key: Buffer.from("a"), value: null }] }));
+  const valuesAfterCompaction = async (followerOffset: number): Promise<(string | null)[]> => {
+    t.log.lowestFollowerOffset = () => followerOffset;
+    for (let index = 0; index < 15; index++) await t.append(keyed("filler", "".padEnd(100, ".")));
+    assert(await compact(t));
+    return (await committed(t)).filter(({ key }) => key === "a").map(({ value }) => value);
+  };
+  assert.deepStrictEqual(await valuesAfterCompaction(1), [null]);
+  assert.deepStrictEqual(await valuesAfterCompaction(1), [null]);
+  assert.deepStrictEqual(await valuesAfterCompaction(2), []);
+});
+
 test("the dirty range keeps off the active segment, the last stable offset and young records", async () => {
   const t = await opened({ minCompactionLagMs: 10_000 });
   const nowMs = t.world.clock.nowMs();

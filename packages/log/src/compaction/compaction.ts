@@ -84,6 +84,9 @@ export class Compaction {
     const { state, range, tools } = this.#parts;
     const { clock, random } = state.context.world;
     const nowMs = clock.nowMs();
+    // A tombstone in the dirty part may have its horizon from another replica. The record that it deletes is then still
+    // here, and a follower may copy that record during this cleaning.
+    const tombstonesKeptFrom = Math.min(range.firstDirtyOffset, state.lowestFollowerOffset());
     const map = new OffsetMap({
       bytesMax: tools.offsetMapBytesMax,
       loadFactor: tools.offsetMapLoadFactor,
@@ -104,6 +107,7 @@ export class Compaction {
           lastOfProducers: lastOfProducers(state),
           nowMs,
           deleteRetentionMs: state.config.deleteRetentionMs,
+          tombstonesKeptFrom,
           upTo: range.firstUncleanableOffset,
         });
         for (const segment of group) await this.#cleanInto(cleaned, segment, cleaner, transactions);

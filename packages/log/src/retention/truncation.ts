@@ -103,7 +103,12 @@ async function removeFrom(state: PartitionState, removal: SegmentRemoval, index:
  * restores nor one that it removes would be noticed.
  */
 async function startTruncation(state: PartitionState, offset: number): Promise<void> {
-  if (state.cleanedUpTo !== undefined) state.cleanedUpTo = Math.min(state.cleanedUpTo, offset);
+  if (state.cleanedUpTo !== undefined) {
+    state.cleanedUpTo = Math.min(state.cleanedUpTo, offset);
+    // With the old checkpoint, the records that follow would count as compacted after a crash. Their tombstones would
+    // be removed without the records that they delete.
+    await state.context.checkpointCleaner();
+  }
   forgetReads(state);
   state.cutAt = Math.min(state.cutAt, offset);
   // What comes in place of the removed records is not released yet.

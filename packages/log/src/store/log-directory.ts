@@ -50,7 +50,7 @@ const atOnceMax = 32;
 
 export type SharedContext = Omit<
   StorageContext,
-  "checkpointRecoveryPoints" | "directoryFailed" | "foundNoRoom" | "names" | "pace"
+  "checkpointRecoveryPoints" | "checkpointCleaner" | "directoryFailed" | "foundNoRoom" | "names" | "pace"
 >;
 
 export interface OpenDirectoryOptions {
@@ -142,6 +142,7 @@ export class LogDirectory {
       pace: new Pace(shared.world.clock),
       names: new SharedWork(() => shared.world.files.syncDirectory(options.path)),
       checkpointRecoveryPoints: () => this.writeRecoveryPoints(),
+      checkpointCleaner: () => this.#cleaned.run(),
       foundNoRoom: options.foundNoRoom ?? (() => {}),
       directoryFailed: (error) => this.#fail(error),
     };

@@ -411,6 +411,9 @@ test("the cleaner compacts by itself, remembers how far, and leaves alone what i
   await t.settle(t.store.close());
   const store = await t.open();
   assert.strictEqual(store.get("good", 0)?.cleanedUpTo, cleanedUpTo);
+  // The records that are appended after a truncation are not compacted yet, even after a crash.
+  await t.settle(store.get("good", 0)?.truncateFullyAndStartAt(0) ?? assert.fail());
+  assert.strictEqual(await t.text("/data/cleaner-offset-checkpoint"), "0\n1\ngood 0 0\n");
   await t.settle(store.close());
 });
 
