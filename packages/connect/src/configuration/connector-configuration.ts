@@ -210,13 +210,17 @@ function wrongNames(setting: string, topic: unknown): SettingMistake[] {
 function otherSettings(written: Texts, definitions: SettingDefinitions, rules: readonly SettingRules[]) {
   const ignored = rules.flatMap((each) => each.ignored ?? []);
   const refused = rules.flatMap((each) => Object.entries(each.refused ?? {}));
+  const accepted = new Map(rules.flatMap((each) => Object.entries(each.refusedUnless ?? {})));
   const mistakes: SettingMistake[] = [];
   const passedOver: string[] = [];
   for (const setting of Object.keys(written)) {
     if (Object.hasOwn(definitions, setting)) continue;
     const [, reason] = refused.find(([pattern]) => isLike(setting, pattern)) ?? [];
     const [, converter] = /^((?:key|value|header)\.converter)\./.exec(setting) ?? [];
-    if (reason !== undefined) mistakes.push({ setting, message: reason });
+    const only = accepted.get(setting);
+    if (only !== undefined && only.toLowerCase() === written[setting]?.trim().toLowerCase()) passedOver.push(setting);
+    else if (reason !== undefined) mistakes.push({ setting, message: reason });
+    else if (only !== undefined) mistakes.push({ setting, message: `Only the value "${only}" is supported.` });
     else if (ignored.some((pattern) => isLike(setting, pattern))) passedOver.push(setting);
     else if (converter !== undefined && written[converter] === undefined)
       // Kafka Connect passes over it, too: the worker's converter has settings of its own.

@@ -16,7 +16,7 @@ interface Described<Definitions extends SettingDefinitions> {
    */
   check?(context: ConnectorContext<Definitions>): readonly SettingMistake[] | Promise<readonly SettingMistake[]>;
   /** Cleans up in the other system when the connector is deleted, but not when it is stopped. */
-  remove?(context: ConnectorContext<Definitions>): void | Promise<void>;
+  remove?(context: ConnectorContext<Definitions> & Pick<SourceContext<Definitions>, "offsetOf">): void | Promise<void>;
 }
 
 export interface SourceDefinition<Definitions extends SettingDefinitions> extends Described<Definitions> {
@@ -59,6 +59,14 @@ export interface OpenSink {
 export type SinkDefinition<Definitions extends SettingDefinitions> = Described<Definitions> & {
   /** The sink commits offsets itself, because it stores records some time after it has got them. */
   readonly commitsOffsets?: true;
+  /**
+   * For targets that store offsets. Called while the connector is stopped, after a user has changed or reset the offsets
+   * of these partitions; undefined stands for all. The sink deletes what it has stored, so that the group's offsets count.
+   */
+  resetOffsets?(
+    context: ConnectorContext<Definitions>,
+    partitions: readonly Pick<SinkPartition, "topic" | "partition">[] | undefined,
+  ): void | Promise<void>;
 } & (
     | {
         /** Like `write` of OpenSink. */

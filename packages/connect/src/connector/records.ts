@@ -11,6 +11,8 @@ export interface SourceRecord {
   /** Chosen by the key if missing. */
   readonly partition?: number | undefined;
   readonly key?: Data | undefined;
+  /** Without a key after the transforms, the record goes to partition 0, so that such records keep their order. */
+  readonly isOrdered?: boolean | undefined;
   readonly value: Data;
   readonly headers?: readonly Header[] | undefined;
   readonly timestampMs?: number | undefined;

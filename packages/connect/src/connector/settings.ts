@@ -60,4 +60,6 @@ export interface SettingRules {
   readonly ignored?: readonly string[];
   /** Settings of the replaced connector that would change the result, with the reason why they are refused. */
   readonly refused?: Readonly<Record<string, string>>;
+  /** Settings of the replaced connector that are accepted with this value only, usually its default. */
+  readonly refusedUnless?: Readonly<Record<string, string>>;
 }

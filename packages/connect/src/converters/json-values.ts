@@ -125,6 +125,10 @@ function presentEncoderOf(schema: Schema, rules: WritingRules): Change {
       return (value) => (Buffer.isBuffer(value) ? value : Buffer.from(value as Uint8Array)).toString("base64");
     case "int64":
       return (value) => (typeof value === "bigint" ? rawJson(String(value)) : value);
+    case "float":
+    case "double":
+      // JSON has no NaN and Infinity. Kafka Connect writes them as strings, too.
+      return (value) => (typeof value === "number" && !Number.isFinite(value) ? String(value) : value);
     case "array": {
       const item = schema.items && encoderOf(schema.items, rules);
       return (value) => (item === undefined ? value : listIn(value).map(item));
@@ -183,6 +187,9 @@ function presentDecoderOf(schema: Schema, replacesNull: boolean, depth: number):
   switch (schema.type) {
     case "bytes":
       return (value) => Buffer.from(String(value), "base64");
+    case "float":
+    case "double":
+      return (value) => (value === "NaN" || value === "Infinity" || value === "-Infinity" ? Number(value) : value);
     case "array": {
       const item = schema.items ? decoderOf(schema.items, replacesNull, depth + 1) : same;
       return (value) => listIn(value).map(item);

@@ -311,7 +311,8 @@ class SourceTask {
         throw new Error(
           `It has ${size} bytes. Raise producer.override.max.request.size=${sizeMax}, and the topic's max.message.bytes if that is lower.`,
         );
-      const { partition, timestampMs } = changed;
+      const isFirstPartition = record.isOrdered === true && (changed.key.value ?? null) === null;
+      const { partition = isFirstPartition ? 0 : undefined, timestampMs } = changed;
       return {
         topic: changed.topic,
         given,

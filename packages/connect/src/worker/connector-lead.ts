@@ -2,10 +2,12 @@
  * What the leader does for a connector: checks its configuration, divides its work into tasks, fences earlier ones, and
  * cleans up when it is deleted.
  */
+
 import type { Clock, Logger } from "@samsa/env";
 import { type ConnectorConfiguration, readConfiguration } from "../configuration/connector-configuration.ts";
 import { messageOf } from "../configuration/describe-settings.ts";
 import { ConnectError, reasonOf } from "../connect-error.ts";
+import type { SourcePartition } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import {
   type ConfiguredConnector,
@@ -204,7 +206,9 @@ export class ConnectorLead {
     const context = connectorContext({ ...this.#setup, ...this.#own(configuration, late.signal) });
     try {
       const noEnd = `it has not ended within ${removalMsMax / 1000} s`;
-      await unlessAborted(late.signal, configuration.connector.remove(context), noEnd);
+      await unlessAborted(late.signal, storage.ofSources.caughtUp(), noEnd);
+      const offsetOf = (partition: SourcePartition) => storage.offsets.get(this.#name, partition);
+      await unlessAborted(late.signal, configuration.connector.remove({ ...context, offsetOf }), noEnd);
     } catch (error) {
       this.#logger.warn(`The connector is deleted, but has not cleaned up: ${configuration.hide(reasonOf(error))}`);
     } finally {

@@ -1,10 +1,16 @@
 /** How far connectors are, and how to change it: positions of sources, and offsets of the groups of sinks. */
 import type { Kafka, OffsetToCommit } from "@samsa/client";
-import { ConnectError } from "../connect-error.ts";
+import { readConfiguration } from "../configuration/connector-configuration.ts";
+import { ConnectError, reasonOf } from "../connect-error.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
 import { type JsonObject, objectIn } from "../storage/json-objects.ts";
 import type { Storage } from "../storage/storage.ts";
+import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
+import { invalid } from "./check-configuration.ts";
+import type { ConnectorSetup } from "./connector-setup.ts";
 import { type SinkLag, sinkLag } from "./sink-lag.ts";
+
+const resetMsMax = 20_000;
 
 export interface OffsetEntry {
   readonly partition: JsonObject;
@@ -15,13 +21,15 @@ export interface OffsetEntry {
 export class ConnectorOffsets {
   readonly #kafka: Kafka;
   readonly #storage: Storage;
+  readonly #setup: ConnectorSetup;
   readonly #ended: (connector: string, type: "source" | "sink") => Promise<void>;
 
   /** `ended` resolves when no task of a stopped connector can write any more. */
-  constructor(kafka: Kafka, storage: Storage, ended: (connector: string, type: "source" | "sink") => Promise<void>) {
+  constructor(setup: ConnectorSetup, ended: (connector: string, type: "source" | "sink") => Promise<void>) {
     this.#ended = ended;
-    this.#kafka = kafka;
-    this.#storage = storage;
+    this.#setup = setup;
+    this.#kafka = setup.kafka;
+    this.#storage = setup.storage;
   }
 
   async of({ name, config }: ConfiguredConnector, type: "source" | "sink"): Promise<readonly OffsetEntry[]> {
@@ -72,6 +80,28 @@ export class ConnectorOffsets {
       ...(moved.length === 0 ? [] : await groups.alterOffsets(groupId, moved)),
     ];
     for (const { error } of outcomes) if (error !== undefined) throw error;
+    await this.#resetInTarget(connector, wanted);
+  }
+
+  /** Offsets that a sink has stored in its target would override those of the group. */
+  async #resetInTarget(
+    { name, config }: ConfiguredConnector,
+    partitions: readonly Pick<OffsetToCommit, "topic" | "partition">[] | undefined,
+  ): Promise<void> {
+    const configuration = await readConfiguration(config, this.#setup);
+    const { connector, mistakes, hide } = configuration;
+    if (connector.type !== "sink" || connector.resetOffsets === undefined) return;
+    if (mistakes.length > 0) throw new ConnectError(400, invalid(mistakes));
+    const timeout = new AbortController();
+    const timer = this.#kafka.cluster.world.clock.setTimer(resetMsMax, () => timeout.abort());
+    const context = connectorContext({ ...this.#setup, configuration, connectorName: name, signal: timeout.signal });
+    try {
+      await unlessAborted(timeout.signal, connector.resetOffsets(context, partitions), "The request has timed out.");
+    } catch (error) {
+      throw new ConnectError(500, `The offsets in the sink's target are not changed: ${hide(reasonOf(error))}`);
+    } finally {
+      timer.cancel();
+    }
   }
 
   async #committed(groupId: string) {

@@ -96,7 +96,7 @@ export class Worker {
     const { storage, group } = this;
     this.#setup = { ...options, world, kafka: this.#kafka, logger, storage, group };
     this.#leading = new Leading(this.#setup);
-    this.offsets = new ConnectorOffsets(this.#kafka, storage, (name, type) => this.#leading.ended(name, type));
+    this.offsets = new ConnectorOffsets(this.#setup, (name, type) => this.#leading.ended(name, type));
   }
 
   /** Resolves when all connectors are known. Rejects with ConnectError if workers of Kafka Connect run them already. */

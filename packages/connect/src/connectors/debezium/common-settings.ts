@@ -47,3 +47,27 @@ export const maxBatchSize = {
   group: "Replication",
   doc: "How many changes are written to Kafka in one transaction at most.",
 } as const;
+
+export const skippedOperations = {
+  type: "list",
+  default: ["t"],
+  values: ["c", "u", "d", "t", "none"],
+  group: "Topics",
+  doc: "Operations that get no record: c (insert), u (update), d (delete), t (truncate), or none.",
+} as const;
+
+/** Settings of features that are not built, with Debezium's defaults, which do not use the feature. */
+export const debeziumDefaults = {
+  "provide.transaction.metadata": "false",
+  "incremental.snapshot.chunk.size": "1024",
+  "signal.data.collection": "",
+  "snapshot.select.statement.overrides": "",
+  converters: "",
+  "post.processors": "",
+  "topic.naming.strategy": "io.debezium.schema.SchemaTopicNamingStrategy",
+  "topic.delimiter": ".",
+  "topic.transaction": "transaction",
+  "field.name.adjustment.mode": "none",
+  "skip.messages.without.change": "false",
+  "read.only": "false",
+} as const;

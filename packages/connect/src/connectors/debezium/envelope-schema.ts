@@ -100,3 +100,8 @@ export function envelopeSchema(topic: string, columns: readonly SchemaField[], s
     version: 2,
   };
 }
+
+/** `source.columns`. It has the order of the row's JSON object, in which names such as `2024` come first. */
+export function columnTypesText(columns: readonly (readonly [name: string, type: string])[]): string {
+  return Object.values(Object.fromEntries(columns)).join("|");
+}

@@ -9,9 +9,13 @@ export const defaultPlaceholder = "__debezium_unavailable_value";
 
 /** Whether the value stands for a large one that did not change, which the source left out. */
 export function isPlaceholder(value: unknown, placeholder: string): boolean {
+  if (typeof value !== "object" && (typeof value !== "string" || value.length < placeholder.length)) return false;
   const bytes = Buffer.from(placeholder);
   if (Buffer.isBuffer(value)) return value.equals(bytes);
-  if (!Array.isArray(value)) return value === placeholder;
+  // Bytes in JSON without a schema are Base64.
+  if (typeof value === "string") return value === placeholder || value === bytes.toString("base64");
+  if (value === null) return false;
+  if (!Array.isArray(value)) return (value as Readonly<Record<string, unknown>>)[placeholder] === placeholder;
   return value[0] === placeholder || (value.length === bytes.length && bytes.every((byte, at) => value[at] === byte));
 }
 
@@ -42,6 +46,8 @@ function textOfType({ value, sourceType }: Value): unknown {
 function jsonValue({ value, schema }: Pick<Value, "value" | "schema">): unknown {
   if (value === null || value === undefined) return null;
   if (typeof value === "bigint") return isoTime(value, schema) ?? exactNumber(String(value));
+  // JSON.stringify would write null.
+  if (typeof value === "number" && !Number.isFinite(value)) return String(value);
   if (typeof value === "number" && Number.isInteger(value)) return isoTime(BigInt(value), schema) ?? value;
   if (Buffer.isBuffer(value)) return value.toString("base64");
   if (schema?.name === "io.debezium.data.Json" && typeof value === "string") return parseExactly(value);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
+import { columnTypesText } from "../debezium/envelope-schema.ts";
 import { defaultPlaceholder, documentOf, keyText } from "./document.ts";
 import { rowChangeOf } from "./row-change.ts";
 
@@ -41,4 +42,20 @@ test("large values that did not change are named, not written", () => {
 
 test("a value without columns is refused", () => {
   assert.throws(() => rowChangeOf(record("a", "text")), RecordRefused);
+});
+
+test("a truncate record is no row, and an unknown operation is refused", () => {
+  const change = rowChangeOf(record(null, { before: null, after: null, source, op: "t" }));
+  assert.deepEqual([change?.isTruncate, change?.row], [true, undefined]);
+  assert.throws(() => rowChangeOf(record(null, { after: null, source, op: "x" })), /unknown operation x/);
+  assert.throws(() => rowChangeOf(record({ id: 1 }, { after: null, source, op: "u" })), /no row/);
+});
+
+test("a column named 2024 has its own type", () => {
+  const columns = columnTypesText([
+    ["id", "integer"],
+    ["2024", "date"],
+  ]);
+  const row = rowChangeOf(record(null, { after: { id: 1, 2024: "x" }, source: { columns }, op: "c" }))?.row;
+  assert.deepEqual([row?.get("id")?.sourceType, row?.get("2024")?.sourceType], ["integer", "date"]);
 });

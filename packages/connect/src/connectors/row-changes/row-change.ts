@@ -25,6 +25,10 @@ export interface RowChange {
   readonly row: Row | undefined;
   /** The whole old row of a table without a key. */
   readonly before: Row | undefined;
+  /** All rows that the topic had before are deleted. There is no key and no row. */
+  readonly isTruncate: boolean;
+  /** The record is Debezium's envelope, so its key identifies a row of the source. */
+  readonly isEnvelope: boolean;
   readonly record: SinkRecord;
 }
 
@@ -40,7 +44,7 @@ const plainKeyColumn = "key";
 export function rowChangeOf(record: SinkRecord): RowChange | undefined {
   const { topic, value } = record;
   const key = keyOf(record.key);
-  const common = { topic, key, record, source: undefined, before: undefined };
+  const common = { topic, key, record, source: undefined, before: undefined, isTruncate: false, isEnvelope: false };
   if (value.value === null || value.value === undefined) {
     // Behind a delete, or for compaction alone.
     return key === undefined ? undefined : { ...common, row: undefined };
@@ -48,12 +52,16 @@ export function rowChangeOf(record: SinkRecord): RowChange | undefined {
   if (!isObject(value.value)) throw new RecordRefused(record, "the value is no object, so it has no columns");
   if (!isEnvelope(value.value)) return { ...common, row: rowOf(value.value, value.schema) };
   const { before, after, source, op } = value.value;
+  if (!operations.has(op)) throw new RecordRefused(record, `the envelope has the unknown operation ${String(op)}`);
   const names = isObject(source) ? source : {};
   const types = typeof names.columns === "string" ? names.columns.split("|") : undefined;
   const envelopeRow = (name: "before" | "after", fields: unknown) =>
     isObject(fields) ? rowOf(fields, fieldSchema(value.schema, name), types) : undefined;
+  if (op !== "d" && op !== "t" && !isObject(after)) throw new RecordRefused(record, "the envelope has no row in after");
   return {
     ...common,
+    isEnvelope: true,
+    isTruncate: op === "t",
     source:
       typeof names.schema === "string" && typeof names.table === "string"
         ? { schema: names.schema, table: names.table }
@@ -62,6 +70,8 @@ export function rowChangeOf(record: SinkRecord): RowChange | undefined {
     before: key === undefined ? envelopeRow("before", before) : undefined,
   };
 }
+
+const operations: ReadonlySet<unknown> = new Set(["r", "c", "u", "d", "t"]);
 
 const isEnvelope = (value: Fields): boolean => "op" in value && "after" in value && "source" in value;
 
@@ -74,10 +84,13 @@ const fieldSchema = (schema: Schema | undefined, name: string): Schema | undefin
   schema?.fields?.find(({ field }) => field === name);
 
 function rowOf(fields: Fields, schema: Schema | undefined, types?: readonly string[]): Row {
+  const entries = Object.entries(fields);
+  // A transform has added or removed columns, so the positions of the types are wrong.
+  const known = types?.length === entries.length ? types : undefined;
   return new Map(
-    Object.entries(fields).map(([name, value], index) => [
+    entries.map(([name, value], index) => [
       name,
-      { value, schema: fieldSchema(schema, name), sourceType: types?.[index] },
+      { value, schema: fieldSchema(schema, name), sourceType: known?.[index] },
     ]),
   );
 }

@@ -1,0 +1,16 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { KnownTables } from "./known-tables.ts";
+
+for (const count of [2, 50_000]) {
+  test(`${count} known tables survive a restart in one record, and are only written when they change`, () => {
+    const tables = new Map(Array.from({ length: count }, (_, id) => [`tenant_${id}.orders`, { id }]));
+    const first = new KnownTables({ offsetOf: () => undefined }, "shop");
+    assert.equal(first.tables, undefined);
+    const [batch] = first.store(tables);
+    assert(JSON.stringify(batch?.offset).length < 1_000_000);
+    const second = new KnownTables({ offsetOf: () => batch?.offset }, "shop");
+    assert.deepEqual(second.tables, tables);
+    assert.deepEqual(second.store(tables), []);
+  });
+}

@@ -1,0 +1,53 @@
+/**
+ * The tables whose snapshot is written or listed as unfinished. Any other table that is read is new and needs one.
+ *
+ * They have a source partition of their own, so that the list is only written when it changes. Invariants for callers: a
+ * new table is in a yielded position as unfinished before it is stored here; a table that is no longer read is removed
+ * here before the position moves, so it gets a snapshot when it returns.
+ */
+import { compress, compression, decompress } from "@samsa/protocol/records";
+import type { SettingDefinitions, SourceBatch, SourceContext, SourcePartition } from "../../connector/index.ts";
+
+type Offsets = Pick<SourceContext<SettingDefinitions>, "offsetOf">;
+
+/** A longer list is compressed, so that thousands of tables fit into one record. */
+const plainLengthMax = 64 * 1024;
+const bytesMax = 256 * 1024 * 1024;
+
+const compressed = (text: string): string =>
+  compress(compression.GZIP, undefined, [Buffer.from(text)]).toString("base64");
+const uncompressed = (text: string): string =>
+  decompress(compression.GZIP, Buffer.from(text, "base64"), { bytesMax }).toString();
+
+/** `Mark`: any JSON that the connector needs to recognize a table, such as its id. */
+export class KnownTables<Mark> {
+  readonly #partition: SourcePartition;
+  #stored: string | undefined;
+  #tables: ReadonlyMap<string, Mark> | undefined;
+
+  /** `server`: the topic prefix. */
+  constructor(context: Offsets, server: string) {
+    this.#partition = { server, samsa: "tables" };
+    const { tables, gzip } = context.offsetOf(this.#partition) ?? {};
+    const stored = typeof gzip === "string" ? uncompressed(gzip) : tables;
+    if (typeof stored !== "string") return;
+    this.#stored = stored;
+    this.#tables = new Map(JSON.parse(stored) as [string, Mark][]);
+  }
+
+  /** Undefined after Debezium or an earlier version. Then all tables that are read now count as known. */
+  get tables(): ReadonlyMap<string, Mark> | undefined {
+    return this.#tables;
+  }
+
+  /** Returns the batch to yield, or none if nothing has changed. */
+  store(tables: ReadonlyMap<string, Mark>): SourceBatch[] {
+    // Kafka Connect allows no objects in offsets.
+    const text = JSON.stringify([...tables]);
+    if (text === this.#stored) return [];
+    this.#stored = text;
+    this.#tables = tables;
+    const offset = text.length > plainLengthMax ? { gzip: compressed(text) } : { tables: text };
+    return [{ records: [], partition: this.#partition, offset }];
+  }
+}
