@@ -38,6 +38,8 @@ export interface Normalizing {
 /** Each takes about two kilobytes, plus the name of its subject. */
 const schemasMax = 200_000;
 const subjectCharactersMax = 1000;
+/** Clients keep ids and versions in a signed 32-bit integer. */
+const numberMax = 2 ** 31 - 1;
 
 /** Throws RegistryError if the schema is invalid, incompatible, or must not be written. */
 export function registerSchema(
@@ -154,6 +156,9 @@ function store(
 ): Outcome<RegisteredSchema> {
   if (state.schemaCount >= schemasMax)
     throw new RegistryError(50001, `This registry has reached its limit of ${schemasMax} schemas.`);
+  if (id > numberMax)
+    throw new RegistryError(42205, `The id ${id} is above the limit of ${numberMax}. Each context has its own ids.`);
+  if (version > numberMax) throw new RegistryError(42202, `The version ${version} is above the limit of ${numberMax}.`);
   const guid = identified?.guid ?? guidOf(content);
   const value = schemaValueText({
     subject,

@@ -1,13 +1,27 @@
 /** Reads the schema in a request's body. */
 import { type JsonObject, RegistryError, type SchemaRequest } from "@samsa/registry/server";
+import type { RegistryCall } from "./call.ts";
+import type { Right } from "./rights.ts";
 
 type Reference = SchemaRequest["references"][number];
 
 const types = ["AVRO", "JSON", "PROTOBUF"] as const;
 const referencesMax = 1000;
 
+/**
+ * Rejects unless the user has the permission for the subject, and may read those that the schema refers to. Otherwise
+ * the response or its errors would reveal their content.
+ */
+export async function permittedSchema(call: RegistryCall, right: Right): Promise<SchemaRequest> {
+  const request = schemaRequest(call.body);
+  await call.rights.require(right, [call.subject]);
+  const references = request.references.map(({ subject }) => call.inContext(subject));
+  if (references.length > 0) await call.rights.require("DESCRIBE", references);
+  return request;
+}
+
 /** Throws a 422 that names the wrong field. */
-export function schemaRequest(body: JsonObject): SchemaRequest {
+function schemaRequest(body: JsonObject): SchemaRequest {
   const { schema, schemaType: type = "AVRO", references, metadata, ruleSet, id, version } = body;
   const schemaType = types.find((each) => each === (type ?? "AVRO"));
   if (schemaType === undefined) throw new RegistryError(422, `Invalid schemaType ${String(type)}`);

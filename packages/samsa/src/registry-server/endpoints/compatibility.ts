@@ -2,7 +2,7 @@
 import { type CompatibilityLevel, configFor, problemsOf, problemText, readContent } from "@samsa/registry/server";
 import { type RegistryCall, versionIn } from "../call.ts";
 import type { Serve } from "../routes.ts";
-import { schemaRequest } from "../schema-request.ts";
+import { permittedSchema } from "../schema-request.ts";
 import { foundVersion } from "./versions.ts";
 
 export const serveCompatibility: Serve = (route) => {
@@ -16,9 +16,7 @@ export const serveCompatibility: Serve = (route) => {
 /** Without `only`, the subject's level determines the versions to compare. */
 async function judge(call: RegistryCall, only: { readonly version: number | undefined } | undefined) {
   const { subject, parts } = call;
-  const request = schemaRequest(call.body);
-  const references = request.references.map((reference) => call.inContext(reference.subject));
-  await call.rights.require("DESCRIBE", [subject, ...references]);
+  const request = await permittedSchema(call, "DESCRIBE");
   const config = configFor(parts.state, subject);
   const valid = parts.state.versionsOf(subject).filter(({ isDeleted }) => !isDeleted);
   // The first version of a subject can be any schema.

@@ -54,6 +54,8 @@ export const serveSettings: Serve = (route) => {
       const mode = modes.find((each) => each === call.body.mode);
       if (mode === undefined) throw new RegistryError(42204, `Invalid mode. Valid values are ${modes.join(", ")}`);
       const subject = await settingsOf(call, "WRITE");
+      // An import chooses ids, which all subjects share.
+      if (mode === "IMPORT") await call.rights.require("WRITE", [undefined]);
       const isForced = call.flag("force");
       return { mode: await call.registry.change(({ state }) => setMode(state, subject, { mode, isForced })) };
     });

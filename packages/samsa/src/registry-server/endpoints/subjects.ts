@@ -2,7 +2,7 @@
 import { deleteSubject, lookUpSchema, RegistryError } from "@samsa/registry/server";
 import type { Serve } from "../routes.ts";
 import { versionAnswer } from "../schema-answer.ts";
-import { schemaRequest } from "../schema-request.ts";
+import { permittedSchema } from "../schema-request.ts";
 
 /** All contexts. */
 const everything = ":*:";
@@ -22,8 +22,7 @@ export const serveSubjects: Serve = (route) => {
   });
   route("POST", "/subjects/:subject", async (call) => {
     const { subject } = call;
-    const request = schemaRequest(call.body);
-    await call.rights.require("DESCRIBE", [subject]);
+    const request = await permittedSchema(call, "DESCRIBE");
     const options = { normalize: call.flag("normalize"), isDeletedFound: call.flag("deleted") };
     return versionAnswer(lookUpSchema(call.parts, subject, request, options));
   });

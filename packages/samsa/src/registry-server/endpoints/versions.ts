@@ -1,6 +1,7 @@
 /** `/subjects/…/versions`: lists, registers and deletes the versions of a subject. */
 import {
   deleteVersion,
+  modeFor,
   RegistryError,
   type RegistryParts,
   referrersOf,
@@ -11,7 +12,7 @@ import type { RegistryCall } from "../call.ts";
 import { versionIn } from "../call.ts";
 import { PlainText, type Serve } from "../routes.ts";
 import { textAs, versionAnswer } from "../schema-answer.ts";
-import { schemaRequest } from "../schema-request.ts";
+import { permittedSchema } from "../schema-request.ts";
 
 export const serveVersions: Serve = (route) => {
   route("GET", "/subjects/:subject/versions", async (call) => {
@@ -27,13 +28,10 @@ export const serveVersions: Serve = (route) => {
   });
   route("POST", "/subjects/:subject/versions", async (call) => {
     const { subject } = call;
-    const request = schemaRequest(call.body);
-    await call.rights.require("WRITE", [subject]);
-    // Otherwise a schema could reveal another one by referring to it.
-    await call.rights.require(
-      "DESCRIBE",
-      request.references.map((reference) => call.inContext(reference.subject)),
-    );
+    const request = await permittedSchema(call, "WRITE");
+    // All subjects share the ids.
+    if (request.id !== undefined && modeFor(call.parts.state, subject) === "IMPORT")
+      await call.rights.require("WRITE", [undefined]);
     const normalize = call.flag("normalize");
     return call.registry.change((parts) => registerSchema(parts, subject, request, { normalize }));
   });
@@ -48,7 +46,10 @@ export const serveVersions: Serve = (route) => {
   route("GET", "/subjects/:subject/versions/:version/referencedby", async (call) => {
     const found = await readableVersion(call);
     const referrers = referrersOf(call.parts.state, [found], { areDeletedCounted: call.flag("deleted") });
-    return call.page(referrers.map(({ id }) => id).toSorted((a, b) => a - b));
+    const versions = referrers.flatMap((schema) => [...schema.versions]);
+    const visible = await call.rights.visible(versions, ({ subject }) => subject);
+    const schemas = new Set(visible.map(({ identified }) => identified));
+    return call.page(Array.from(schemas, ({ id }) => id).toSorted((a, b) => a - b));
   });
   route("DELETE", "/subjects/:subject/versions/:version", async (call) => {
     const { subject } = call;
