@@ -9,6 +9,7 @@ import type { TableVersion } from "../table/table-versions.ts";
 import { applyUpdates, checkRequirements, type Requirement, type Update } from "../table/updates.ts";
 import type { CatalogRights } from "../topics/rights.ts";
 import type { Tables } from "../topics/tables.ts";
+import { mayRemoveRows } from "./removes-rows.ts";
 
 export interface CatalogRequest {
   readonly method: string;
@@ -64,7 +65,9 @@ export class Catalog {
     }
     if (method === "POST") {
       await rights.require("WRITE", this.#tables.topicOf(table));
-      return this.#commit(table, body);
+      // The response has the table's metadata, with bounds of values.
+      await rights.require("READ", this.#tables.topicOf(table));
+      return this.#commit(table, body, rights);
     }
     if (!isRead) throw readOnly();
     await rights.require("READ", this.#tables.topicOf(table));
@@ -76,20 +79,21 @@ export class Catalog {
   }
 
   /** A change by another engine, such as Spark when it merges files. */
-  async #commit(table: string, body: string): Promise<CatalogAnswer> {
+  async #commit(table: string, body: string, rights: CatalogRights): Promise<CatalogAnswer> {
     const { requirements = [], updates = [] } = parsed(body);
     for (const update of updates) refuseOwnProperties(update);
     const { versions } = this.#tables.writerOf(table);
     const version = await this.#tables.load(table);
     checkRequirements(version.metadata, requirements);
     const nowMs = this.#nowMs();
-    checkUpdates(version.metadata, updates, nowMs);
+    const changed = checkUpdates(version.metadata, updates, nowMs);
+    if (mayRemoveRows(version.metadata, changed)) await rights.require("DELETE", this.#tables.topicOf(table));
     return loaded(await versions.commit(version, { requirements, updates, nowMs }));
   }
 }
 
-/** Throws `LakeError` if the table could not be read afterwards. */
-function checkUpdates(metadata: TableMetadata, updates: readonly Update[], nowMs: number): void {
+/** Returns the changed metadata. Throws `LakeError` if the table could not be read afterwards. */
+function checkUpdates(metadata: TableMetadata, updates: readonly Update[], nowMs: number): TableMetadata {
   let changed: TableMetadata;
   try {
     changed = applyUpdates(metadata, updates, nowMs);
@@ -101,6 +105,7 @@ function checkUpdates(metadata: TableMetadata, updates: readonly Update[], nowMs
   const hasSnapshot = currentSnapshot(changed) !== undefined || changed.snapshots.length === 0;
   if (!hasSchema || !hasSnapshot)
     throw new LakeError("refused", "The table would have no current schema or no current snapshot.");
+  return changed;
 }
 
 interface CommitBody {

@@ -5,5 +5,5 @@ export interface CatalogRights {
   /** Returns those that the user may read. */
   readable(topics: readonly string[]): Promise<ReadonlySet<string>>;
   /** Rejects if the user has no permission, also if the topic is undefined because there is no such table. */
-  require(right: "READ" | "WRITE", topic: string | undefined): Promise<void>;
+  require(right: "READ" | "WRITE" | "DELETE", topic: string | undefined): Promise<void>;
 }

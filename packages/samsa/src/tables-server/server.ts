@@ -103,7 +103,8 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
   });
   route("POST", "/samsa/topics/:topic/rebuild", async (request) => {
     const { topic } = request.params as { readonly topic: string };
-    await rightsOf(request).require("WRITE", topic);
+    // Rows that the topic no longer has are lost, and the response has the table's state.
+    for (const right of ["DELETE", "READ"] as const) await rightsOf(request).require(right, topic);
     return { status: 200, body: JSON.stringify(await tables.rebuild(topic)) };
   });
   server.setErrorHandler((error, _, reply) => {

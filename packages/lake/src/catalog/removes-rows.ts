@@ -1,0 +1,19 @@
+/** Which commits of other engines need the permission to delete records. */
+import { exactText } from "../exact-json.ts";
+import type { TableMetadata } from "../table/table-metadata.ts";
+
+/**
+ * Whether rows or values may be missing after a change. Any other set of snapshots counts, also a merge of files: what a
+ * snapshot says about itself cannot be trusted.
+ */
+export function mayRemoveRows(before: TableMetadata, after: TableMetadata): boolean {
+  const snapshotsOf = (metadata: TableMetadata): string =>
+    exactText([metadata["current-snapshot-id"] ?? null, metadata.refs, metadata.snapshots]);
+  const kept = new Set(columnsOf(after));
+  return snapshotsOf(before) !== snapshotsOf(after) || columnsOf(before).some((column) => !kept.has(column));
+}
+
+function columnsOf({ schemas, "current-schema-id": current }: TableMetadata): readonly string[] {
+  const fields = schemas.find((schema) => schema["schema-id"] === current)?.fields ?? [];
+  return fields.map(({ id, type }) => exactText([id, type]));
+}
