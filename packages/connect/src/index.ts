@@ -1,5 +1,6 @@
 export type { ConnectorConfiguration } from "./configuration/connector-configuration.ts";
 export { describePlugin, describeValidation, type Validation } from "./configuration/describe-settings.ts";
+export { hasSecretName, isReference, withoutSecrets } from "./configuration/hidden-secrets.ts";
 export { type ConnectorPlugin, type ListedPlugin, Plugins } from "./configuration/plugins.ts";
 export { noSecrets, type Secrets } from "./configuration/secrets.ts";
 export { ConnectError, reasonOf } from "./connect-error.ts";

@@ -32,7 +32,9 @@ export type {
   TlsVersion,
 } from "./network.ts";
 export {
+  checkObjectKey,
   contentOf,
+  leavesStore,
   type ObjectContent,
   type ObjectStore,
   ObjectStoreError,

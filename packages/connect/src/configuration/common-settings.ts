@@ -1,5 +1,6 @@
 /** The settings that every connector has, with Kafka Connect's names and defaults. */
 import type { SettingDefinitions } from "../connector/index.ts";
+import { wrongPattern } from "../transforms/patterns.ts";
 
 export const commonSettings = {
   name: { type: "string", importance: "high", group: "Common", doc: "The name of the connector." },
@@ -149,7 +150,8 @@ export const sinkSettings = {
     default: "",
     importance: "high",
     group: "Common",
-    doc: "Instead of topics: an expression that matches their whole names.",
+    doc: "Instead of topics: an expression that matches their whole names, in the syntax of RE2.",
+    check: wrongPattern,
   },
 } as const satisfies SettingDefinitions;
 

@@ -19,7 +19,9 @@ import {
 } from "../converters/index.ts";
 import type { Texts } from "../storage/configurations.ts";
 import type { Transform } from "../transforms/index.ts";
+import { patternOf } from "../transforms/patterns.ts";
 import { commonSettings, overrides, sinkSettings, sourceSettings } from "./common-settings.ts";
+import { type Hide, secretHider } from "./hidden-secrets.ts";
 import { didYouMean } from "./nearest-name.ts";
 import { newTopicSettings } from "./new-topics.ts";
 import { withOwnDefaults } from "./own-defaults.ts";
@@ -52,8 +54,8 @@ export interface ConnectorConfiguration {
   readonly mistakes: readonly SettingMistake[];
   /** Settings that change nothing here, for the log. */
   readonly ignored: readonly string[];
-  /** Puts the placeholders of secrets back into a message. */
-  readonly hide: (message: string) => string;
+  /** Replaces the secrets in a message. */
+  readonly hide: Hide;
   /** Everything that can be set, in the order in which it is shown. */
   readonly definitions: SettingDefinitions;
 }
@@ -81,17 +83,22 @@ export async function readConfiguration(
   const framework = readSettings(frameworkSettings, given);
   const own = readSettings(connector.config, given);
   mistakes.push(...framework.mistakes, ...own.mistakes);
-  mistakes.push(...(plugin.type === "sink" ? wrongTopics(framework.values) : wrongNames("topic", own.values.topic)));
+  if (plugin.type === "source") mistakes.push(...wrongNames("topic", own.values.topic));
+  else if (!framework.mistakes.some(({ setting }) => setting === "topics.regex"))
+    mistakes.push(...wrongTopics(framework.values), ...readsDeadLetters(framework.values));
   mistakes.push(...wrongNames(deadLetterTopic, framework.values[deadLetterTopic]));
   const chain = recordChain(framework.values, given);
   mistakes.push(...chain.mistakes);
   const used: Record<string, SettingDefinitions[string]> = {};
-  const rules: SettingRules[] = [connector.rules ?? {}];
+  const rules: SettingRules[] = [connector.rules ?? {}, commonRules(chain.definitions)];
   const converter = (setting: string, available: readonly ConverterPlugin[], usual: Converter): Converter => {
     const found = converterIn(setting, available, given, { defaults, world });
     if (found === undefined) return usual;
     for (const [name, definition] of Object.entries(found.definitions)) used[`${setting}.${name}`] = definition;
     rules.push(rulesBehind(`${setting}.`, found.rules));
+    // Kafka ignores what is left of another converter, such as schemas.enable. A misspelt name is still refused.
+    const ofOthers = available.flatMap(({ config }) => Object.keys(config));
+    if (given.texts[setting] !== undefined) rules.push(rulesBehind(`${setting}.`, { ignored: ofOthers }));
     mistakes.push(...found.mistakes);
     return found.converter ?? usual;
   };
@@ -116,6 +123,7 @@ export async function readConfiguration(
   };
   const others = otherSettings(written, definitions, rules);
   mistakes.push(...others.mistakes);
+  const hide = secretHider(resolved.texts, definitions, resolved.used);
   return {
     plugin,
     connector,
@@ -125,9 +133,9 @@ export async function readConfiguration(
     converters: made,
     transform: chain.apply,
     newTopicConfigs: newTopics.configs,
-    mistakes: onceEach(mistakes.map(({ setting, message }) => ({ setting, message: resolved.hide(message) }))),
+    mistakes: onceEach(mistakes.map(({ setting, message }) => ({ setting, message: hide(message) }))),
     ignored: others.ignored,
-    hide: resolved.hide,
+    hide,
     definitions,
   };
 }
@@ -182,6 +190,13 @@ function converterIn(
   }
 }
 
+/** Comments, since JSON has none, and the versions of plug-ins (KIP-891), of which a worker has only one. */
+function commonRules(ofChain: SettingDefinitions): SettingRules {
+  const steps = Object.keys(ofChain).flatMap((setting) => /^(.*)\.type$/s.exec(setting)?.[1] ?? []);
+  const plugins = ["connector", "key.converter", "value.converter", "header.converter", ...steps];
+  return { ignored: ["_*", "//*", "#*", ...plugins.map((plugin) => `${plugin}.plugin.version`)] };
+}
+
 function rulesBehind(prefix: string, { ignored = [], refused = {} }: SettingRules = {}): SettingRules {
   return {
     ignored: ignored.map((pattern) => prefix + pattern),
@@ -198,6 +213,14 @@ function wrongTopics({ topics, "topics.regex": regex }: FrameworkSettings): Sett
 }
 
 const deadLetterTopic = "errors.deadletterqueue.topic.name";
+
+/** Each dead letter would be refused again, until the disk is full (KAFKA-9985). */
+function readsDeadLetters(framework: FrameworkSettings): SettingMistake[] {
+  const { topics, "topics.regex": regex, [deadLetterTopic]: letters } = framework;
+  if (letters === "" || !(regex === "" ? topics.includes(letters) : patternOf(regex).matches(letters))) return [];
+  const message = `It includes ${letters}, the topic of the connector's own dead letters, which would be read in a loop.`;
+  return [{ setting: regex === "" ? "topics" : "topics.regex", message }];
+}
 
 /** `topic`: not a text if there is none. */
 function wrongNames(setting: string, topic: unknown): SettingMistake[] {
@@ -226,7 +249,7 @@ function otherSettings(written: Texts, definitions: SettingDefinitions, rules: r
       // Kafka Connect passes over it, too: the worker's converter has settings of its own.
       passedOver.push(`${setting} (without ${converter})`);
     else {
-      const hint = didYouMean(setting, [...Object.keys(definitions), ...ignored]);
+      const hint = didYouMean(setting, [...Object.keys(definitions), ...ignored.filter((each) => each.length > 3)]);
       mistakes.push({ setting, message: `There is no such setting.${hint}` });
     }
   }

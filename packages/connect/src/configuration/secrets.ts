@@ -18,8 +18,8 @@ const placeholder = /\$\{(env|file):([^}]*)\}/g;
 
 export interface ResolvedTexts {
   readonly texts: Texts;
-  /** Puts the placeholders back into a message, since errors of connectors may quote their settings. */
-  hide(message: string): string;
+  /** The placeholder of each secret in the texts. */
+  readonly used: ReadonlyMap<string, string>;
   readonly mistakes: readonly SettingMistake[];
 }
 
@@ -44,11 +44,7 @@ export async function resolveSecrets(written: Texts, secrets: Secrets): Promise<
     }
     texts[setting] = resolved + text.slice(at);
   }
-  // The longest first, since one secret may be a part of another.
-  const longestFirst = [...used].toSorted(([a], [b]) => b.length - a.length);
-  const hide = (message: string) =>
-    longestFirst.reduce((hidden, [value, whole]) => hidden.replaceAll(value, () => whole), message);
-  return { texts, mistakes, hide };
+  return { texts, mistakes, used };
 }
 
 function refusal(secret: string, isVariable: boolean): string {

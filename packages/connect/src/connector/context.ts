@@ -65,6 +65,8 @@ export interface PartitionOffset {
 export interface SinkContext<Definitions extends SettingDefinitions> extends ConnectorContext<Definitions> {
   /** For connectors that declare `commitsOffsets`. Rejects if a partition belongs to another task by now. */
   commitOffsets(offsets: readonly PartitionOffset[]): Promise<void>;
+  /** For sinks that retry within `write`. The task is RESTARTING with this reason until `write` has succeeded. */
+  retrying(reason: string): void;
 }
 
 /** Stored in Kafka as text, so without secrets. */

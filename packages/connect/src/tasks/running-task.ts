@@ -65,30 +65,12 @@ export class RunningTask {
     let pauseMs = pauseMsMin;
     while (!signal.aborted) {
       const sinceMs = clock.monotonicMs();
-      let isReported = false;
-      let trace: string | undefined;
-      const worked = (): void => {
-        if (isReported || signal.aborted) return;
-        isReported = true;
-        this.#hasFailed = false;
-        report("RUNNING", trace);
-      };
-      const problem = (reason: string | undefined): void => {
-        if (reason === trace) return;
-        trace = reason;
-        if (isReported && !signal.aborted) report("RUNNING", trace);
-      };
-      // After a failure it must first show that it works, or not fail for a while.
-      let trial: Timer | undefined;
-      const started = (): void => {
-        if (this.#hasFailed) trial = clock.setTimer(trialMs, worked);
-        else worked();
-      };
+      const progress = this.#progress(signal);
       try {
-        await run(signal, { started, worked, problem });
+        await run(signal, progress);
         return;
       } catch (error) {
-        trial?.cancel();
+        progress.working();
         if (signal.aborted) return;
         if (KafkaError.is(error) && fenced.has(error.code)) {
           await confirmed(signal);
@@ -106,6 +88,44 @@ export class RunningTask {
         pauseMs = Math.min(pauseMs * 2, pauseMsMax);
       }
     }
+  }
+
+  /** The reports of one run. */
+  #progress(signal: AbortSignal): TaskProgress {
+    const { clock, report } = this.#options;
+    let isRunning = false;
+    let trace: string | undefined;
+    let trial: Timer | undefined;
+    let retryReason: string | undefined;
+    const worked = (): void => {
+      if (isRunning || signal.aborted) return;
+      isRunning = true;
+      retryReason = undefined;
+      this.#hasFailed = false;
+      report("RUNNING", trace);
+    };
+    return {
+      worked,
+      // After a failure it must first show that it works, or have nothing to do for a while.
+      started: () => {
+        if (this.#hasFailed) trial = clock.setTimer(trialMs, worked);
+        else worked();
+      },
+      working: () => trial?.cancel(),
+      retrying: (reason) => {
+        if (reason === retryReason || signal.aborted) return;
+        trial?.cancel();
+        retryReason = reason;
+        isRunning = false;
+        this.#hasFailed = true;
+        report("RESTARTING", reason);
+      },
+      problem: (reason) => {
+        if (reason === trace) return;
+        trace = reason;
+        if (isRunning && !signal.aborted) report("RUNNING", trace);
+      },
+    };
   }
 }
 

@@ -94,7 +94,11 @@ async function openUnlessStopped(
   context: TaskContext,
   commitOffsets: SinkContext<SettingDefinitions>["commitOffsets"],
 ): Promise<OpenSink> {
-  const opening = openSink(connector, { ...connectorContext(context), commitOffsets });
+  const opening = openSink(connector, {
+    ...connectorContext(context),
+    commitOffsets,
+    retrying: context.progress.retrying,
+  });
   try {
     return await unlessAborted(context.signal, opening, "The task was stopped before its sink was open.");
   } catch (error) {
@@ -170,6 +174,7 @@ class SinkTask {
     const recordsMax = configuration.framework["consumer.override.max.poll.records"];
     try {
       for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax })) {
+        progress.working();
         const topicIds = new Map(batch.map(({ topic }) => [topic, topicIdOf(this.#context, topic)]));
         const converted: Converted[] = [];
         for (const consumed of batch) {

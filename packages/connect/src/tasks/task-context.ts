@@ -2,6 +2,7 @@
 import type { Kafka } from "@samsa/client";
 import type { Clock, Logger } from "@samsa/env";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
+import { hidingLogger } from "../configuration/hidden-secrets.ts";
 import type { ConnectorContext, MachineAccess, SettingDefinitions } from "../connector/index.ts";
 import type { Texts } from "../storage/configurations.ts";
 
@@ -13,6 +14,10 @@ export interface TaskProgress {
   readonly started: () => void;
   /** The task has done a part of its work. */
   readonly worked: () => void;
+  /** The task has begun work. After a failure only its success shows that the task runs again. */
+  readonly working: () => void;
+  /** The task retries its work by itself. It counts as failed until it has worked. */
+  readonly retrying: (reason: string) => void;
   /** The task runs, but cannot deliver some records. Undefined clears the problem. */
   readonly problem: (reason: string | undefined) => void;
 }
@@ -73,7 +78,7 @@ export function connectorContext({
     name: connectorName,
     config: configuration.own,
     signal,
-    logger,
+    logger: hidingLogger(logger, configuration.hide),
     clock,
     files,
     kafka,

@@ -23,6 +23,7 @@ export function wrongPattern(expression: string): string | undefined {
     RE2JS.compile(expression);
     return undefined;
   } catch (error) {
-    return `${expression} is not a regular expression: ${Error.isError(error) ? error.message : String(error)}`;
+    const reason = Error.isError(error) ? error.message : String(error);
+    return `${expression} is not a regular expression of RE2, which has no lookaround and no backreferences: ${reason}`;
   }
 }

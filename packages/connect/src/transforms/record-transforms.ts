@@ -61,6 +61,7 @@ const headerFrom = transformPlugin({
     fields: { type: "list", importance: "high", doc: "The fields to put into headers." },
     headers: { type: "list", importance: "high", doc: "The names of the headers, in the order of the fields." },
     operation: { type: "string", values: ["move", "copy"], importance: "high", doc: "Whether the fields are removed." },
+    "replace.null.with.default": { type: "boolean", default: true, importance: "medium", doc: "Changes nothing." },
   },
   create({ fields, headers, operation }, side) {
     if (fields.length !== headers.length) throw new Error("There must be as many headers as fields.");
@@ -102,6 +103,7 @@ const setSchemaMetadata = transformPlugin({
   config: {
     "schema.name": { type: "string", optional: true, importance: "high", doc: "The new name of the schema." },
     "schema.version": { type: "int", optional: true, importance: "high", doc: "Its new version." },
+    "replace.null.with.default": { type: "boolean", default: true, importance: "medium", doc: "Changes nothing." },
   },
   create(config, side) {
     const schemas = new ChangedSchemas();

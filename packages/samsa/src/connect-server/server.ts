@@ -15,6 +15,7 @@ import { failureOf } from "./failure.ts";
 import { type ConnectLimits, usualLimits } from "./limits.ts";
 import { forwardedHeader, jsonType, OtherWorkers } from "./other-workers.ts";
 import type { ConnectVisit, SignIn } from "./sign-in.ts";
+import { visibleTo } from "./viewer-responses.ts";
 
 export interface ConnectServerOptions {
   /** Not closed together with the server. */
@@ -118,7 +119,8 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
           if (error instanceof OtherWorker) return passOn(request, reply, error);
           throw error;
         }
-        const { status, body, location } = answered;
+        const { status, location } = answered;
+        const body = method === "GET" ? await visibleTo(visit.rights, answered.body, worker.plugins) : answered.body;
         reply.code(status);
         if (location !== undefined) reply.header("location", locationAt(request, location));
         if (body === null) return reply.send();

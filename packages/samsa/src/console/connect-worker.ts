@@ -14,10 +14,11 @@ import {
   waitingMsOf,
   workersOf,
 } from "@samsa/commands/connect-service";
-import type { ConnectError, ListedPlugin, Validation } from "@samsa/connect";
+import { type ConnectError, hasSecretName, isReference, type ListedPlugin, type Validation } from "@samsa/connect";
 import type { ConnectWorker, Surroundings } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
 import { allRights, type Right, type Rights, rightsOf } from "../connect-server/rights.ts";
+import { visibleTo } from "../connect-server/viewer-responses.ts";
 import { accessTo } from "../http-security/access-to.ts";
 
 export interface ConnectOfPage {
@@ -69,7 +70,8 @@ function workerAt(service: ConnectService, rights: Rights): ConnectWorker {
     list: () =>
       permitted("DESCRIBE", async () => {
         const path = "/connectors?expand=status&expand=progress";
-        const answer = await service.ask<Record<string, ListedConnector>>("GET", path);
+        // With a login in the URL the worker does not know the user.
+        const answer = await visibleTo(rights, await service.ask<Record<string, ListedConnector>>("GET", path));
         const nowMs = Date.now();
         return Object.values(answer).map((connector) => shownConnector(connector, nowMs));
       }),
@@ -108,19 +110,16 @@ function configPath(connector: string): string {
   return `/connectors/${encodeURIComponent(connector)}/config`;
 }
 
-/** Settings that the worker does not describe, such as those of transforms, may be secrets, too. */
-const secretName = /password|secret|credential|token|user\.info|jaas|private|\.key$/i;
-const reference = /^\$\{[^}]*\}$/;
-
 async function readConnector(service: ConnectService, connector: string): Promise<Edited> {
   const { "connector.class": plugin = "", name: _, ...given } = await service.ask<Config>("GET", configPath(connector));
   const known = await service.ask<readonly PluginSetting[]>("GET", pluginPath(plugin));
   const typeOf = new Map(known.map((setting) => [setting.name, setting.type]));
   const isSecret = (setting: string): boolean => {
     const type = typeOf.get(setting);
-    return type === undefined ? secretName.test(setting) : type === "PASSWORD";
+    // Settings that the worker does not describe, such as those of transforms, may be secrets, too.
+    return type === undefined ? hasSecretName(setting) : type === "PASSWORD";
   };
-  const kept = Object.keys(given).filter((setting) => isSecret(setting) && !reference.test(given[setting] ?? ""));
+  const kept = Object.keys(given).filter((setting) => isSecret(setting) && !isReference(given[setting] ?? ""));
   const settings = Object.fromEntries(Object.entries(given).filter(([setting]) => !kept.includes(setting)));
   return { connector, plugin, settings, kept };
 }

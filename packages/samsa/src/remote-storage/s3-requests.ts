@@ -6,7 +6,7 @@
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from "node:http";
 import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
 import { setTimeout as pause } from "node:timers/promises";
-import { ObjectStoreError } from "@samsa/env";
+import { checkObjectKey, ObjectStoreError } from "@samsa/env";
 import { AwsV4Signer } from "aws4fetch";
 
 export interface S3Credentials {
@@ -63,6 +63,7 @@ export class S3Requests {
 
   /** Rejects with `ObjectStoreError` unless the status is 2xx or accepted. */
   async send(request: S3Request): Promise<S3Response> {
+    checkObjectKey(request.key);
     const { credentials: given } = this.#place;
     const credentials = typeof given === "function" ? await given() : given;
     for (let tries = 1; ; tries++) {

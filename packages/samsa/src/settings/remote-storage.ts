@@ -138,6 +138,8 @@ export function s3PlaceOf(
   const accessKeyId = text("storage.aws.access.key.id") ?? environment.AWS_ACCESS_KEY_ID;
   const secretAccessKey = text("storage.aws.secret.access.key") ?? environment.AWS_SECRET_ACCESS_KEY;
   const hasKeys = accessKeyId !== undefined && secretAccessKey !== undefined;
+  // The token belongs to the key of the environment. Other keys may be for another server.
+  const sessionToken = accessKeyId === environment.AWS_ACCESS_KEY_ID ? environment.AWS_SESSION_TOKEN : undefined;
   const isPathStyle = text("storage.s3.path.style.access.enabled");
   return {
     ...{ bucket, endpoint },
@@ -145,7 +147,7 @@ export function s3PlaceOf(
     // Few servers but AWS's have a host name for each bucket.
     isPathStyle: isPathStyle === undefined ? endpoint !== undefined : isPathStyle.toLowerCase() === "true",
     credentials: hasKeys
-      ? { accessKeyId, secretAccessKey, sessionToken: environment.AWS_SESSION_TOKEN }
+      ? { accessKeyId, secretAccessKey, sessionToken }
       : async () => (await import("../remote-storage/aws-credentials.ts")).findCredentials(),
   };
 }

@@ -7,6 +7,7 @@ import { readProperties } from "@samsa/commands/properties";
 import type { AskConnect } from "@samsa/sql";
 import type { SqlServerCommandOptions } from "../commands/sql-server.ts";
 import { allRights, type Rights } from "../connect-server/rights.ts";
+import { visibleTo } from "../connect-server/viewer-responses.ts";
 import { accessTo } from "../http-security/access-to.ts";
 import type { Credentials } from "../http-security/cluster-login.ts";
 import type { ServerSetup } from "../server-setup/setup.ts";
@@ -41,7 +42,9 @@ export function connectAsker(
       await rights(method === "GET" ? "DESCRIBE" : "ALTER");
       const service = new ConnectService(address, accessTo(url, tls())(user?.credentials));
       try {
-        return await service.ask(method, path, body);
+        const response = await service.ask(method, path, body);
+        // With a login in the URL the worker does not know the user.
+        return method === "GET" ? await visibleTo(rights, response) : response;
       } catch (error) {
         if (!(error instanceof WorkerRefusal) || error.status !== 401) throw error;
         throw new Error(

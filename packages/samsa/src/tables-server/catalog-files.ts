@@ -55,7 +55,8 @@ function placeNow(bucket: string, config: StoreConfig, environment: Environment)
           ?.map((name) => config[name])
           .find(Boolean);
   const hasKeys = config["s3.access-key-id"] !== undefined;
-  return s3PlaceOf(text, hasKeys ? { ...environment, AWS_SESSION_TOKEN: config["s3.session-token"] } : environment);
+  const login = { AWS_ACCESS_KEY_ID: config["s3.access-key-id"], AWS_SESSION_TOKEN: config["s3.session-token"] };
+  return s3PlaceOf(text, hasKeys ? { ...environment, ...login } : environment);
 }
 
 async function credentialsOf({ credentials }: S3Place): Promise<S3Credentials> {

@@ -5,6 +5,7 @@
  * Invariant: a file has its final name only when its content is durable.
  */
 import {
+  checkObjectKey,
   contentOf,
   type File,
   type FileSystem,
@@ -121,6 +122,7 @@ export class FolderStore implements ObjectStore {
   }
 
   #path(key: string): string {
+    checkObjectKey(key);
     return key === "" ? this.place : `${this.place}/${key}`;
   }
 

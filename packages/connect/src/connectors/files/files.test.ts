@@ -146,6 +146,7 @@ async function openSink(texts: Readonly<Record<string, string>>): Promise<OpenSi
     signal,
     sleep: async () => {},
     commitOffsets: async () => {},
+    retrying: () => {},
   });
 }
 

@@ -5,7 +5,7 @@
  * recognize it.
  */
 import { reasonOf } from "../../connect-error.ts";
-import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
+import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { contentOf, type HttpFormat, idempotencyKey, requestsOf } from "./http-requests.ts";
 import { type WebTarget, webTargetOf, withinTime, wrongWebUrl } from "./web-target.ts";
 
@@ -56,14 +56,17 @@ const definitions = {
   },
 } as const;
 
-/** Before a request is repeated. Only then the task fails, and the worker repeats the whole batch. */
-const pausesMs = [100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 20_000];
-/** How long a service may ask the sink to wait. */
-const retryAfterMsMax = 120_000;
+/** Before a request is retried. The task does not fail, because it would send the batch's accepted records again. */
+const pausesMs = [100, 200, 500, 1000, 2000, 5000, 10_000, 20_000];
+const pauseMsMax = 60_000;
+/** From this pause on, the status shows the outage. */
+const reportedPauseMsMin = 1000;
+const retryAfterMsMax = 24 * 3_600_000;
+const quotedLengthMax = 500;
 /** How much of an answer is read. */
 const answerBytesMax = 64 * 1024;
 
-type HttpContext = ConnectorContext<typeof definitions>;
+type HttpContext = SinkContext<typeof definitions>;
 
 export const httpSink = sink({
   config: definitions,
@@ -81,6 +84,7 @@ export const httpSink = sink({
           for (const record of request) sent.add(record);
         }
       },
+      left: (partitions) => service.left(partitions),
     };
   },
 });
@@ -94,24 +98,47 @@ interface Outage {
 class HttpService {
   readonly #context: HttpContext;
   readonly #target: WebTarget;
+  /** The first record of the request in progress, until its partition is revoked. */
+  #current: SinkRecord | undefined;
 
   constructor(context: HttpContext) {
     this.#context = context;
     this.#target = webTargetOf(context.config.url);
   }
 
-  /** Rejects with RecordRefused, or with another error if the service does not take the records in time. */
+  /** Retries until the service accepts the records. Rejects with RecordRefused, or if the task has to give them up. */
   async send(records: readonly SinkRecord[]): Promise<void> {
-    const { sleep, logger, signal } = this.#context;
+    const { sleep, logger, signal, retrying } = this.#context;
     const init = this.#requestOf(records);
-    for (const pauseMs of [...pausesMs, undefined]) {
+    this.#current = records[0];
+    for (let attempt = 0; ; attempt++) {
       const outage = await this.#attempt(init, records);
       if (outage === undefined) return;
       const { error, retryAfterMs = 0 } = outage;
-      if (pauseMs === undefined || retryAfterMs > retryAfterMsMax || signal.aborted) throw error;
-      if (pauseMs === pausesMs[0]) logger.warn(`The request is repeated: ${error.message}`);
-      await sleep(Math.max(pauseMs, retryAfterMs));
+      if (signal.aborted) throw error;
+      if (attempt === 0) logger.warn(`The request is repeated: ${error.message}`);
+      const pauseMs = Math.max(pausesMs[attempt] ?? pauseMsMax, Math.min(retryAfterMs, retryAfterMsMax));
+      if (pauseMs >= reportedPauseMsMin) {
+        await this.#commitAccepted();
+        retrying(`${error.message}\nThe request is retried in ${Math.round(pauseMs / 1000)} s.`);
+      }
+      await sleep(pauseMs);
+      if (this.#current === undefined) throw error;
     }
+  }
+
+  /** Another task sends these partitions now, and a late request would undo newer ones. */
+  left(partitions: readonly { readonly topic: string; readonly partition: number }[]): void {
+    const { originalTopic, partition } = this.#current ?? {};
+    if (partitions.some((each) => each.topic === originalTopic && each.partition === partition))
+      this.#current = undefined;
+  }
+
+  /** A task that is stopped during the pause continues at this request. Without the commit it only repeats more. */
+  async #commitAccepted(): Promise<void> {
+    if (this.#current === undefined) return;
+    const { originalTopic: topic, partition, offset } = this.#current;
+    await this.#context.commitOffsets([{ topic, partition, offset }]).catch(() => {});
   }
 
   #requestOf(records: readonly SinkRecord[]): RequestInit {
@@ -127,7 +154,7 @@ class HttpService {
 
   /** Returns undefined if the service has taken the records. */
   async #attempt(init: RequestInit, records: readonly SinkRecord[]): Promise<Outage | undefined> {
-    const { config } = this.#context;
+    const { config, clock } = this.#context;
     const { url } = this.#target;
     try {
       return await withinTime(this.#context, async (signal) => {
@@ -137,10 +164,10 @@ class HttpService {
         const text = await startOf(response);
         if (ok) return undefined;
         const moved = headers.get("location");
-        const reason = `${url.host} answers ${status}${moved === null ? "" : `, and names ${moved} instead`}: ${text.slice(0, 500)}`;
+        const reason = `${url.host} answers ${status}${moved === null ? "" : `, and names ${moved} instead`}: ${quoted(text)}`;
         if (status >= 400 && status < 500 && !config["retry.status.codes"].includes(String(status)))
           throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason);
-        return { error: new Error(reason), retryAfterMs: retryAfterMsIn(headers.get("retry-after")) };
+        return { error: new Error(reason), retryAfterMs: retryAfterMsIn(headers, clock.nowMs()) };
       });
     } catch (error) {
       if (RecordRefused.is(error)) throw error;
@@ -161,9 +188,18 @@ async function startOf({ body }: Response): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-/** Only seconds are understood. After a date the usual pauses apply. */
-function retryAfterMsIn(text: string | null): number | undefined {
-  return text !== null && /^\s*\d+\s*$/.test(text) ? Number(text) * 1000 : undefined;
+/** Ends between words, because a part of a secret would not be recognized and hidden. */
+function quoted(text: string): string {
+  return text.length <= quotedLengthMax ? text : `${text.slice(0, quotedLengthMax).replace(/[^\s"<>]*$/, "")}…`;
+}
+
+/** The header has seconds or a date. A date is compared with the service's own clock, if the response has it. */
+function retryAfterMsIn(headers: Headers, nowMs: number): number | undefined {
+  const text = headers.get("retry-after") ?? "";
+  if (/^\d+$/.test(text)) return Number(text) * 1000;
+  // biome-ignore lint/style/noRestrictedGlobals: parsing does not read the clock
+  const [untilMs = Number.NaN, sentMs] = [text, headers.get("date") ?? ""].map(Date.parse);
+  return Number.isNaN(untilMs) ? undefined : untilMs - (sentMs || nowMs);
 }
 
 function headersIn(text: string): [name: string, value: string][] {

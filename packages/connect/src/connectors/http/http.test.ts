@@ -20,8 +20,8 @@ interface Received {
   readonly body: string;
 }
 
-/** `answer` returns the status. */
-async function openService(answer: (request: Received) => number) {
+/** `answer` returns the status. `retryAfter` returns that header of a 429. */
+async function openService(answer: (request: Received) => number, retryAfter = (): string => "0") {
   const received: Received[] = [];
   const server = createServer(async (request, response) => {
     const chunks: Buffer[] = [];
@@ -31,7 +31,7 @@ async function openService(answer: (request: Received) => number) {
     received.push(each);
     const status = answer(each);
     response
-      .writeHead(status, status === 307 ? { location: "/elsewhere" } : {})
+      .writeHead(status, { 307: { location: "/elsewhere" }, 429: { "retry-after": retryAfter() } }[status] ?? {})
       .end(status < 300 ? "" : `no ${status}`);
   });
   server.listen(0, "127.0.0.1");
@@ -83,6 +83,43 @@ test("each record is a request with its place as the key, repeated after an outa
   assert.equal(first?.headers["content-type"], "text/plain; charset=utf-8");
   assert.equal(last?.headers["content-type"], "application/json");
   await opened.worker.delete("calls");
+});
+
+test("a sink waits as long as Retry-After says, shows the cause, and continues at the refused record", async () => {
+  let quota = 2;
+  const headers = ["600", "Fri, 01 Jan 2100 00:00:00 GMT", "1"];
+  await using service = await openService(
+    () => (quota-- > 0 ? 200 : 429),
+    () => headers[0] ?? "",
+  );
+  await using opened = await openTestWorker(node.bootstrapServers);
+  const { worker, kafka } = opened;
+  await kafka.producer().send(
+    "quota",
+    ["a", "b", "c", "d", "e", "f", "g"].map((value) => ({ value })),
+  );
+  await worker.configure("quota", { "connector.class": "http", topics: "quota", url: `http://${service.host}` });
+  for (const seconds of [600, 86_400, 1]) {
+    const trace = `${service.host} answers 429: no 429\nThe request is retried in ${seconds} s.`;
+    await until(kafka, () => worker.storage.statuses.tasks("quota").get(0)?.trace === trace);
+    assert.equal(worker.storage.statuses.tasks("quota").get(0)?.state, "RESTARTING");
+    headers.shift();
+    quota = 2;
+    if (seconds > 1) await worker.restartTask("quota", 0);
+  }
+  await opened.reaches("quota", "RUNNING", 0);
+  assert.equal(service.received.map(({ body }) => body).join(""), "abccdeefgg");
+  await worker.delete("quota");
+});
+
+test("a sink whose service is down is not RUNNING until a request has succeeded", async () => {
+  const url = `http://127.0.0.1:${await freePort()}`;
+  await using opened = await openTestWorker(node.bootstrapServers);
+  await opened.kafka.producer().send("down", { value: "first" });
+  await opened.worker.configure("down", { "connector.class": "http", topics: "down", url });
+  await opened.reaches("down", "RESTARTING", 0);
+  assert.match(opened.worker.storage.statuses.tasks("down").get(0)?.trace ?? "", /cannot be reached.*ECONNREFUSED/);
+  await opened.worker.delete("down");
 });
 
 test("a batch is a list with the place of each record, and a refused one is halved", async () => {

@@ -15,10 +15,12 @@ after(() => node.stop());
 class MemoryStore implements ObjectStore {
   readonly place = "memory";
   readonly objects = new Map<string, Buffer>();
+  readonly #markers = new Set<string>();
   /** Called before and after each write; it may throw. */
   disturb: (when: "before" | "after") => void = () => {};
 
   async put(key: string, content: { sizeInBytes: number; read(target: Buffer, position: number): Promise<void> }) {
+    if (key.includes("/_topic-ids/")) return void this.#markers.add(key);
     this.disturb("before");
     const bytes = Buffer.alloc(content.sizeInBytes);
     await content.read(bytes, 0);
@@ -28,7 +30,9 @@ class MemoryStore implements ObjectStore {
   putNew = () => Promise.reject(new Error("nobody calls it"));
   get = async (key: string) => this.objects.get(key) ?? Buffer.alloc(0);
   delete = async () => {};
-  async *list() {}
+  async *list(prefix: string) {
+    for (const key of this.#markers) if (key.startsWith(prefix)) yield { key, sizeInBytes: 0 };
+  }
 
   get lines(): string[] {
     return [...this.objects.entries()].flatMap(([key, bytes]) =>
@@ -131,4 +135,46 @@ test("an object whose time has come is written after an outage, without further 
   await worker.worker.configure("quiet", { ...config, topics: "quiet", "rotate.schedule.interval.ms": "0" });
   await until(worker.kafka, () => store.lines.length > 0);
   assert.deepEqual(store.lines, ['{"id":1}']);
+});
+
+test("topics that a transform routes to one name share a folder, and none replaces the objects of another", async () => {
+  const store = new MemoryStore();
+  await using worker = await opened(store);
+  for (const topic of ["eu.sales", "us.sales"]) await write(worker, topic, [{ topic }]);
+  await worker.worker.configure("sales", {
+    ...{ ...config, topics: "eu.sales,us.sales", "flush.size": "1", transforms: "t" },
+    ...{ "transforms.t.type": "RegexRouter", "transforms.t.regex": "..\\.(.*)", "transforms.t.replacement": "$1" },
+  });
+  await until(worker.kafka, () => store.objects.size === 2);
+  assert.deepEqual([...store.objects.keys()].toSorted(), [
+    "shop/topics/sales/partition=0/eu.sales+0+0000000000.json",
+    "shop/topics/sales/partition=0/us.sales+0+0000000000.json",
+  ]);
+});
+
+test("the objects of a topic that is created again do not replace the earlier ones", async () => {
+  const store = new MemoryStore();
+  await using worker = await opened(store);
+  let writes = 0;
+  store.disturb = (when) => {
+    if (when === "after") writes++;
+  };
+  for (const life of [1, 2, 3]) {
+    await write(worker, "again", [{ life }]);
+    if (life === 1) await worker.worker.configure("again", { ...config, topics: "again", "flush.size": "1" });
+    else await worker.worker.setTarget("again", "STARTED");
+    await until(worker.kafka, () => writes >= life);
+    await worker.worker.setTarget("again", "PAUSED");
+    await worker.reaches("again", "PAUSED", 0);
+    await worker.kafka.admin().topics.delete(["again"]);
+  }
+  assert.deepEqual(store.lines, ['{"life":1}', '{"life":2}', '{"life":3}']);
+});
+
+test("settings with .. as a folder are refused", async () => {
+  await using worker = await opened(new MemoryStore());
+  for (const setting of ["topics.dir", "directory.delim", "file.delim", "url"]) {
+    const wrong = { ...config, topics: "orders", [setting]: setting === "url" ? "s3://a/../b" : "/../" };
+    await assert.rejects(worker.worker.configure("outside", wrong), /cannot have \.\. as a folder/);
+  }
 });

@@ -4,7 +4,7 @@
  * Invariants: an object is named by its first offset, so a repeated write replaces it; the offset behind an object is
  * committed when the object is complete, and before the partition's next one is written. So every record is there once.
  */
-import { contentOf, type ObjectStore } from "@samsa/env";
+import { contentOf, leavesStore, type ObjectStore } from "@samsa/env";
 import { reasonOf } from "../../connect-error.ts";
 import {
   type PartitionOffset,
@@ -15,6 +15,7 @@ import {
   type SinkRecord,
   sink,
 } from "../../connector/index.ts";
+import { ObjectNames, type ObjectOrigin, type OpenStore } from "./object-names.ts";
 import { type ObjectFormat, objectFormatOf } from "./object-rows.ts";
 import { definitions, rules } from "./settings.ts";
 import { openStore, wrongStore } from "./store-place.ts";
@@ -26,10 +27,7 @@ const lookMs = 1000;
 
 type Context = SinkContext<typeof definitions>;
 
-interface OpenObject {
-  readonly topic: string;
-  readonly partition: number;
-  readonly firstOffset: number;
+interface OpenObject extends ObjectOrigin {
   readonly firstTimestampMs: number;
   readonly sinceMs: number;
   readonly rows: string[];
@@ -44,15 +42,14 @@ export const s3Sink: SinkConnector = sink({
   commitsOffsets: true,
   check: wrongStore,
   async open(context) {
-    const { store, prefix } = await openStore(context);
-    return new S3Objects(context, store, prefix);
+    return new S3Objects(context, await openStore(context));
   },
 });
 
 class S3Objects {
   readonly #context: Context;
   readonly #store: ObjectStore;
-  readonly #prefix: string;
+  readonly #names: ObjectNames;
   readonly #format: ObjectFormat;
   readonly #objects = new Map<string, OpenObject>();
   #waitingBytes = 0;
@@ -61,10 +58,10 @@ class S3Objects {
   #isAway = false;
   #isClosed = false;
 
-  constructor(context: Context, store: ObjectStore, prefix: string) {
+  constructor(context: Context, opened: OpenStore) {
     this.#context = context;
-    this.#store = store;
-    this.#prefix = prefix;
+    this.#store = opened.store;
+    this.#names = new ObjectNames(context, opened);
     this.#format = objectFormatOf(context.config);
     if (context.config["rotate.schedule.interval.ms"] >= 0) this.#look().catch(() => {});
   }
@@ -119,9 +116,15 @@ class S3Objects {
 
   async #add(record: SinkRecord): Promise<void> {
     const { config, clock } = this.#context;
-    const { originalTopic: topic, partition, offset, timestampMs } = record;
+    const { originalTopic: topic, topic: folder, topicId, partition, offset, timestampMs } = record;
     const name = `${topic}-${partition}`;
     let object = this.#objects.get(name);
+    if (object !== undefined && object.topicId !== topicId) {
+      // The topic was created again, so the offsets of the old one must not be committed.
+      await this.#put(object);
+      this.#forget(name);
+      object = undefined;
+    }
     // After a refused record the worker hands over the others once more.
     if (object !== undefined && offset < object.nextOffset) return;
     const isNull = record.value.value === null || record.value.value === undefined;
@@ -129,15 +132,17 @@ class S3Objects {
     if (isNull && onNull === "ignore") return;
     if (isNull && onNull === "fail")
       throw new RecordRefused(record, "It has no value, and behavior.on.null.values=fail.");
+    if (leavesStore(folder)) throw new RecordRefused(record, "A transform has given it a topic with .. as a folder.");
     const row = this.#format.rowOf(record);
     const interval = config["rotate.interval.ms"];
-    if (object !== undefined && interval >= 0 && timestampMs - object.firstTimestampMs >= interval) {
+    const isLate = object !== undefined && interval >= 0 && timestampMs - object.firstTimestampMs >= interval;
+    if (object !== undefined && (isLate || object.folder !== folder)) {
       await this.#finish(object);
       object = undefined;
     }
     object ??= {
-      ...{ topic, partition, firstOffset: offset, firstTimestampMs: timestampMs, sinceMs: clock.monotonicMs() },
-      ...{ rows: [], sizeInBytes: 0, nextOffset: offset },
+      ...{ folder, topic, topicId, partition, firstOffset: offset, firstTimestampMs: timestampMs },
+      ...{ sinceMs: clock.monotonicMs(), rows: [], sizeInBytes: 0, nextOffset: offset },
     };
     this.#objects.set(name, object);
     object.rows.push(row);
@@ -156,13 +161,12 @@ class S3Objects {
   }
 
   async #finish(object: OpenObject): Promise<void> {
-    const { topic, partition, firstOffset, nextOffset, rows } = object;
+    const { topic, partition, firstOffset, nextOffset } = object;
     // It was given up while it waited for its turn.
     if (this.#objects.get(`${topic}-${partition}`) !== object) return;
-    const bytes = this.#format.contentOf(rows);
     // Rejects if the partition belongs to another task by now, which may have written a longer object.
     await this.#context.commitOffsets([{ topic, partition, offset: firstOffset }]);
-    await this.#store.put(this.#keyOf(object), contentOf(bytes));
+    await this.#put(object);
     await this.#context.commitOffsets([{ topic, partition, offset: nextOffset }]);
     this.#forget(`${topic}-${partition}`);
   }
@@ -172,11 +176,8 @@ class S3Objects {
     this.#objects.delete(name);
   }
 
-  #keyOf({ topic, partition, firstOffset }: OpenObject): string {
-    const { config } = this.#context;
-    const offset = String(firstOffset).padStart(config["filename.offset.zero.pad.width"], "0");
-    const file = [topic, partition, offset].join(config["file.delim"]) + this.#format.suffix;
-    const folders = [config["topics.dir"], topic, `partition=${partition}`].filter((folder) => folder !== "");
-    return this.#prefix + [...folders, file].join(config["directory.delim"]);
+  async #put(object: OpenObject): Promise<void> {
+    const key = (await this.#names.keyOf(object)) + this.#format.suffix;
+    await this.#store.put(key, contentOf(this.#format.contentOf(object.rows)));
   }
 }

@@ -1,7 +1,11 @@
 /** The settings of the connector `s3`. Where Confluent's sink for S3 has the same, they have its names. */
+import { leavesStore } from "@samsa/env";
 import type { SettingRules, Settings } from "../../connector/index.ts";
 
 const lastName = (name: string): string => name.slice(name.lastIndexOf(".") + 1);
+
+const wrongKeyPart = (part: string): string | undefined =>
+  leavesStore(part) ? "The names of objects cannot have .. as a folder." : undefined;
 
 export const definitions = {
   url: {
@@ -12,7 +16,7 @@ export const definitions = {
     doc: "Where the objects go: s3://BUCKET/PREFIX, or a folder that --files has named.",
     check: (url: string) =>
       /^s3:\/\/[^/]|^(?![a-z][a-z\d+.-]*:\/\/)./i.test(url)
-        ? undefined
+        ? wrongKeyPart(/^s3:/i.test(url) ? url : "")
         : "It is neither s3://BUCKET/PREFIX nor a folder.",
   },
   "s3.bucket.name": {
@@ -21,6 +25,7 @@ export const definitions = {
     importance: "medium",
     group: "Store",
     doc: "The bucket, instead of url.",
+    check: wrongKeyPart,
   },
   "store.url": {
     type: "string",
@@ -64,6 +69,7 @@ export const definitions = {
     importance: "low",
     group: "Objects",
     doc: "The first part of the objects' names.",
+    check: wrongKeyPart,
   },
   "directory.delim": {
     type: "string",
@@ -71,6 +77,7 @@ export const definitions = {
     importance: "low",
     group: "Objects",
     doc: "Stands between folders.",
+    check: wrongKeyPart,
   },
   "file.delim": {
     type: "string",
@@ -78,6 +85,7 @@ export const definitions = {
     importance: "low",
     group: "Objects",
     doc: "Stands between topic, partition and offset.",
+    check: wrongKeyPart,
   },
   "filename.offset.zero.pad.width": {
     type: "int",

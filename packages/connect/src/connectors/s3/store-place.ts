@@ -1,17 +1,13 @@
 /** Opens the store that the settings name. */
-import type { ObjectStore } from "@samsa/env";
 import { reasonOf } from "../../connect-error.ts";
 import type { ConnectorContext, SettingMistake } from "../../connector/index.ts";
 import { ConfigurationRefused } from "../../connector/index.ts";
+import type { OpenStore } from "./object-names.ts";
 import type { definitions } from "./settings.ts";
 
 type Context = ConnectorContext<typeof definitions>;
 
-export async function openStore({ config, openObjectStore }: Context): Promise<{
-  readonly store: ObjectStore;
-  /** Of all keys. */
-  readonly prefix: string;
-}> {
+export async function openStore({ config, openObjectStore }: Context): Promise<OpenStore> {
   const { url, "s3.bucket.name": named } = config;
   if (url !== undefined && !/^s3:\/\//i.test(url)) return { store: await openObjectStore({ folder: url }), prefix: "" };
   const [bucket = named, ...path] = url?.slice("s3://".length).split("/") ?? [];

@@ -1,0 +1,83 @@
+/** Configurations as Kafka Connect accepts and refuses them, and the secrets in them. */
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: references to secrets
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import { builtInConnectors } from "../connectors/built-in.ts";
+import type { Texts } from "../storage/configurations.ts";
+import { type ConnectorConfiguration, readConfiguration } from "./connector-configuration.ts";
+import { withoutSecrets } from "./hidden-secrets.ts";
+import { Plugins } from "./plugins.ts";
+
+const context = {
+  plugins: new Plugins(builtInConnectors("test"), "test"),
+  secrets: { env: () => "token/of the+worker", file: async () => undefined },
+  defaults: {},
+  world: createRealWorld({ logger: silentLogger }),
+};
+const http = { name: "out", "connector.class": "http", topics: "orders", url: "http://127.0.0.1:1/" };
+const read = (more: Texts): Promise<ConnectorConfiguration> => readConfiguration({ ...http, ...more }, context);
+const refused = async (more: Texts): Promise<string[]> => (await read(more)).mistakes.map(({ setting }) => setting);
+
+test("comments, versions of plug-ins and the settings of other converters are accepted, and misspelt names are not", async () => {
+  const accepted: readonly Texts[] = [
+    { _comment: "why", "//": "why" },
+    { "connector.plugin.version": "1.0", "value.converter": "json", "value.converter.plugin.version": "4.3.1" },
+    { "key.converter": "org.apache.kafka.connect.storage.StringConverter", "key.converter.schemas.enable": "false" },
+    { "value.converter": "json", "value.converter.schema.registry.url": "http://127.0.0.1:1" },
+    {
+      ...{ transforms: "t", "transforms.t.type": "HeaderFrom", "transforms.t.plugin.version": "4.3.1" },
+      ...{ "transforms.t.fields": "a", "transforms.t.headers": "b", "transforms.t.operation": "copy" },
+      "transforms.t.replace.null.with.default": "false",
+    },
+  ];
+  for (const more of accepted) assert.deepEqual(await refused(more), [], JSON.stringify(more));
+  const misspelt = "value.converter.schema.enable";
+  assert.deepEqual(await refused({ "value.converter": "json", [misspelt]: "false" }), [misspelt]);
+});
+
+test("topic.creation.default has the settings of topics, and no others", async () => {
+  const source = { name: "in", "connector.class": "file-source", file: "a.txt", topic: "a" };
+  const more = { "topic.creation.default.cleanup.policy": "compact", "topic.creation.default.partition": "3" };
+  const { newTopicConfigs, mistakes } = await readConfiguration({ ...source, ...more }, context);
+  assert.deepEqual(newTopicConfigs, { "cleanup.policy": "compact" });
+  assert.deepEqual(
+    mistakes.map(({ setting }) => setting),
+    ["topic.creation.default.partition"],
+  );
+});
+
+test("a sink is refused if it would read its own dead letters, or if topics.regex is not valid", async () => {
+  const letters = { "errors.deadletterqueue.topic.name": "dead" };
+  assert.deepEqual(await refused(letters), []);
+  assert.deepEqual(await refused({ ...letters, topics: "orders,dead" }), ["topics"]);
+  assert.deepEqual(await refused({ ...letters, topics: "", "topics.regex": "d.*" }), ["topics.regex"]);
+  assert.deepEqual(await refused({ ...letters, topics: "", "topics.regex": "o.*" }), []);
+  const { mistakes } = await read({ ...letters, topics: "", "topics.regex": "(?!dead).*" });
+  assert.match(mistakes.map(({ message }) => message).join(), /RE2, which has no lookaround/);
+});
+
+test("secrets are hidden in a message, also parts of a setting and encoded ones", async () => {
+  const { hide } = await read({
+    url: "http://shop:pass%20word-1@127.0.0.1:1/in?key=query-secret",
+    headers: "Authorization: Bearer ${env:TOKEN} | X-Key: literal-key",
+  });
+  const basic = Buffer.from("shop:pass word-1").toString("base64").replaceAll("=", "");
+  assert.equal(
+    hide(`shop, pass word-1, pass%20word-1, Basic ${basic}, /in?key=query-secret, literal-key`),
+    "shop, [hidden], [hidden], Basic [hidden], /in?key=[hidden], [hidden]",
+  );
+  assert.equal(hide("token/of the+worker token%2Fof%20the%2Bworker"), "${env:TOKEN} ${env:TOKEN}");
+});
+
+test("a configuration without secrets keeps references and public settings", async () => {
+  const { definitions } = await read({});
+  const config = {
+    ...{ url: "http://host/token", headers: "${env:HEADERS}", topics: "orders" },
+    ...{ "producer.sasl.jaas.config": "a", "value.converter.schema.registry.url": "http://shop:word@host" },
+  };
+  assert.deepEqual(withoutSecrets(config, definitions), {
+    ...{ url: "[hidden]", headers: "${env:HEADERS}", topics: "orders" },
+    ...{ "producer.sasl.jaas.config": "[hidden]", "value.converter.schema.registry.url": "http://shop:[hidden]@host" },
+  });
+});

@@ -1,0 +1,64 @@
+/**
+ * The keys of objects. They have the first offset of their records, so that a repeated write replaces its object.
+ *
+ * Invariant: the records of different topics never get the same key, also if a transform gives these the same name, or
+ * if a topic is deleted and created again.
+ */
+import { contentOf, type ObjectStore, ObjectStoreError } from "@samsa/env";
+import type { ConnectorContext } from "../../connector/index.ts";
+import type { definitions } from "./settings.ts";
+
+export interface ObjectOrigin {
+  /** The topic after the transforms. */
+  readonly folder: string;
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partition: number;
+  readonly firstOffset: number;
+}
+
+export interface OpenStore {
+  readonly store: ObjectStore;
+  /** Of all keys. */
+  readonly prefix: string;
+}
+
+export class ObjectNames {
+  readonly #context: ConnectorContext<typeof definitions>;
+  readonly #opened: OpenStore;
+  readonly #firstIds = new Map<string, string>();
+
+  constructor(context: ConnectorContext<typeof definitions>, opened: OpenStore) {
+    this.#context = context;
+    this.#opened = opened;
+  }
+
+  /** Returns the key without the suffix of the format. */
+  async keyOf({ folder, topic, topicId, partition, firstOffset }: ObjectOrigin): Promise<string> {
+    const { config } = this.#context;
+    const offset = String(firstOffset).padStart(config["filename.offset.zero.pad.width"], "0");
+    const firstId = this.#firstIds.get(topic) ?? (await this.#firstIdOf(topic, topicId));
+    this.#firstIds.set(topic, firstId);
+    const file = [topic, partition, offset, ...(firstId === topicId ? [] : [topicId])].join(config["file.delim"]);
+    return this.#join([folder, `partition=${partition}`, file]);
+  }
+
+  #join(parts: readonly string[]): string {
+    const { config } = this.#context;
+    const all = [config["topics.dir"], ...parts].filter((part) => part !== "");
+    return this.#opened.prefix + all.join(config["directory.delim"]);
+  }
+
+  /** The id of the first topic of this name that was written here. Query engines skip names that begin with `_`. */
+  async #firstIdOf(topic: string, topicId: string): Promise<string> {
+    const { store } = this.#opened;
+    // An empty object with the id in its key needs no permission to read objects.
+    const marker = this.#join(["_topic-ids", topic, "id="]);
+    for await (const { key } of store.list(marker)) return key.slice(marker.length);
+    await store.put(marker + topicId, contentOf(Buffer.alloc(0))).catch((error: unknown) => {
+      if (!(error instanceof ObjectStoreError) || error.problem !== "refused") throw error;
+      this.#context.logger.warn(`If ${topic} is created again, its objects will be replaced: ${error.message}`);
+    });
+    return topicId;
+  }
+}

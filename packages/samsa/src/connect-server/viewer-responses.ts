@@ -1,0 +1,34 @@
+/**
+ * What users without ALTER on the cluster get from a worker. Configurations have passwords, and traces may quote records
+ * of topics that the user may not read. Both are found in any response, so that no route can forget them.
+ */
+import { type JsonObject, type Plugins, textsIn, withoutSecrets } from "@samsa/connect";
+import type { Rights } from "./rights.ts";
+
+const hiddenTrace =
+  "The cause is only shown to users with ALTER on the cluster, because it may contain data of records.";
+
+/** `plugins`: undefined if the worker is another process; then secrets are recognized by their names alone. */
+export async function visibleTo<Body>(rights: Rights, body: Body, plugins?: Plugins): Promise<Body> {
+  const mayAlter = await rights("ALTER").then(
+    () => true,
+    () => false,
+  );
+  return mayAlter ? body : ((await redacted(body, plugins)) as Body);
+}
+
+async function redacted(value: unknown, plugins: Plugins | undefined): Promise<unknown> {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return Promise.all(value.map((item) => redacted(item, plugins)));
+  const { "connector.class": connector, "task.class": task } = value as JsonObject;
+  const className = connector ?? task;
+  if (typeof className === "string") {
+    const loaded = await plugins?.connector(className)?.load();
+    return withoutSecrets(textsIn(value), loaded?.config ?? {});
+  }
+  const fields = Object.entries(value).map(async ([name, each]) => [
+    name,
+    name === "trace" && typeof each === "string" ? hiddenTrace : await redacted(each, plugins),
+  ]);
+  return Object.fromEntries(await Promise.all(fields));
+}
