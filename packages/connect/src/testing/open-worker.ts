@@ -27,8 +27,8 @@ export function testPlugin(
 }
 
 /** Resolves when the condition holds. */
-export async function until({ cluster }: Kafka, holds: () => boolean): Promise<void> {
-  while (!holds()) await new Promise<void>((resolve) => cluster.world.clock.setTimer(10, resolve));
+export async function until({ cluster }: Kafka, holds: () => boolean | Promise<boolean>): Promise<void> {
+  while (!(await holds())) await new Promise<void>((resolve) => cluster.world.clock.setTimer(10, resolve));
 }
 
 /** `cluster`: the address of a broker, or how to connect to it. */

@@ -12,12 +12,12 @@ import {
 } from "../../connector/index.ts";
 import { Merged } from "../merged.ts";
 import { partsOf } from "../shared-work.ts";
-import { GroupMirror } from "./group-mirror.ts";
+import { GroupMirror } from "./groups/group-mirror.ts";
 import { heartbeatRecord } from "./mirror-records.ts";
 import { createOwnTopic } from "./own-topics.ts";
 import { heartbeatsTopic } from "./replication-policy.ts";
-import { flowSettings, groupSettings, heartbeatSettings, rulesFor, topicSettings } from "./settings.ts";
-import { sourceCluster, wrongSource } from "./source-cluster.ts";
+import { flowSettings, groupSettings, heartbeatSettings, rulesFor, selection, topicSettings } from "./settings.ts";
+import { reachedSource, wrongSource } from "./source-cluster.ts";
 import { TopicMirror } from "./topic-mirror.ts";
 
 const copiesBytes = true;
@@ -32,7 +32,7 @@ export const mirrorSource: SourceConnector = source({
   tasks: (_, tasksMax) => partsOf(tasksMax),
   async *read(context) {
     if (!context.config.enabled) return;
-    await using other = sourceCluster(context);
+    await using other = await reachedSource(context);
     yield* new TopicMirror(context, other).run();
   },
 });
@@ -48,7 +48,7 @@ export const mirrorCheckpoint: SourceConnector = source({
   async *read(context) {
     const { config } = context;
     if (!config.enabled || !config["emit.checkpoints.enabled"]) return;
-    await using other = sourceCluster(context);
+    await using other = await reachedSource(context);
     yield* new GroupMirror(context, other).run();
   },
 });
@@ -126,10 +126,14 @@ export const mirror: SourceConnector = source({
     ended.catch(() => {});
     const sleep = (delayMs: number): Promise<void> => Promise.race([context.sleep(delayMs), ended]);
     const both = { ...context, signal, sleep, config: { ...context.config, "source.cluster.alias": alias } };
-    await using other = sourceCluster(both);
+    await using other = await reachedSource(both);
+    const move = {
+      isGroupSelected: selection(context.config.groups, context.config["groups.exclude"]),
+      copiesHeartbeats: context.config["heartbeats.replication.enabled"],
+    };
     const merged = new Merged<SourceBatch>();
-    merged.add(new TopicMirror(both, other).run());
-    merged.add(new GroupMirror(both, other).run());
+    merged.add(new TopicMirror(both, other, move).run());
+    merged.add(new GroupMirror(both, other, move).run());
     try {
       while (!signal.aborted) yield await merged.next();
     } finally {

@@ -1,12 +1,19 @@
 /** The records of MirrorMaker 2's own topics, in Kafka's binary types. */
+import { wrongPattern } from "../../transforms/patterns.ts";
 
-export interface TopicPartition {
+interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
 }
 
+/** A partition of the source, with the ids of its topic in both clusters if they are known. */
+export interface SyncedPartition extends TopicPartition {
+  readonly topicId?: string | undefined;
+  readonly targetTopicId?: string | undefined;
+}
+
 /** A record of the source cluster has the offset `upstream` there, and `downstream` in the target cluster. */
-export interface OffsetSync extends TopicPartition {
+export interface OffsetSync extends SyncedPartition {
   readonly upstream: number;
   readonly downstream: number;
   /** From this offset of the source on, each record has the same distance to its copy. */
@@ -29,10 +36,11 @@ export interface BinaryRecord {
 const version = int16(0);
 
 /** MirrorMaker 2 reads only the first two numbers of the value. */
-export function offsetSyncRecord({ topic, partition, upstream, downstream, since }: OffsetSync): BinaryRecord {
+export function offsetSyncRecord(sync: OffsetSync): BinaryRecord {
+  const { topic, partition, upstream, downstream, since, topicId = "", targetTopicId = "" } = sync;
   return {
     key: Buffer.concat([text(topic), int32(partition)]),
-    value: Buffer.concat([int64(upstream), int64(downstream), int64(since)]),
+    value: Buffer.concat([int64(upstream), int64(downstream), int64(since), text(topicId), text(targetTopicId)]),
   };
 }
 
@@ -42,7 +50,10 @@ export function readOffsetSync({ key, value }: BinaryRecord): OffsetSync {
   const values = new Reader(value);
   const place = { topic: keys.text(), partition: keys.int32() };
   const upstream = values.int64();
-  return { ...place, upstream, downstream: values.int64(), since: values.isAtEnd ? upstream : values.int64() };
+  const downstream = values.int64();
+  const since = values.isAtEnd ? upstream : values.int64();
+  const id = (): string | undefined => (values.isAtEnd ? undefined : values.text() || undefined);
+  return { ...place, upstream, downstream, since, topicId: id(), targetTopicId: id() };
 }
 
 export function checkpointRecord(checkpoint: Checkpoint): BinaryRecord {
@@ -62,16 +73,27 @@ export function readCheckpoint({ key, value }: BinaryRecord): Checkpoint {
   return { ...place, upstream: values.int64(), downstream: values.int64(), metadata: values.text() };
 }
 
+/** A connector that copies topics from a cluster under the same names. */
+export interface Hop {
+  readonly cluster: string;
+  readonly connector: string;
+  /** Its settings `topics` and `topics.exclude`. */
+  readonly topics: readonly string[];
+  readonly exclude: readonly string[];
+}
+
 export interface Heartbeat {
   readonly source: string;
   readonly target: string;
   readonly timestampMs: number;
+  /** The chain of copies that ends at `target`. It follows the fields that MirrorMaker 2 reads, as JSON. */
+  readonly route?: readonly Hop[];
 }
 
-export function heartbeatRecord({ source, target, timestampMs }: Heartbeat): BinaryRecord {
+export function heartbeatRecord({ source, target, timestampMs, route }: Heartbeat): BinaryRecord {
   return {
     key: Buffer.concat([text(source), text(target)]),
-    value: Buffer.concat([version, int64(timestampMs)]),
+    value: Buffer.concat([version, int64(timestampMs), Buffer.from(route === undefined ? "" : JSON.stringify(route))]),
   };
 }
 
@@ -81,7 +103,18 @@ export function readHeartbeat({ key, value }: BinaryRecord): Heartbeat {
   const values = new Reader(value);
   const place = { source: keys.text(), target: keys.text() };
   values.checkVersion();
-  return { ...place, timestampMs: values.int64() };
+  const heartbeat = { ...place, timestampMs: values.int64() };
+  if (values.isAtEnd) return heartbeat;
+  const route: unknown = JSON.parse(values.rest());
+  if (!Array.isArray(route) || !route.every(isHop)) throw new Error("the route is invalid");
+  return { ...heartbeat, route };
+}
+
+function isHop(hop: Partial<Record<keyof Hop, unknown>> | null): hop is Hop {
+  const arePatterns = (list: unknown): boolean =>
+    Array.isArray(list) && list.every((each) => typeof each === "string" && wrongPattern(each) === undefined);
+  const hasNames = typeof hop?.cluster === "string" && typeof hop.connector === "string";
+  return hasNames && arePatterns(hop.topics) && arePatterns(hop.exclude);
 }
 
 function int16(value: number): Buffer {
@@ -141,6 +174,10 @@ class Reader {
     this.#at += length;
     if (length < 0 || this.#at > this.#bytes.length) throw new RangeError("a text is longer than the record");
     return this.#bytes.toString("utf8", start, this.#at);
+  }
+
+  rest(): string {
+    return this.#bytes.toString("utf8", this.#at);
   }
 
   #int16(): number {

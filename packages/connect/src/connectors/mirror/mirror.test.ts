@@ -4,6 +4,7 @@ import { after, before, test } from "node:test";
 import { type ConsumedRecord, Kafka, silentLogger } from "@samsa/client";
 import { type RunningNode, startNode } from "samsa";
 import { openTestWorker, type TestWorker } from "../../testing/open-worker.ts";
+import { quickMirror } from "../../testing/two-clusters.ts";
 
 let old: RunningNode;
 let target: RunningNode;
@@ -19,14 +20,6 @@ after(async () => {
   await kafka.close();
   await Promise.all([old.stop(), target.stop()]);
 });
-
-const quick = {
-  "refresh.topics.interval.seconds": "0",
-  "sync.topic.configs.interval.seconds": "0",
-  "refresh.groups.interval.seconds": "0",
-  "emit.checkpoints.interval.seconds": "0",
-  "sync.group.offsets.interval.seconds": "0",
-};
 
 async function copied(topic: string, count: number): Promise<ConsumedRecord<Buffer | null, Buffer | null>[]> {
   await using client = new Kafka({ brokers: target.bootstrapServers, logger: silentLogger });
@@ -49,10 +42,9 @@ test("records keep their partitions, keys, headers, bytes and times; new partiti
   await producer.send("orders", { key: "k", value: bytes, partition: 1, timestamp, headers });
   await producer.send("orders", { key: null, value: null, partition: 1, timestamp });
   await opened.worker.configure("moved", {
-    "connector.class": "mirror",
     "source.cluster.bootstrap.servers": old.bootstrapServers,
     "tasks.max": "2",
-    ...quick,
+    ...quickMirror,
   });
   const [first, second] = await copied("orders", 2);
   assert.deepEqual(
@@ -120,9 +112,8 @@ test("a group continues in the other cluster where it has stopped", async () => 
 test("topics with the same names are not copied back, until the first copy has ended", async () => {
   await using back = await openTestWorker(old.bootstrapServers);
   await back.worker.configure("back", {
-    "connector.class": "mirror",
     "source.cluster.bootstrap.servers": target.bootstrapServers,
-    ...quick,
+    ...quickMirror,
   });
   await back.reaches("back", "RESTARTING", 0);
   assert.match(back.worker.storage.statuses.tasks("back").get(0)?.trace ?? "", /copy every record again and again/);

@@ -1,90 +1,165 @@
 /**
- * Copies under the same names in both directions would repeat every record for ever. So such a copy writes heartbeats,
+ * Copies under the same names would repeat every record for ever if they formed a cycle. So such a copy writes heartbeats,
  * with the ids of the clusters instead of their aliases, and does not run while there are those of an opposite copy.
+ * For longer cycles it also writes a heartbeat for each route: a chain of copies that ends with this one.
  */
 import type { Kafka, Producer } from "@samsa/client";
-import type { Clock, Logger, Timer } from "@samsa/env";
+import type { RawRecord } from "@samsa/client/internals";
+import type { Clock, Logger } from "@samsa/env";
 import { reasonOf } from "../../connect-error.ts";
-import { heartbeatRecord, readHeartbeat } from "./mirror-records.ts";
+import { type Heartbeat, type Hop, heartbeatRecord, readHeartbeat } from "./mirror-records.ts";
 import { createOwnTopic, OwnTopic } from "./own-topics.ts";
 import { heartbeatsTopic } from "./replication-policy.ts";
+import { selection } from "./settings.ts";
 
 const heartbeatMs = 5000;
-/** After that, a copy that has ended without a word counts as ended. */
+/** How often the source's heartbeats are read. A new route is forwarded then. */
+const pollMs = 1000;
+/** A copy whose source gets copies itself waits so long, until their routes are forwarded. */
+const routesMs = 3 * pollMs;
+/** After that, a copy that has ended without a last heartbeat counts as ended. */
 const silenceMsMax = 30_000;
+/** Further routes that end at the source are ignored. */
+const routesMax = 1000;
 
 export interface DirectionOptions {
+  /** The connector's name. */
+  readonly name: string;
+  readonly selected: Pick<Hop, "topics" | "exclude">;
   readonly source: Kafka;
   readonly target: Kafka;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly signal: AbortSignal;
-  /** Called if an opposite copy begins nevertheless, since both began at the same time. */
+  readonly sleep: (delayMs: number) => Promise<void>;
+  /** Called if a cycle forms nevertheless, since its copies started at the same time. */
   readonly failed: (error: unknown) => void;
 }
 
 export class OneDirection {
+  /** The source's topic `heartbeats` has records that are no heartbeats. */
+  hasOtherRecords = false;
   readonly #options: DirectionOptions;
   readonly #producer: Producer<Uint8Array | null, Uint8Array | null>;
   readonly #heartbeats: OwnTopic;
+  /** The current heartbeats of the copies into the source, by their `source`. */
+  readonly #incoming = new Map<string, Heartbeat>();
+  #written: readonly Heartbeat[] = [];
+  #topics: readonly string[] = [];
   #from = "";
   #to = "";
-  #oppositeMs = 0;
-  #timer: Timer | undefined;
+  #hasEnded = false;
 
   constructor(options: DirectionOptions) {
     this.#options = options;
     this.#producer = options.target.producer();
-    this.#heartbeats = new OwnTopic(options.source, heartbeatsTopic, ({ key, value }) => {
-      if (key === null || value === null) return;
-      try {
-        const { source, target, timestampMs } = readHeartbeat({ key, value });
-        if (source === this.#to && target === this.#from) this.#oppositeMs = timestampMs;
-      } catch {
-        // It is not from MirrorMaker.
-      }
-    });
+    this.#heartbeats = new OwnTopic(options.source, heartbeatsTopic, (record) => this.#replay(record));
   }
 
-  /** Rejects if the source gets a copy of the target. */
-  async claim(): Promise<void> {
-    const { source, target, logger } = this.#options;
+  /** Rejects if the copy would close a cycle. `copiedTopics` returns the names of the topics that it would copy. */
+  async claim(copiedTopics: () => Promise<readonly string[]>): Promise<void> {
+    const { source, target, logger, failed } = this.#options;
     [this.#from, this.#to] = await Promise.all([idOf(source), idOf(target)]);
-    await this.#check();
+    this.#topics = await copiedTopics();
+    const hasWaited = await this.#awaitRoutes();
     await createOwnTopic(target, logger, heartbeatsTopic, -1);
+    // Of copies that start at once, at least one sees the others, because each writes before it reads.
     await this.#beat();
+    await (hasWaited ? this.#read() : this.#awaitRoutes());
+    this.#follow().catch(failed);
+  }
+
+  /** Throws if one of the topics would be copied in a cycle. */
+  check(topics: readonly string[]): void {
+    this.#topics = topics;
+    if (this.#incoming.has(this.#to))
+      throw new Error(
+        "Another connector copies the topics of this cluster to the source, under the same names. Together they would copy every record again and again. Stop the other one, and this one starts by itself; or use DefaultReplicationPolicy for both.",
+      );
+    for (const { route } of this.#incoming.values()) {
+      if (route?.[0]?.cluster !== this.#to) continue;
+      const selections = route.map((hop) => selection(hop.topics, hop.exclude));
+      const topic = topics.find((name) => selections.every((isSelected) => isSelected(name)));
+      if (topic === undefined) continue;
+      throw new Error(
+        `${topic} is copied from this cluster to the source by ${route.map((hop) => hop.connector).join(", then ")}. With this connector they would copy every record again and again. Stop one of them or add the topic to its topics.exclude, or use DefaultReplicationPolicy.`,
+      );
+    }
   }
 
   async end(): Promise<void> {
-    this.#timer?.cancel();
+    this.#hasEnded = true;
     this.#heartbeats.close();
     const warn = (error: unknown): void => this.#options.logger.warn(`A heartbeat is not written: ${reasonOf(error)}`);
-    if (this.#timer !== undefined) await this.#write(0).catch(warn);
+    await this.#write([]).catch(warn);
     await this.#producer.close().catch(warn);
   }
 
-  /** Of two that start at once, at least one sees the other, because each writes before it looks. */
+  /** Returns false if nothing is copied into the source. */
+  async #awaitRoutes(): Promise<boolean> {
+    await this.#read();
+    if (this.#incoming.size === 0) return false;
+    await this.#options.sleep(routesMs);
+    await this.#read();
+    return true;
+  }
+
+  async #follow(): Promise<void> {
+    while (!this.#hasEnded) {
+      await this.#options.sleep(pollMs);
+      await this.#read();
+      if (!this.#hasEnded) await this.#beat();
+    }
+  }
+
   async #beat(): Promise<void> {
-    const { clock, failed } = this.#options;
-    this.#timer = clock.setTimer(heartbeatMs, () => void this.#beat().catch(failed));
-    await this.#write(clock.nowMs());
-    await this.#check();
-  }
-
-  async #write(timestampMs: number): Promise<void> {
-    const { key, value } = heartbeatRecord({ source: this.#from, target: this.#to, timestampMs });
-    await this.#producer.send(heartbeatsTopic, { key, value, partition: 0 });
-  }
-
-  async #check(): Promise<void> {
-    const { source, clock, signal } = this.#options;
-    const [found] = await source.admin().topics.describe([heartbeatsTopic]);
-    if (found === undefined || found.error !== undefined) return;
-    await this.#heartbeats.catchUp(signal);
-    if (clock.nowMs() - this.#oppositeMs > silenceMsMax) return;
-    throw new Error(
-      "Another connector copies the topics of this cluster to the source, under the same names. Together they would copy every record again and again. Stop the other one, and this one starts by itself; or use DefaultReplicationPolicy for both.",
+    const { clock, name, selected } = this.#options;
+    const own: Hop = { cluster: this.#from, connector: name, ...selected };
+    const forwarded = [...this.#incoming.values()].flatMap(({ route }) =>
+      route === undefined || route.some(({ cluster }) => cluster === this.#to) ? [] : [[...route, own]],
     );
+    const common = { target: this.#to, timestampMs: clock.nowMs() };
+    const heartbeats: Heartbeat[] = [{ ...common, source: this.#from }];
+    for (const route of [[own], ...forwarded])
+      heartbeats.push({ ...common, source: route.map((hop) => `${hop.cluster}/${hop.connector}`).join(" "), route });
+    const sourcesOf = (all: readonly Heartbeat[]): string => all.map(({ source }) => source).join();
+    const isDue = common.timestampMs - (this.#written[0]?.timestampMs ?? 0) >= heartbeatMs;
+    if (isDue || sourcesOf(heartbeats) !== sourcesOf(this.#written)) await this.#write(heartbeats);
+  }
+
+  /** Also ends the earlier heartbeats that are not among these, with the timestamp 0. */
+  async #write(heartbeats: readonly Heartbeat[]): Promise<void> {
+    const ended = this.#written.filter(({ source }) => !heartbeats.some((each) => each.source === source));
+    this.#written = heartbeats;
+    const records = [...heartbeats, ...ended.map((each) => ({ ...each, timestampMs: 0 }))].map(heartbeatRecord);
+    await Promise.all(records.map((record) => this.#producer.send(heartbeatsTopic, { ...record, partition: 0 })));
+  }
+
+  async #read(): Promise<void> {
+    const { source, signal } = this.#options;
+    const [found] = await source.admin().topics.describe([heartbeatsTopic]);
+    if (found !== undefined && found.error === undefined) {
+      this.hasOtherRecords ||= found.partitions.length > 1;
+      await this.#heartbeats.catchUp(signal);
+    }
+    for (const [name, heartbeat] of this.#incoming) if (this.#isExpired(heartbeat)) this.#incoming.delete(name);
+    this.check(this.#topics);
+  }
+
+  #replay({ key, value }: RawRecord): void {
+    try {
+      const heartbeat = readHeartbeat({ key: key ?? Buffer.alloc(0), value: value ?? Buffer.alloc(0) });
+      if (heartbeat.target !== this.#from) return;
+      if (this.#isExpired(heartbeat)) this.#incoming.delete(heartbeat.source);
+      else if (this.#incoming.size < routesMax || this.#incoming.has(heartbeat.source))
+        this.#incoming.set(heartbeat.source, heartbeat);
+    } catch {
+      this.hasOtherRecords = true;
+    }
+  }
+
+  #isExpired({ timestampMs }: Heartbeat): boolean {
+    return this.#options.clock.nowMs() - timestampMs > silenceMsMax;
   }
 }
 

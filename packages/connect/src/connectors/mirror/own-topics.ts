@@ -2,6 +2,7 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { PartitionReader, PartitionState, RawRecord } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
+import { zeroUuid } from "@samsa/protocol";
 
 export interface NewTopic {
   readonly name: string;
@@ -40,8 +41,13 @@ export async function createOwnTopic(
   });
 }
 
+/** Returns undefined for the id of zeros, which brokers without topic ids report. */
+export function knownId(topicId: string | undefined): string | undefined {
+  return topicId === zeroUuid ? undefined : topicId;
+}
+
 /** Returns the first or the last offset. Rejects if the partition has none. */
-export async function offsetAt(
+async function offsetAt(
   kafka: Kafka,
   partition: { readonly topic: string; readonly partition: number },
   at: "earliest" | "latest",

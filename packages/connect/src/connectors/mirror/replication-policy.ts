@@ -3,6 +3,8 @@
 export interface PolicyOptions {
   /** Whether topics keep their names. Otherwise they begin with the alias of their source. */
   readonly keepsNames: boolean;
+  /** Whether a name such as `A.heartbeats` means the heartbeats of the cluster A, and is not an ordinary topic. */
+  readonly hasRemoteHeartbeats: boolean;
   readonly separator: string;
   /** The separator in the names of MirrorMaker 2's own topics. */
   readonly internalSeparator: string;
@@ -40,13 +42,17 @@ export class ReplicationPolicy {
     return `${source}${separator}checkpoints${separator}internal`;
   }
 
+  /** Kafka's and MirrorMaker 2's own topics, but no others that end with `internal` (KIP-1074). */
   isInternal(topic: string): boolean {
-    const { internalSeparator } = this.#options;
-    return /^(?:__|\.)|[-.]internal$/.test(topic) || topic.endsWith(`${internalSeparator}internal`);
+    const isOwn = (separator: string): boolean =>
+      topic.endsWith(`${separator}checkpoints${separator}internal`) ||
+      (topic.startsWith("mm2") && topic.endsWith(`${separator}internal`));
+    return /^(?:__|\.)/.test(topic) || isOwn(".") || isOwn(this.#options.internalSeparator);
   }
 
   isHeartbeats(topic: string): boolean {
-    return topic === heartbeatsTopic || topic.endsWith(this.#options.separator + heartbeatsTopic);
+    const { hasRemoteHeartbeats, separator } = this.#options;
+    return topic === heartbeatsTopic || (hasRemoteHeartbeats && topic.endsWith(separator + heartbeatsTopic));
   }
 
   /** Whether the topic has come from the target cluster, perhaps through others. Its copy would go round in circles. */

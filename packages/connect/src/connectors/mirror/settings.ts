@@ -70,7 +70,7 @@ export const flowSettings = {
   },
   topics: patterns([".*"], "high", "Names or regular expressions of the topics to copy."),
   "topics.exclude": patterns(
-    [".*[\\-\\.]internal", ".*\\.replica", "__.*"],
+    ["mm2.*\\.internal", ".*\\.replica", "__.*"],
     "high",
     "Names or regular expressions of topics that are not copied.",
   ),
@@ -101,9 +101,9 @@ export const topicSettings = {
   "refresh.topics.interval.seconds": seconds(600, "How often new topics and partitions are looked for"),
   "sync.topic.configs.enabled": flag(true, "Whether changed settings of topics are copied."),
   "sync.topic.configs.interval.seconds": seconds(600, "How often the settings of topics are copied"),
-  "sync.topic.acls.enabled": flag(true, "Whether the ACLs of topics are copied, except for writing."),
+  "sync.topic.acls.enabled": flag(true, "Whether ACLs are copied, and their copies deleted when they are revoked."),
   "sync.topic.acls.interval.seconds": seconds(600, "How often ACLs are copied"),
-  "heartbeats.replication.enabled": flag(true, "Whether topics with heartbeats are copied."),
+  "heartbeats.replication.enabled": flag(true, "Whether topics with heartbeats are copied even if topics omits them."),
   "emit.offset-syncs.enabled": flag(true, "Without offset syncs, the offsets of groups cannot be copied."),
   "offset.lag.max": {
     type: "long",
@@ -187,10 +187,17 @@ export function rulesFor(own: SettingDefinitions): SettingRules {
 export type FlowSettings = Settings<typeof flowSettings>;
 export type TopicSettings = FlowSettings & Settings<typeof topicSettings>;
 
-export function policyOf(config: FlowSettings): ReplicationPolicy {
+/** What only the connector `mirror` has, which prepares the move of applications to the target. */
+export interface Move {
+  readonly isGroupSelected: (group: string) => boolean;
+  readonly copiesHeartbeats: boolean;
+}
+
+export function policyOf(config: FlowSettings, move: Move | undefined): ReplicationPolicy {
   const separator = config["replication.policy.separator"];
   return new ReplicationPolicy({
     keepsNames: lastName(config["replication.policy.class"]) === "IdentityReplicationPolicy",
+    hasRemoteHeartbeats: move?.copiesHeartbeats ?? true,
     separator,
     internalSeparator: config["replication.policy.internal.topic.separator.enabled"] ? separator : ".",
     source: config["source.cluster.alias"],

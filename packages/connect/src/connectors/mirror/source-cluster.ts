@@ -1,5 +1,6 @@
 /** The other cluster, and what both connectors must know about the two. */
 import { Kafka } from "@samsa/client";
+import { reasonOf } from "../../connect-error.ts";
 import type { ConnectorContext, SettingDefinitions, SettingMistake } from "../../connector/index.ts";
 import { type ConnectionSettings, connectionOf } from "./connection-settings.ts";
 
@@ -8,8 +9,20 @@ type Context = Pick<ConnectorContext<SettingDefinitions>, "kafka" | "logger"> & 
 const connectMsMax = 8000;
 
 /** Throws if the login is missing. */
-export function sourceCluster({ kafka, logger, config }: Context): Kafka {
+function sourceCluster({ kafka, logger, config }: Context): Kafka {
   return new Kafka({ ...connectionOf(config), logger, world: kafka.cluster.world });
+}
+
+/** Rejects soon if the cluster cannot be reached, so that the status shows it. */
+export async function reachedSource(context: Context): Promise<Kafka> {
+  const source = sourceCluster(context);
+  try {
+    await source.admin().cluster.describe({ timeoutMs: connectMsMax });
+    return source;
+  } catch (error) {
+    await source.close().catch(() => {});
+    throw new Error(`The source cluster cannot be reached: ${reasonOf(error)}`);
+  }
 }
 
 /** For `check`: whether the cluster can be reached, and is another one than the worker's. */

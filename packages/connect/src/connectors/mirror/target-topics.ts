@@ -1,13 +1,29 @@
-/** Keeps the topics of the target cluster like those of the source: partitions, settings and ACLs. */
+/** Keeps the topics of the target cluster like those of the source: partitions and settings. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { Logger } from "@samsa/env";
 import { reasonOf } from "../../connect-error.ts";
-import { createTopic } from "./own-topics.ts";
+import { createTopic, knownId } from "./own-topics.ts";
 import type { ReplicationPolicy } from "./replication-policy.ts";
 import { selection, type TopicSettings } from "./settings.ts";
 
+const sizeSetting = "max.message.bytes";
+/** More than the header of a batch and the fields of its only record. */
+const batchOverheadBytes = 100;
+const sizeStepBytes = 1024 * 1024;
+/** Brokers apply a setting shortly after the controller has confirmed it. */
+const settingDelayMs = 1000;
+
+export interface RequiredTopics {
+  /** The topics that have all their partitions in the target. */
+  readonly ready: readonly SourceTopic[];
+  /** Why the others are not copied. */
+  readonly problems: readonly string[];
+}
+
 export interface SourceTopic {
   readonly name: string;
+  /** Undefined if the broker is too old to have topic ids. */
+  readonly id: string | undefined;
   readonly partitions: number;
 }
 
@@ -17,6 +33,7 @@ export interface TargetTopicsOptions {
   readonly config: TopicSettings;
   readonly policy: ReplicationPolicy;
   readonly logger: Logger;
+  readonly sleep: (delayMs: number) => Promise<void>;
 }
 
 interface SettingsToCopy {
@@ -28,19 +45,25 @@ interface SettingsToCopy {
 export class TargetTopics {
   readonly #options: TargetTopicsOptions;
   readonly #isCopied: (setting: string) => boolean;
+  /** By the names in the target. */
+  readonly #allowedBytes = new Map<string, number>();
+  #ids = new Map<string, string | undefined>();
 
   constructor(options: TargetTopicsOptions) {
     this.#options = options;
     this.#isCopied = selection([".*"], options.config["config.properties.exclude"]);
   }
 
-  /** Returns the topics that have all their partitions in the target. The others are left out, and logged. */
-  async require(topics: readonly SourceTopic[]): Promise<readonly SourceTopic[]> {
-    const { target, policy, logger } = this.#options;
-    const found = new Map(
-      (await target.admin().topics.list()).map(({ name, partitions }) => [name, partitions.length]),
-    );
+  /** Returns the id that a topic of the target had at the last `require`. */
+  idOf(name: string): string | undefined {
+    return this.#ids.get(name);
+  }
+
+  async require(topics: readonly SourceTopic[]): Promise<RequiredTopics> {
+    const { policy, logger } = this.#options;
+    const found = await this.#list();
     const ready: SourceTopic[] = [];
+    const problems: string[] = [];
     for (const topic of topics) {
       const name = policy.remoteTopic(topic.name);
       try {
@@ -49,10 +72,20 @@ export class TargetTopics {
         else if (partitions < topic.partitions) await this.#enlarge(name, topic.partitions);
         ready.push(topic);
       } catch (error) {
-        logger.error(`${topic.name} is not copied, because ${name} cannot be created: ${reasonOf(error)}`);
+        problems.push(`${topic.name} is not copied, because ${name} cannot be created: ${reasonOf(error)}`);
       }
     }
-    return ready;
+    for (const problem of problems) logger.error(problem);
+    if (ready.some(({ name }) => !found.has(policy.remoteTopic(name)))) await this.#list();
+    return { ready, problems };
+  }
+
+  /** Returns the number of partitions by topic. */
+  async #list(): Promise<ReadonlyMap<string, number>> {
+    const topics = await this.#options.target.admin().topics.list();
+    this.#ids = new Map(topics.map(({ name, id }) => [name, knownId(id)]));
+    this.#allowedBytes.clear();
+    return new Map(topics.map(({ name, partitions }) => [name, partitions.length]));
   }
 
   async copySettings(topics: readonly SourceTopic[]): Promise<void> {
@@ -68,8 +101,11 @@ export class TargetTopics {
       const own = new Map(
         there.configs.filter(({ source }) => source === "DYNAMIC_TOPIC_CONFIG").map(({ name, value }) => [name, value]),
       );
-      const set = Object.entries(wanted.set).filter(([name, value]) => own.get(name) !== value);
-      const remove = wanted.remove.filter((name) => own.has(name));
+      // The size limit is never lowered, because records that are still to be copied may need it.
+      const set = Object.entries(wanted.set).filter(([name, value]) =>
+        name === sizeSetting ? Number(value) > Number(own.get(name) ?? 0) : own.get(name) !== value,
+      );
+      const remove = wanted.remove.filter((name) => own.has(name) && name !== sizeSetting);
       if (set.length === 0 && remove.length === 0) return [];
       return [{ type: "topic", name: policy.remoteTopic(topic), set: Object.fromEntries(set), remove } as const];
     });
@@ -77,22 +113,26 @@ export class TargetTopics {
       if (error !== undefined) logger.warn(`The settings of ${name} cannot be changed: ${error.message}`);
   }
 
-  /** Everybody may do in the target what is allowed in the source, except for writing. */
-  async copyAcls(topics: readonly SourceTopic[]): Promise<void> {
-    const { source, target, policy, logger } = this.#options;
-    const names = new Set(topics.map(({ name }) => name));
-    const acls = (await source.admin().acls.list({ resourceType: "TOPIC", patternType: "LITERAL" }))
-      .filter(({ resourceName }) => names.has(resourceName))
-      .filter(({ operation, permissionType }) => !(operation === "WRITE" && permissionType === "ALLOW"))
-      .map(({ resourceName, operation, permissionType, ...acl }) => ({
-        ...acl,
-        permissionType,
-        resourceName: policy.remoteTopic(resourceName),
-        operation: operation === "ALL" && permissionType === "ALLOW" ? "READ" : operation,
-      }));
-    if (acls.length === 0) return;
-    for (const { resourceName, error } of await target.admin().acls.create(acls))
-      if (error !== undefined) logger.warn(`An ACL of ${resourceName} cannot be copied: ${error.message}`);
+  /**
+   * Raises the topic's `max.message.bytes` if a record of this size would exceed it. The source may have accepted the
+   * record compressed, by a default of its brokers, or by a setting that is not copied yet.
+   */
+  async allowRecordsOf(name: string, recordBytes: number): Promise<void> {
+    const { target, config, logger, sleep } = this.#options;
+    const bytes = recordBytes + batchOverheadBytes;
+    if (recordBytes === 0 || bytes <= (this.#allowedBytes.get(name) ?? 0)) return;
+    if (!config["sync.topic.configs.enabled"] || !this.#isCopied(sizeSetting)) return;
+    const { configs } = target.admin();
+    const [found] = await configs.describe([{ type: "topic", name }]);
+    const limit = Number(found?.configs?.find((each) => each.name === sizeSetting)?.value ?? Number.POSITIVE_INFINITY);
+    const raised = Math.ceil(bytes / sizeStepBytes) * sizeStepBytes;
+    this.#allowedBytes.set(name, bytes <= limit ? limit : raised);
+    if (bytes <= limit) return;
+    const [altered] = await configs.alter([{ type: "topic", name, set: { [sizeSetting]: String(raised) } }]);
+    // The record is refused then, which the status shows.
+    if (altered?.error !== undefined) logger.warn(`${sizeSetting} of ${name} is not raised: ${altered.error.message}`);
+    else logger.info(`${sizeSetting} of ${name} is raised to ${raised} for a record of ${recordBytes} bytes`);
+    await sleep(settingDelayMs);
   }
 
   async #create(topic: SourceTopic, name: string): Promise<void> {
@@ -104,10 +144,22 @@ export class TargetTopics {
     await createTopic(target, logger, created).catch(async (error: unknown) => {
       // Such as remote storage, which the target may not have.
       if (!KafkaError.is(error) || error.code !== "INVALID_CONFIG") throw error;
-      logger.warn(`${name} is created without the settings of ${topic.name}: ${error.message}`);
-      await createTopic(target, logger, { ...created, configs: {} });
+      await createTopic(target, logger, { ...created, configs: await this.#validAmong(name, set) });
     });
     logger.info(`The topic ${name} is created with ${topic.partitions} partitions`);
+  }
+
+  /** Without the others, such as its retention, the topic would lose records that the source keeps. */
+  async #validAmong(name: string, settings: SettingsToCopy["set"]): Promise<SettingsToCopy["set"]> {
+    const { target, logger } = this.#options;
+    let valid: SettingsToCopy["set"] = {};
+    for (const [setting, value] of Object.entries(settings)) {
+      const configs = { ...valid, [setting]: value };
+      const [tried] = await target.admin().topics.create([{ name, configs }], { validateOnly: true });
+      if (tried?.error?.code !== "INVALID_CONFIG") valid = configs;
+      else logger.warn(`${name} is created without ${setting}: ${tried.error.message}`);
+    }
+    return valid;
   }
 
   async #enlarge(name: string, partitions: number): Promise<void> {

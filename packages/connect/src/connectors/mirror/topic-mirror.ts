@@ -1,76 +1,77 @@
 /**
- * Copies the records of topics. Offsets are those of MirrorMaker 2, so each can continue where the other has stopped.
+ * Copies the records of topics, and reports the lag and what is not copied.
  *
  * Invariant: a partition is read only when the target has it.
  */
 import type { Kafka } from "@samsa/client";
-import type { PartitionReader, PartitionState, RawRecord } from "@samsa/client/internals";
-import { reasonOf } from "../../connect-error.ts";
-import type { SourceBatch, SourceContext, SourceOffset, SourcePartition, SourceRecord } from "../../connector/index.ts";
-import { isOwn } from "../shared-work.ts";
-import { CopiedRuns } from "./copied-runs.ts";
+import type { RawRecord } from "@samsa/client/internals";
+import type { SourceBatch, SourceContext, SourceRecord } from "../../connector/index.ts";
+import { AclMirror } from "./acls/acl-mirror.ts";
+import { type CopiedPartition, CopiedPartitions } from "./copied-partitions.ts";
+import { CopiedRuns } from "./groups/copied-runs.ts";
+import { lagIntervalMs, MirrorLag } from "./mirror-lag.ts";
 import { OneDirection } from "./one-direction.ts";
-import { createOwnTopic, offsetAt } from "./own-topics.ts";
+import { createOwnTopic, knownId } from "./own-topics.ts";
 import { periodically } from "./periodically.ts";
-import type { ReplicationPolicy } from "./replication-policy.ts";
-import { type flowSettings, policyOf, selection, type topicSettings } from "./settings.ts";
+import { heartbeatsTopic, type ReplicationPolicy } from "./replication-policy.ts";
+import { type flowSettings, type Move, policyOf, selection, type topicSettings } from "./settings.ts";
 import { type SourceTopic, TargetTopics } from "./target-topics.ts";
 
 /** The topics of Connect workers and SQL servers. */
 const servicesTopic =
   /^(?:connect-(?:configs|offsets|status)|_samsa-sql-.*-statements|_confluent-ksql-.*_command_topic)$/;
-/** Records of one partition that are handed over at once. */
-const batchMax = 500;
+/** The status has this many messages of each kind; the log has all. */
+const problemsMax = 5;
 
 type Context = SourceContext<typeof flowSettings & typeof topicSettings>;
-
-interface CopiedPartition {
-  readonly state: PartitionState;
-  readonly place: SourcePartition;
-  readonly remoteTopic: string;
-  /** The offset of the last record that was read; undefined at the start. */
-  last: number | undefined;
-}
 
 export class TopicMirror {
   readonly #context: Context;
   readonly #source: Kafka;
+  readonly #move: Move | undefined;
   readonly #policy: ReplicationPolicy;
   readonly #targets: TargetTopics;
   readonly #isSelected: (topic: string) => boolean;
-  readonly #partitions = new Map<string, CopiedPartition>();
-  readonly #reader: PartitionReader;
+  readonly #partitions: CopiedPartitions;
+  readonly #lag: MirrorLag;
+  readonly #direction: OneDirection | undefined;
+  readonly #problems: Record<"uncreated" | "excluded" | "acls" | "lost", readonly string[]> = {
+    uncreated: [],
+    excluded: [],
+    acls: [],
+    lost: [],
+  };
+  /** Batches without records, which store the ACLs that are copied. */
+  #aclBatches: readonly SourceBatch[] = [];
   #topics: readonly SourceTopic[] = [];
+  /** The topics when the task started. All records of later ones are new. */
+  #firstTopics: ReadonlyMap<string, SourceTopic> | undefined;
   #runs: CopiedRuns | undefined;
+  #isYielding = false;
   #failure: { readonly error: unknown } | undefined;
   #wake = (): void => {};
 
-  constructor(context: Context, source: Kafka) {
-    const { config, kafka: target, logger } = context;
+  constructor(context: Context, source: Kafka, move?: Move) {
+    const { config, kafka: target, logger, sleep } = context;
     this.#context = context;
     this.#source = source;
-    this.#policy = policyOf(config);
-    this.#targets = new TargetTopics({ source, target, config, policy: this.#policy, logger });
+    this.#move = move;
+    this.#policy = policyOf(config, move);
+    this.#targets = new TargetTopics({ source, target, config, policy: this.#policy, logger, sleep });
     this.#isSelected = selection(config.topics, config["topics.exclude"]);
-    const isolation = config["source.consumer.isolation.level"] ?? config["consumer.isolation.level"];
-    this.#reader = source.partitionReader(
-      { isolation: isolation.toLowerCase() as "read_committed" },
-      {
-        arrived: () => this.#wake(),
-        outOfRange: (state) => void this.#startAgain(state).catch(this.#fail),
-        failed: this.#fail,
-      },
-    );
+    this.#lag = new MirrorLag(source);
+    const failed = this.#fail;
+    this.#partitions = new CopiedPartitions({ context, source, changed: () => this.#wake(), lost: this.#lost, failed });
+    const selected = { topics: config.topics, exclude: config["topics.exclude"] };
+    if (this.#policy.keepsNames) this.#direction = new OneDirection({ ...context, source, target, selected, failed });
   }
 
   async *run(): AsyncGenerator<SourceBatch, void, undefined> {
-    const { signal, kafka: target } = this.#context;
-    const options = { ...this.#context, source: this.#source, target, failed: this.#fail };
-    const direction = this.#policy.keepsNames ? new OneDirection(options) : undefined;
+    const { signal } = this.#context;
     const stop = (): void => this.#wake();
     signal.addEventListener("abort", stop);
     try {
-      await direction?.claim();
+      await this.#direction?.claim(async () => (await this.#sourceTopics()).map(({ name }) => name));
       await this.#openRuns();
       await this.#refresh();
       this.#follow();
@@ -78,31 +79,70 @@ export class TopicMirror {
         if (this.#failure !== undefined) throw this.#failure.error;
         const arrival = Promise.withResolvers<void>();
         this.#wake = arrival.resolve;
-        let isIdle = true;
-        for (const partition of this.#partitions.values()) {
-          const records = this.#take(partition);
-          if (records.length === 0) continue;
-          isIdle = false;
-          const offset: SourceOffset = { offset: partition.last };
-          yield { records, partition: partition.place, offset };
-          if (signal.aborted) return;
-        }
-        this.#reportLag();
-        this.#reader.wake();
+        const isIdle = yield* this.#available();
+        this.#report();
+        await this.#partitions.fetchMore();
         if (isIdle) await arrival.promise;
       }
     } finally {
       signal.removeEventListener("abort", stop);
-      this.#reader.close();
+      this.#partitions.close();
       await this.#runs?.close();
-      await direction?.end();
+      await this.#direction?.end();
     }
+  }
+
+  /** Yields a batch for each partition that has one. Returns true if there was none. */
+  async *#available(): AsyncGenerator<SourceBatch, boolean, undefined> {
+    const aclBatches = this.#aclBatches;
+    this.#aclBatches = [];
+    yield* aclBatches;
+    let isIdle = true;
+    for (const copied of this.#partitions.all) {
+      if (this.#context.signal.aborted) break;
+      const { topicId } = copied.position;
+      const taken = this.#partitions.take(copied);
+      if (taken === undefined) continue;
+      isIdle = false;
+      // The lag must not be 0 while these records are neither unread nor uncommitted.
+      this.#isYielding = true;
+      const records = await this.#copiesOf(taken.records, copied, topicId);
+      yield { records, partition: copied.sourcePartition, offset: taken.offset };
+      this.#isYielding = false;
+    }
+    return isIdle;
+  }
+
+  async #copiesOf(
+    records: readonly RawRecord[],
+    { state: { topic, partition } }: CopiedPartition,
+    topicId: string | undefined,
+  ): Promise<SourceRecord[]> {
+    const remoteTopic = this.#policy.remoteTopic(topic);
+    await this.#targets.allowRecordsOf(remoteTopic, Math.max(0, ...records.map(sizeOf)));
+    const copies = records.map((record) => copyOf(record, remoteTopic, partition));
+    const targetTopicId = this.#targets.idOf(remoteTopic);
+    return this.#runs?.watch({ topic, partition, topicId, targetTopicId }, records, copies) ?? copies;
   }
 
   readonly #fail = (error: unknown): void => {
     this.#failure ??= { error };
     this.#wake();
   };
+
+  readonly #lost = (message: string): void => {
+    this.#context.logger.warn(message);
+    const shown = `${message} The copy continues, and a restart of the connector clears this message.`;
+    this.#problems.lost = [shown, ...this.#problems.lost.slice(0, problemsMax)];
+  };
+
+  #report(): void {
+    const problems = Object.values(this.#problems).flatMap((messages) => messages.slice(0, problemsMax));
+    if (this.#lag.problem !== undefined) problems.unshift(this.#lag.problem);
+    const behind = this.#problems.uncreated.length > 0 ? null : this.#lag.recordsBehind(this.#partitions.all);
+    const behindRecords = behind === 0 && this.#isYielding ? null : behind;
+    this.#context.report({ behindRecords, problem: problems.length === 0 ? null : problems.join("\n") });
+  }
 
   async #openRuns(): Promise<void> {
     const { config, kafka: target, logger } = this.#context;
@@ -116,113 +156,92 @@ export class TopicMirror {
   }
 
   #follow(): void {
-    const { config } = this.#context;
-    const start = (
-      name: "refresh.topics" | "sync.topic.configs" | "sync.topic.acls",
-      what: string,
-      work: () => Promise<void>,
-    ) => {
+    const { config, task } = this.#context;
+    const start = (name: "refresh.topics" | "sync.topic.configs", what: string, work: () => Promise<void>): void => {
       if (!config[`${name}.enabled`]) return;
       periodically(this.#context, config[`${name}.interval.seconds`], what, work).catch(this.#fail);
     };
     start("refresh.topics", "Looking for new topics", () => this.#refresh());
     start("sync.topic.configs", "Copying the settings of topics", () => this.#targets.copySettings(this.#topics));
-    const copyAcls = (): Promise<void> => this.#targets.copyAcls(this.#topics);
-    if (!config["sync.topic.acls.enabled"]) return;
-    copyAcls().then(
-      () => start("sync.topic.acls", "Copying ACLs", copyAcls),
-      // A cluster without an authorizer has none.
-      (error: unknown) => this.#context.logger.info(`ACLs are not copied: ${reasonOf(error)}`),
-    );
+    this.#followLag().catch(this.#fail);
+    if (config["sync.topic.acls.enabled"] && (task.part ?? "0") === "0") this.#followAcls().catch(this.#fail);
+  }
+
+  async #followLag(): Promise<void> {
+    const { signal, sleep } = this.#context;
+    while (!signal.aborted) {
+      await this.#lag.refresh([...this.#partitions.all]);
+      this.#report();
+      await sleep(lagIntervalMs);
+    }
+  }
+
+  async #followAcls(): Promise<void> {
+    const { signal, sleep, config } = this.#context;
+    const move = this.#policy.keepsNames ? this.#move : undefined;
+    const acls = new AclMirror({ context: this.#context, source: this.#source, policy: this.#policy, move });
+    while (!signal.aborted) {
+      const { batches, problem } = await acls.copy(this.#topics.map(({ name }) => name));
+      this.#aclBatches = [...this.#aclBatches, ...batches];
+      this.#problems.acls = problem === undefined ? [] : [problem];
+      this.#wake();
+      await sleep(Math.max(config["sync.topic.acls.interval.seconds"] * 1000, 100));
+    }
   }
 
   #isCopied(topic: string): boolean {
+    const policy = this.#policy;
     // Under the same names, the connectors and queries of the other cluster would run here, too.
-    if (this.#policy.keepsNames && servicesTopic.test(topic)) return false;
-    const isWanted = this.#policy.isHeartbeats(topic)
-      ? this.#context.config["heartbeats.replication.enabled"]
-      : this.#isSelected(topic);
-    return isWanted && !this.#policy.isInternal(topic) && !this.#policy.isFromTarget(topic);
+    if (policy.keepsNames && servicesTopic.test(topic)) return false;
+    if (policy.isInternal(topic) || policy.isFromTarget(topic)) return false;
+    if (policy.isHeartbeats(topic) && this.#context.config["heartbeats.replication.enabled"]) return true;
+    // A move leaves out the heartbeats of mirrors, but not an application's topic of that name.
+    if (this.#move !== undefined && topic === heartbeatsTopic && this.#direction?.hasOtherRecords !== true)
+      return false;
+    return this.#isSelected(topic);
+  }
+
+  async #sourceTopics(): Promise<SourceTopic[]> {
+    const all = await this.#source.admin().topics.list();
+    const byUse = Map.groupBy(all, ({ name, isInternal }) => !isInternal && this.#isCopied(name));
+    this.#problems.excluded = (byUse.get(false) ?? [])
+      .filter(({ name }) => this.#context.config.topics.includes(name) && !this.#policy.isHeartbeats(name))
+      .map(({ name }) => `${name} is in topics, and is not copied: it is internal, or matches topics.exclude.`);
+    const copied = byUse.get(true) ?? [];
+    return copied.map(({ name, id, partitions }) => ({ name, id: knownId(id), partitions: partitions.length }));
   }
 
   async #refresh(): Promise<void> {
-    const all = await this.#source.admin().topics.list();
-    const found = all
-      .filter(({ name, isInternal }) => !isInternal && this.#isCopied(name))
-      .map(({ name, partitions }) => ({ name, partitions: partitions.length }));
-    this.#topics = await this.#targets.require(found);
-    const wanted = new Set<string>();
-    const starting: Promise<void>[] = [];
-    for (const { name: topic, partitions } of this.#topics) {
-      for (let partition = 0; partition < partitions; partition++) {
-        if (!isOwn(`${topic}-${partition}`, this.#context.task)) continue;
-        wanted.add(`${topic}-${partition}`);
-        if (!this.#partitions.has(`${topic}-${partition}`)) starting.push(this.#start(topic, partition));
-      }
-    }
-    await Promise.all(starting);
-    for (const [name, { state }] of this.#partitions) {
-      if (wanted.has(name)) continue;
-      this.#reader.remove(state);
-      this.#partitions.delete(name);
-    }
-    this.#wake();
-  }
-
-  async #start(topic: string, partition: number): Promise<void> {
-    const { offsetOf, config } = this.#context;
-    // The order of the names counts: MirrorMaker 2 finds only the same text.
-    const place = { cluster: config["source.cluster.alias"], partition, topic };
-    const last = offsetOf(place)?.offset;
+    const { config } = this.#context;
+    const found = await this.#sourceTopics();
+    this.#direction?.check(found.map(({ name }) => name));
+    const byName = new Map(found.map((topic) => [topic.name, topic]));
+    this.#firstTopics ??= byName;
+    const { ready, problems } = await this.#targets.require(found);
+    this.#topics = ready;
+    this.#problems.uncreated = problems;
     const from = config["source.consumer.auto.offset.reset"] ?? config["consumer.auto.offset.reset"];
-    const offset =
-      typeof last === "number" && last >= 0
-        ? last + 1
-        : await offsetAt(this.#source, { topic, partition }, from.toLowerCase() as "earliest");
-    const state = this.#reader.add({ topic, partition, offset });
-    this.#partitions.set(`${topic}-${partition}`, {
-      state,
-      place,
-      remoteTopic: this.#policy.remoteTopic(topic),
-      last: undefined,
+    await this.#partitions.assign(ready, (topic, partition) => {
+      const first = this.#firstTopics?.get(topic);
+      const isOld = first !== undefined && first.id === byName.get(topic)?.id && partition < first.partitions;
+      return isOld && from.toLowerCase() === "latest";
     });
-  }
-
-  /** The next records were deleted before they were copied, or the topic was created anew. */
-  async #startAgain(state: PartitionState): Promise<void> {
-    const { topic, partition, fetchOffset } = state;
-    const first = await offsetAt(this.#source, { topic, partition }, "earliest");
-    this.#context.logger.warn(`${state.name} has no offset ${fetchOffset} any more. The copy continues at ${first}`);
-    state.seek(first);
-    this.#reader.wake();
-  }
-
-  #take(copied: CopiedPartition): SourceRecord[] {
-    const { state } = copied;
-    const records: RawRecord[] = [];
-    while (state.hasReady && records.length < batchMax) {
-      const record = state.take();
-      if (record !== undefined) records.push(record);
-    }
-    copied.last = records.at(-1)?.offset ?? copied.last;
-    const copies = records.map((record) => copyOf(record, copied));
-    return this.#runs?.watch(state, records, copies) ?? copies;
-  }
-
-  #reportLag(): void {
-    let behindRecords = 0;
-    for (const { state, last } of this.#partitions.values()) {
-      const end = Math.max(state.highWatermark, 0);
-      behindRecords += Math.max(0, end - (last === undefined ? (state.fetchOffset ?? end) : last + 1));
-    }
-    this.#context.report({ behindRecords });
+    this.#wake();
   }
 }
 
-function copyOf({ timestamp, key, value, headers }: RawRecord, { state, remoteTopic }: CopiedPartition): SourceRecord {
+function sizeOf({ key, value, headers }: RawRecord): number {
+  let bytes = (key?.length ?? 0) + (value?.length ?? 0);
+  // Each header also has two lengths of up to five bytes.
+  for (const header of headers?.headers ?? [])
+    bytes += Buffer.byteLength(header.key) + (header.value?.length ?? 0) + 10;
+  return bytes;
+}
+
+function copyOf({ timestamp, key, value, headers }: RawRecord, topic: string, partition: number): SourceRecord {
   return {
-    topic: remoteTopic,
-    partition: state.partition,
+    topic,
+    partition,
     key: { value: key },
     value: { value },
     headers: headers?.headers.map((header) => ({ key: header.key, value: header.value })),

@@ -30,7 +30,7 @@ test("a group that continues misses no record, and within a run gets none again"
         });
       }
       for (let offset = 0; offset <= up + 2; offset++) {
-        const translated = syncs.translate("t", 0, offset);
+        const translated = syncs.translate({ topic: "t", partition: 0 }, offset);
         const next = records.find((record) => record.up >= offset);
         if (translated === undefined) continue;
         if (next !== undefined) assert.ok(translated <= next.down);
@@ -39,4 +39,33 @@ test("a group that continues misses no record, and within a run gets none again"
       }
     }),
   );
+});
+
+/** Runs of ten records, each followed by a transaction marker in the target. */
+function withRuns(syncs: OffsetSyncs, count: number): OffsetSyncs {
+  for (let run = 0; run < count; run++)
+    syncs.add({ topic: "t", partition: 0, since: run * 10, upstream: run * 10 + 9, downstream: run * 11 + 9 });
+  return syncs;
+}
+
+test("an offset far behind the copy is translated exactly", () => {
+  assert.equal(withRuns(new OffsetSyncs(), 20_000).translate({ topic: "t", partition: 0 }, 70_155), 7015 * 11 + 5);
+});
+
+test("beyond the limit of runs, old offsets are as exact as new ones, and no record is skipped", () => {
+  const syncs = withRuns(new OffsetSyncs(1000), 20_000);
+  for (let offset = 0; offset < 200_000; offset += 777) {
+    const repeated = offset + Math.floor(offset / 10) - (syncs.translate({ topic: "t", partition: 0 }, offset) ?? -1e9);
+    assert.ok(repeated >= 0 && repeated < 1000, `${repeated} records are repeated at ${offset}`);
+  }
+});
+
+test("syncs of a deleted topic are not used for a new one, in either cluster", () => {
+  const syncs = new OffsetSyncs();
+  const synced = { topic: "t", partition: 0, topicId: "a", targetTopicId: "b" };
+  syncs.add({ ...synced, since: 0, upstream: 4, downstream: 4 });
+  assert.equal(syncs.translate({ ...synced, topicId: "c" }, 3), undefined);
+  assert.equal(syncs.translate({ ...synced, targetTopicId: "c" }, 3), undefined);
+  syncs.add({ ...synced, topicId: "c", since: 0, upstream: 7, downstream: 13 });
+  assert.equal(syncs.translate({ ...synced, topicId: "c" }, 3), 9);
 });

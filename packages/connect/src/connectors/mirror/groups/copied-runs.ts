@@ -4,9 +4,9 @@
  */
 import type { Producer } from "@samsa/client";
 import type { Logger } from "@samsa/env";
-import { reasonOf } from "../../connect-error.ts";
-import type { SourceRecord } from "../../connector/index.ts";
-import { offsetSyncRecord, type TopicPartition } from "./mirror-records.ts";
+import { reasonOf } from "../../../connect-error.ts";
+import type { SourceRecord } from "../../../connector/index.ts";
+import { offsetSyncRecord, type SyncedPartition } from "../mirror-records.ts";
 
 export interface CopiedRunsOptions {
   readonly producer: Producer<Uint8Array | null, Uint8Array | null>;
@@ -28,7 +28,7 @@ export class CopiedRuns {
   }
 
   /** The copies of `records`, which belong to one partition, tell their new offsets. */
-  watch(place: TopicPartition, records: readonly OffsetRecord[], copies: readonly SourceRecord[]): SourceRecord[] {
+  watch(place: SyncedPartition, records: readonly OffsetRecord[], copies: readonly SourceRecord[]): SourceRecord[] {
     const watched = [...copies];
     for (let start = 0; start < records.length; ) {
       const first = records[start]?.offset ?? 0;

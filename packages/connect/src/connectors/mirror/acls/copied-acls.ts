@@ -1,0 +1,75 @@
+/**
+ * The ACLs that the target gets for those of the source.
+ *
+ * Invariants: no copied ACL allows what the source denies; none covers a topic that is not copied, or the groups and
+ * transactional ids of the target's Connect workers.
+ */
+import type { Kafka } from "@samsa/client";
+
+export type Acl = Awaited<ReturnType<ReturnType<Kafka["admin"]>["acls"]["list"]>>[number];
+export type Resource = Pick<Acl, "resourceType" | "patternType" | "resourceName">;
+export type Entry = Pick<Acl, "principal" | "host" | "operation" | "permissionType">;
+
+/** The default names of workers' groups, of sinks' groups and of sources' transactional ids start with it. */
+const workersPrefix = "connect-";
+
+export function resourceKey({ resourceType, patternType, resourceName }: Resource): string {
+  return `${resourceType}:${patternType}:${resourceName}`;
+}
+
+export function entryKey({ permissionType, operation, host, principal }: Entry): string {
+  return `${permissionType} ${operation} ${host} ${principal}`;
+}
+
+/** Whether the pattern covers the workers' names. It is copied for each name that it covers, not as a pattern. */
+export function isWide({ patternType, resourceName }: Resource): boolean {
+  if (patternType === "LITERAL") return resourceName === "*" || resourceName.startsWith(workersPrefix);
+  return workersPrefix.startsWith(resourceName) || resourceName.startsWith(workersPrefix);
+}
+
+function covers(pattern: Resource, { resourceType, patternType, resourceName }: Resource): boolean {
+  if (pattern.resourceType !== resourceType) return false;
+  if (pattern.patternType === "PREFIXED") return resourceName.startsWith(pattern.resourceName);
+  return pattern.resourceName === "*" || (patternType === "LITERAL" && pattern.resourceName === resourceName);
+}
+
+/** `isMove`: applications write to the target, too. Otherwise only what MirrorMaker 2 allows is allowed. */
+export function entriesFor(resource: Resource, acls: readonly Acl[], isMove: boolean): Entry[] {
+  return acls.flatMap((acl): Entry[] => {
+    if (!covers(acl, resource)) return [];
+    const { principal, host, operation, permissionType } = acl;
+    const entry = { principal, host, operation, permissionType };
+    const isOwn = resourceKey(acl) === resourceKey(resource);
+    if (permissionType === "DENY") return [entry];
+    if (isMove) return isOwn || resource.resourceType === "TOPIC" || isWide(acl) ? [entry] : [];
+    if (!isOwn || operation === "WRITE") return [];
+    return [{ ...entry, operation: operation === "ALL" ? "READ" : operation }];
+  });
+}
+
+export interface MovedNames {
+  /** The selected groups that exist. */
+  readonly groups: readonly string[];
+  readonly transactionalIds: readonly string[];
+  readonly isGroupSelected: (group: string) => boolean;
+}
+
+/** The groups and transactional ids whose ACLs a move copies. */
+export function movedResources(acls: readonly Acl[], names: MovedNames): Resource[] {
+  const existing = [
+    ...names.groups.map((name) => literal("GROUP", name)),
+    ...names.transactionalIds.map((name) => literal("TRANSACTIONAL_ID", name)),
+  ].filter((resource) => !isWide(resource));
+  const patterns = acls.filter((acl) => {
+    if (isWide(acl)) return false;
+    if (acl.resourceType !== "GROUP") return acl.resourceType === "TRANSACTIONAL_ID";
+    const isSelected = names.isGroupSelected(acl.resourceName) || existing.some((group) => covers(acl, group));
+    return isSelected || acl.permissionType === "DENY";
+  });
+  const wide = acls.filter(isWide);
+  return [...patterns, ...existing.filter((resource) => wide.some((acl) => covers(acl, resource)))];
+}
+
+export function literal(resourceType: Resource["resourceType"], resourceName: string): Resource {
+  return { resourceType, patternType: "LITERAL", resourceName };
+}

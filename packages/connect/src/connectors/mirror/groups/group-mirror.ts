@@ -1,0 +1,239 @@
+/**
+ * Translates the offsets of groups, writes them as checkpoints, and commits them in the target cluster.
+ *
+ * Invariant: a group never continues behind a record that it has not read. It may get some records again.
+ */
+import type { Kafka } from "@samsa/client";
+import type { RawRecord } from "@samsa/client/internals";
+import { reasonOf } from "../../../connect-error.ts";
+import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
+import { isOwn } from "../../shared-work.ts";
+import { type Checkpoint, checkpointRecord, readCheckpoint, readOffsetSync } from "../mirror-records.ts";
+import { createOwnTopic, knownId, OwnTopic } from "../own-topics.ts";
+import type { ReplicationPolicy } from "../replication-policy.ts";
+import { type flowSettings, type groupSettings, type Move, policyOf, selection } from "../settings.ts";
+import { OffsetSyncs } from "./offset-syncs.ts";
+
+type Context = SourceContext<typeof flowSettings & typeof groupSettings>;
+
+interface Translated extends Checkpoint {
+  /** The end of the synced records in the target. A checkpoint after it belongs to a deleted topic. */
+  readonly end: number;
+}
+
+const nameOf = ({ topic, partition }: Pick<Checkpoint, "topic" | "partition">): string => `${topic}-${partition}`;
+
+export class GroupMirror {
+  readonly #context: Context;
+  readonly #source: Kafka;
+  readonly #policy: ReplicationPolicy;
+  readonly #isGroupSelected: (group: string) => boolean;
+  readonly #isTopicSelected: (topic: string) => boolean;
+  readonly #syncs = new OffsetSyncs();
+  /** The last ones, by group and then by partition. */
+  readonly #checkpoints = new Map<string, Map<string, Checkpoint>>();
+  #groups: readonly string[] = [];
+  #nextRefreshMs = 0;
+  #nextCommitMs = 0;
+
+  constructor(context: Context, source: Kafka, move?: Move) {
+    const { config } = context;
+    this.#context = context;
+    this.#source = source;
+    this.#policy = policyOf(config, move);
+    this.#isGroupSelected = selection(config.groups, config["groups.exclude"]);
+    this.#isTopicSelected = selection(config.topics, config["topics.exclude"]);
+  }
+
+  async *run(): AsyncGenerator<SourceBatch, void, undefined> {
+    const { signal, config, kafka: target, logger, sleep } = this.#context;
+    const { checkpointsTopic } = this.#policy;
+    await createOwnTopic(target, logger, checkpointsTopic, config["checkpoints.topic.replication.factor"]);
+    const isAtSource = config["offset-syncs.topic.location"].toLowerCase() === "source";
+    const syncsTopic = this.#policy.offsetSyncsTopic(
+      config[isAtSource ? "target.cluster.alias" : "source.cluster.alias"],
+    );
+    const kafka = isAtSource ? this.#source : target;
+    // The connector for topics may create it later.
+    await createOwnTopic(kafka, logger, syncsTopic, -1);
+    const syncs = new OwnTopic(kafka, syncsTopic, (record) =>
+      this.#replay(record, (binary) => this.#syncs.add(readOffsetSync(binary))),
+    );
+    const checkpoints = new OwnTopic(target, checkpointsTopic, (record) =>
+      this.#replay(record, (binary) => this.#remember(readCheckpoint(binary))),
+    );
+    try {
+      await checkpoints.catchUp(signal);
+      while (!signal.aborted) {
+        await syncs.catchUp(signal);
+        yield* this.#copyOffsets();
+        await sleep(Math.max(config["emit.checkpoints.interval.seconds"] * 1000, 100));
+      }
+    } finally {
+      syncs.close();
+      checkpoints.close();
+    }
+  }
+
+  #replay({ key, value, offset }: RawRecord, replay: (record: { key: Buffer; value: Buffer }) => void): void {
+    if (key === null || value === null) return;
+    try {
+      replay({ key, value });
+    } catch (error) {
+      this.#context.logger.warn(`An offset sync or checkpoint at offset ${offset} is ignored: ${reasonOf(error)}`);
+    }
+  }
+
+  #remember(checkpoint: Checkpoint): void {
+    const ofGroup = this.#checkpoints.get(checkpoint.group) ?? new Map<string, Checkpoint>();
+    ofGroup.set(nameOf(checkpoint), checkpoint);
+    this.#checkpoints.set(checkpoint.group, ofGroup);
+  }
+
+  async *#copyOffsets(): AsyncGenerator<SourceBatch, void, undefined> {
+    const { clock, config, logger } = this.#context;
+    await this.#refreshGroups();
+    const isDue = clock.monotonicMs() >= this.#nextCommitMs;
+    if (isDue) this.#nextCommitMs = clock.monotonicMs() + config["sync.group.offsets.interval.seconds"] * 1000;
+    for (const [group, translated] of Map.groupBy(await this.#translated(), (each) => each.group)) {
+      const isReset = translated.some((each) => this.#isReset(each));
+      try {
+        // A reset is committed first, because only the previous checkpoint shows it.
+        if (config["sync.group.offsets.enabled"] && (isDue || isReset)) await this.#commit(group, translated);
+      } catch (error) {
+        logger.warn(`The group ${group} does not get its offsets yet: ${reasonOf(error)}`);
+        if (isReset) continue;
+      }
+      for (const checkpoint of translated.filter((each) => this.#isNews(each))) {
+        this.#remember(checkpoint);
+        const { key, value } = checkpointRecord(checkpoint);
+        const record = { topic: this.#policy.checkpointsTopic, partition: 0, timestampMs: clock.nowMs() };
+        yield {
+          records: [{ ...record, key: { value: key }, value: { value } }],
+          partition: { group, partition: checkpoint.partition, topic: checkpoint.topic },
+          offset: { offset: 0 },
+        };
+      }
+    }
+  }
+
+  /** The current offsets of the groups, for the partitions that the target has. */
+  async #translated(): Promise<Translated[]> {
+    const { kafka: target } = this.#context;
+    const offsets = await this.#sourceOffsets();
+    const topics = [...new Set(offsets.map(({ topic }) => topic))];
+    const sourceIds = await idsOf(this.#source, topics);
+    const targetIds = await idsOf(
+      target,
+      topics.map((topic) => this.#policy.remoteTopic(topic)),
+    );
+    const found = offsets.flatMap((offset) => {
+      const topic = this.#policy.remoteTopic(offset.topic);
+      if (!targetIds.has(topic) || !sourceIds.has(offset.topic)) return [];
+      const synced = { ...offset, topicId: sourceIds.get(offset.topic), targetTopicId: targetIds.get(topic) };
+      const downstream = this.#syncs.translate(synced, offset.upstream);
+      return [{ ...offset, topic, downstream, end: this.#syncs.endOf(synced) }];
+    });
+    const ranges = await rangesOf(
+      target,
+      found.filter(({ downstream }) => downstream === undefined),
+    );
+    return found.flatMap(({ downstream, end, ...offset }) => {
+      if (downstream !== undefined && end !== undefined) return [{ ...offset, downstream, end }];
+      // A group that is before all syncs reads the whole copy. Without an offset it might start at the end.
+      const range = ranges.get(nameOf(offset));
+      if (range === undefined || (end === undefined && range.start < range.end)) return [];
+      return [{ ...offset, downstream: range.start, end: range.end }];
+    });
+  }
+
+  async #sourceOffsets(): Promise<Omit<Checkpoint, "downstream">[]> {
+    const found = this.#groups.length === 0 ? [] : await this.#source.admin().groups.offsetsOf(this.#groups);
+    return found.flatMap(({ groupId: group, error, offsets = [] }) => {
+      if (error !== undefined)
+        this.#context.logger.warn(`The offsets of the group ${group} cannot be read: ${error.message}`);
+      return offsets
+        .filter((committed) => committed.error === undefined && this.#isTopicSelected(committed.topic))
+        .map(({ topic, partition, offset, metadata }) => ({ group, topic, partition, upstream: offset, metadata }));
+    });
+  }
+
+  #lastOf(checkpoint: Checkpoint): Checkpoint | undefined {
+    return this.#checkpoints.get(checkpoint.group)?.get(nameOf(checkpoint));
+  }
+
+  #isReset(checkpoint: Checkpoint): boolean {
+    return checkpoint.upstream < (this.#lastOf(checkpoint)?.upstream ?? 0);
+  }
+
+  /** A group only goes back if it did so in the source, or if the target's topic is a new one. */
+  #isNews(checkpoint: Translated): boolean {
+    const last = this.#lastOf(checkpoint)?.downstream ?? -1;
+    return this.#isReset(checkpoint) || checkpoint.downstream > last || last > checkpoint.end;
+  }
+
+  async #refreshGroups(): Promise<void> {
+    const { config, clock } = this.#context;
+    const nowMs = clock.monotonicMs();
+    if (nowMs < this.#nextRefreshMs) return;
+    const isRefreshed = config["refresh.groups.enabled"];
+    this.#nextRefreshMs = isRefreshed
+      ? nowMs + config["refresh.groups.interval.seconds"] * 1000
+      : Number.POSITIVE_INFINITY;
+    const listed = await this.#source.admin().groups.list();
+    this.#groups = listed
+      // Groups without members that only commit offsets have no protocol type.
+      .filter(({ protocolType }) => protocolType === "consumer" || protocolType === "")
+      .map(({ groupId }) => groupId)
+      .filter((group) => this.#isGroupSelected(group) && isOwn(group, this.#context.task));
+  }
+
+  /** A group with members in the target has moved, and so has one that is past its last checkpoint there. */
+  async #commit(group: string, translated: readonly Translated[]): Promise<void> {
+    const { groups } = this.#context.kafka.admin();
+    const present = new Map((await groups.offsets(group)).map((each) => [nameOf(each), each.offset]));
+    const changed = translated.filter((each) => {
+      const offset = present.get(nameOf(each)) ?? -1;
+      if (offset <= each.downstream) return offset < each.downstream;
+      return this.#isReset(each) && offset <= (this.#lastOf(each)?.downstream ?? -1);
+    });
+    if (changed.length === 0) return;
+    const [described] = await groups.describe([group]);
+    if (described?.error === undefined && (described?.members.length ?? 0) > 0) return;
+    const offsets = changed.map(({ topic, partition, downstream: offset, metadata }) => ({
+      topic,
+      partition,
+      offset,
+      metadata,
+    }));
+    for (const { error } of await groups.alterOffsets(group, offsets)) if (error !== undefined) throw error;
+  }
+}
+
+/** Topics that do not exist are missing. */
+async function idsOf(kafka: Kafka, topics: readonly string[]): Promise<ReadonlyMap<string, string | undefined>> {
+  const found = topics.length === 0 ? [] : await kafka.admin().topics.describe(topics);
+  return new Map(found.flatMap((topic) => (topic.error === undefined ? [[topic.name, knownId(topic.id)]] : [])));
+}
+
+/** The first and the end offsets, by partition. Unavailable partitions are missing. */
+async function rangesOf(
+  kafka: Kafka,
+  named: readonly Pick<Checkpoint, "topic" | "partition">[],
+): Promise<ReadonlyMap<string, { readonly start: number; readonly end: number }>> {
+  const partitions = [
+    ...new Map(named.map(({ topic, partition }) => [nameOf({ topic, partition }), { topic, partition }])).values(),
+  ];
+  if (partitions.length === 0) return new Map();
+  const { records } = kafka.admin();
+  const [starts, ends] = await Promise.all([
+    records.offsets(partitions, "earliest"),
+    records.offsets(partitions, "latest"),
+  ]);
+  return new Map(
+    starts.flatMap(({ offset: start, ...partition }, index) => {
+      const end = ends[index]?.offset;
+      return start === undefined || end === undefined ? [] : [[nameOf(partition), { start, end }]];
+    }),
+  );
+}

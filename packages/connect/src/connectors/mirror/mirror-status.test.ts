@@ -1,0 +1,152 @@
+/** The mirror copies what it is configured to, and its lag and status show what it has not copied. */
+import assert from "node:assert/strict";
+import { after, before, describe, test } from "node:test";
+import { startNode } from "samsa";
+import { openTestWorker, until } from "../../testing/open-worker.ts";
+import { openTwoClusters, quickMirror, type TwoClusters } from "../../testing/two-clusters.ts";
+
+let clusters: TwoClusters;
+before(async () => {
+  clusters = await openTwoClusters(startNode);
+});
+after(() => clusters[Symbol.asyncDispose]());
+
+async function write(topic: string, ...values: readonly string[]): Promise<void> {
+  await clusters.source.admin().topics.create([{ name: topic, partitions: 1 }]);
+  await using producer = clusters.source.producer({ compression: "gzip", requestBytesMax: 4_000_000 });
+  await Promise.all(values.map((value) => producer.send(topic, { value })));
+}
+
+const copied = async (topic: string, count: number): Promise<(string | null)[]> =>
+  (await clusters.target.read(topic, count)).map(({ value }) => value);
+const traceOf = (name: string, { target } = clusters): string =>
+  target.worker.storage.statuses.tasks(name).get(0)?.trace ?? "";
+
+async function groupReaches(group: string, offset: number): Promise<void> {
+  const { kafka } = clusters.target;
+  await until(kafka, async () => (await kafka.admin().groups.offsets(group))[0]?.offset === offset);
+}
+
+async function commit(group: string, topic: string, offset: number): Promise<void> {
+  const [altered] = await clusters.source.admin().groups.alterOffsets(group, [{ topic, partition: 0, offset }]);
+  assert.equal(altered?.error, undefined);
+}
+
+describe("a mirror", { concurrency: true }, () => {
+  test("copies topics whose names resemble internal ones, and reports a named topic that it leaves out", async () => {
+    const topics = ["payments-internal", "audit.internal", "devices.heartbeats", "heartbeats", "orders.replica"];
+    for (const topic of topics) await write(topic, topic);
+    await clusters.mirror("names", { topics: topics.join() });
+    for (const topic of topics.slice(0, 3)) assert.deepEqual(await copied(topic, 1), [topic]);
+    assert.deepEqual(await copied("names.heartbeats", 1), ["heartbeats"]);
+    await until(clusters.target.kafka, () => /orders.replica is in topics, and is not copied/.test(traceOf("names")));
+  });
+
+  test("copies a record of 2 MB that the source has accepted compressed", async () => {
+    await write("large", "x".repeat(2_000_000), "small");
+    await clusters.mirror("large", { topics: "large" });
+    assert.deepEqual(
+      (await copied("large", 2)).map((value) => value?.length),
+      [2_000_000, 5],
+    );
+  });
+
+  test("continues at an offset without a topic id, and reports records that were deleted before", async () => {
+    await write("kept", "0", "1", "2");
+    await write("trimmed", "0", "1", "2", "3");
+    await clusters.source.admin().records.delete([{ topic: "trimmed", partition: 0, offset: 3 }]);
+    await clusters.mirror("resumed", { topics: "kept,trimmed" }, "STOPPED");
+    const { worker, kafka } = clusters.target;
+    const partitionOf = (topic: string) => ({ cluster: "resumed", partition: 0, topic });
+    const offsets = ["kept", "trimmed"].map((topic) => ({ partition: partitionOf(topic), offset: { offset: 0 } }));
+    await worker.offsets.change(worker.connector("resumed"), "source", offsets);
+    await worker.setTarget("resumed", "STARTED");
+    assert.deepEqual([await copied("kept", 2), await copied("trimmed", 1)], [["1", "2"], ["3"]]);
+    await until(kafka, () => /offsets 1 to 2 of trimmed-0 were deleted/.test(traceOf("resumed")));
+  });
+
+  test("with latest stores its start, and copies all records of a later topic", async () => {
+    await write("new-1", "old");
+    await clusters.mirror("latest", { topics: "new-.*", "consumer.auto.offset.reset": "latest" });
+    const { worker, kafka } = clusters.target;
+    await until(kafka, () => worker.storage.offsets.of("latest").length > 0);
+    await write("new-2", "first");
+    assert.deepEqual(await copied("new-2", 1), ["first"]);
+    await worker.setTarget("latest", "STOPPED");
+    await clusters.target.reaches("latest", "STOPPED");
+    await write("new-1", "while stopped");
+    await worker.setTarget("latest", "STARTED");
+    assert.deepEqual(await copied("new-1", 1), ["while stopped"]);
+  });
+
+  test("resets a group that was reset in the source, unless it has read further in the target", async () => {
+    await write("events", ..."0123456789");
+    for (const group of ["reset", "moved"]) await commit(group, "events", 8);
+    await clusters.mirror("groups", { topics: "events" });
+    for (const group of ["reset", "moved"]) await groupReaches(group, 8);
+    const { groups } = clusters.target.kafka.admin();
+    await groups.alterOffsets("moved", [{ topic: "events", partition: 0, offset: 10 }]);
+    await commit("moved", "events", 2);
+    // The second reset shows that a whole round has passed after that of `moved`.
+    for (const offset of [5, 2]) {
+      await commit("reset", "events", offset);
+      await groupReaches("reset", offset);
+    }
+    assert.equal((await groups.offsets("moved"))[0]?.offset, 10);
+  });
+
+  test("gives a group no offset of a copy that was deleted", async () => {
+    await write("purged", ..."01234");
+    await commit("purging", "purged", 4);
+    await clusters.mirror("purged", { topics: "purged" });
+    await groupReaches("purging", 4);
+    await clusters.target.kafka.admin().topics.delete(["purged"]);
+    await groupReaches("purging", 0);
+  });
+
+  test("has no lag after a transaction marker, and an unknown one while the source is down", async () => {
+    await using own = await openTwoClusters(startNode);
+    await own.source.admin().topics.create([{ name: "orders", partitions: 1 }]);
+    const producer = own.source.producer({ transactionalId: "orders" });
+    await producer.transaction((transaction) => void transaction.send("orders", { value: "1" }));
+    await producer.close();
+    await own.mirror("lag", {});
+    const { worker, kafka } = own.target;
+    await until(kafka, () => worker.counts("lag")[0]?.behindRecords === 0);
+    assert.equal(worker.counts("lag")[0]?.records, 1);
+    await own.sourceNode.stop();
+    await until(kafka, () => /source cluster/.test(traceOf("lag", own)));
+    assert.equal(worker.counts("lag")[0]?.behindRecords, undefined);
+  });
+
+  test("does not close a ring of three clusters, unless no topic would go round", async () => {
+    const nodes = await Promise.all([startNode(), startNode(), startNode()]);
+    const workers = await Promise.all(nodes.map(({ bootstrapServers }) => openTestWorker(bootstrapServers)));
+    const [first, second, third] = workers;
+    assert.ok(first !== undefined && second !== undefined && third !== undefined);
+    const from = (index: number, topics: string) => ({
+      ...quickMirror,
+      "source.cluster.bootstrap.servers": nodes[index]?.bootstrapServers ?? "",
+      topics,
+    });
+    await first.kafka.admin().topics.create([{ name: "orders" }]);
+    await third.kafka.admin().topics.create([{ name: "logs" }]);
+    await first.kafka.producer().send("orders", { value: "order" });
+    await third.kafka.producer().send("logs", { value: "log" });
+    await third.worker.configure("two", from(1, ".*"));
+    await second.worker.configure("one", from(0, "orders"));
+    await third.read("orders", 1);
+    await first.worker.configure("ring", from(2, ".*"));
+    await first.worker.configure("logs", from(2, "logs"));
+    await first.reaches("ring", "RESTARTING", 0);
+    assert.match(
+      first.worker.storage.statuses.tasks("ring").get(0)?.trace ?? "",
+      /orders is copied .* by one, then two/,
+    );
+    assert.equal((await first.read("logs", 1))[0]?.value, "log");
+    const [end] = await first.kafka.admin().records.offsets([{ topic: "orders", partition: 0 }], "latest");
+    assert.equal(end?.offset, 1);
+    await Promise.all(workers.map((worker) => worker[Symbol.asyncDispose]()));
+    await Promise.all(nodes.map((node) => node.stop()));
+  });
+});
