@@ -95,6 +95,24 @@ describe("a mirror", { concurrency: true }, () => {
     assert.equal((await groups.offsets("moved"))[0]?.offset, 10);
   });
 
+  test("copies all records of a topic that is recreated while it runs or is stopped", async () => {
+    const { worker, reaches } = clusters.target;
+    const recreate = async (values: string): Promise<void> => {
+      await clusters.source.admin().topics.delete(["recreated"]);
+      await write("recreated", ...values);
+    };
+    await write("recreated", ..."ab");
+    await clusters.mirror("recreated", { topics: "recreated" });
+    await copied("recreated", 2);
+    await recreate("cde");
+    await copied("recreated", 5);
+    await worker.setTarget("recreated", "STOPPED");
+    await reaches("recreated", "STOPPED");
+    await recreate("fghi");
+    await worker.setTarget("recreated", "STARTED");
+    assert.deepEqual(await copied("recreated", 9), [..."abcdefghi"]);
+  });
+
   test("gives a group no offset of a copy that was deleted", async () => {
     await write("purged", ..."01234");
     await commit("purging", "purged", 4);
