@@ -186,13 +186,18 @@ export class LedSharePartition {
 
   /** Copies records that could not be processed to the dead letter topic; they are archived even if that fails. */
   #writeDeadLetters(changed: readonly StateBatch[]): void {
+    // The next load writes the letters.
+    if (this.#isOver) return;
     const { deadLetters } = this.settings();
     for (const batch of changed) {
       if (batch.state !== recordState.archiving) continue;
-      const letter = deadLetters === undefined || this.#isOver ? undefined : { ...this.key, ...batch, ...deadLetters };
+      const letter = deadLetters === undefined ? undefined : { ...this.key, ...batch, ...deadLetters };
       const written =
-        letter === undefined ? Promise.resolve() : this.#surroundings.deadLetters.write(letter, this.partition);
-      void written.then(() => {
+        letter === undefined
+          ? Promise.resolve(true)
+          : this.#surroundings.deadLetters.write(letter, this.partition, () => this.isCurrent());
+      void written.then((isDone) => {
+        if (!isDone) return;
         const archived = this.#state?.archived(batch) ?? [];
         if (archived.length > 0) void this.#write(archived);
         this.#wake();

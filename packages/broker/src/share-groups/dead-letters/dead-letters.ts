@@ -3,22 +3,24 @@
  * can inspect them. Each copy has the record's origin and the reason in its headers; key and value are included if the
  * group is configured so.
  *
- * A topic that cannot be used delays nothing: the reason is logged, and the records are archived all the same.
+ * Retriable errors delay the archiving for as long as they last. A topic that is missing or configured wrongly delays
+ * nothing: the reason is logged, and the records are archived all the same.
  */
 import type { Clock, Logger } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
-import type { BrokerConfig } from "@samsa/metadata/configuration";
+import { type BrokerConfig, topicConfig } from "@samsa/metadata/configuration";
 import { configResourceType, errorByCode, errorCode } from "@samsa/protocol";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import { buildRecordBatch, type RecordToWrite } from "@samsa/protocol/records";
+import { buildRecordBatch, compression, type RecordToWrite } from "@samsa/protocol/records";
 import { BoundedLines } from "../../authorization/bounded-lines.ts";
 import type { OtherBrokers } from "../../other-nodes/other-brokers.ts";
 import type { Partition } from "../../partitions/partition.ts";
 import type { Partitions } from "../../partitions/partitions.ts";
+import type { OffsetRange } from "../partition-state/record-runs.ts";
 import type { StateBatch } from "../partition-state/share-partition.ts";
 import type { DeadLetterSettings } from "../share-settings.ts";
-import { recordsBetween } from "./records-between.ts";
+import { type FoundRecords, recordsBetween } from "./records-between.ts";
 
 export interface GivenUp extends StateBatch, DeadLetterSettings {
   readonly groupId: string;
@@ -34,20 +36,33 @@ export interface DeadLettersOptions {
   readonly broker: () => BrokerConfig;
 }
 
+interface Delivery {
+  readonly given: GivenUp;
+  readonly source: Partition;
+  readonly isWanted: () => boolean;
+}
+
+/** The share partition is no longer led here. */
+class Abandoned extends Error {}
+
 const produceApi = { request: produceRequest, response: produceResponse, lowestVersion: 3 };
 const createTopicsVersion = 7;
-const triesMax = 5;
-const pauseMs = { min: 1000, max: 30_000 };
+/** From this attempt on, failures are logged, and a missing topic counts as deleted. */
+const quietAttempts = 8;
+const backoffMs = { min: 100, max: 10_000 };
 const requestTimeoutMs = 30_000;
 /** The number of records in one batch of the topic. Each has some 200 bytes of headers. */
 const recordsPerBatchMax = 1000;
-/** After these errors a retry may succeed. */
-const passing: ReadonlySet<number> = new Set([
+const retriable: ReadonlySet<number> = new Set([
   errorCode.LEADER_NOT_AVAILABLE,
   errorCode.NOT_LEADER_OR_FOLLOWER,
   errorCode.NETWORK_EXCEPTION,
   errorCode.NOT_ENOUGH_REPLICAS,
+  errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+  errorCode.REQUEST_TIMED_OUT,
+  errorCode.KAFKA_STORAGE_ERROR,
   errorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  errorCode.UNKNOWN_TOPIC_ID,
 ]);
 
 export class DeadLetters {
@@ -59,31 +74,73 @@ export class DeadLetters {
     this.#lines = new BoundedLines(options.clock, (line, fields) => options.logger.error(line, fields));
   }
 
-  /** Resolves when the records are written, or when that has failed for good. */
-  async write(given: GivenUp, source: Partition): Promise<void> {
+  /**
+   * Resolves to true when the records are written, or when that has failed for good. Resolves to false if `isWanted`
+   * ended the retries; the records must then stay in the state "archiving".
+   */
+  async write(given: GivenUp, source: Partition, isWanted: () => boolean): Promise<boolean> {
+    const delivery: Delivery = { given, source, isWanted };
     try {
       const refusal = this.#refusalOf(given) ?? (await this.#createTopic(given.topic));
       if (refusal !== undefined) throw new Error(refusal);
       for (let first = given.first; first <= given.last; ) {
-        const last = Math.min(given.last, first + recordsPerBatchMax - 1);
-        const originals = given.copiesRecord ? await recordsBetween(source, { first, last }) : undefined;
-        const end = originals?.last ?? last;
-        const records = Array.from({ length: end - first + 1 }, (_, at): RecordToWrite => {
-          const original = originals?.records.get(first + at);
-          const headers = headersOf(given, source, first + at);
-          const { key = null, value = null } = original ?? {};
-          return { timestamp: this.#options.clock.nowMs(), key, value, headers };
-        });
-        await this.#send(given.topic, source.index, buildRecordBatch({ records }));
-        first = end + 1;
+        const letters = await this.#lettersFrom(delivery, first);
+        await this.#sendAll(delivery, letters);
+        first += letters.length;
       }
     } catch (error) {
-      const reason = Error.isError(error) ? error.message : String(error);
-      this.#lines.add(
-        given.groupId,
-        `Records that share group ${given.groupId} archived could not be written to a dead letter topic: ${reason}`,
-      );
+      if (error instanceof Abandoned) return false;
+      this.#log(given, `could not be written to a dead letter topic: ${Error.isError(error) ? error.message : error}`);
     }
+    return true;
+  }
+
+  #log({ groupId }: GivenUp, problem: string): void {
+    this.#lines.add(groupId, `Records that share group ${groupId} archived ${problem}`);
+  }
+
+  /** Returns one letter for each of the next offsets. */
+  async #lettersFrom(delivery: Delivery, first: number): Promise<RecordToWrite[]> {
+    const { given, source } = delivery;
+    const range = { first, last: Math.min(given.last, first + recordsPerBatchMax - 1) };
+    const found = given.copiesRecord ? await this.#read(delivery, range) : undefined;
+    return Array.from({ length: (found ?? range).last - first + 1 }, (_, at): RecordToWrite => {
+      const { key = null, value = null } = found?.records.get(first + at) ?? {};
+      return { timestamp: this.#options.clock.nowMs(), key, value, headers: headersOf(given, source, first + at) };
+    });
+  }
+
+  async #read(delivery: Delivery, range: OffsetRange): Promise<FoundRecords> {
+    for (let attempt = 1; ; attempt++) {
+      const found = await recordsBetween(delivery.source, range);
+      if (found !== undefined) return found;
+      await this.#backOff(delivery, attempt, `${delivery.source.log.name} cannot be read`);
+    }
+  }
+
+  /** Splits the letters until each batch fits into the topic. Only the topic's leader knows its limit for certain. */
+  async #sendAll(delivery: Delivery, letters: readonly RecordToWrite[]): Promise<void> {
+    const bytes = letters.reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0);
+    if (bytes <= this.#batchBytesMax(delivery) && (await this.#send(delivery, { records: letters }))) return;
+    if (letters.length > 1) {
+      const middle = letters.length >> 1;
+      await this.#sendAll(delivery, letters.slice(0, middle));
+      await this.#sendAll(delivery, letters.slice(middle));
+      return;
+    }
+    // The original may have been compressed.
+    if (await this.#send(delivery, { records: letters, compression: compression.ZSTD })) return;
+    const { given } = delivery;
+    const problem = `max.message.bytes of topic ${given.topic} is too small`;
+    const withoutCopy = letters.map((letter) => ({ ...letter, key: null, value: null }));
+    if (!(await this.#send(delivery, { records: withoutCopy }))) throw new Error(problem);
+    this.#log(given, `have dead letters without key and value: ${problem}`);
+  }
+
+  #batchBytesMax({ given }: Delivery): number {
+    const { partitions, broker } = this.#options;
+    const overrides = partitions.visible.configurations.properties(configResourceType.topic, given.topic);
+    return topicConfig(overrides, broker()).maxMessageBytes;
   }
 
   close(): void {
@@ -123,16 +180,28 @@ export class DeadLetters {
     return isThere ? undefined : `topic ${name} could not be created: ${errorByCode(code).name}`;
   }
 
-  async #send(topic: string, sourceIndex: number, records: Buffer): Promise<void> {
-    const { clock } = this.#options;
-    for (let tries = 1; ; tries++) {
-      const error = await this.#sendOnce(topic, sourceIndex, records);
-      if (error === errorCode.NONE) return;
-      if (tries === triesMax || !passing.has(error))
-        throw new Error(`topic ${topic} rejected them: ${errorByCode(error).name}`);
-      const delayMs = Math.min(pauseMs.max, pauseMs.min * 2 ** (tries - 1));
-      await new Promise<void>((resolve) => clock.setTimer(delayMs, resolve, { background: true }));
+  /** Resolves to false if the batch is too large. */
+  async #send(delivery: Delivery, content: Parameters<typeof buildRecordBatch>[0]): Promise<boolean> {
+    const { given, source } = delivery;
+    const batch = buildRecordBatch(content);
+    if (batch.length > this.#batchBytesMax(delivery)) return false;
+    for (let attempt = 1; ; attempt++) {
+      const error = await this.#sendOnce(given.topic, source.index, batch);
+      if (error === errorCode.NONE) return true;
+      if (error === errorCode.MESSAGE_TOO_LARGE || error === errorCode.RECORD_LIST_TOO_LARGE) return false;
+      const problem = `topic ${given.topic} rejected them: ${errorByCode(error).name}`;
+      const isMissing = this.#options.partitions.visible.topics.topic(given.topic) === undefined;
+      if (!retriable.has(error) || (isMissing && attempt >= quietAttempts)) throw new Error(problem);
+      await this.#backOff(delivery, attempt, problem);
     }
+  }
+
+  /** Rejects with `Abandoned`. */
+  async #backOff({ given, isWanted }: Delivery, attempt: number, problem: string): Promise<void> {
+    if (attempt >= quietAttempts) this.#log(given, `wait for their dead letters: ${problem}`);
+    const delayMs = Math.min(backoffMs.max, backoffMs.min * 2 ** (attempt - 1));
+    await new Promise<void>((resolve) => this.#options.clock.setTimer(delayMs, resolve, { background: true }));
+    if (!isWanted()) throw new Abandoned();
   }
 
   /** Resolves with an error code. */
@@ -144,7 +213,7 @@ export class DeadLetters {
     const leader = topic.partitions.get(index)?.leader ?? -1;
     if (leader < 0) return errorCode.LEADER_NOT_AVAILABLE;
     if (leader === nodeId) return append(partitions.get(name, index), records);
-    const topicData = [{ name, partitionData: [{ index, records }] }];
+    const topicData = [{ name, topicId: topic.id, partitionData: [{ index, records }] }];
     try {
       const { responses } = await brokers.call(leader, "requests", produceApi, {
         ...{ acks: -1, timeoutMs: requestTimeoutMs, transactionalId: null },

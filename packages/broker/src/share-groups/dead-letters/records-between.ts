@@ -1,5 +1,6 @@
 /** Reads single records from a partition's log, with copies of their bytes. */
 import type { ReadResult } from "@samsa/log";
+import { errorCode } from "@samsa/protocol";
 import { forEachRecord, type Record } from "@samsa/protocol/records";
 import type { Partition } from "../../partitions/partition.ts";
 import type { OffsetRange } from "../partition-state/record-runs.ts";
@@ -18,10 +19,19 @@ export interface FoundRecords {
 
 const copyOf = (bytes: Buffer | null): Buffer | null => (bytes === null ? null : Buffer.from(bytes));
 
-export async function recordsBetween({ log }: Partition, { first, last }: OffsetRange): Promise<FoundRecords> {
-  const request = { offset: first, bytesMax: readBytesMax, minOneBatch: true, upTo: log.highWatermark };
-  const read = await new Promise<ReadResult>((resolve) => log.read(request, resolve));
+/** Resolves to undefined if the records cannot be read now, for example while they are loaded from remote storage. */
+export async function recordsBetween(
+  partition: Partition,
+  { first, last }: OffsetRange,
+): Promise<FoundRecords | undefined> {
+  const { logStartOffset, highWatermark } = partition.log;
+  if (first < logStartOffset) return { records: new Map(), last: Math.min(last, logStartOffset - 1) };
+  // A new leader's high watermark may still be below records that were delivered.
+  if (first >= highWatermark) return undefined;
+  const request = { offset: first, bytesMax: readBytesMax, minOneBatch: true, upTo: highWatermark };
+  const read = await new Promise<ReadResult>((resolve) => partition.read(request, resolve));
   try {
+    if (read.error !== errorCode.NONE || read.cutShort === "loading") return undefined;
     const records = new Map<number, Pick<Record, "key" | "value">>();
     const batches = batchesIn(read.parts).filter((batch) => batch.first <= last);
     for (const { part, at } of batches)
