@@ -48,6 +48,9 @@ test("an assignment that the log does not take is refused, the group goes on, an
   await bed.pass();
   assert.equal((await tooLarge).errorCode, errorCode.UNKNOWN_SERVER_ERROR);
   assert.equal((await answered).errorCode, errorCode.NONE);
+  const [logged] = bed.errors;
+  assert.match(logged?.message ?? "", /message\.max\.bytes/);
+  assert.deepEqual([logged?.key, logged?.bytesMax], ['{"group":"g"}', bed.log.batchBytesMax]);
   const { memberId = "" } = await first;
   const again = join(bed, "g", { memberId });
   await bed.pass();

@@ -39,6 +39,7 @@ const reloadDelayMs = 1000;
 const workDelayMs = 1000;
 /** The error that clients get if their records do not fit into the log's batches. */
 const tooLarge = errorCode.UNKNOWN_SERVER_ERROR;
+const tooLargeLogIntervalMs = 60_000;
 /** Coordinators use no sequence numbers; Kafka writes 0. */
 const firstSequence = 0;
 
@@ -87,6 +88,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
   #retry: Timer | undefined;
   #isClosed = false;
   #refusedWorks = 0;
+  #tooLargeLoggedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ShardOptions<State, Record>) {
     this.#options = options;
@@ -299,11 +301,25 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
   #batchesOf(records: readonly Record[], producer: Producer | undefined, isDivisible: boolean): Buffer[] | undefined {
     const batch = this.#batchOf(records, producer);
     if (batch.length <= this.#options.log.batchBytesMax) return [batch];
-    if (!isDivisible || records.length < 2) return undefined;
+    if (!isDivisible || records.length < 2) {
+      this.#logTooLarge(batch, records);
+      return undefined;
+    }
     const middle = records.length >> 1;
     const first = this.#batchesOf(records.slice(0, middle), producer, isDivisible);
     const second = this.#batchesOf(records.slice(middle), producer, isDivisible);
     return first === undefined || second === undefined ? undefined : [...first, ...second];
+  }
+
+  /** Clients only get UNKNOWN_SERVER_ERROR, and retry at once. */
+  #logTooLarge(batch: Buffer, [first]: readonly Record[]): void {
+    const { clock, logger, log } = this.#options;
+    if (clock.monotonicMs() < this.#tooLargeLoggedMs + tooLargeLogIntervalMs) return;
+    this.#tooLargeLoggedMs = clock.monotonicMs();
+    logger.error(
+      "The state of a group or transaction exceeds max.message.bytes of the coordinator's topic (by default the broker's message.max.bytes) and cannot be stored. Raise that limit",
+      { bytes: batch.length, bytesMax: log.batchBytesMax, ...keyOf(first) },
+    );
   }
 
   #batchOf(records: readonly Record[], producer: Producer | undefined): Buffer {
@@ -323,9 +339,8 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
     const perform = (key: string, work: () => CoordinatorResult<Record, void>): void => {
       if (this.#life !== life() || !life().isLoaded) return;
       const error = this.#append(life(), work());
-      if (error === tooLarge) logger.error("A coordinator's own records are too large for its log", { error });
       // For example, too few replicas are in sync. No client would repeat this work.
-      else if (error !== errorCode.NONE && !isScheduled(key)) schedule(key, workDelayMs, work);
+      if (error !== errorCode.NONE && error !== tooLarge && !isScheduled(key)) schedule(key, workDelayMs, work);
     };
     const cancel = (key: string): void => {
       life().timers.get(key)?.cancel();
@@ -351,6 +366,11 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
       schedule,
     };
   }
+}
+
+/** The key of a record names its group or transactional id. */
+function keyOf(record: unknown): { readonly key?: string } {
+  return typeof record === "object" && record !== null && "key" in record ? { key: JSON.stringify(record.key) } : {};
 }
 
 function isAllCommitted({ records, markers }: Life<unknown>): boolean {

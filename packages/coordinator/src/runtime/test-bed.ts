@@ -13,6 +13,7 @@
  * the response to LABEL. Tests can add their own commands. With `SAMSA_RECORD=1` a test records the actual results.
  */
 import assert from "node:assert";
+import type { Logger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { emptyImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
 import { decodeMessage, encodeMessage, errorByCode, errorCode, type MessageCodec } from "@samsa/protocol";
@@ -122,6 +123,8 @@ export interface BedOptions<State, Record> {
 export class CoordinatorBed<State extends CoordinatorState<Record>, Record> {
   readonly simulation = createSimulation({ seed: 1 });
   readonly log: MemoryCoordinatorLog;
+  /** The logged errors, with their fields. */
+  readonly errors: { readonly message: string; readonly [field: string]: unknown }[] = [];
   readonly runtime: CoordinatorRuntime<State, Record>;
   readonly #options: BedOptions<State, Record>;
   readonly #outcomes: string[] = [];
@@ -133,11 +136,12 @@ export class CoordinatorBed<State extends CoordinatorState<Record>, Record> {
   constructor(options: BedOptions<State, Record>) {
     this.#options = options;
     const { clock, random, logger } = this.simulation.world("broker");
+    const error: Logger["error"] = (message, fields) => void this.errors.push({ message, ...fields });
     this.log = new MemoryCoordinatorLog((task) => clock.defer(task));
     this.runtime = new CoordinatorRuntime<State, Record>({
       clock,
       random,
-      logger,
+      logger: { ...logger, error },
       serde: options.serde,
       image: () => this.#image ?? options.image?.() ?? emptyImage,
       compression: () => compression.NONE,
