@@ -1,22 +1,62 @@
-/** Deletes the offsets of deleted topics, so that a new topic with the same name starts without any. */
+/**
+ * Deletes the offsets of deleted topics, so that a new topic with the same name starts without any.
+ *
+ * Invariant: a topic that the image lacks is deleted. The image is at least as new as that of any earlier coordinator,
+ * because it contains the change of leadership.
+ */
+
 import type { TopicsImage } from "@samsa/metadata/image";
+import { zeroUuid } from "@samsa/protocol";
 import type { GroupState } from "../group-coordinator/group-state.ts";
-import { tombstonesOf } from "./offset-tombstones.ts";
+import type { GroupRecord } from "../groups/group-record.ts";
+import type { CommittedOffset } from "./offset-table.ts";
+import { tombstone } from "./offset-tombstones.ts";
+
+/** Whether a topic may have been deleted, by its name. */
+type Suspicion = (topic: string) => boolean;
+
+/** Topics may have been deleted while no coordinator was running. */
+export function deleteOffsetsAfterLoading(state: GroupState): void {
+  deleteOffsets(state, state.services.image().topics, () => true);
+}
 
 export function deleteOffsetsOfDeletedTopics(state: GroupState, previous: TopicsImage): void {
   const { topics } = state.services.image();
-  if (topics === previous) return;
-  // Cached, since thousands of groups may consume the same few topics.
-  const known = new Map<string, boolean>();
-  const isDeleted = (name: string): boolean => {
-    let answer = known.get(name);
-    if (answer === undefined) {
-      const before = previous.topic(name);
-      answer = before !== undefined && before.id !== topics.topic(name)?.id;
-      known.set(name, answer);
+  if (topics !== previous)
+    deleteOffsets(state, previous, (name) => previous.topic(name)?.id !== topics.topic(name)?.id);
+}
+
+/** `previous` has the topics that offsets without a topic id belong to. */
+function deleteOffsets(state: GroupState, previous: TopicsImage, isSuspect: Suspicion): void {
+  // The records are made anew for each attempt, because groups may commit for the new topic meanwhile.
+  state.services.perform(() => {
+    const { topics } = state.services.image();
+    const isCurrent = (name: string, { topicId }: CommittedOffset): boolean => {
+      const currentId = topics.topic(name)?.id;
+      return currentId !== undefined && currentId === (topicId === zeroUuid ? previous.topic(name)?.id : topicId);
+    };
+    const records = [...state.groups.keys()].flatMap((groupId) =>
+      staleOffsetTombstones(state, groupId, isSuspect, isCurrent),
+    );
+    return { records, response: undefined, isDivisible: true };
+  });
+}
+
+function staleOffsetTombstones(
+  { offsets }: GroupState,
+  groupId: string,
+  isSuspect: Suspicion,
+  isCurrent: (topic: string, committed: CommittedOffset) => boolean,
+): GroupRecord[] {
+  const tables = [offsets.stable, ...offsets.pendingOf(groupId)];
+  const records: GroupRecord[] = [];
+  for (const [topic, partitions] of tables.flatMap((table) => [...table.ofGroup(groupId)])) {
+    if (!isSuspect(topic)) continue;
+    for (const index of partitions.keys()) {
+      // A tombstone also deletes the offsets of open transactions, which may be for the new topic.
+      const all = tables.flatMap((table) => table.get(groupId, topic, index) ?? []);
+      if (!all.some((committed) => isCurrent(topic, committed))) records.push(tombstone(groupId, topic, index));
     }
-    return answer;
-  };
-  const records = [...state.groups.keys()].flatMap((groupId) => tombstonesOf(state.offsets, groupId, isDeleted));
-  if (records.length > 0) state.services.perform(() => ({ records, response: undefined, isDivisible: true }));
+  }
+  return records;
 }

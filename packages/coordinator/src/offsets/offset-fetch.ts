@@ -60,10 +60,10 @@ function checkFetch({ groups }: GroupState, request: OffsetsToFetch, { apiVersio
   return groups.get(groupId)?.checkFetch(claim) ?? errorCode.NONE;
 }
 
-function allTopics({ offsets }: GroupState, groupId: string): TopicToFetch[] {
+function allTopics({ offsets, services }: GroupState, groupId: string): TopicToFetch[] {
   return Array.from(offsets.stable.ofGroup(groupId), ([name, partitions]) => ({
     name,
-    topicId: zeroUuid,
+    topicId: services.image().topics.topic(name)?.id ?? zeroUuid,
     partitionIndexes: [...partitions.keys()],
   }));
 }

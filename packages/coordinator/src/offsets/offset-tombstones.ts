@@ -6,16 +6,12 @@ export function tombstone(group: string, topic: string, partition: number): Grou
   return { type: "OffsetCommit", key: { group, topic, partition }, value: null };
 }
 
-/** Returns tombstones for all offsets of a group in the selected topics, including those of open transactions. */
-export function tombstonesOf(
-  offsets: CommittedOffsets,
-  groupId: string,
-  isMeant: (topic: string) => boolean = () => true,
-): GroupRecord[] {
+/** Returns tombstones for all offsets of a group, including those of open transactions. */
+export function tombstonesOf(offsets: CommittedOffsets, groupId: string): GroupRecord[] {
   const records: GroupRecord[] = [];
   for (const table of [offsets.stable, ...offsets.pendingOf(groupId)]) {
     for (const [topic, partitions] of table.ofGroup(groupId)) {
-      if (isMeant(topic)) for (const index of partitions.keys()) records.push(tombstone(groupId, topic, index));
+      for (const index of partitions.keys()) records.push(tombstone(groupId, topic, index));
     }
   }
   return records;

@@ -9,7 +9,7 @@ import { ClassicGroup } from "../classic-groups/classic-group.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupStatePart } from "../groups/group-state-part.ts";
 import type { ReplayContext } from "../runtime/coordinator-state.ts";
-import { deleteOffsetsOfDeletedTopics } from "./deleted-topics.ts";
+import { deleteOffsetsAfterLoading, deleteOffsetsOfDeletedTopics } from "./deleted-topics.ts";
 import { scheduleExpiry } from "./expire-offsets.ts";
 
 export const offsetsPart: GroupStatePart = {
@@ -23,7 +23,10 @@ export const offsetsPart: GroupStatePart = {
         context,
       ),
   },
-  loaded: scheduleExpiry,
+  loaded(state) {
+    deleteOffsetsAfterLoading(state);
+    scheduleExpiry(state);
+  },
   metadataChanged: (state, previous) => deleteOffsetsOfDeletedTopics(state, previous.topics),
 };
 

@@ -2,7 +2,7 @@
  * TxnOffsetCommit: commits offsets of a group as part of a transaction. They take effect when the transaction is
  * committed.
  */
-import { errorCode, type Int64, zeroUuid } from "@samsa/protocol";
+import { errorCode, type Int64 } from "@samsa/protocol";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
@@ -23,9 +23,7 @@ export const txnOffsetCommit: CoordinatorOperation<GroupState, GroupRecord, Tran
     const { groupId, topics, producerId, producerEpoch } = request;
     const error = checkCommit(state, request, context);
     if (error !== errorCode.NONE) return { records: [], response: refusedTopics(topics, error) };
-    // As in Kafka, transactional offsets are recorded without topic ids.
-    const withoutIds = topics.map((topic) => ({ ...topic, topicId: zeroUuid }));
-    const { records, topics: response } = recordsOf(state, groupId, withoutIds);
+    const { records, topics: response } = recordsOf(state, groupId, topics);
     return { records, response, producer: { producerId: Number(producerId), producerEpoch }, isDivisible: true };
   },
   refuse: ({ topics }, error) => refusedTopics(topics, error),

@@ -76,3 +76,11 @@ for (const file of readdirSync(stories)) {
     else assert.equal(played, story);
   });
 }
+
+test("the state of a topic that was deleted while no coordinator ran is deleted after loading", async () => {
+  const coordinator = bed();
+  await coordinator.play('initialize a {"startOffset":0}');
+  coordinator.runtime.end(0);
+  coordinator.setTopics({});
+  assert.match(await coordinator.play("restart"), /log: \{"type":"ShareSnapshot",.*"value":null\}/);
+});

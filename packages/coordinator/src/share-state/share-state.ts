@@ -34,14 +34,14 @@ export class ShareState implements CoordinatorState<ShareStateRecord> {
   readonly services: CoordinatorServices<ShareStateRecord>;
   readonly outside: ShareStateServices;
   readonly #partitions = new Map<string, SharePartitionState>();
-  #topics: TopicsImage;
+  /** The topics at the last search for deleted ones. */
+  #topics: TopicsImage | undefined;
   /** The offset of the newest record. */
   #lastOffset = 0;
 
   constructor(services: CoordinatorServices<ShareStateRecord>, outside: ShareStateServices) {
     this.services = services;
     this.outside = outside;
-    this.#topics = services.image().topics;
   }
 
   get(key: SharePartitionKey): SharePartitionState | undefined {
@@ -70,21 +70,19 @@ export class ShareState implements CoordinatorState<ShareStateRecord> {
   endTransaction(): void {}
 
   loaded(): void {
-    // Topics may have been deleted while the log was loaded.
+    // Topics may have been deleted while no coordinator was running.
     this.metadataChanged();
     const { coldSnapshotIntervalMs, pruneIntervalMs } = this.outside.settings();
     this.#every("cold snapshots", coldSnapshotIntervalMs, () => this.#snapshotsOfCold());
     this.#every("prune", pruneIntervalMs, () => this.#prune());
   }
 
-  /** Deletes the state of deleted topics. */
+  /** Deletes the state of deleted topics. State is only written for known topics, so an unknown one is deleted. */
   metadataChanged(): void {
-    const previous = this.#topics;
-    this.#topics = this.services.image().topics;
-    if (previous === this.#topics) return;
-    const isDeleted = ({ key: { topicId } }: SharePartitionState): boolean =>
-      previous.topicById(topicId) !== undefined && this.#topics.topicById(topicId) === undefined;
-    const deleted = [...this.#partitions.values()].filter(isDeleted);
+    const { topics } = this.services.image();
+    if (topics === this.#topics) return;
+    this.#topics = topics;
+    const deleted = [...this.#partitions.values()].filter(({ key }) => topics.topicById(key.topicId) === undefined);
     if (deleted.length === 0) return;
     const records = deleted.map(({ key }) => tombstoneOf(key));
     this.services.perform(() => ({ records, response: undefined, isDivisible: true }));

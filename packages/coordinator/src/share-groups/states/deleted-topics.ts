@@ -5,10 +5,13 @@ import type { ShareGroupRecord } from "../share-group-records.ts";
 import { type PartitionsWithState, stateTopicsRecord } from "./state-topics.ts";
 
 export function forgetDeletedTopics(state: GroupState): void {
-  const records = [...state.groups.values()].flatMap((group) =>
-    group instanceof ShareGroup ? recordsWithoutDeleted(state, group) : [],
-  );
-  if (records.length > 0) state.services.perform(() => ({ records, response: undefined, isDivisible: true }));
+  // The records are made anew for each attempt, because the groups may change meanwhile.
+  state.services.perform(() => {
+    const records = [...state.groups.values()].flatMap((group) =>
+      group instanceof ShareGroup ? recordsWithoutDeleted(state, group) : [],
+    );
+    return { records, response: undefined, isDivisible: true };
+  });
 }
 
 function recordsWithoutDeleted({ services }: GroupState, { id, states }: ShareGroup): ShareGroupRecord[] {
