@@ -63,7 +63,10 @@ async function reject(kafka: Kafka, count: number): Promise<void> {
   const consumer = kafka.shareConsumer({ group: "g", topics: "jobs", autoAccept: false });
   const iterator = consumer[Symbol.asyncIterator]();
   const records = [];
-  while (records.length < count) records.push((await iterator.next()).value);
+  while (records.length < count) {
+    const next = await iterator.next();
+    if (next.done !== true) records.push(next.value);
+  }
   for (const record of records) record.reject();
   await consumer.flush();
 }
