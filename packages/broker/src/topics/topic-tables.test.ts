@@ -21,9 +21,6 @@ test("retention waits for the table of a topic", async () => {
     const node = await createNode(simulation.world(nodeHost), config);
     await node.start();
     let tables: readonly TopicTable[] = [];
-    node.tables.follow((changed) => {
-      tables = changed;
-    });
     const world = simulation.world("client");
     const kafka = new Kafka({ brokers: `${nodeHost}:${clientPort}`, world });
     const configs = {
@@ -33,17 +30,20 @@ test("retention waits for the table of a topic", async () => {
       "samsa.table.latest": "true",
     };
     await kafka.admin().topics.create([{ name: "orders", partitions: 1, configs }]);
-    assert.deepEqual(
-      tables.map(({ topic, name, isLed, isLatest }) => ({ topic, name, isLed, isLatest })),
-      [{ topic: "orders", name: "shop", isLed: true, isLatest: true }],
-    );
     const producer = kafka.producer();
     for (let sent = 0; sent < 4; sent++) await producer.send("orders", { value: Buffer.alloc(800_000) });
     const pause = (ms: number) => new Promise<void>((resolve) => void world.clock.setTimer(ms, resolve));
     const start = async () =>
       (await kafka.admin().records.offsets([{ topic: "orders", partition: 0 }], "earliest"))[0]?.offset;
     await pause(60_000);
-    assert.equal(await start(), 0);
+    assert.equal(await start(), 0, "although nobody writes tables on this node");
+    node.tables.follow((changed) => {
+      tables = changed;
+    });
+    assert.deepEqual(
+      tables.map(({ topic, name, isLed, isLatest }) => ({ topic, name, isLed, isLatest })),
+      [{ topic: "orders", name: "shop", isLed: true, isLatest: true }],
+    );
     node.tables.written(tables[0]?.topicId ?? "", new Map([[0, 2]]));
     await pause(60_000);
     assert.equal(await start(), 2);

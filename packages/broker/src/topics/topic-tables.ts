@@ -1,8 +1,8 @@
 /**
  * The topics that are tables (`samsa.table.name`), for the server beside the node that writes the tables.
  *
- * Invariant: while somebody follows the tables, retention keeps the records of these topics until it is known that their
- * tables have them.
+ * Invariant: retention keeps the records of these topics until it is known that their tables have them, also on a node
+ * that writes no tables.
  */
 import { type ConfigurationsImage, emptyImage, type MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
@@ -37,7 +37,6 @@ export class TopicTables {
   readonly #listed: readonly string[];
   readonly #followers: ((tables: readonly TopicTable[]) => void)[] = [];
   #image: MetadataImage = emptyImage;
-  /** Only kept up to date while somebody follows. */
   #tables: readonly TopicTable[] = [];
   /** The tables' names by topic, for the configurations that they are from. */
   #names: { readonly of: ConfigurationsImage; readonly byTopic: ReadonlyMap<string, NamedTable> };
@@ -62,7 +61,6 @@ export class TopicTables {
   /** Called for each image that has become visible. */
   update(image: MetadataImage): void {
     this.#image = image;
-    if (this.#followers.length === 0) return;
     const before = this.#tables;
     this.#look();
     this.#hold();

@@ -48,6 +48,6 @@ export type { SignedTokenCheck, TokenCheck, TokenKeysPlace, UnsignedTokenCheck }
 export { allowedPlacesKeys } from "./logins/token-places.ts";
 export { type TokenServer, type TokenSource, tokenSource, type UnsignedToken } from "./logins/token-source.ts";
 export { meaningOf } from "./meanings/meanings.ts";
-export { listenerKey } from "./synonyms.ts";
+export { listenerKey, topicSynonyms, unitSynonyms } from "./synonyms.ts";
 export { isTiered, topicConfig, topicConfigsError } from "./topic-config.ts";
 export { remoteStorageManager, unbuiltFeaturesOf } from "./unbuilt-features.ts";

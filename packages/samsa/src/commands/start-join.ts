@@ -3,6 +3,7 @@
 import { StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger } from "@samsa/env";
 import { refuseOwnKeys } from "../local-cluster/node-settings.ts";
+import { tablesPlaceKey } from "../settings/own-keys.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
 import { joinCluster } from "../start/join-cluster.ts";
 import type { StartOptions } from "./start.ts";
@@ -31,6 +32,6 @@ export async function fileToJoin(
     directories: directoriesIn(overrides.findLast(([key]) => key === "log.dirs")?.[1] ?? defaultDirectory),
     isController: options.controller === true,
     port: options.port,
-    overrides,
+    overrides: options.tables === undefined ? overrides : [[tablesPlaceKey, options.tables], ...overrides],
   });
 }

@@ -21,7 +21,7 @@ before(async () => {
   first = await startNode({
     users: { node: password },
     tls: true,
-    properties: { "connections.max.reauth.ms": "60000", "ssl.enabled.protocols": "TLSv1.3" },
+    properties: { "connections.max.reauth.ms": "60000", "ssl.enabled.protocols": "TLSv1.3", "log.retention.ms": "-1" },
   });
   const { tls } = first.clientOptions;
   assert(typeof tls === "object");
@@ -63,6 +63,7 @@ test("a node with its own login and certificate is one of the cluster", async ()
   // Otherwise the new node would enforce weaker rules for clients.
   assert.equal(settings.get("connections.max.reauth.ms"), "60000");
   assert.equal(settings.get("ssl.enabled.protocols"), "TLSv1.3");
+  assert.equal(settings.get("log.retention.ms"), "-1");
   await using second = await startNode({
     properties: { ...Object.fromEntries(settings), "controller.quorum.voters": "" },
   });
@@ -88,4 +89,11 @@ test("what is missing is said before anything is written", async () => {
     /^StartError: The node's certificate is not valid for 127\.0\.0\.1/,
   );
   assert.throws(() => readFileSync(join(place, "third/server.properties")), { code: "ENOENT" });
+});
+
+test("a node without a location for tables is refused by a cluster that has tables", async () => {
+  await using kafka = new Kafka(first.clientOptions);
+  await kafka.admin().topics.create([{ name: "orders", replicationFactor: 1, configs: { "samsa.table.name": "t" } }]);
+  await assert.rejects(joined("fourth", own), /^StartError: .*topic orders.*--tables/);
+  await joined("fourth", own, [["samsa.tables.place", join(place, "tables")]]);
 });

@@ -19,6 +19,7 @@ import { checkedWithValues } from "../settings/read-server-properties.ts";
 import { writeProperties } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";
 import { voterOf } from "../storage/voter-of-file.ts";
+import { defaultsToJoin, refuseMissingTables } from "./join-defaults.ts";
 import { refuseStrangeCertificate, securityToJoin } from "./join-security.ts";
 
 export interface JoinRequest {
@@ -106,12 +107,13 @@ async function settingsToJoin(admin: Admin, request: JoinRequest) {
   const taken = [...brokers, ...quorum.voters, ...quorum.observers].map(({ id }) => id);
   const nodeId = Math.max(...taken) + 1;
   const controllerListener = controllers[0]?.name ?? "CONTROLLER";
-  const security = await securityToJoin(admin, brokers.find(({ isFenced }) => !isFenced)?.id ?? nodeId, {
-    file: request.commandConfig,
-    overrides: new Map(request.overrides),
-  });
+  const broker = brokers.find(({ isFenced }) => !isFenced)?.id ?? nodeId;
+  const overrides = new Map(request.overrides);
+  const security = await securityToJoin(admin, broker, { file: request.commandConfig, overrides });
+  await refuseMissingTables(admin, overrides);
   const settings = new Map([
     ...security.settings,
+    ...(await defaultsToJoin(admin, broker, overrides)),
     ["node.id", String(nodeId)],
     ["process.roles", request.isController ? "broker,controller" : "broker"],
     ["listeners", await listenersFor(request, brokers, { ...security, controllerListener })],

@@ -1,0 +1,41 @@
+/** The settings that a joining node must share with its cluster, because they decide how long records are kept. */
+import type { Admin } from "@samsa/client";
+import { StartError } from "@samsa/commands/calling";
+import { topicSynonyms, unitSynonyms } from "@samsa/metadata/configuration";
+import { tablesPlaceKey } from "../settings/own-keys.ts";
+
+type Settings = ReadonlyMap<string, string>;
+
+const sharedKeys: readonly string[] = [
+  ...[...topicSynonyms.values()].flat().map(({ name }) => name),
+  "offsets.retention.minutes",
+  "transactional.id.expiration.ms",
+  "producer.id.expiration.ms",
+];
+const tableNameKey = "samsa.table.name";
+
+/** Returns the broker's own values. Cluster-wide ones apply to a new node anyway. */
+export async function defaultsToJoin(admin: Admin, broker: number, overrides: Settings): Promise<Settings> {
+  const [outcome] = await admin.configs.describe([{ type: "broker", name: String(broker) }]);
+  if (outcome?.error !== undefined) throw outcome.error;
+  const defaults = new Map<string, string>();
+  for (const { name, value, source } of outcome?.configs ?? []) {
+    const isOwn = source === "STATIC_BROKER_CONFIG" || source === "DYNAMIC_BROKER_CONFIG";
+    // A copied key in milliseconds would take precedence over an override in hours.
+    const isOverridden = unitSynonyms(name).some((key) => key !== name && overrides.has(key));
+    if (isOwn && value !== null && !isOverridden && sharedKeys.includes(name)) defaults.set(name, value);
+  }
+  return defaults;
+}
+
+/** Brokers do not report the location of their tables. Rejects with `StartError` if the node needs it. */
+export async function refuseMissingTables(admin: Admin, overrides: Settings): Promise<void> {
+  if (overrides.get(tablesPlaceKey)?.trim()) return;
+  const topics = (await admin.topics.list()).map(({ name }) => ({ type: "topic" as const, name }));
+  const described = topics.length === 0 ? [] : await admin.configs.describe(topics, { keys: [tableNameKey] });
+  const table = described.find(({ configs }) => configs?.some(({ name, value }) => name === tableNameKey && value));
+  if (table === undefined) return;
+  throw new StartError(
+    `This cluster writes tables, for example of topic ${table.name}, so each node needs their location. Add --tables with the folder, bucket or catalog of the other nodes.`,
+  );
+}
