@@ -228,3 +228,9 @@ test("requests that are no WebSockets get an answer", async (context) => {
   socket.write("GET /kafka HTTP/1.1\r\nhost: a\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n");
   assert.match(String((await once(socket, "data"))[0]), /^HTTP\/1\.1 400/);
 });
+
+test("a page behind an undeclared proxy is refused if the cluster has no logins", async (context) => {
+  const { url } = await openGateway(context, (await playedBroker(context)).findBrokers);
+  for (const name of ["forwarded", "x-forwarded-for", "x-real-ip"])
+    assert.equal(await refusalOf(`${url}/kafka`, { [name]: "192.0.2.1" }), 403, name);
+});

@@ -18,6 +18,9 @@ import { paceHandshakes } from "./paced-handshakes.ts";
 import { type RefusalReason, Refusals } from "./refusals.ts";
 import { SilentPages } from "./silent-pages.ts";
 
+/** A request with one of these headers has passed a proxy. */
+const proxyHeaders = ["forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via"];
+
 export interface GatewayOptions {
   readonly world: Pick<World, "clock" | "logger"> & { readonly network: Pick<Network, "connect"> };
   readonly brokers: KnownBrokers;
@@ -167,7 +170,7 @@ export class WebGateway implements AsyncDisposable {
       return { status: 403, reason: "origin", line };
     }
     const isServed = wantsLogin || isBehindProxy;
-    if (!isServed && (headers.forwarded ?? headers["x-forwarded-for"]) !== undefined) {
+    if (!isServed && proxyHeaders.some((name) => headers[name] !== undefined)) {
       const line =
         "A page from another machine was refused, because the cluster requires no login: samsa.web.behind.proxy=true (--behind-proxy) lets a proxy forward pages";
       return { status: 403, reason: "origin", line };
