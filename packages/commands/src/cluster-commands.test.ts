@@ -435,6 +435,8 @@ test("a setting that does not exist cannot be taken back", async () => {
     complaint: "Unknown setting retention.m; did you mean retention.ms?",
   });
   assert.match((await samsa("configs", "describe", "topic", "kept")).output, /retention\.ms +7200000/);
+  const quota = await samsa("configs", "alter", "client", "shop", "--delete-config", "producer_bytes_rate");
+  assert.equal(quota.complaint, "Unknown setting producer_bytes_rate; did you mean producer_byte_rate?");
   const taken = await samsa("configs", "alter", "--topic", "kept", "--delete-config", "retention.ms");
   assert.deepEqual(taken, { code: 0, output: "Updated the configuration of topic kept.\n", complaint: "" });
 });

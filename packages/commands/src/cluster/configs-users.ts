@@ -1,5 +1,7 @@
 /** `samsa configs` for users, clients and IP addresses: quotas and SCRAM credentials. */
 import type { Admin, KafkaError } from "@samsa/client";
+import { addressQuotaKeys, clientQuotaKeys } from "@samsa/metadata/quotas";
+import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 import { type OutputOptions, print, printErrors, succeeded } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
@@ -71,6 +73,7 @@ export async function alterLimited(
   const logins = remove.filter(isMechanism);
   const rates = [...set].filter(([key]) => !isMechanism(key));
   const taken = remove.filter((key) => !isMechanism(key));
+  refuseUnknownQuotas(entity, taken);
   const { user } = entity;
   if (passwords.length + logins.length > 0 && (typeof user !== "string" || limited.length > 1))
     throw new StartError("SCRAM credentials belong to a single user: use only --entity-type users --entity-name NAME.");
@@ -93,6 +96,15 @@ export async function alterLimited(
   printErrors(terminal, outcomes);
   const isDone = outcomes.every(({ error }) => error === undefined);
   print(terminal, options, outcomes, () => (isDone ? `Updated the configuration of ${titleOf(entity)}.\n` : ""));
+}
+
+/** Brokers silently ignore the removal of unknown quotas. */
+function refuseUnknownQuotas({ ip }: Entity, keys: readonly string[]): void {
+  const known = [...(ip === undefined ? clientQuotaKeys : addressQuotaKeys).keys()];
+  const unknown = keys.find((key) => !known.includes(key));
+  if (unknown === undefined) return;
+  const nearest = nearestKey(unknown, [...known, ...mechanisms]);
+  throw new StartError(`Unknown setting ${unknown}${nearest === undefined ? "." : `; did you mean ${nearest}?`}`);
 }
 
 /** Parses `iterations=8192,password=secret`. */
