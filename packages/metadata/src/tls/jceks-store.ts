@@ -13,7 +13,7 @@ const certificateTag = 2;
 export function readJceks(bytes: Buffer, password: string, keyPassword = password): StoreContent {
   const content = bytes.subarray(0, -digestBytes);
   const digest = createHash("sha1").update(utf16(password)).update("Mighty Aphrodite").update(content).digest();
-  if (!digest.equals(bytes.subarray(-digestBytes))) throw new StoreError("its password is wrong");
+  if (password !== "" && !digest.equals(bytes.subarray(-digestBytes))) throw new StoreError("its password is wrong");
   const reader = new StoreReader(content);
   // Magic number and version.
   reader.skip(8);

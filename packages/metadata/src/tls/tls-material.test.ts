@@ -113,3 +113,10 @@ test("what cannot be read is named with its place and its cure, and without its 
     });
   }
 });
+
+test("a truststore without a password and a PKCS12 keystore with an empty one are read", async () => {
+  for (const location of ["trust.jks", "trust.jceks", "trust-no-password.p12"])
+    assert.equal(new Set((await read({ "ssl.truststore.location": location })).ca).size, 2, location);
+  const { own } = await read(keystore("empty-password.p12", { "ssl.keystore.password": "" }));
+  assert.equal(new X509Certificate(own?.cert ?? "").subject, "O=Acme\nCN=server");
+});

@@ -91,8 +91,11 @@ async function readStore(
     throw new ConfigurationError(`${place} cannot be read: ${error.message}`);
   });
   if (isPem) return { content: withErrorsAt(place, () => readPem(bytes.toString("utf8"), keyPassword)), place };
-  if (password === undefined) throw new ConfigurationError(`${place} requires a password: ssl.${name}.password`);
-  const content = await readJavaStore(bytes, { password, keyPassword }).catch((error: unknown) => refuse(place, error));
+  // As in Java, a store without a password is read without checking its integrity.
+  const content = await readJavaStore(bytes, { password: password ?? "", keyPassword }).catch((error: unknown) => {
+    if (password !== undefined || !(error instanceof StoreError)) return refuse(place, error);
+    throw new ConfigurationError(`${place} requires a password: ssl.${name}.password. Without it, ${error.message}`);
+  });
   return { content, place };
 }
 
