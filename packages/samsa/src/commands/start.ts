@@ -32,6 +32,7 @@ import { webSettingsOf } from "../settings/web-settings.ts";
 import { explainFailures } from "../start/start-failure.ts";
 import { startSettings } from "../start/start-settings.ts";
 import { type PrepareOptions, prepareDirectories } from "../storage/prepare-directories.ts";
+import { idleRatioOfProcess } from "../watching/idle-ratio.ts";
 import { openWatchPort } from "../watching/open-watch-port.ts";
 
 export interface StartOptions {
@@ -142,6 +143,8 @@ async function runNode(file: string | undefined, options: StartOptions, { logger
     void finishJoining(world, { ...options, join: options.join, file });
   setFlagsForLongRun();
   keepHeapRoom();
+  // The console's port loads the metrics only for the first scrape, which would measure that work alone.
+  idleRatioOfProcess();
   void growDescriptorTable();
   const failure = await node.stopped;
   page?.close();

@@ -1,9 +1,10 @@
 /** Collects the metrics of the node's process. */
 import { readdir, readFile } from "node:fs/promises";
 import type { ProcessFigures } from "@samsa/broker";
+import { idleRatioOfProcess } from "./idle-ratio.ts";
 
 export class ProcessWatch {
-  #before = performance.eventLoopUtilization();
+  readonly #idle = idleRatioOfProcess();
 
   async look(): Promise<ProcessFigures> {
     const { user, system } = process.cpuUsage();
@@ -11,11 +12,8 @@ export class ProcessWatch {
       (names) => names.length,
       () => undefined,
     );
-    const now = performance.eventLoopUtilization();
-    const { utilization } = performance.eventLoopUtilization(now, this.#before);
-    this.#before = now;
     return {
-      idleShare: 1 - utilization,
+      idleShare: this.#idle.value,
       cpuSeconds: (user + system) / 1e6,
       residentBytes: process.memoryUsage.rss(),
       openFiles,

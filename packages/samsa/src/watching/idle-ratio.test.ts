@@ -1,0 +1,15 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { IdleRatio, idleIntervalMs } from "./idle-ratio.ts";
+
+test("all scrapes within an interval get the idle ratio of the previous one", (context) => {
+  context.mock.timers.enable({ apis: ["setInterval"] });
+  let utilization = 0.25;
+  context.mock.method(performance, "eventLoopUtilization", () => ({ idle: 0, active: 0, utilization }));
+  const ratio = new IdleRatio();
+  context.mock.timers.tick(idleIntervalMs);
+  utilization = 1;
+  assert.deepEqual([ratio.value, ratio.value], [0.75, 0.75]);
+  context.mock.timers.tick(idleIntervalMs);
+  assert.equal(ratio.value, 0);
+});

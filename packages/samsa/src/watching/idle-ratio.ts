@@ -1,0 +1,31 @@
+/** The idle ratio of the event loop, measured at a fixed interval so that it does not depend on the scrapes. */
+export const idleIntervalMs = 5000;
+
+/** Until the first interval has ended, `value` is the ratio since the measurement began. */
+export class IdleRatio {
+  #start = performance.eventLoopUtilization();
+  #last: number | undefined;
+
+  constructor() {
+    setInterval(() => {
+      this.#last = this.#sinceStart();
+      this.#start = performance.eventLoopUtilization();
+    }, idleIntervalMs).unref();
+  }
+
+  get value(): number {
+    return this.#last ?? this.#sinceStart();
+  }
+
+  #sinceStart(): number {
+    return 1 - (performance.eventLoopUtilization(this.#start).utilization || 0);
+  }
+}
+
+let ofProcess: IdleRatio | undefined;
+
+/** The first call begins the measurement. */
+export function idleRatioOfProcess(): IdleRatio {
+  ofProcess ??= new IdleRatio();
+  return ofProcess;
+}
