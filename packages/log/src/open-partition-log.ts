@@ -54,6 +54,7 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     producerIdExpirationMs: Number.POSITIVE_INFINITY,
     // There is no checkpoint: recovery checks the whole log.
     checkpointRecoveryPoints: async () => {},
+    checkpointLogStartOffsets: async () => {},
     checkpointCleaner: async () => {},
     foundNoRoom() {},
     directoryFailed: options.failed ?? (() => {}),

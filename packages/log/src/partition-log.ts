@@ -127,6 +127,11 @@ export class PartitionLog {
     return this.#state.isTiered;
   }
 
+  /** The log is tiered, or has been since it was loaded. */
+  get mayHaveCopies(): boolean {
+    return this.#state.mayHaveCopies;
+  }
+
   /** The offset after the last written batch. */
   get logEndOffset(): number {
     return this.#state.logEndOffset;
@@ -207,8 +212,7 @@ export class PartitionLog {
     const state = this.#state;
     state.config = config;
     state.isConfigKnown = true;
-    if (state.isTiered && !config.remoteStorageEnable) this.#start.forgetRemote();
-    state.isTiered = config.remoteStorageEnable;
+    if (state.isTiered !== config.remoteStorageEnable) this.#start.setTiered(config.remoteStorageEnable);
     if (!state.isCopied) state.holds.delete(remoteStorageHolder);
     // Nothing may be deleted before somebody has found out what was copied.
     else if (!state.holds.has(remoteStorageHolder)) state.holds.set(remoteStorageHolder, 0);
@@ -359,14 +363,12 @@ export class PartitionLog {
 
   /** Truncates the log to the batches that end below `offset`. Pending appends fail. Rejects with `FileSystemError`. */
   truncateTo(offset: number): Promise<void> {
-    const change = (): Promise<void> => truncateTo(this.#state, this.#removal, offset);
-    return this.#compaction.without(() => this.#changes.alone(() => this.#flusher.alone(change)));
+    return this.#truncate(() => truncateTo(this.#state, this.#removal, offset));
   }
 
   /** Deletes all records; the next append starts at `offset`. Rejects with `FileSystemError`. */
   truncateFullyAndStartAt(offset: number): Promise<void> {
-    const change = (): Promise<void> => truncateFullyAndStartAt(this.#state, this.#removal, offset);
-    return this.#compaction.without(() => this.#changes.alone(() => this.#flusher.alone(change)));
+    return this.#truncate(() => truncateFullyAndStartAt(this.#state, this.#removal, offset));
   }
 
   /**
@@ -374,8 +376,21 @@ export class PartitionLog {
    * Rejects with `FileSystemError`.
    */
   startBehindRemote(beginning: RemoteBeginning): Promise<void> {
-    const change = (): Promise<void> => startBehindRemote(this.#state, this.#removal, beginning);
-    return this.#compaction.without(() => this.#changes.alone(() => this.#flusher.alone(change)));
+    return this.#truncate(() => startBehindRemote(this.#state, this.#removal, beginning));
+  }
+
+  /** A truncation may also move the log start offset, in either direction. */
+  async #truncate(change: () => Promise<void>): Promise<void> {
+    await this.#compaction.without(() => this.#changes.alone(() => this.#flusher.alone(change)));
+    await this.#start.checkpointUnlessFull();
+  }
+
+  /**
+   * Makes the log start offset of a tiered log durable. Must be called before the copies below it are deleted. Rejects
+   * with `FileSystemError`.
+   */
+  checkpointLogStartOffset(): Promise<void> {
+    return this.#start.checkpoint();
   }
 
   /**

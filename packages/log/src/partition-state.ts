@@ -90,6 +90,8 @@ export class PartitionState {
   lowestFollowerOffset: () => number = noFollowers;
   /** The oldest records may only be in remote storage. */
   isTiered: boolean;
+  /** The log is tiered, or has been since it was loaded. */
+  mayHaveCopies: boolean;
   /** The offsets that retention must not reach, by holder. See `PartitionLog.holdRetention`. */
   readonly holds = new Map<string, number>();
   /** The lowest offset that the log was truncated to since `PartitionLog.takeCut` was called. */
@@ -130,6 +132,7 @@ export class PartitionState {
     this.tail = context.tailCache.partition();
     this.logStartOffset = loaded.logStartOffset;
     this.isTiered = loaded.isTiered;
+    this.mayHaveCopies = loaded.isTiered;
     this.logEndOffset = loaded.logEndOffset;
     this.recoveryPoint = loaded.recoveryPoint;
     this.cleanedUpTo = loaded.cleanedUpTo;

@@ -34,6 +34,8 @@ export interface StorageContext {
   checkpointRecoveryPoints(): Promise<void>;
   /** Writes the cleaner's checkpoint. Rejects like `checkpointRecoveryPoints`. */
   checkpointCleaner(): Promise<void>;
+  /** Writes the checkpoint of log start offsets. Rejects with `FileSystemError` if it is not written. */
+  checkpointLogStartOffsets(): Promise<void>;
   /** A write of the partition failed on a full disk. The partition stays online, and its next write tries again. */
   foundNoRoom(partition: string): void;
   /** An operation in this directory failed permanently (any error but a full disk). Called once per error. */

@@ -1,5 +1,6 @@
 /** Segments in an object store: what is there, reading it, and copying to it. */
 
+export { firstStoredOffset } from "./copying/log-start.ts";
 export { copiedUpTo, keepUp, removeSegments, type UpkeepOptions } from "./copying/partition-upkeep.ts";
 export type { TieredPartition } from "./layout/object-names.ts";
 export { metadataPartition } from "./metadata/metadata-partition.ts";
@@ -9,7 +10,7 @@ export { type RemoteSegment, segmentState } from "./metadata/remote-segment.ts";
 export { FolderStore } from "./objects/folder-store.ts";
 export { PacedStore, type StoreQuotas } from "./objects/paced-store.ts";
 export { ObjectCache } from "./reading/object-cache.ts";
-export { RemoteReader } from "./reading/remote-reader.ts";
+export { type RemoteRead, RemoteReader } from "./reading/remote-reader.ts";
 export type { Decryption } from "./reading/stored-segment.ts";
 export { logBehindCopies } from "./recovery/lost-log.ts";
 export { Recoveries, type RecoveryAnswer, type RecoveryState } from "./recovery/recoveries.ts";

@@ -52,9 +52,10 @@ export interface PartitionAppend {
 export interface RemoteRecords {
   /**
    * Never waits: if the records must be loaded first, the result is empty and `cutShort` is "loading". `arrived` is
-   * called when the next attempt will find them, or an error.
+   * called when the next attempt will find them, or an error. If the next record is in the log's files, returns the
+   * offset at which to continue.
    */
-  read(partition: Partition, request: ReadRequest, arrived: () => void): ReadResult;
+  read(partition: Partition, request: ReadRequest, arrived: () => void): ReadResult | { readonly offset: number };
   /** Never rejects; errors are returned as error codes. */
   offsetForTimestamp(partition: Partition, timestamp: Int64 | SpecialTimestamp): Promise<OffsetForTimestampResult>;
   /** Describes what is in remote storage; undefined if that is not known here. */
@@ -348,7 +349,9 @@ export class Partition {
         this.remoteArrivals++;
         this.#wakeWaiters();
       };
-      done(remoteRecords.read(this, request, arrived));
+      const remote = remoteRecords.read(this, request, arrived);
+      if ("offset" in remote) this.read({ ...request, offset: remote.offset }, done);
+      else done(remote);
     });
   }
 

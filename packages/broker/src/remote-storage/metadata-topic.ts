@@ -135,6 +135,8 @@ export class MetadataTopic {
       // Kept for ever: what is there is only known from its records.
       ...{ "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" },
       "min.insync.replicas": String(minInSyncReplicas),
+      // Files and objects are deleted because of a record, so a power failure must not lose it.
+      "flush.messages": "1",
     };
     const topic = {
       ...{ name: remoteLogMetadataTopic, numPartitions, replicationFactor, assignments: [] },
@@ -212,6 +214,8 @@ async function followHere(partition: Partition, progress: MetadataProgress, slic
   const read = await readOnce(partition, progress.nextOffset);
   try {
     if (read.error !== errorCode.NONE) throw new Error(errorByCode(read.error).name);
+    // A topic that Apache Kafka or an earlier release has created lacks `flush.messages`.
+    if (log.recoveryPoint < log.highWatermark) await flushed(partition);
     for (const part of read.parts) {
       progress.replay(part);
       if (slice.isOver) await slice.pause();
@@ -219,6 +223,10 @@ async function followHere(partition: Partition, progress: MetadataProgress, slic
   } finally {
     read.release();
   }
+}
+
+function flushed({ log }: Partition): Promise<void> {
+  return new Promise((resolve, reject) => log.flush((error) => (error === undefined ? resolve() : reject(error))));
 }
 
 function readOnce({ log }: Partition, offset: number): Promise<ReadResult> {

@@ -9,7 +9,6 @@ import {
   emptyRead,
   type OffsetForTimestampResult,
   type ReadRequest,
-  type ReadResult,
   type RemoteBeginning,
   type SpecialTimestamp,
 } from "@samsa/log";
@@ -22,6 +21,7 @@ import {
   Recoveries,
   RemoteLog,
   type RemoteLogRecord,
+  type RemoteRead,
   RemoteReader,
   type RemoteSegment,
   StoreClaims,
@@ -35,6 +35,7 @@ import { LostLogs } from "./lost-logs.ts";
 import { MetadataTopic, type MetadataTopicOptions } from "./metadata-topic.ts";
 import { recoveredTopics } from "./recovered-topics.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
+import { endOfCopies, searchByTime, searchFiles } from "./stored-offsets.ts";
 import type { RemoteTopicFigures } from "./topic-figures.ts";
 import { UpkeepSchedule, type UpkeepScheduleOptions } from "./upkeep-schedule.ts";
 
@@ -107,6 +108,7 @@ export class RemoteStorage implements RemoteRecords {
   /** Called for each image that has become visible. */
   update(image: MetadataImage): void {
     this.#topic.update(image);
+    this.#upkeep.update(image);
     this.#lostLogs.begin();
   }
 
@@ -184,15 +186,20 @@ export class RemoteStorage implements RemoteRecords {
     return this.#reader.stateBehind(identity, segment);
   }
 
-  read(partition: Partition, request: ReadRequest, arrived: () => void): ReadResult {
+  read(partition: Partition, request: ReadRequest, arrived: () => void): RemoteRead {
+    // After a restart, the high watermark may be in the remote part. The reader waits for it, not for the store.
+    if (request.offset >= request.upTo) return emptyRead(errorCode.NONE);
+    const { log } = partition;
     const identity = identityOf(partition);
     const remote = this.remoteLogOf(identity);
     if (remote === undefined) {
       this.#waitingReaders.set(partition, arrived);
       return emptyRead(errorCode.NONE, "loading");
     }
-    const read = this.#reader.read({ ...identity, remote, log: partition.log }, request, arrived);
-    return read ?? emptyRead(errorCode.NONE, "loading");
+    const isStored = (remote.at(request.offset, log)?.startOffset ?? Number.POSITIVE_INFINITY) <= request.offset;
+    if (!isStored && request.offset < this.#upkeep.correctStart(partition))
+      return emptyRead(errorCode.OFFSET_OUT_OF_RANGE);
+    return this.#reader.read({ ...identity, remote, log }, request, arrived) ?? emptyRead(errorCode.NONE, "loading");
   }
 
   storedPart(partition: Partition): StoredPart | undefined {
@@ -214,32 +221,22 @@ export class RemoteStorage implements RemoteRecords {
     timestamp: Int64 | SpecialTimestamp,
   ): Promise<OffsetForTimestampResult> {
     const { log } = partition;
-    const inLog = (): Promise<OffsetForTimestampResult> =>
-      new Promise((resolve) => log.offsetForTimestamp(timestamp, resolve));
-    const isElsewhere =
-      typeof timestamp !== "string" || timestamp === "latestTiered" || timestamp === "earliestPendingUpload";
-    if (!isElsewhere) return inLog();
+    if (timestamp === "earliest") this.#upkeep.correctStart(partition);
+    if (timestamp === "earliest" || timestamp === "earliestLocal" || timestamp === "latest")
+      return searchFiles(log, timestamp);
     const identity = identityOf(partition);
     const isNothingCopied = this.#options.partitions.visible.topics.topic(remoteLogMetadataTopic) === undefined;
     const remote = isNothingCopied ? new RemoteLog() : await this.#whenLoaded(identity);
     if (remote === undefined) return notFound(errorCode.REQUEST_TIMED_OUT);
-    if (typeof timestamp !== "string") {
-      try {
-        const found = await this.#inTime(this.#reader.findByTimestamp({ ...identity, remote, log }, timestamp));
-        return found === undefined ? await inLog() : { error: errorCode.NONE, ...found };
-      } catch (error) {
-        const problem = Error.isError(error) ? error.message : String(error);
-        this.#options.logger.warn(`Search by timestamp in the remote part of ${log.name} failed: ${problem}`);
-        return notFound(errorCode.KAFKA_STORAGE_ERROR);
-      }
+    const both = { ...identity, remote, log };
+    if (timestamp === "latestTiered" || timestamp === "earliestPendingUpload") return endOfCopies(both, timestamp);
+    try {
+      return await this.#inTime(searchByTime(this.#reader, both, timestamp));
+    } catch (error) {
+      const problem = Error.isError(error) ? error.message : String(error);
+      this.#options.logger.warn(`Search by timestamp in the remote part of ${log.name} failed: ${problem}`);
+      return notFound(errorCode.KAFKA_STORAGE_ERROR);
     }
-    const last = remote.readable(log).at(-1)?.endOffset ?? -1;
-    // Without a copy, everything is still to be copied, unless older records are gone.
-    const isUncopied = last < 0 && log.localStartOffset === log.logStartOffset;
-    const pending = last < 0 ? (isUncopied ? log.logStartOffset : -1) : last + 1;
-    const offset = timestamp === "latestTiered" ? last : pending;
-    const leaderEpoch = offset < 0 ? -1 : log.epochOfOffset(offset);
-    return { error: errorCode.NONE, offset, timestamp: -1, leaderEpoch };
   }
 
   #inTime<T>(work: Promise<T>): Promise<T> {

@@ -7,9 +7,11 @@
 import { DiskTimeLeft, type Logger, ObjectStoreError, type Timer, type World } from "@samsa/env";
 import { remoteStorageHolder } from "@samsa/log";
 import { isTiered } from "@samsa/metadata/configuration";
+import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import {
   copiedUpTo,
+  firstStoredOffset,
   keepUp,
   type RemoteLog,
   type RemotePartition,
@@ -36,6 +38,8 @@ export interface UpkeepScheduleOptions extends Omit<UpkeepOptions, "write" | "co
   readonly claims: StoreClaims;
   /** `remote.log.manager.task.interval.ms` */
   readonly taskIntervalMs: number;
+  /** How long a record for `__remote_log_metadata` may be on its way. */
+  readonly requestTimeoutMs: number;
   /** `remote.log.manager.copier.thread.pool.size` */
   readonly tasksMax: () => number;
   /** Resolves when this node has all metadata that was committed before the call. Rejects if it cannot tell. */
@@ -49,6 +53,12 @@ export class UpkeepSchedule {
   readonly #disks: DiskTimeLeft;
   /** The partitions that this node was the last to lead, as far as it knows. */
   readonly #led = new Set<KnownPartition>();
+  /**
+   * Until when the copies of a partition must not replace its files, in monotonic time. When remote storage is disabled
+   * and enabled again, any broker may have begun to remove one more segment.
+   */
+  readonly #removableUntilMs = new WeakMap<KnownPartition, number>();
+  #configurations: ConfigurationsImage | undefined;
   /** The counters of each topic since the start; gauges are computed for each page of metrics. */
   readonly #counts = new Map<string, RemoteTopicFigures>();
   #timer: Timer | undefined;
@@ -130,8 +140,41 @@ export class UpkeepSchedule {
     const { log } = partition;
     const identity = identityOf(partition);
     if (!log.isTiered || log.config.remoteLogCopyDisable || !this.#options.topic.isLoaded(identity)) return;
-    const { remote } = this.#options.known.of(identity);
-    log.holdRetention(remoteStorageHolder, copiedUpTo({ ...identity, remote, log }));
+    const known = this.#options.known.of(identity);
+    const isRemovable = this.#options.world.clock.monotonicMs() < (this.#removableUntilMs.get(known) ?? 0);
+    log.holdRetention(remoteStorageHolder, isRemovable ? 0 : copiedUpTo({ ...known, log }));
+  }
+
+  /** Returns the offset below which the records were deleted. A leader raises its log start offset to it. */
+  correctStart(partition: Partition): number {
+    const { log } = partition;
+    const identity = identityOf(partition);
+    const remote = this.#remoteLogOf(identity);
+    const offset = remote === undefined ? log.logStartOffset : firstStoredOffset({ ...identity, remote, log });
+    if (partition.isLeader && Math.min(offset, log.highWatermark) > log.logStartOffset) {
+      const fields = { from: log.logStartOffset, to: offset };
+      this.#options.logger.info(`The start of ${log.name} is raised, because older records were deleted`, fields);
+      // A log that fails reports the reason.
+      log.incrementLogStartOffset(offset).catch(() => {});
+    }
+    return offset;
+  }
+
+  /** Called for each image that has become visible. */
+  update({ configurations }: MetadataImage): void {
+    if (configurations !== this.#configurations) this.#noteRemovable();
+    this.#configurations = configurations;
+  }
+
+  #noteRemovable(): void {
+    const { known: all, claims, world, requestTimeoutMs } = this.#options;
+    for (const known of all) {
+      if (this.#isUnwanted(known)) {
+        claims.expectRemoval(known);
+        if (!known.remote.isEmpty) this.#removableUntilMs.set(known, Number.POSITIVE_INFINITY);
+      } else if (this.#removableUntilMs.get(known) === Number.POSITIVE_INFINITY)
+        this.#removableUntilMs.set(known, world.clock.monotonicMs() + requestTimeoutMs);
+    }
   }
 
   /** Does what is due now, and again after each interval. */
@@ -140,6 +183,7 @@ export class UpkeepSchedule {
     const { world, taskIntervalMs, partitions } = this.#options;
     this.#timer?.cancel();
     this.#timer = world.clock.setTimer(taskIntervalMs, () => this.run(), { background: true });
+    this.#noteRemovable();
     let isNeeded = false;
     for (const partition of partitions.all()) {
       if (!partition.log.isTiered) continue;
@@ -147,7 +191,9 @@ export class UpkeepSchedule {
       const identity = identityOf(partition);
       if (!this.#options.topic.isLoaded(identity)) continue;
       this.release(partition);
-      if (partition.isLeader) this.#copy(partition, this.#options.known.of(identity));
+      if (!partition.isLeader) continue;
+      this.correctStart(partition);
+      this.#copy(partition, this.#options.known.of(identity));
     }
     if (isNeeded) void this.createTopic();
     for (const known of this.#options.known) {
@@ -179,7 +225,7 @@ export class UpkeepSchedule {
   async #keepNote({ topic: name, topicId, remote }: KnownPartition): Promise<void> {
     const { topics, configurations } = this.#options.partitions.visible;
     const topic = topics.topicById(topicId);
-    if (topic === undefined || remote.all.next().done === true) return;
+    if (topic === undefined || remote.isEmpty) return;
     const settings = Object.fromEntries(configurations.properties(configResourceType.topic, name));
     await this.#options.claims.keep({ topic: name, topicId, partitions: topic.partitions.size, settings });
   }
@@ -204,21 +250,26 @@ export class UpkeepSchedule {
    * there in any case, and so does the last leader, since the other one may be an Apache Kafka.
    */
   #clear(known: KnownPartition): void {
-    const segments = [...known.remote.all];
-    if (segments.length === 0) {
-      this.#options.known.forget(known);
+    const { topic, claims, partitions, metadataCaughtUp } = this.#options;
+    const isDeleted = (): boolean => partitions.visible.topics.topicById(known.topicId) === undefined;
+    if (known.remote.isEmpty) {
+      if (isDeleted()) this.#options.known.forget(known);
+      this.#removableUntilMs.delete(known);
       this.#led.delete(known);
       return;
     }
-    if (!this.#options.topic.isLoaded(known) || !(this.#led.has(known) || this.#options.topic.leadsRecordsOf(known)))
-      return;
-    const isOver = () => this.#isClosed;
+    if (!topic.isLoaded(known) || !(this.#led.has(known) || topic.leadsRecordsOf(known))) return;
+    const isOver = () => this.#isClosed || !this.#isUnwanted(known);
     const run = async (): Promise<void> => {
+      // The newest first: its record shows replicas that were away that all older segments are deleted, too.
+      const segments = [...known.remote.all].sort((one, other) => other.endOffset - one.endOffset);
       // This node may have the records before it has the topic.
-      await this.#options.metadataCaughtUp();
-      if (!this.#isUnwanted(known) || !(await this.#options.claims.mayRemove(known))) return;
-      await removeSegments(this.#upkeep, known, { segments, isOver });
-      await this.#options.claims.forget(known);
+      await metadataCaughtUp();
+      if (isOver() || !(await claims.mayRemove(known))) return;
+      // Remote storage may be enabled again at any time, and other brokers may learn that first.
+      const beforeEach = async (): Promise<void> => (isDeleted() ? undefined : metadataCaughtUp());
+      await removeSegments(this.#upkeep, known, { segments, isOver, beforeEach });
+      if (!isOver()) await claims.forget(known);
     };
     this.#tasks.add({ partition: known, isOver, run });
   }

@@ -31,7 +31,8 @@ export class PartitionCompaction {
    */
   rangeNow(nowMs: number): CleanableRange | undefined {
     const state = this.#state;
-    const isCompacted = state.isConfigKnown && state.config.cleanupCompact;
+    // A tiered topic can get the policy from the broker's default. Its copies would keep what tombstones have deleted.
+    const isCompacted = state.isConfigKnown && state.config.cleanupCompact && !state.isTiered;
     const isStill = state.isClosed || state.failure !== undefined || this.#holds > 0;
     return isCompacted && !isStill ? cleanableRange(state, nowMs) : undefined;
   }

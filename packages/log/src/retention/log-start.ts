@@ -1,4 +1,9 @@
-/** Raises a partition's log start offset, on request or by the topic's retention settings. It never decreases. */
+/**
+ * Raises a partition's log start offset, on request or by the topic's retention settings. It never decreases.
+ *
+ * Invariant: the files of a log with copies in remote storage do not show where it starts, so its start offset is in the
+ * checkpoint before the epochs and segments below it are removed. Only a full disk removes segments earlier.
+ */
 import type { AppendQueue } from "../appending/append-queue.ts";
 import { errorOf, isFull } from "../files/storage-error.ts";
 import type { PartitionState } from "../partition-state.ts";
@@ -17,12 +22,15 @@ export class LogStart {
   readonly #queue: AppendQueue;
   readonly #changes: SegmentChanges;
   readonly #removal: SegmentRemoval;
+  /** Where the log would start if it were loaded as a tiered one; undefined if that is unknown. */
+  #checkpointed: number | undefined;
 
   constructor(state: PartitionState, { queue, changes, removal }: LogStartTools) {
     this.#state = state;
     this.#queue = queue;
     this.#changes = changes;
     this.#removal = removal;
+    this.#checkpointed = state.isTiered || state.logStartOffset === 0 ? state.logStartOffset : undefined;
   }
 
   /**
@@ -31,20 +39,50 @@ export class LogStart {
    */
   async increment(offset: number): Promise<void> {
     this.#raiseStart(Math.min(offset, this.#state.highWatermark));
+    if (this.#state.mayHaveCopies) await this.checkpointUnlessFull();
     await this.#changes.alone(() => this.#removeBelowStart(), { keepsAppends: true });
   }
 
-  /** The topic has left remote storage: the log starts with its files. */
-  forgetRemote(): void {
-    this.#raiseStart(this.#state.segments.first.baseOffset);
+  /** A log that leaves remote storage starts with its files. */
+  setTiered(isTiered: boolean): void {
+    const state = this.#state;
+    if (!isTiered) this.#raiseStart(state.localStartOffset);
+    state.isTiered = isTiered;
+    state.mayHaveCopies = true;
+    // The directory reports the error, and the next removal tries again.
+    this.checkpoint().catch(() => {});
+  }
+
+  /** Does nothing for a log without copies. Rejects with `FileSystemError`. */
+  async checkpoint(): Promise<void> {
+    const state = this.#state;
+    const { logStartOffset } = state;
+    if (!state.mayHaveCopies || logStartOffset === this.#checkpointed) return;
+    this.#checkpointed = undefined;
+    await state.context.checkpointLogStartOffsets();
+    if (state.isClosed || state.logStartOffset < logStartOffset) return;
+    this.#checkpointed = logStartOffset;
+    this.#removeEpochsBelow(logStartOffset);
+  }
+
+  async checkpointUnlessFull(): Promise<void> {
+    try {
+      await this.checkpoint();
+    } catch (error) {
+      if (!isFull(errorOf(error))) throw error;
+    }
   }
 
   #raiseStart(offset: number): void {
     const state = this.#state;
     if (offset <= state.logStartOffset) return;
     state.logStartOffset = offset;
-    if (state.epochs.truncateFromStart(offset)) state.epochsChanged();
+    if (!state.mayHaveCopies) this.#removeEpochsBelow(offset);
     state.onOtherChange();
+  }
+
+  #removeEpochsBelow(offset: number): void {
+    if (this.#state.epochs.truncateFromStart(offset)) this.#state.epochsChanged();
   }
 
   async #removeBelowStart(): Promise<void> {
@@ -99,18 +137,20 @@ export class LogStart {
   async #removeExpired(nowMs: number): Promise<void> {
     const state = this.#state;
     const { segments } = state;
-    const { deletable, isAll } = expiredSegments(state, nowMs);
+    const { isAll } = expiredSegments(state, nowMs);
     if (this.#state.isClosed) return;
     if (isAll) {
       this.#rollUnlessFull();
       // If the new segment's name were lost but the removals were not, the log would restart at an old offset.
       await state.context.world.files.syncDirectory(state.directory);
     }
-    const removed = Math.min(deletable, segments.all.length - 1);
+    // Settings and holds may have changed during the sync.
+    const removed = Math.min(expiredSegments(state, nowMs).deletable, segments.all.length - 1);
     if (removed === 0) return;
     const startOffset = segments.at(removed)?.baseOffset ?? state.logEndOffset;
     // Copied records are still in remote storage.
     if (!state.isCopied) this.#raiseStart(startOffset);
+    if (state.mayHaveCopies && startOffset <= state.logStartOffset) await this.checkpointUnlessFull();
     state.context.world.logger.info("segments deleted by retention", {
       partition: state.name,
       segments: removed,

@@ -25,6 +25,8 @@ export function expiredSegments(state: PartitionState, nowMs: number): Expired {
   }
   // Deleting the files of copied segments loses no records, so it does not depend on the policy.
   if (!config.cleanupDelete && !isCopied) return { deletable: count, isAll: false };
+  // While copying is disabled, the older records in remote storage expire first.
+  if (!isCopied && logStartOffset < state.localStartOffset) return { deletable: count, isAll: false };
   const below = count;
   const bytesMax = isCopied ? config.localRetentionBytes : config.retentionBytes;
   const ageMsMax = isCopied ? config.localRetentionMs : config.retentionMs;

@@ -38,7 +38,7 @@ export interface ClosedSegment {
 
 /**
  * Opens the closed segment that contains `offset` if it ends at or below `upTo` and is due; otherwise resolves to
- * undefined.
+ * undefined. It may be empty if the log was compacted once.
  * Rejects with `FileSystemError`.
  */
 export async function openClosedSegment(
@@ -48,8 +48,7 @@ export async function openClosedSegment(
   const index = state.segments.floorIndex(offset);
   const segment = state.segments.at(index);
   const endOffset = state.segments.at(index + 1)?.baseOffset;
-  if (segment === undefined || endOffset === undefined || endOffset > upTo || segment.sizeInBytes === 0)
-    return undefined;
+  if (segment === undefined || endOffset === undefined || endOffset > upTo) return undefined;
   if (!isDue(state, segment, index)) return undefined;
   const file = segment.log.pin();
   try {

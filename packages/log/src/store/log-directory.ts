@@ -50,7 +50,13 @@ const atOnceMax = 32;
 
 export type SharedContext = Omit<
   StorageContext,
-  "checkpointRecoveryPoints" | "checkpointCleaner" | "directoryFailed" | "foundNoRoom" | "names" | "pace"
+  | "checkpointRecoveryPoints"
+  | "checkpointCleaner"
+  | "checkpointLogStartOffsets"
+  | "directoryFailed"
+  | "foundNoRoom"
+  | "names"
+  | "pace"
 >;
 
 export interface OpenDirectoryOptions {
@@ -119,7 +125,7 @@ export class LogDirectory {
   readonly #cleaned = this.#checkpoint(cleanerCheckpointName, (log) => log.cleanedUpTo);
   /** The first segment's name says where a log starts, unless that is within the segment or in remote storage. */
   readonly #logStartOffsets = this.#checkpoint(logStartOffsetCheckpointName, (log) =>
-    log.isTiered || log.logStartOffset > log.firstSegmentBaseOffset ? log.logStartOffset : undefined,
+    log.mayHaveCopies || log.logStartOffset > log.firstSegmentBaseOffset ? log.logStartOffset : undefined,
   );
   /** Undefined if the directory was offline from the start. */
   readonly #lock: FileLock | undefined;
@@ -143,6 +149,10 @@ export class LogDirectory {
       names: new SharedWork(() => shared.world.files.syncDirectory(options.path)),
       checkpointRecoveryPoints: () => this.writeRecoveryPoints(),
       checkpointCleaner: () => this.#cleaned.run(),
+      checkpointLogStartOffsets: async () => {
+        await this.#logStartOffsets.run();
+        if (this.#failure !== undefined) throw this.#failure;
+      },
       foundNoRoom: options.foundNoRoom ?? (() => {}),
       directoryFailed: (error) => this.#fail(error),
     };

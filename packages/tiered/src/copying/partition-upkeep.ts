@@ -3,7 +3,8 @@
  * interrupted copies have left behind.
  *
  * Invariants: every object is preceded by a record that names its segment, so nothing is forgotten in the store; local
- * segments are released only when the record of their copy was read back.
+ * segments are released only when the record of their copy was read back; the log start offset is durable before the
+ * objects below it are deleted.
  */
 import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import type { ClosedSegment } from "@samsa/log";
@@ -14,6 +15,7 @@ import type { RemoteLogRecord } from "../metadata/remote-log-record.ts";
 import { type RemoteSegment, segmentState } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 import { copySegment } from "./copy-segment.ts";
+import { expiredUpTo } from "./log-start.ts";
 
 /** How many failures end a run. */
 const problemsMax = 3;
@@ -51,22 +53,35 @@ export async function keepUp(options: UpkeepOptions, partition: RemotePartition,
       }
     }
   });
-  await steps.run(() => raiseStart(options, partition));
-  await steps.run(() => {
+  await steps.run(() => raiseStart(options, partition, isOver));
+  await steps.run(async () => {
     const segments = [...remote.all].filter((segment) => isDone(options, partition, segment));
-    return removeSegments(options, partition, { segments, isOver });
+    await log.checkpointLogStartOffset();
+    await removeSegments(options, partition, { segments, isOver });
   });
   steps.end();
+}
+
+interface Removal {
+  readonly segments: readonly RemoteSegment[];
+  readonly isOver: () => boolean;
+  /** Brings the result of `isOver` up to date. */
+  readonly beforeEach?: () => Promise<void>;
 }
 
 /** Removes the objects of the segments. Rejects like `keepUp`. */
 export async function removeSegments(
   options: UpkeepOptions,
   partition: KnownSegments,
-  { segments, isOver }: { readonly segments: readonly RemoteSegment[]; readonly isOver: () => boolean },
+  { segments, isOver, beforeEach }: Removal,
 ): Promise<void> {
   const steps = new Steps(isOver);
-  for (const segment of segments) await steps.run(() => removeSegment(options, partition, segment));
+  for (const segment of segments) {
+    await steps.run(async () => {
+      await beforeEach?.();
+      if (!isOver()) await removeSegment(options, partition, segment);
+    });
+  }
   steps.end();
 }
 
@@ -170,36 +185,11 @@ async function removeObjects(
 }
 
 /** Applies the topic's retention to both parts of the log. */
-async function raiseStart({ world }: UpkeepOptions, partition: RemotePartition): Promise<void> {
+async function raiseStart({ world }: UpkeepOptions, partition: RemotePartition, isOver: () => boolean): Promise<void> {
   const { log } = partition;
-  const startOffset = await expiredUpTo(partition, world.clock.nowMs());
-  if (startOffset > log.logStartOffset) await log.incrementLogStartOffset(startOffset);
-}
-
-/**
- * Returns the end offset (exclusive) of the oldest segments that are over `retention.ms` or `retention.bytes`, and that
- * nobody holds.
- */
-async function expiredUpTo({ log, remote }: RemotePartition, nowMs: number): Promise<number> {
-  const { cleanupDelete, retentionBytes, retentionMs } = log.config;
-  if (!cleanupDelete) return 0;
-  const segments = remote.readable(log);
-  let excess = Number.NEGATIVE_INFINITY;
-  if (retentionBytes !== Number.POSITIVE_INFINITY) {
-    const copiedUpTo = segments.at(-1)?.endOffset ?? -1;
-    const uncopied = (await log.describeSegments()).filter(({ baseOffset }) => baseOffset > copiedUpTo);
-    const all = [...segments, ...uncopied];
-    excess = all.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, -retentionBytes);
-  }
-  const { heldFrom } = log;
-  let expired = 0;
-  for (const { endOffset, maxTimestamp, sizeInBytes } of segments) {
-    const isOld = nowMs - Number(maxTimestamp) > retentionMs;
-    if (endOffset >= heldFrom || (!isOld && excess < sizeInBytes)) break;
-    excess -= sizeInBytes;
-    expired = endOffset + 1;
-  }
-  return expired;
+  const hasSizeLimit = log.config.retentionBytes !== Number.POSITIVE_INFINITY;
+  const startOffset = expiredUpTo(partition, hasSizeLimit ? await log.describeSegments() : [], world.clock.nowMs());
+  if (startOffset > log.logStartOffset && !isOver()) await log.incrementLogStartOffset(startOffset);
 }
 
 export function recordOf(segment: DescribedSegment): RemoteLogRecord {

@@ -73,6 +73,6 @@ export function variableChunks(sizes: {
 
 function countOf(chunkBytes: number, segmentBytes: number): number {
   const count = Math.ceil(segmentBytes / chunkBytes);
-  if (!(count >= 1 && count <= chunksMax)) throw new ProtocolError("chunkIndex", `${count} chunks`);
+  if (!(count >= 0 && count <= chunksMax)) throw new ProtocolError("chunkIndex", `${count} chunks`);
   return count;
 }

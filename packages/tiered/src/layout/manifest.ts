@@ -64,7 +64,7 @@ export function formatManifest(segment: DescribedSegment, indexes: ReadonlyMap<I
       originalChunkSize: chunkBytes,
       originalFileSize: sizeInBytes,
       transformedChunkSize: chunkBytes,
-      finalTransformedChunkSize: sizeInBytes - (Math.ceil(sizeInBytes / chunkBytes) - 1) * chunkBytes,
+      finalTransformedChunkSize: sizeInBytes === 0 ? 0 : ((sizeInBytes - 1) % chunkBytes) + 1,
     },
     segmentIndexes: Object.fromEntries(places),
     compression: false,

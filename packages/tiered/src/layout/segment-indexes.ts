@@ -18,13 +18,13 @@ export interface SegmentIndexes {
 /** Returns a position at or before the batch that contains `offset`. */
 export function positionOf({ offsets, startOffset }: SegmentIndexes, offset: number): number {
   const relative = offset - startOffset;
-  const after = partitionPoint(offsets, offsetEntryBytes, (at) => offsets.readInt32BE(at) <= relative);
+  const after = countEntries(offsets, offsetEntryBytes, (at) => offsets.readInt32BE(at) <= relative);
   return after === 0 ? 0 : offsets.readInt32BE((after - 1) * offsetEntryBytes + 4);
 }
 
 /** Returns an offset below which all records are older than `timestamp`. */
 export function offsetBefore({ times, startOffset }: SegmentIndexes, timestamp: Int64): number {
-  const after = partitionPoint(times, timeEntryBytes, (at) => timestampAt(times, at) < timestamp);
+  const after = countEntries(times, timeEntryBytes, (at) => timestampAt(times, at) < timestamp);
   return startOffset + (after === 0 ? 0 : times.readInt32BE((after - 1) * timeEntryBytes + 8));
 }
 
@@ -57,13 +57,17 @@ function timestampAt(bytes: Buffer, at: number): Int64 {
   return int64FromHalves(bytes.readInt32BE(at), bytes.readUInt32BE(at + 4));
 }
 
-/** Returns how many entries match; those that do come first. */
-function partitionPoint(index: Buffer, entryBytes: number, matches: (at: number) => boolean): number {
+function countEntries(index: Buffer, entryBytes: number, matches: (at: number) => boolean): number {
+  return partitionPoint(Math.floor(index.length / entryBytes), (entry) => matches(entry * entryBytes));
+}
+
+/** Returns how many of `count` entries match; those that do come first. */
+export function partitionPoint(count: number, matches: (index: number) => boolean): number {
   let low = 0;
-  let high = Math.floor(index.length / entryBytes);
+  let high = count;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (matches(middle * entryBytes)) low = middle + 1;
+    if (matches(middle)) low = middle + 1;
     else high = middle;
   }
   return low;

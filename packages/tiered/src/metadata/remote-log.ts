@@ -5,6 +5,7 @@
  * log's own history; after an unclean election, the copies of the lost records are not.
  */
 import assert from "node:assert";
+import { partitionPoint } from "../layout/segment-indexes.ts";
 import type { RemoteLogRecord } from "./remote-log-record.ts";
 import { type RemoteSegment, type SegmentEpoch, segmentState } from "./remote-segment.ts";
 
@@ -22,13 +23,29 @@ const nextStates: readonly (readonly number[])[] = [
   [],
 ];
 
+/** The readable segments for one history. Their start offsets and their end offsets both increase. */
+interface Readable {
+  readonly epochs: readonly SegmentEpoch[];
+  readonly segments: readonly RemoteSegment[];
+}
+
 export class RemoteLog {
   readonly #segments = new Map<string, RemoteSegment>();
-  #readable: { readonly epochs: readonly SegmentEpoch[]; readonly segments: readonly RemoteSegment[] } | undefined;
+  #readable: Readable | undefined;
+  #deletedUpTo = 0;
+
+  /** The highest end (exclusive) of a complete copy whose deletion has begun. */
+  get deletedUpTo(): number {
+    return this.#deletedUpTo;
+  }
 
   /** Segments in any state but deleted, in the order in which their copies began. */
   get all(): IterableIterator<RemoteSegment> {
     return this.#segments.values();
+  }
+
+  get isEmpty(): boolean {
+    return this.#segments.size === 0;
   }
 
   get(id: string): RemoteSegment | undefined {
@@ -56,11 +73,30 @@ export class RemoteLog {
       const { remoteLogSegmentId, remoteLogSegmentState: state, eventTimestampMs } = record.message;
       const known = this.#segments.get(remoteLogSegmentId.id);
       if (known === undefined || nextStates[known.state]?.includes(state) !== true) return known?.state === state;
+      const changed = { ...known, state, changedMs: Number(eventTimestampMs) };
       if (state === segmentState.deleted) this.#segments.delete(known.id);
-      else this.#segments.set(known.id, { ...known, state, changedMs: Number(eventTimestampMs) });
+      else this.#segments.set(known.id, changed);
+      if (state === segmentState.copied) this.#addReadable(changed);
+      else if (known.state === segmentState.copied) this.#removeReadable(known);
     }
-    this.#readable = undefined;
     return true;
+  }
+
+  /** A new copy nearly always follows the others, so they need not be sorted again. */
+  #addReadable(segment: RemoteSegment): void {
+    if (this.#readable === undefined) return;
+    const { epochs, segments } = this.#readable;
+    const shared = sharedPart(segment, epochs);
+    if (shared === undefined) return;
+    const isLast = shared.startOffset > (segments.at(-1)?.endOffset ?? -1);
+    this.#readable = isLast ? { epochs, segments: [...segments, shared] } : undefined;
+  }
+
+  /** A deleted copy is nearly always below the start of the log, so it was not readable. */
+  #removeReadable({ endOffset }: RemoteSegment): void {
+    this.#deletedUpTo = Math.max(this.#deletedUpTo, endOffset + 1);
+    const first = this.#readable?.segments[0];
+    if (first !== undefined && endOffset >= first.startOffset) this.#readable = undefined;
   }
 
   /**
@@ -78,22 +114,39 @@ export class RemoteLog {
 
   /** Returns the readable segment that contains `offset`. Without one, the first that starts above it. */
   at(offset: number, history: LogHistory): RemoteSegment | undefined {
-    return this.readable(history).find(({ endOffset }) => endOffset >= offset);
+    const segments = this.readable(history);
+    return segments[indexAt(segments, offset)];
   }
 
   /** The end (exclusive) of the readable segments that follow `from` without a gap; `from` if there are none. */
   endFrom(from: number, history: LogHistory): number {
+    const segments = this.readable(history);
     let end = from;
-    for (const { startOffset, endOffset } of this.readable(history)) {
+    for (const { startOffset, endOffset } of segments.slice(indexAt(segments, from))) {
       if (startOffset > end) break;
-      end = Math.max(end, endOffset + 1);
+      end = endOffset + 1;
     }
     return end;
+  }
+
+  /** The start of the readable segments that reach `to` without a gap; `to` if there are none. */
+  startBefore(to: number, history: LogHistory): number {
+    let start = to;
+    for (const { startOffset, endOffset } of this.readable(history).toReversed()) {
+      if (endOffset + 1 < start) break;
+      start = Math.min(start, startOffset);
+    }
+    return start;
   }
 
   sizeInBytes(history: LogHistory): number {
     return this.readable(history).reduce((sum, segment) => sum + segment.sizeInBytes, 0);
   }
+}
+
+/** Returns the index of the first readable segment that ends at or above `offset`. */
+function indexAt(segments: readonly RemoteSegment[], offset: number): number {
+  return partitionPoint(segments.length, (index) => (segments[index]?.endOffset ?? offset) < offset);
 }
 
 function segmentOf(message: Extract<RemoteLogRecord, { type: "segment" }>["message"]): RemoteSegment {
@@ -115,6 +168,8 @@ function segmentOf(message: Extract<RemoteLogRecord, { type: "segment" }>["messa
 
 /** Returns the segment up to its last record that the log has in the same epoch; undefined if there is none. */
 function sharedPart(segment: RemoteSegment, history: readonly SegmentEpoch[]): RemoteSegment | undefined {
+  // Records of old formats have no epochs, and neither has a segment that compaction has emptied at the start of a log.
+  if (segment.epochs.length === 0) return segment;
   const logStart = history[0]?.startOffset ?? Number.POSITIVE_INFINITY;
   const endOffset = sharedEnd(segment, history, logStart) - 1;
   if (endOffset < logStart || endOffset < segment.startOffset) return undefined;

@@ -43,6 +43,17 @@ test("deleting an object removes what crashed writers have left", async () => {
   assert.deepEqual(await settle(files.list("/store/a")), []);
 });
 
+test("several callers that delete the same object all succeed", async () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const simulation = createSimulation({ seed });
+    const settle = <T>(work: Promise<T>) => simulation.settle(work, { eventsMax: 1000 });
+    const store = new FolderStore(simulation.world("host").files, "/store");
+    await settle(store.put("a/segment", contentOf(Buffer.from("x"))));
+    await settle(Promise.all([1, 2, 3].map(() => store.delete(["a/segment", "b/never written"]))));
+    await assert.rejects(settle(store.get("a/segment")), { problem: "missing" });
+  }
+});
+
 test("a failed write leaves nothing, and can be repeated", async () => {
   const simulation = createSimulation({ seed: 1 });
   const settle = <T>(work: Promise<T>) => simulation.settle(work, { eventsMax: 1000 });

@@ -33,7 +33,7 @@ export class FolderStore implements ObjectStore {
     return this.#attempt(async () => {
       const path = this.#path(key);
       const directory = parentOf(path);
-      await this.#files.makeDirectory(directory);
+      await this.#makeDirectory(directory);
       const file = await this.#ownUnfinished(path);
       try {
         await write(file, content);
@@ -50,7 +50,7 @@ export class FolderStore implements ObjectStore {
     return this.#attempt(async () => {
       const path = this.#path(key);
       const directory = parentOf(path);
-      await this.#files.makeDirectory(directory);
+      await this.#makeDirectory(directory);
       const file = await this.#ownUnfinished(path);
       try {
         await write(file, contentOf(content));
@@ -63,6 +63,14 @@ export class FolderStore implements ObjectStore {
       await this.#files.syncDirectory(directory);
       return true;
     });
+  }
+
+  /** A power failure must not lose a new directory with its objects. */
+  async #makeDirectory(directory: string): Promise<void> {
+    if ((await this.#files.status(directory)) !== undefined) return;
+    await this.#files.makeDirectory(directory);
+    for (let path = directory; path.length > this.place.length; path = parentOf(path))
+      await this.#files.syncDirectory(parentOf(path) || "/");
   }
 
   /** Several writers may have the same key at a time, so each has a file of its own. */
@@ -94,12 +102,22 @@ export class FolderStore implements ObjectStore {
     return this.#attempt(async () => {
       for (const key of keys) {
         const path = this.#path(key);
-        if ((await this.#files.status(path)) !== undefined) await this.#files.remove(path);
+        await this.#removeIfThere(path);
         // What a crash has left behind.
-        for (let number = 1; (await this.#files.status(unfinishedPath(path, number))) !== undefined; number++)
-          await this.#files.remove(unfinishedPath(path, number));
+        for (let number = 1; await this.#removeIfThere(unfinishedPath(path, number)); ) number++;
       }
     });
+  }
+
+  /** Resolves to false if there is no such file. */
+  async #removeIfThere(path: string): Promise<boolean> {
+    try {
+      await this.#files.remove(path);
+      return true;
+    } catch (error) {
+      if (error instanceof FileSystemError && error.code === "ENOENT") return false;
+      throw error;
+    }
   }
 
   async *list(prefix: string): AsyncIterable<StoredObject> {

@@ -12,33 +12,22 @@ import {
   type RemoteBeginning,
 } from "@samsa/log";
 import { errorCode, type Int64 } from "@samsa/protocol";
-import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import type { TieredPartition } from "../layout/object-names.ts";
-import { collectAborted, offsetBefore, positionOf } from "../layout/segment-indexes.ts";
+import { collectAborted } from "../layout/segment-indexes.ts";
 import type { RemoteSegment } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 import { RecentReads } from "./recent-reads.ts";
-import {
-  addPart,
-  Missing,
-  type SegmentHead,
-  type SegmentStoreOptions,
-  StoredSegment,
-  UnreadableObjectError,
-} from "./stored-segment.ts";
+import { collectBatches, loaded } from "./segment-batches.ts";
+import { Missing, type SegmentStoreOptions, StoredSegment, UnreadableObjectError } from "./stored-segment.ts";
+import { type FoundRecord, findByTimestamp, findMaxTimestamp } from "./timestamp-search.ts";
 
-interface FoundRecord {
-  readonly offset: number;
-  readonly timestamp: Int64;
-  readonly leaderEpoch: number;
-}
+/** Only an offset if the next record is in the log's files, because compaction has removed those before it. */
+export type RemoteRead = ReadResult | { readonly offset: number };
 
 const retryMs = { first: 250, max: 30_000 };
 /** How long a read that failed for good is not tried again: Java's consumer asks again at once. */
 const unreadableMs = 10_000;
 const unreadableMax = 1000;
-/** The smallest batch of any message format, with the fields that are read here. */
-const headerBytesMin = 27;
 /** The readers share this part of the cache. The rest is for indexes, and for what is read only once. */
 const sharedPart = 0.75;
 
@@ -68,7 +57,7 @@ export class RemoteReader {
    * Returns undefined if the records must be loaded first; `arrived` is called when the next attempt will find them, or
    * an error. While the store is unavailable, the loading continues, and no error is returned.
    */
-  read(partition: RemotePartition, request: ReadRequest, arrived: () => void): ReadResult | undefined {
+  read(partition: RemotePartition, request: ReadRequest, arrived: () => void): RemoteRead | undefined {
     const unreadableUntilMs = this.#unreadable.get(keyOf(partition, request)) ?? 0;
     if (this.#clock.monotonicMs() < unreadableUntilMs) return emptyRead(errorCode.CORRUPT_MESSAGE);
     try {
@@ -86,27 +75,13 @@ export class RemoteReader {
    * Finds the first record with at least this timestamp that is only in the object store. Rejects with
    * `ObjectStoreError`, `UnreadableObjectError` or `ProtocolError`.
    */
-  async findByTimestamp(partition: RemotePartition, timestamp: Int64): Promise<FoundRecord | undefined> {
-    const { log, remote } = partition;
-    for (const segment of remote.readable(log)) {
-      if (segment.startOffset >= log.localStartOffset) break;
-      if (segment.endOffset < log.logStartOffset || segment.maxTimestamp < timestamp) continue;
-      const stored = new StoredSegment(this.#options, partition, segment);
-      const head = await loaded(() => stored.head());
-      let position = positionOf(head.indexes, Math.max(log.logStartOffset, offsetBefore(head.indexes, timestamp)));
-      while (position < segment.sizeInBytes) {
-        const from = position;
-        const header = await loaded(() => headerAt(stored, head, from));
-        if (recordBatch.baseOffset(header, 0) > segment.endOffset) break;
-        position += recordBatch.sizeInBytes(header, 0);
-        const isNewEnough = recordBatch.magic(header, 0) !== 2 || recordBatch.maxTimestamp(header, 0) >= timestamp;
-        if (!isNewEnough) continue;
-        const end = position;
-        const found = await log.findInRemoteBatch(await loaded(() => stored.bytes(head, from, end)), timestamp);
-        if (found !== undefined) return found;
-      }
-    }
-    return undefined;
+  findByTimestamp(partition: RemotePartition, timestamp: Int64): Promise<FoundRecord | undefined> {
+    return findByTimestamp(this.#options, partition, timestamp);
+  }
+
+  /** Like `findByTimestamp`, for the first record with the largest timestamp, if that is at least `timestampMin`. */
+  findMaxTimestamp(partition: RemotePartition, timestampMin: Int64): Promise<FoundRecord | undefined> {
+    return findMaxTimestamp(this.#options, partition, timestampMin);
   }
 
   /**
@@ -172,18 +147,33 @@ export class RemoteReader {
   }
 
   /** Returns a function that answers the reader, and reads ahead for it. Throws `UnreadableObjectError`. */
-  #attempt(partition: RemotePartition, request: ReadRequest): (() => ReadResult) | Missing {
+  #attempt(partition: RemotePartition, request: ReadRequest): (() => RemoteRead) | Missing {
     const { log, remote } = partition;
-    const segment = remote.at(request.offset, log);
-    if (segment === undefined || segment.startOffset > request.offset) {
-      throw new UnreadableObjectError("no segment in the object store contains it");
-    }
+    let { offset } = request;
+    do {
+      const segment = remote.at(offset, log);
+      if (segment === undefined || segment.startOffset > offset)
+        throw new UnreadableObjectError(`no segment in the object store contains offset ${offset}`);
+      const read = segment.sizeInBytes === 0 ? undefined : this.#attemptIn(partition, segment, { ...request, offset });
+      if (read !== undefined) return read;
+      offset = segment.endOffset + 1;
+    } while (offset < log.localStartOffset);
+    return () => ({ offset });
+  }
+
+  /** Returns undefined if the segment has no batch at or after the offset, because the log was compacted once. */
+  #attemptIn(
+    partition: RemotePartition,
+    segment: RemoteSegment,
+    request: ReadRequest,
+  ): (() => ReadResult) | Missing | undefined {
     const stored = new StoredSegment(this.#options, partition, segment);
     const head = stored.head();
     if (head instanceof Missing) return head;
     const batches = collectBatches(stored, head, request);
     if (batches instanceof Missing) return batches;
     const { parts, sizeInBytes, cutShort, endOffset, position } = batches;
+    if (parts.length === 0 && cutShort === "segment") return undefined;
     const aborted =
       request.includeAborted === true && parts.length > 0
         ? this.#aborted(partition, { from: request.offset, to: endOffset })
@@ -229,70 +219,4 @@ function keyOf({ topicId, partition }: RemotePartition, { offset }: ReadRequest)
 
 function nameOf({ topic, partition }: RemotePartition): string {
   return `${topic}-${partition}`;
-}
-
-async function loaded<T>(attempt: () => T | Missing): Promise<T> {
-  for (;;) {
-    const result = attempt();
-    if (!(result instanceof Missing)) return result;
-    await result.load();
-  }
-}
-
-/** Returns at least the fields up to the last offset. Throws `UnreadableObjectError` if there is no whole batch. */
-function headerAt(stored: StoredSegment, head: SegmentHead, position: number): Buffer | Missing {
-  const { sizeInBytes } = stored.segment;
-  const header = stored.bytes(head, position, Math.min(sizeInBytes, position + recordBatchHeaderBytes));
-  if (header instanceof Missing) return header;
-  const batchBytes = header.length < headerBytesMin ? 0 : recordBatch.sizeInBytes(header, 0);
-  if (batchBytes < headerBytesMin - 1 || position + batchBytes > sizeInBytes) {
-    throw new UnreadableObjectError(`${stored.place} has no batch at position ${position}`);
-  }
-  return header;
-}
-
-interface Batches {
-  readonly parts: Buffer[];
-  readonly sizeInBytes: number;
-  readonly cutShort: "size" | "segment";
-  /** The offset and the position after the last batch. */
-  readonly endOffset: number;
-  readonly position: number;
-}
-
-/** Collects whole batches from the one that contains the offset on, as far as they are loaded. */
-function collectBatches(stored: StoredSegment, head: SegmentHead, request: ReadRequest): Batches | Missing {
-  const { sizeInBytes: segmentBytes, endOffset: segmentEnd } = stored.segment;
-  const parts: Buffer[] = [];
-  let sizeInBytes = 0;
-  let endOffset = request.offset;
-  let position = positionOf(head.indexes, request.offset);
-  while (position < segmentBytes) {
-    const header = headerAt(stored, head, position);
-    if (header instanceof Missing) return parts.length === 0 ? header : cut("size");
-    const batchBytes = recordBatch.sizeInBytes(header, 0);
-    const lastOffset = lastOffsetOf(header);
-    if (lastOffset > segmentEnd) return cut("segment");
-    if (lastOffset >= request.offset) {
-      if (lastOffset >= request.upTo) return cut("size");
-      const isFirst = parts.length === 0 && request.minOneBatch;
-      if (sizeInBytes + batchBytes > request.bytesMax && !isFirst) return cut("size");
-      const batch = stored.bytes(head, position, position + batchBytes);
-      if (batch instanceof Missing) return parts.length === 0 ? batch : cut("size");
-      addPart(parts, batch);
-      sizeInBytes += batchBytes;
-      endOffset = lastOffset + 1;
-    }
-    position += batchBytes;
-  }
-  return cut("segment");
-
-  function cut(cutShort: "size" | "segment"): Batches {
-    return { parts, sizeInBytes, cutShort, endOffset, position };
-  }
-}
-
-function lastOffsetOf(header: Buffer): number {
-  // Before v2, this field of a message is its last offset.
-  return recordBatch.magic(header, 0) === 2 ? recordBatch.lastOffset(header, 0) : recordBatch.baseOffset(header, 0);
 }

@@ -98,6 +98,11 @@ export class StoreClaims {
     return false;
   }
 
+  /** Any broker may delete the topic's note now, so `keep` has to write it again. */
+  expectRemoval({ topicId }: NamedTopic): void {
+    this.#written.delete(topicId);
+  }
+
   /** The topic's segments are gone. Rejects with `ObjectStoreError`. */
   async forget(topic: NamedTopic): Promise<void> {
     const { store, prefix } = this.#options;

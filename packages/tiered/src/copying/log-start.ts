@@ -1,0 +1,46 @@
+/** Where a tiered log has to start: behind the segments that retention removes, and behind those that are gone. */
+import type { SegmentDescription } from "@samsa/log";
+import { segmentState } from "../metadata/remote-segment.ts";
+import type { RemotePartition } from "../remote-partition.ts";
+
+/**
+ * Returns the end offset (exclusive) of the oldest segments that are over `retention.ms` or `retention.bytes`, and that
+ * nobody holds. `local`: the segments in the log's files.
+ */
+export function expiredUpTo(
+  { log, remote }: RemotePartition,
+  local: readonly SegmentDescription[],
+  nowMs: number,
+): number {
+  const { config, heldFrom, logStartOffset } = log;
+  if (!config.cleanupDelete) return 0;
+  const segments = remote.readable(log).filter(({ endOffset }) => endOffset >= logStartOffset);
+  const lastCopied = segments.at(-1)?.endOffset ?? -1;
+  const all = [...segments, ...local.filter(({ baseOffset }) => baseOffset > lastCopied)];
+  let excess = all.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, -config.retentionBytes);
+  let expired = 0;
+  for (const { endOffset, maxTimestamp, sizeInBytes } of segments) {
+    const isOld = nowMs - Number(maxTimestamp) > config.retentionMs;
+    if (endOffset >= heldFrom || (!isOld && excess < sizeInBytes)) break;
+    excess -= sizeInBytes;
+    expired = endOffset + 1;
+  }
+  return expired;
+}
+
+/**
+ * Returns the offset below which the records were deleted. It is above the log start offset if this replica has missed
+ * a deletion, because it was away or has crashed.
+ *
+ * Segments that are unreadable for another reason, such as a lost file of leader epochs or lost records in
+ * `__remote_log_metadata`, do not count: a higher start would hide the damage, and delete their objects.
+ */
+export function firstStoredOffset({ log, remote }: RemotePartition): number {
+  const readableFrom = remote.startBefore(log.localStartOffset, log);
+  if (readableFrom <= log.logStartOffset) return log.logStartOffset;
+  const { deletedUpTo } = remote;
+  let firstKnown = log.leaderEpochs[0]?.startOffset ?? log.logEndOffset;
+  for (const { state, startOffset, endOffset } of remote.all)
+    if (state === segmentState.copied && endOffset >= deletedUpTo) firstKnown = Math.min(firstKnown, startOffset);
+  return Math.min(readableFrom, Math.max(deletedUpTo, firstKnown));
+}

@@ -1,0 +1,74 @@
+/** Finds the batches of a segment in the object store. */
+import type { ReadRequest } from "@samsa/log";
+import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
+import { positionOf } from "../layout/segment-indexes.ts";
+import { addPart, Missing, type SegmentHead, type StoredSegment, UnreadableObjectError } from "./stored-segment.ts";
+
+/** The smallest batch of any message format, with the fields that are read here. */
+const headerBytesMin = 27;
+
+export async function loaded<T>(attempt: () => T | Missing): Promise<T> {
+  for (;;) {
+    const result = attempt();
+    if (!(result instanceof Missing)) return result;
+    await result.load();
+  }
+}
+
+/** Returns at least the fields up to the last offset. Throws `UnreadableObjectError` if there is no whole batch. */
+export function headerAt(stored: StoredSegment, head: SegmentHead, position: number): Buffer | Missing {
+  const { sizeInBytes } = stored.segment;
+  const header = stored.bytes(head, position, Math.min(sizeInBytes, position + recordBatchHeaderBytes));
+  if (header instanceof Missing) return header;
+  const batchBytes = header.length < headerBytesMin ? 0 : recordBatch.sizeInBytes(header, 0);
+  if (batchBytes < headerBytesMin - 1 || position + batchBytes > sizeInBytes) {
+    throw new UnreadableObjectError(`${stored.place} has no batch at position ${position}`);
+  }
+  return header;
+}
+
+interface Batches {
+  readonly parts: Buffer[];
+  readonly sizeInBytes: number;
+  readonly cutShort: "size" | "segment";
+  /** The offset and the position after the last batch. */
+  readonly endOffset: number;
+  readonly position: number;
+}
+
+/** Collects whole batches from the one that contains the offset on, as far as they are loaded. */
+export function collectBatches(stored: StoredSegment, head: SegmentHead, request: ReadRequest): Batches | Missing {
+  const { sizeInBytes: segmentBytes, endOffset: segmentEnd } = stored.segment;
+  const parts: Buffer[] = [];
+  let sizeInBytes = 0;
+  let endOffset = request.offset;
+  let position = positionOf(head.indexes, request.offset);
+  while (position < segmentBytes) {
+    const header = headerAt(stored, head, position);
+    if (header instanceof Missing) return parts.length === 0 ? header : cut("size");
+    const batchBytes = recordBatch.sizeInBytes(header, 0);
+    const lastOffset = lastOffsetOf(header);
+    if (lastOffset > segmentEnd) return cut("segment");
+    if (lastOffset >= request.offset) {
+      if (lastOffset >= request.upTo) return cut("size");
+      const isFirst = parts.length === 0 && request.minOneBatch;
+      if (sizeInBytes + batchBytes > request.bytesMax && !isFirst) return cut("size");
+      const batch = stored.bytes(head, position, position + batchBytes);
+      if (batch instanceof Missing) return parts.length === 0 ? batch : cut("size");
+      addPart(parts, batch);
+      sizeInBytes += batchBytes;
+      endOffset = lastOffset + 1;
+    }
+    position += batchBytes;
+  }
+  return cut("segment");
+
+  function cut(cutShort: "size" | "segment"): Batches {
+    return { parts, sizeInBytes, cutShort, endOffset, position };
+  }
+}
+
+function lastOffsetOf(header: Buffer): number {
+  // Before v2, this field of a message is its last offset.
+  return recordBatch.magic(header, 0) === 2 ? recordBatch.lastOffset(header, 0) : recordBatch.baseOffset(header, 0);
+}
