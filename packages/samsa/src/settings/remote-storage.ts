@@ -132,20 +132,23 @@ export function s3PlaceOf(
 ): S3Place {
   const bucket = text("storage.s3.bucket.name");
   if (bucket === undefined) throw missing("storage.s3.bucket.name");
-  const endpoint = text("storage.s3.endpoint.url") ?? environment.AWS_ENDPOINT_URL_S3 ?? environment.AWS_ENDPOINT_URL;
-  if (endpoint !== undefined && !URL.canParse(endpoint))
-    throw new StartError(`${endpoint} is not a URL of an S3 server.`);
-  const accessKeyId = text("storage.aws.access.key.id") ?? environment.AWS_ACCESS_KEY_ID;
-  const secretAccessKey = text("storage.aws.secret.access.key") ?? environment.AWS_SECRET_ACCESS_KEY;
+  // An empty variable counts as not set, as in AWS's tools.
+  const variable = (name: string): string | undefined => environment[name]?.trim() || undefined;
+  const endpoint = text("storage.s3.endpoint.url") ?? variable("AWS_ENDPOINT_URL_S3") ?? variable("AWS_ENDPOINT_URL");
+  if (endpoint !== undefined && !/^https?:$/.test(URL.parse(endpoint)?.protocol ?? ""))
+    throw new StartError(`${endpoint} is not a URL of an S3 server: it must begin with http:// or https://.`);
+  const accessKeyId = text("storage.aws.access.key.id") ?? variable("AWS_ACCESS_KEY_ID");
+  const secretAccessKey = text("storage.aws.secret.access.key") ?? variable("AWS_SECRET_ACCESS_KEY");
   const hasKeys = accessKeyId !== undefined && secretAccessKey !== undefined;
   // The token belongs to the key of the environment. Other keys may be for another server.
-  const sessionToken = accessKeyId === environment.AWS_ACCESS_KEY_ID ? environment.AWS_SESSION_TOKEN : undefined;
+  const sessionToken = accessKeyId === variable("AWS_ACCESS_KEY_ID") ? variable("AWS_SESSION_TOKEN") : undefined;
   const isPathStyle = text("storage.s3.path.style.access.enabled");
+  // Few servers but AWS's have a host name for each bucket, and its certificates do not cover names with more dots.
+  const needsPath = endpoint !== undefined || bucket.includes(".");
   return {
     ...{ bucket, endpoint },
-    region: text("storage.s3.region") ?? environment.AWS_REGION ?? environment.AWS_DEFAULT_REGION ?? "us-east-1",
-    // Few servers but AWS's have a host name for each bucket.
-    isPathStyle: isPathStyle === undefined ? endpoint !== undefined : isPathStyle.toLowerCase() === "true",
+    region: text("storage.s3.region") ?? variable("AWS_REGION") ?? variable("AWS_DEFAULT_REGION") ?? "us-east-1",
+    isPathStyle: isPathStyle === undefined ? needsPath : isPathStyle.toLowerCase() === "true",
     credentials: hasKeys
       ? { accessKeyId, secretAccessKey, sessionToken }
       : async () => (await import("../remote-storage/aws-credentials.ts")).findCredentials(),
