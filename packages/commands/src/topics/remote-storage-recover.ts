@@ -180,6 +180,8 @@ function remarksOn(recovered: readonly StoredTopic[]): string[] {
   }
   if (recovered.length > 0)
     remarks.push(
+      "Schemas are not in remote storage. Before any other schema is registered, restore them with their old ids from a copy of the topic _schemas: otherwise the ids are given out again, and the recovered records are decoded with wrong schemas.",
+      "These are not recovered either: records that were not copied yet, topics without remote storage, ACLs, users, quotas, dynamic settings of brokers, connectors with their offsets, SQL statements and the state of streams applications.",
       "The offsets of consumer groups are not in remote storage. To continue at a time: samsa groups reset-offsets GROUP --topic TOPIC --to-datetime TIME --execute",
     );
   return remarks;

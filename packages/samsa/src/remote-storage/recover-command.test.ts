@@ -40,6 +40,7 @@ test("topics are listed and recovered, and each refusal has its reason", async (
     assert.match(complaint, /nothing: .* has no segments of it\./);
     assert.match(complaint, /packed: its settings are not in remote storage/);
     assert.match(complaint, /offsets of consumer groups are not in remote storage/);
+    assert.match(complaint, /Schemas are not in remote storage.*ACLs, users/s);
     const all = await recover("--all", "--json");
     assert.equal(all.code, 0);
     const states = JSON.parse(all.text).map(({ topic, state }: Record<string, string>) => `${topic} ${state}`);
