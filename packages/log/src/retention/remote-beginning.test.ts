@@ -29,7 +29,7 @@ const offsetsOf = ({ log }: TestLog): number[] => [log.logStartOffset, log.local
 test("a log that continues behind remote storage has its epochs and producers", async () => {
   const t = await begunAt200();
   assert.deepStrictEqual(offsetsOf(t), [10, 200, 200]);
-  assert.deepStrictEqual(t.log.leaderEpochs, leaderEpochs);
+  assert.deepStrictEqual(t.log.leaderEpochs, [{ epoch: 0, startOffset: 10 }, leaderEpochs[1]]);
   assert.deepStrictEqual(
     t.log.activeProducers.map(({ producerId, producerEpoch }) => [producerId, producerEpoch]),
     [[7, 2]],
@@ -44,7 +44,7 @@ test("a truncation to below the files keeps the log start and the epochs before 
   const t = await begunAt200();
   await t.settle(t.log.truncateTo(120));
   assert.deepStrictEqual(offsetsOf(t), [10, 120, 120]);
-  assert.deepStrictEqual(t.log.leaderEpochs, [{ epoch: 0, startOffset: 0 }]);
+  assert.deepStrictEqual(t.log.leaderEpochs, [{ epoch: 0, startOffset: 10 }]);
 });
 
 test("what comes in place of truncated records is not released by copies of the old ones", async () => {
