@@ -83,7 +83,7 @@ export class PartitionTasks {
     }
   }
 
-  /** The partition is not this node's to copy any more. */
+  /** Resets the pause after failures: the partition has made progress, or is not this node's to copy any more. */
   forget(partition: TieredPartition): void {
     this.#failures.delete(keyOf(partition));
   }

@@ -74,6 +74,7 @@ export class UpkeepSchedule {
       const counts = this.#countsOf(partition.topic);
       counts.copyRequests++;
       counts.copyBytes += sizeInBytes;
+      this.#tasks.forget(partition);
     };
     this.#upkeep = { world, store, prefix, brokerId: nodeId, write, copied };
     const failed = (partition: TieredPartition, error: unknown, delayMs: number): void =>

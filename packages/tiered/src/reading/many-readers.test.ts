@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ObjectStore } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import type { ReadRequest, ReadResult } from "@samsa/log";
+import type { ReadRequest } from "@samsa/log";
 import { formatManifest } from "../layout/manifest.ts";
 import type { RemoteSegment } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
@@ -58,8 +58,9 @@ function openReader() {
     const request: ReadRequest = { offset, upTo: batches, bytesMax: mebibyte, minOneBatch: true };
     for (let hasWaited = false; ; hasWaited = true) {
       const arrival = Promise.withResolvers<void>();
-      const result: ReadResult | undefined = reader.read(partition, request, arrival.resolve);
+      const result = reader.read(partition, request, arrival.resolve);
       if (result !== undefined) {
+        assert("parts" in result);
         assert(
           Buffer.concat(result.parts).equals(logBetween(offset * batchBytes, offset * batchBytes + result.sizeInBytes)),
         );
