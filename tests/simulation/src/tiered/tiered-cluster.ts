@@ -121,7 +121,11 @@ export class TieredCluster {
         if (read.length === ledger.length) break;
       }
     })();
-    await Promise.race([reading, this.sleep(waitMsMax)]);
+    // Late objects add up, so the timeout only applies to a reader that makes no progress.
+    for (let before = -1; before < read.length && read.length < ledger.length; ) {
+      before = read.length;
+      await Promise.race([reading, this.sleep(waitMsMax)]);
+    }
     assert.deepEqual(read, ledger, `${place}: ${read.length} of ${ledger.length} records`);
   }
 
