@@ -84,6 +84,22 @@ const suites: readonly Suite[] = [
     environment: { SAMSA_WORKER_KILLS: "20" },
   },
   { name: "mariadb-kills", needs: ["mariadb"], brokers: ["samsa"], core: true },
+  {
+    name: "long-connect-limits",
+    needs: [],
+    brokers: ["samsa"],
+    file: "connector-limits",
+    environment: { SAMSA_MEGABYTES: "400" },
+    soak: true,
+  },
+  {
+    name: "long-route-guards",
+    needs: [],
+    brokers: ["samsa"],
+    file: "route-guards",
+    environment: { SAMSA_ROUNDS: "20" },
+    soak: true,
+  },
   { name: "command-kills", needs: [], brokers: ["samsa"] },
   { name: "sql-kills", needs: ["kafka"], brokers: both },
   { name: "registry-kills", needs: ["kafka"], brokers: both },
@@ -274,7 +290,12 @@ const atOnce = isCore ? 2 : 1;
 async function passes(suite: Suite, broker: BrokerKind): Promise<boolean> {
   const title = `\n── interop: ${suite.name} on ${broker}`;
   if (atOnce === 1) console.log(title);
-  const files = globSync(join(tests, `{interop,crash,simulation}/src/**/${suite.file ?? suite.name}.test.ts`));
+  const files = globSync(
+    join(
+      tests,
+      `{interop,crash,simulation,../packages/connect,../packages/samsa}/src/**/${suite.file ?? suite.name}.test.ts`,
+    ),
+  );
   // A failed test can leave a program running, which would keep its suite from ending.
   const child = spawn(process.execPath, ["--test", "--test-reporter=spec", "--test-force-exit", ...files], {
     stdio: atOnce === 1 ? "inherit" : ["inherit", "pipe", "pipe"],

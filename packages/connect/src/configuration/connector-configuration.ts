@@ -124,6 +124,9 @@ export async function readConfiguration(
   const others = otherSettings(written, definitions, rules);
   mistakes.push(...others.mistakes);
   const hide = secretHider(resolved.texts, definitions, resolved.used);
+  // The names of transforms and predicates may come from a secret, and are a part of their settings' names.
+  const shown = (setting: string): string =>
+    Object.hasOwn(chain.definitions, setting) && !Object.hasOwn(written, setting) ? hide(setting) : setting;
   return {
     plugin,
     connector,
@@ -133,10 +136,10 @@ export async function readConfiguration(
     converters: made,
     transform: chain.apply,
     newTopicConfigs: newTopics.configs,
-    mistakes: onceEach(mistakes.map(({ setting, message }) => ({ setting, message: hide(message) }))),
+    mistakes: onceEach(mistakes.map(({ setting, message }) => ({ setting: shown(setting), message: hide(message) }))),
     ignored: others.ignored,
     hide,
-    definitions,
+    definitions: Object.fromEntries(Object.entries(definitions).map(([setting, each]) => [shown(setting), each])),
   };
 }
 
