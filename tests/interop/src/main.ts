@@ -75,6 +75,15 @@ const suites: readonly Suite[] = [
     environment: { SAMSA_CONNECT_KILLS: "50" },
     soak: true,
   },
+  { name: "database-setups", needs: ["postgres-server"], brokers: ["samsa"], core: true },
+  {
+    name: "long-database-setups",
+    needs: ["postgres-server"],
+    brokers: ["samsa"],
+    file: "database-setups",
+    environment: { SAMSA_SETUPS: "40" },
+    soak: true,
+  },
   { name: "worker-kills", needs: [], brokers: ["samsa"], core: true },
   {
     name: "long-worker-kills",

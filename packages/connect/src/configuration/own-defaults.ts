@@ -15,6 +15,10 @@ const readableValues: Texts = {
   "binary.handling.mode": "hex",
   // So that a sink creates columns with their types.
   "column.propagate.source.type": ".*",
+  // So that a copy equals its source.
+  "include.unknown.datatypes": "true",
+  "reselect.generated.columns": "true",
+  "snapshot.on.alter": "true",
 };
 
 /** Returns the configuration with these defaults. */
@@ -34,8 +38,12 @@ export function ownDefaults(plugin: ConnectorPlugin, definitions: SettingDefinit
   return Object.fromEntries(all.filter(([setting]) => Object.hasOwn(definitions, setting)));
 }
 
-/** Two connectors cannot read one replication slot. PostgreSQL's names have 63 characters of `a-z0-9_`. */
+/** PostgreSQL's names have 63 characters of `a-z0-9_`. */
+export const nameInDatabase = (connector: string): string =>
+  `samsa_${connector.toLowerCase().replace(/[^a-z0-9]/g, "_")}`.slice(0, 63);
+
+/** Two connectors cannot read one replication slot. */
 function namesInDatabase(connector: string): Texts {
-  const name = `samsa_${connector.toLowerCase().replace(/[^a-z0-9]/g, "_")}`.slice(0, 63);
+  const name = nameInDatabase(connector);
   return { "slot.name": name, "publication.name": name };
 }

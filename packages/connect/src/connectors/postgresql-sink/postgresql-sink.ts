@@ -1,19 +1,27 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `postgresql-sink`: keeps tables equal to what topics say about their rows. */
 import type { Sql } from "postgres";
-import { RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
+import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
 import { type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
-import { addressOfUrl, connectionOptions } from "../postgresql/connections/address.ts";
+import { addressOfUrl, connectionOptions, withCertificates } from "../postgresql/connections/address.ts";
+import { warnOnce } from "../postgresql/warn-once.ts";
 import { defaultPlaceholder } from "../row-changes/document.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
 import { StoredOffsets } from "./stored-offsets.ts";
-import { type TableOptions, TargetTable } from "./target-table.ts";
+import { TableWriters } from "./table-writers.ts";
+import type { TableOptions } from "./target-columns.ts";
+import { TargetTable } from "./target-table.ts";
 
 const definitions = {
   url: {
     type: "password",
     importance: "high",
     doc: "The database, as postgres://user:password@host:port/database",
+  },
+  "database.sslrootcert": {
+    type: "string",
+    optional: true,
+    doc: "The CA of the server's certificate: a PEM file, or its text. The URL's sslmode says what is verified.",
   },
   "table.name.format": {
     type: "string",
@@ -24,7 +32,13 @@ const definitions = {
     type: "string",
     default: "basic",
     values: ["basic", "none"],
-    doc: "Whether missing tables and columns are created (basic).",
+    doc: "Whether missing tables and columns are created, and narrow columns are widened (basic).",
+  },
+  "session.replication.role": {
+    type: "string",
+    default: "origin",
+    values: ["origin", "replica"],
+    doc: "With replica, foreign keys are not checked and triggers do not fire, as in PostgreSQL's own replication.",
   },
   "unavailable.value.placeholder": {
     type: "string",
@@ -35,17 +49,42 @@ const definitions = {
 
 /** Classes of PostgreSQL's errors that speak of the data: data exception, integrity constraint violation. */
 const dataErrors = /^(?:22|23)/;
+const foreignKeyViolation = "23503";
+const foreignKeyHint =
+  "Topics have no order among each other: set session.replication.role=replica, or drop the foreign key";
+
+async function connect(context: ConnectorContext<typeof definitions>): Promise<Sql> {
+  const { config, name } = context;
+  const { default: postgres } = await import("postgres");
+  const tls = { sslMode: "prefer", certificates: { ca: config["database.sslrootcert"] } };
+  return postgres({
+    ...connectionOptions(await withCertificates(addressOfUrl(config.url, tls), context), name),
+    max: 1,
+  });
+}
+
+interface Target {
+  readonly offsets: StoredOffsets;
+  readonly writers: TableWriters;
+  readonly tables: Tables;
+  readonly isReplica: boolean;
+}
 
 export const postgresqlSink = sink({
   config: definitions,
   doc: "Stores and deletes the rows of a PostgreSQL database, each record exactly once.",
-  async open({ config, name }) {
-    const { default: postgres } = await import("postgres");
-    const address = addressOfUrl(config.url, "prefer");
-    const sql = postgres({ ...connectionOptions(address, name), max: 1 });
+  async resetOffsets(context, partitions) {
+    const sql = await connect(context);
+    await new StoredOffsets(context.name).delete(sql, partitions).finally(() => sql.end({ timeout: 0 }));
+  },
+  async open(context) {
+    const { config, name, logger } = context;
+    const sql = await connect(context);
     const offsets = new StoredOffsets(name);
+    const writers = new TableWriters();
     try {
       await offsets.create(sql);
+      await writers.create(sql);
     } catch (error) {
       await sql.end({ timeout: 0 });
       throw error;
@@ -53,10 +92,12 @@ export const postgresqlSink = sink({
     const options = {
       placeholder: config["unavailable.value.placeholder"],
       isEvolving: config["schema.evolution"] === "basic",
+      warn: warnOnce(logger),
     };
     const tables = new Tables(config["table.name.format"], options);
+    const isReplica = config["session.replication.role"].toLowerCase() === "replica";
     return {
-      write: (records) => write(sql, records, { offsets, tables }),
+      write: (records) => write(sql, records, { offsets, writers, tables, isReplica }),
       offsets: (partitions) => offsets.read(sql, partitions),
       close: () => sql.end({ timeout: 0 }),
     };
@@ -66,22 +107,28 @@ export const postgresqlSink = sink({
 async function write(
   sql: Sql,
   records: readonly SinkRecord[],
-  { offsets, tables }: { readonly offsets: StoredOffsets; readonly tables: Tables },
+  { offsets, writers, tables, isReplica }: Target,
 ): Promise<void> {
   try {
     await sql.begin(async (transaction) => {
+      if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
       const unwritten = await offsets.unwritten(transaction, records);
       const changes = unwritten.map(rowChangeOf).filter((change) => change !== undefined);
-      for (const [table, ofTable] of tables.group(changes)) await table.apply(transaction, ofTable);
+      for (const [table, ofTable] of tables.group(changes)) {
+        await writers.admit(transaction, table.name, ofTable);
+        await table.apply(transaction, ofTable);
+      }
       await offsets.store(transaction, records);
     });
   } catch (error) {
     // Tables may have changed, and what this transaction created is gone.
     tables.forget();
+    writers.forget();
     if (error instanceof RecordRefused) throw error;
     const { code, message } = error as { readonly code?: unknown; readonly message?: string };
     if (typeof code !== "string" || !dataErrors.test(code)) throw error;
-    throw new RecordRefused(records.length === 1 ? records[0] : undefined, message ?? code, { cause: error });
+    const reason = code === foreignKeyViolation ? `${message}. ${foreignKeyHint}` : (message ?? code);
+    throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason, { cause: error });
   }
 }
 

@@ -12,14 +12,18 @@ test("values have the form that PostgreSQL reads for the column", () => {
   assert.equal(written("deadbeef", "bytea"), '"\\\\xdeadbeef"');
   assert.equal(written(Buffer.from("deadbeef", "hex"), "bytea"), '"\\\\xdeadbeef"');
   assert.equal(written("Cg==", "bit", undefined, 4), '"1010"');
-  assert.equal(written('{"a":1.10}', "jsonb"), '{"a":1.10}');
-  assert.equal(written("no json", "jsonb"), '"no json"');
+  assert.equal(JSON.parse(written('{"a":1.10}', "jsonb")), '{"a":1.10}');
+  assert.equal(JSON.parse(written("no json", "jsonb")), '"no json"');
+  assert.equal(written("null", "jsonb"), '"null"');
+  assert.equal(written(Number.NEGATIVE_INFINITY, "float8"), '"-Infinity"');
+  assert.equal(written("-0043-03-15Z", "date"), '"0044-03-15Z BC"');
+  assert.equal(written("+10000-01-01T00:00:00Z", "timestamp"), '"10000-01-01T00:00:00Z"');
   assert.equal(written('{"a":"1","b":null}', "hstore"), '"\\"a\\"=>\\"1\\",\\"b\\"=>NULL"');
   assert.equal(written({ x: 1, y: 2.5 }, "point"), '"(1,2.5)"');
   assert.equal(written(9007199254740993n, "int8"), '"9007199254740993"');
   assert.equal(written({ scale: 2, value: Buffer.from([0xff]) }, "numeric"), '"-0.01"');
   assert.equal(written(20807, "date", { type: "int32", name: "io.debezium.time.Date" }), '"2026-12-20"');
-  assert.equal(written(['{"a":1}', null], "_jsonb"), '[{"a":1},null]');
+  assert.equal(written(["null", null], "_jsonb"), '["null",null]');
 });
 
 test("a new column has the type of the source, of the schema, or of its value", () => {

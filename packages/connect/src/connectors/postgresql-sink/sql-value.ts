@@ -1,9 +1,9 @@
 /**
- * Writes values so that PostgreSQL reads them into a column's type. Rows go as JSON into jsonb_populate_recordset, which
+ * Writes values so that PostgreSQL reads them into a column's type. Rows go as JSON into jsonb_to_recordset, which
  * takes most types as text.
  */
 import type { Schema } from "../../connector/index.ts";
-import { parseExactly } from "../row-changes/exact-json.ts";
+import { exactNumber } from "../row-changes/exact-json.ts";
 import { isoTime } from "../row-changes/iso-time.ts";
 import type { Value } from "../row-changes/row-change.ts";
 import { decimalText, isVariableDecimal } from "../row-changes/variable-decimal.ts";
@@ -32,12 +32,19 @@ export function sqlValue({ value, schema }: Value, type: ColumnType): unknown {
     case "bit":
     case "varbit":
       return bitText(value, bytes, type.length);
+    case "date":
+    case "timestamp":
+    case "timestamptz":
+      if (typeof value === "string") return withEra(value);
+      break;
     case "point":
       return isPoint(value) ? `(${value.x},${value.y})` : value;
     case "hstore":
       return typeof value === "string" && value.startsWith("{") ? hstoreText(JSON.parse(value)) : hstoreText(value);
   }
   if (typeof value === "bigint") return timeText(value, schema) ?? String(value);
+  // JSON has no NaN and Infinity.
+  if (typeof value === "number" && !Number.isFinite(value)) return String(value);
   if (typeof value === "number") return timeText(BigInt(Math.trunc(value)), schema) ?? value;
   if (bytes !== undefined) return bytes.toString("utf8");
   return isVariableDecimal(value) ? decimalText(value) : value;
@@ -49,14 +56,24 @@ const bytesIn = (value: unknown): Buffer | undefined => (Buffer.isBuffer(value) 
 const hexText = (value: unknown): unknown =>
   typeof value === "string" && /^(?:[0-9a-f]{2})*$/i.test(value) ? `\\x${value}` : value;
 
-/** A text that is JSON is the document, with its numbers as they are; any other text is a string in it. */
-function jsonDocument(value: unknown): unknown {
-  if (typeof value !== "string") return value;
-  try {
-    return parseExactly(value);
-  } catch {
-    return value;
+/** Returns JSON text. A text that is JSON is the document; any other text is a string in it. */
+function jsonDocument(value: unknown): string {
+  if (typeof value !== "string") {
+    return JSON.stringify(value, (_, each: unknown) => (typeof each === "bigint" ? exactNumber(String(each)) : each));
   }
+  try {
+    JSON.parse(value);
+    return value;
+  } catch {
+    return JSON.stringify(value);
+  }
+}
+
+/** ISO 8601 has the year 0 for 1 BC, and a sign before other years outside 1 to 9999. PostgreSQL reads neither. */
+function withEra(text: string): string {
+  const [, year, rest] = /^([+-]\d{4,}|0000)(-\d\d-\d\d.*)$/.exec(text) ?? [];
+  if (year === undefined) return text;
+  return Number(year) > 0 ? `${Number(year)}${rest}` : `${String(1 - Number(year)).padStart(4, "0")}${rest} BC`;
 }
 
 /** Debezium writes bit strings as bytes, the lowest first, and JSON has them as base64. */

@@ -5,9 +5,13 @@
 import type { ISql } from "postgres";
 import type { PartitionOffset, SinkPartition, SinkRecord } from "../../connector/index.ts";
 
-const table = "samsa_connect_offsets";
+export const offsetsTable = "samsa_connect_offsets";
+const table = offsetsTable;
 
 const nameOf = ({ originalTopic, partition }: SinkRecord): string => `${partition} ${originalTopic}`;
+
+const exists = async (sql: ISql): Promise<boolean> =>
+  (await sql.unsafe("SELECT WHERE to_regclass($1) IS NOT NULL", [table])).length > 0;
 
 export class StoredOffsets {
   readonly #connector: string;
@@ -17,10 +21,21 @@ export class StoredOffsets {
   }
 
   async create(sql: ISql): Promise<void> {
+    // CREATE TABLE IF NOT EXISTS needs a privilege also if the table exists.
+    if (await exists(sql)) return;
     await sql.unsafe(
       `CREATE TABLE IF NOT EXISTS ${table}
          (connector text, topic text, partition int, topic_id text NOT NULL, next_offset bigint NOT NULL,
           PRIMARY KEY (connector, topic, partition))`,
+    );
+  }
+
+  /** `partitions`: undefined for all. */
+  async delete(sql: ISql, partitions: readonly Omit<PartitionOffset, "offset">[] | undefined): Promise<void> {
+    if (!(await exists(sql))) return;
+    await sql.unsafe(
+      `DELETE FROM ${table} WHERE connector = $1 AND ($2::text::jsonb = 'null' OR $2::text::jsonb ? (partition || ' ' || topic))`,
+      [this.#connector, JSON.stringify(partitions?.map(({ topic, partition }) => `${partition} ${topic}`) ?? null)],
     );
   }
 

@@ -1,17 +1,12 @@
 /** Looks for what would make the connector fail or lose changes, and names the statement that cures it. */
 import type { SettingMistake } from "../../connector/index.ts";
-import {
-  listTables,
-  quotedName,
-  quotedTable,
-  type TableName,
-  type TableState,
-  tableText,
-} from "./catalog/table-catalog.ts";
+import { keyColumns } from "../debezium/table-names.ts";
+import { listTables, quotedName, type TableState, tableText } from "./catalog/table-catalog.ts";
 import type { Database } from "./connections/database.ts";
 import { Publication } from "./replication/publication.ts";
 import { Slot } from "./replication/slot.ts";
 import { isTableRead, type PostgresSettings } from "./settings.ts";
+import { identityProblem, type Publisher, publishProblem, readProblem, unsentKey } from "./table-problems.ts";
 
 /** More mistakes of one kind are counted, not listed. */
 const listedMax = 10;
@@ -28,23 +23,30 @@ interface ServerState {
 }
 
 const oldestVersion = 130_000;
+/** On Amazon RDS and Aurora, these roles replace the attribute REPLICATION. */
+const replicationRoles = ["rds_replication", "rds_superuser", "rdsadmin", "rdsrepladmin"];
 
 export async function findMistakes(database: Database, settings: PostgresSettings): Promise<SettingMistake[]> {
   const [server] = await database.query<ServerState>(
     `SELECT current_setting('server_version_num')::int AS version, current_setting('wal_level') AS "walLevel",
             current_user::text AS user, current_database()::text AS database,
             (SELECT rolsuper OR rolreplication FROM pg_roles WHERE rolname = current_user)
+              OR EXISTS (SELECT FROM pg_roles WHERE rolname = ANY(string_to_array($1, ',')) AND pg_has_role(oid, 'MEMBER'))
               OR pg_has_role(current_user, (SELECT oid FROM pg_roles WHERE rolname = 'pg_monitor'), 'MEMBER')
                  AND EXISTS (SELECT FROM pg_roles r WHERE r.rolreplication AND pg_has_role(current_user, r.oid, 'MEMBER')) AS "mayReplicate",
             has_database_privilege(current_database(), 'CREATE') AS "mayCreate",
             current_setting('max_replication_slots')::int - (SELECT count(*)::int FROM pg_replication_slots) AS "freeSlots",
             pg_is_in_recovery() AS "isStandby"`,
+    [replicationRoles.join()],
   );
   if (server === undefined) return [];
+  // The catalogue of older servers lacks columns that are read below.
+  if (server.version < oldestVersion) return mistakesOfServer(server, true);
   const isRead = isTableRead(settings);
   const tables = (await listTables(database)).filter(isRead);
   const publication = new Publication(database, settings["publication.name"]);
-  const publicationExists = await publication.exists();
+  const published = await publication.state();
+  const publicationExists = published !== undefined;
   const slot = await new Slot(database, settings["slot.name"]).state();
   return [
     ...mistakesOfServer(server, slot !== undefined),
@@ -72,7 +74,7 @@ export async function findMistakes(database: Database, settings: PostgresSetting
             message: `${server.user} may not create a publication: GRANT CREATE ON DATABASE ${quotedName(server.database)} TO ${quotedName(server.user)}`,
           },
         ]),
-    ...mistakesOfTables(tables, server, publicationExists ? await publication.missing(tables) : tables),
+    ...mistakesOfTables(tables, { settings, user: server.user, publication: published }),
   ];
 }
 
@@ -110,34 +112,24 @@ function mistakesOfServer(server: ServerState, hasSlot: boolean): SettingMistake
   ];
 }
 
-function mistakesOfTables(
-  tables: readonly TableState[],
-  { user }: ServerState,
-  unpublished: readonly TableName[],
-): SettingMistake[] {
-  const mistakes = (found: readonly TableState[], message: (table: TableState) => string): SettingMistake[] => [
-    ...found.slice(0, listedMax).map((table) => ({ setting: tablesSetting, message: message(table) })),
-    ...(found.length > listedMax
-      ? [{ setting: tablesSetting, message: `${found.length - listedMax} more tables have the same mistake` }]
-      : []),
-  ];
-  const names = new Set(unpublished.map(tableText));
+function mistakesOfTables(tables: readonly TableState[], publisher: Publisher): SettingMistake[] {
+  const { settings, user, publication } = publisher;
+  const mistakes = (problemOf: (table: TableState) => string | undefined): SettingMistake[] => {
+    const found = tables.flatMap((table) => problemOf(table) ?? []);
+    const more = found.length > listedMax ? [`${found.length - listedMax} more tables have the same mistake`] : [];
+    return [...found.slice(0, listedMax), ...more].map((message) => ({ setting: tablesSetting, message }));
+  };
+  const customKeyOf = keyColumns(settings["message.key.columns"]);
+  const mode = settings["snapshot.mode"];
+  // Without a list, the publication may be meant as the list. The status names the other tables.
+  const isListed = settings["table.include.list"].length > 0 && mode !== "initial_only";
+  const needsPublishing = (table: TableState): boolean =>
+    publication?.of(table) === undefined && (isListed || !table.isOwned);
   return [
     ...(tables.length > 0 ? [] : [{ setting: tablesSetting, message: "no table matches" }]),
-    ...mistakes(
-      tables.filter(({ isReadable }) => !isReadable),
-      (table) =>
-        `${user} may not read ${tableText(table)}: GRANT SELECT ON ${quotedTable(table)} TO ${quotedName(user)}`,
-    ),
-    ...mistakes(
-      tables.filter((table) => !table.isOwned && names.has(tableText(table))),
-      (table) =>
-        `${user} does not own ${tableText(table)} and cannot publish it: as its owner, add it to the publication, or ALTER TABLE ${quotedTable(table)} OWNER TO ${quotedName(user)}`,
-    ),
-    ...mistakes(
-      tables.filter(({ hasIdentity }) => !hasIdentity),
-      (table) =>
-        `${tableText(table)} has no primary key, so its updates and deletes would fail: ALTER TABLE ${quotedTable(table)} REPLICA IDENTITY FULL`,
-    ),
+    ...mistakes((table) => (table.isReadable && !mode.startsWith("initial") ? undefined : readProblem(table, user))),
+    ...mistakes((table) => (needsPublishing(table) ? publishProblem(table, publisher) : undefined)),
+    ...mistakes(identityProblem),
+    ...mistakes((table) => (table.isKeyReplicated || customKeyOf(tableText(table)) ? undefined : unsentKey(table))),
   ];
 }

@@ -15,7 +15,8 @@ export interface Relation {
   readonly id: number;
   readonly schema: string;
   readonly table: string;
-  readonly isIdentityFull: boolean;
+  /** The replica identity at the time of the change. With `key` and `index`, `isKey` marks its columns. */
+  readonly identity: "key" | "index" | "full" | "nothing";
   readonly columns: readonly RelationColumn[];
 }
 
@@ -44,22 +45,25 @@ export type LogicalMessage =
     }
   | { readonly type: "commit"; readonly endLsn: bigint }
   | { readonly type: "relation"; readonly relation: Relation }
-  /** Truncate, type, origin and logical messages. */
+  | { readonly type: "truncate"; readonly relationIds: readonly number[] }
+  /** Type, origin and logical messages, which change no rows. */
   | { readonly type: "other" };
 
 /** Microseconds from 1970 to 2000, where PostgreSQL's clock begins. */
 export const postgresEpochUs = 946_684_800_000_000n;
 
 const letter = (text: string): number => text.charCodeAt(0);
-const [begin, commit, relation, insert, update, remove] = [..."BCRIUD"].map(letter);
+const [begin, commit, relation, insert, update, remove, truncate] = [..."BCRIUDT"].map(letter);
+const harmless: ReadonlySet<number> = new Set([..."YOM"].map(letter));
 const [keyTuple, oldTuple, newTuple] = [..."KON"].map(letter);
 const [nullValue, unchangedValue, textValue] = [..."nut"].map(letter);
-const identityFull = letter("f");
+const identities: Readonly<Record<string, Relation["identity"]>> = { d: "key", i: "index", f: "full" };
 
 /** Throws if the message is truncated or has an unknown form. */
 export function readLogicalMessage(bytes: Buffer): LogicalMessage {
   const reader = new Reader(bytes);
-  switch (reader.byte()) {
+  const type = reader.byte();
+  switch (type) {
     case begin:
       return {
         type: "begin",
@@ -90,7 +94,13 @@ export function readLogicalMessage(bytes: Buffer): LogicalMessage {
       reader.byte();
       return { type: "delete", relationId, before: reader.tuple() };
     }
+    case truncate: {
+      const length = reader.int();
+      reader.byte();
+      return { type: "truncate", relationIds: Array.from({ length }, () => reader.int()) };
+    }
     default:
+      if (!harmless.has(type)) throw new Error(`pgoutput sent an unknown message: ${String.fromCharCode(type)}`);
       return { type: "other" };
   }
 }
@@ -99,14 +109,14 @@ function readRelation(reader: Reader): Relation {
   const id = reader.int();
   const schema = reader.text() || "pg_catalog";
   const table = reader.text();
-  const isIdentityFull = reader.byte() === identityFull;
+  const identity = identities[String.fromCharCode(reader.byte())] ?? "nothing";
   const columns = Array.from({ length: reader.short() }, () => ({
     isKey: reader.byte() === 1,
     name: reader.text(),
     typeId: reader.int(),
     typeModifier: reader.int() | 0,
   }));
-  return { id, schema, table, isIdentityFull, columns };
+  return { id, schema, table, identity, columns };
 }
 
 class Reader {

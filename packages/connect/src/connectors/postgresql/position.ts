@@ -37,6 +37,8 @@ export type PostgresOffset = {
   readonly samsa_next_changes?: number;
   /** JSON of `unfinished`. Only offsets of this connector have it. */
   readonly samsa_unfinished?: string;
+  /** The slot that the position belongs to. Earlier versions did not store it. */
+  readonly samsa_slot?: string;
 };
 
 export const isOwnOffset = ({ samsa_unfinished }: PostgresOffset): boolean => samsa_unfinished !== undefined;

@@ -4,13 +4,15 @@ import {
   columnPropagateSourceType,
   databaseHostname,
   databasePassword,
+  debeziumDefaults,
   maxBatchSize,
+  skippedOperations,
   snapshotMode,
   tombstonesOnDelete,
 } from "../debezium/common-settings.ts";
 import { matcherOf } from "../debezium/table-names.ts";
 import { type TableName, tableText } from "./catalog/table-catalog.ts";
-import { type Address, addressOfUrl, defaultPort } from "./connections/address.ts";
+import { type Address, addressOfUrl, defaultPort, sslModes } from "./connections/address.ts";
 
 export const definitions = {
   url: {
@@ -46,9 +48,27 @@ export const definitions = {
   "database.sslmode": {
     type: "string",
     default: "prefer",
-    values: ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"],
+    values: sslModes,
     group: "Connection",
     doc: "Whether the connection is encrypted, as in PostgreSQL's own clients.",
+  },
+  "database.sslrootcert": {
+    type: "string",
+    optional: true,
+    group: "Connection",
+    doc: "The CA of the server's certificate: a PEM file, or its text.",
+  },
+  "database.sslcert": {
+    type: "string",
+    optional: true,
+    group: "Connection",
+    doc: "The client's certificate: a PEM file, or its text.",
+  },
+  "database.sslkey": {
+    type: "password",
+    optional: true,
+    group: "Connection",
+    doc: "The client's private key: a PEM file, or its text.",
   },
   "topic.prefix": {
     type: "string",
@@ -131,6 +151,24 @@ export const definitions = {
     doc: "The plug-in that decodes the log.",
   },
   "snapshot.mode": snapshotMode,
+  "snapshot.on.alter": {
+    type: "boolean",
+    default: false,
+    group: "Replication",
+    doc: "Whether a table is read again after an ALTER TABLE that changes its rows, such as a new column with a default.",
+  },
+  "reselect.generated.columns": {
+    type: "boolean",
+    default: false,
+    group: "Values",
+    doc: "Whether changes get the values of generated columns by a query, since PostgreSQL does not send them.",
+  },
+  "include.unknown.datatypes": {
+    type: "boolean",
+    default: false,
+    group: "Values",
+    doc: "Whether columns of other types, such as vector and polygon, are written as PostgreSQL's text of the value.",
+  },
   "decimal.handling.mode": {
     type: "string",
     default: "precise",
@@ -174,6 +212,7 @@ export const definitions = {
   },
   "column.propagate.source.type": columnPropagateSourceType,
   "tombstones.on.delete": tombstonesOnDelete,
+  "skipped.operations": skippedOperations,
   "max.batch.size": maxBatchSize,
   "snapshot.fetch.size": {
     type: "int",
@@ -181,13 +220,13 @@ export const definitions = {
     min: 1,
     max: 100_000,
     group: "Replication",
-    doc: "How many rows of a table are fetched at once.",
+    doc: "How many rows of a snapshot are in one batch at most.",
   },
   "slot.drop.on.stop": {
     type: "boolean",
     default: false,
     group: "Replication",
-    doc: "Whether the slot is dropped when the connector stops. Changes are lost then.",
+    doc: "Whether the slot is dropped when the connector stops. Changes are lost then, and the next start takes a new snapshot.",
   },
 } as const;
 
@@ -220,11 +259,9 @@ const ignored = [
 
 const refused = {
   "provide.transaction.metadata": "transactions get no topic of their own here",
-  "skipped.operations": "leave operations out by a transform",
   "incremental.snapshot.chunk.size": "snapshots on request are not built",
   "signal.data.collection": "snapshots on request are not built",
   "snapshot.select.statement.overrides": "snapshots read whole tables",
-  "include.unknown.datatypes": "columns of unknown types are left out, and the log names them",
   "money.fraction.digits": "money has two digits",
   converters: "Java classes cannot be loaded",
   "post.processors": "Java classes cannot be loaded",
@@ -234,19 +271,32 @@ const refused = {
   "schema.history.internal": "this connector needs none",
 };
 
-export const rules: SettingRules = { ignored, refused };
+const refusedUnless = {
+  ...debeziumDefaults,
+  "money.fraction.digits": "2",
+  "slot.stream.params": "",
+  "slot.failover": "false",
+  "flush.lsn.source": "true",
+  "database.initial.statements": "",
+  "replica.identity.autoset.values": "",
+  "table.ignore.builtin": "true",
+  "snapshot.query.mode": "select_all",
+};
+
+export const rules: SettingRules = { ignored, refused, refusedUnless };
 
 export type PostgresSettings = Settings<typeof definitions>;
 
 /** Throws if a part is missing. */
 export function addressOf(settings: PostgresSettings): Address {
-  const sslMode = settings["database.sslmode"];
-  if (settings.url !== undefined) return addressOfUrl(settings.url, sslMode);
+  const { "database.sslrootcert": ca, "database.sslcert": cert, "database.sslkey": key } = settings;
+  const tls = { sslMode: settings["database.sslmode"].toLowerCase(), certificates: { ca, cert, key } };
+  if (settings.url !== undefined) return addressOfUrl(settings.url, tls);
   const { "database.hostname": host, "database.user": user, "database.dbname": database } = settings;
   if (host === undefined || user === undefined || database === undefined) {
     throw new Error("url is missing, or database.hostname, database.user and database.dbname");
   }
-  return { host, port: settings["database.port"], user, password: settings["database.password"], database, sslMode };
+  return { host, port: settings["database.port"], user, password: settings["database.password"], database, ...tls };
 }
 
 export function isTableRead(settings: PostgresSettings): (name: TableName) => boolean {
@@ -254,3 +304,10 @@ export function isTableRead(settings: PostgresSettings): (name: TableName) => bo
   const ofTable = matcherOf(settings["table.include.list"], settings["table.exclude.list"]);
   return (name) => ofSchema(name.schema) && ofTable(tableText(name));
 }
+
+export const topicPrefix = (settings: PostgresSettings, connector: string): string =>
+  settings["topic.prefix"] ?? connector;
+
+/** Whether the connector adds tables to a publication that exists. */
+export const addsTables = (settings: PostgresSettings): boolean =>
+  !["disabled", "no_tables"].includes(settings["publication.autocreate.mode"]);

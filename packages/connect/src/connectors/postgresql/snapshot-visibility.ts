@@ -4,6 +4,7 @@
  * The write-ahead log has a commit shortly before other transactions see it. So positions cannot tell; PostgreSQL's list
  * of transactions can (postgresql.org/docs/current/functions-info.html, pg_current_snapshot).
  */
+import type { Database } from "./connections/database.ts";
 
 /** Ids in the log have 32 bits and begin anew; those of a snapshot have 64. */
 const idBits = 32;
@@ -26,5 +27,23 @@ export class SnapshotVisibility {
     const distance = BigInt.asIntN(idBits, BigInt(transactionId) - BigInt.asUintN(idBits, this.#next));
     const id = this.#next + distance;
     return id < this.#oldestRunning || (id < this.#next && !this.#running.has(id));
+  }
+}
+
+const pollMs = 10;
+/** A commit that waits for this connector as its synchronous standby would never become visible. */
+const pollsMax = 500;
+
+/** Resolves when queries see these transactions of the stream. */
+export async function untilVisible(
+  database: Database,
+  transactionIds: readonly number[],
+  sleep: (delayMs: number) => Promise<void>,
+): Promise<void> {
+  for (let polls = 0; polls < pollsMax; polls++) {
+    const [now] = await database.query<{ visible: string }>("SELECT pg_current_snapshot()::text AS visible");
+    const visibility = new SnapshotVisibility(now?.visible ?? "0:0:");
+    if (transactionIds.every((id) => visibility.contains(id))) return;
+    await sleep(pollMs);
   }
 }

@@ -6,27 +6,51 @@ export interface TableName {
   readonly table: string;
 }
 
+export interface Partition extends TableName {
+  readonly id: number;
+  /** Its own id, and those of the tables above it. */
+  readonly ancestors: readonly number[];
+  /** It was a table of its own before, so it may have brought rows. */
+  readonly isAttached: boolean;
+}
+
 export interface TableState extends TableName {
+  readonly id: number;
+  readonly schemaId: number;
+  /** Changes when the table is rewritten; 0 for a partitioned table. */
+  readonly fileId: number;
   readonly isPartitioned: boolean;
-  readonly hasKey: boolean;
-  /** PostgreSQL can name the old row of an update or delete. Without it such statements fail once it is published. */
-  readonly hasIdentity: boolean;
+  /** Those that hold rows. */
+  readonly partitions: readonly Partition[];
+  /** The table or a partition whose old rows PostgreSQL cannot identify. Its updates fail once it is published. */
+  readonly withoutIdentity: TableName | undefined;
+  /** False if the replica identity is an index that lacks columns of the primary key. */
+  readonly isKeyReplicated: boolean;
   readonly isReadable: boolean;
+  /** Row-level security may hide rows from the user. */
+  readonly hidesRows: boolean;
   readonly isOwned: boolean;
 }
 
 export interface CatalogColumn {
+  readonly tableId: number;
+  /** `attnum`, which survives a rename. */
+  readonly position: number;
   readonly name: string;
   readonly typeId: number;
   readonly typeModifier: number;
-  /** As SQL has it, such as `numeric(10,2)`; of the base type if it is a domain. */
-  readonly typeText: string;
+  /** For casts, without a modifier. */
+  readonly typeName: string;
   readonly isNotNull: boolean;
   /** Generated columns are missing in changes. */
   readonly isGenerated: boolean;
   /** The expression, such as `'new'::text`. */
   readonly defaultText: string | null;
+  /** Rows that existed when the column was added may have a value. */
+  readonly isFilled: boolean;
   readonly isPrimaryKey: boolean;
+  /** It is part of the index of `REPLICA IDENTITY USING INDEX`. */
+  readonly isInIdentityIndex: boolean;
 }
 
 /** "schema.table", as the settings have it. */
@@ -38,40 +62,88 @@ const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 export const quotedTable = ({ schema, table }: TableName): string => `${quoted(schema)}.${quoted(table)}`;
 export const quotedName = quoted;
 
-/** All tables of applications. Partitions are left out, since their rows come under the name of the partitioned table. */
-export function listTables(database: Database): Promise<TableState[]> {
-  return database.query<TableState>(
-    `SELECT n.nspname AS schema, c.relname AS table, c.relkind = 'p' AS "isPartitioned",
-            EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary) AS "hasKey",
-            CASE c.relreplident WHEN 'f' THEN true
-              WHEN 'd' THEN EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary)
-              WHEN 'i' THEN EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisreplident)
-              ELSE false END AS "hasIdentity",
-            has_table_privilege(c.oid, 'SELECT') AS "isReadable",
-            pg_has_role(c.relowner, 'USAGE') AS "isOwned"
-       FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-      WHERE c.relkind IN ('r', 'p') AND c.relpersistence = 'p' AND NOT c.relispartition
-        AND n.nspname NOT IN ('pg_catalog', 'information_schema') AND n.nspname NOT LIKE 'pg\\_toast%'
-      ORDER BY 1, 2`,
-  );
+// No query of this file locks a table, so none waits for an ALTER TABLE that itself waits for a snapshot.
+
+/** The columns of an index `i`, without those of INCLUDE. */
+const indexKey = "(i.indkey::int2[])[0:i.indnkeyatts - 1]";
+
+/** Whether row-level security applies to the table `c`, and no policy shows all rows. */
+const hidesRows = `row_security_active(c.oid) AND NOT COALESCE((
+    SELECT bool_or(polpermissive AND CASE WHEN polqual::text LIKE '{CONST%' THEN pg_get_expr(polqual, 0) = 'true' END)
+           AND bool_and(polpermissive)
+      FROM pg_policy WHERE polrelid = c.oid AND polcmd IN ('r', '*')
+       AND EXISTS (SELECT FROM unnest(polroles) r WHERE CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END)), false)`;
+
+interface RelationRow extends Omit<TableState, "partitions" | "withoutIdentity">, Partition {
+  readonly rootId: number | null;
+  readonly isFull: boolean;
+  readonly hasKey: boolean;
 }
 
-export function listColumns(database: Database, { schema, table }: TableName): Promise<CatalogColumn[]> {
+/** All tables of applications. The rows of partitions come under the name of the partitioned table. */
+export async function listTables(database: Database): Promise<TableState[]> {
+  const rows = await database.query<RelationRow>(
+    `SELECT c.oid::int8::float8 AS id, n.oid::int8::float8 AS "schemaId", c.relfilenode::int8::float8 AS "fileId",
+            n.nspname AS schema, c.relname AS table, c.relkind = 'p' AS "isPartitioned",
+            CASE WHEN c.relispartition THEN pg_partition_root(c.oid)::oid::int8::float8 END AS "rootId",
+            to_json(ARRAY(SELECT relid::oid::int8 FROM pg_partition_ancestors(c.oid))) AS ancestors,
+            EXISTS (SELECT FROM pg_inherits h, pg_type t
+                     WHERE h.inhrelid = c.oid AND t.oid = c.reltype AND NOT h.xmin = t.xmin) AS "isAttached",
+            c.relreplident = 'f' AS "isFull",
+            EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND CASE c.relreplident WHEN 'i' THEN indisreplident
+                      WHEN 'n' THEN false WHEN 'f' THEN indisprimary ELSE indisprimary AND indimmediate END) AS "hasKey",
+            COALESCE((SELECT ${indexKey} FROM pg_index i WHERE indrelid = c.oid AND indisprimary)
+                  <@ (SELECT ${indexKey} FROM pg_index i WHERE indrelid = c.oid AND indisreplident), true) AS "isKeyReplicated",
+            has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(n.oid, 'USAGE') AS "isReadable",
+            ${hidesRows} AS "hidesRows",
+            pg_has_role(c.relowner, 'USAGE') AS "isOwned"
+       FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+      WHERE c.relkind IN ('r', 'p') AND c.relpersistence = 'p'
+        AND n.nspname NOT IN ('pg_catalog', 'information_schema') AND n.nspname NOT LIKE 'pg\\_toast%'
+      ORDER BY n.nspname, c.relname`,
+  );
+  const byRoot = Map.groupBy(rows, ({ rootId }) => rootId);
+  return (byRoot.get(null) ?? []).map((table): TableState => {
+    const partitions = (byRoot.get(table.id) ?? []).filter(({ isPartitioned }) => !isPartitioned);
+    const withRows = table.isPartitioned ? partitions : [table];
+    // The key of one partition does not identify a row of the whole table.
+    const withoutIdentity = withRows.find(({ isFull, hasKey }) => !isFull && !(hasKey && table.hasKey));
+    const isKeyReplicated = withRows.every((each) => each.isKeyReplicated);
+    return { ...table, partitions, withoutIdentity, isKeyReplicated };
+  });
+}
+
+export interface CurrentTable extends TableName {
+  readonly id: number;
+  readonly isPartitioned: boolean;
+  readonly hidesRows: boolean;
+}
+
+/** The table with this id, or its root if it is a partition. Undefined if it was dropped. */
+export async function findRoot(database: Database, id: number): Promise<CurrentTable | undefined> {
+  const [found] = await database.query<CurrentTable>(
+    `SELECT c.oid::int8::float8 AS id, n.nspname AS schema, c.relname AS table, c.relkind = 'p' AS "isPartitioned",
+            ${hidesRows} AS "hidesRows"
+       FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+      WHERE c.oid = COALESCE(pg_partition_root($1::text::oid)::oid, $1::text::oid)`,
+    [String(id)],
+  );
+  return found;
+}
+
+export function listColumns(database: Database, tableIds: readonly number[]): Promise<CatalogColumn[]> {
+  const isIn = (index: string): string =>
+    `EXISTS (SELECT FROM pg_index i WHERE indrelid = a.attrelid AND ${index} AND a.attnum = ANY(${indexKey}))`;
   return database.query<CatalogColumn>(
-    `SELECT a.attname AS name, a.atttypid::int8::float8 AS "typeId", a.atttypmod AS "typeModifier",
-            CASE t.typtype WHEN 'd' THEN format_type(t.typbasetype, t.typtypmod) WHEN 'e' THEN 'text'
-              ELSE format_type(a.atttypid, a.atttypmod) END AS "typeText",
+    `SELECT a.attrelid::int8::float8 AS "tableId", a.attnum AS position, a.attname AS name,
+            a.atttypid::int8::float8 AS "typeId", a.atttypmod AS "typeModifier", format_type(a.atttypid, -1) AS "typeName",
             a.attnotnull AS "isNotNull", a.attgenerated <> '' AS "isGenerated",
-            CASE WHEN a.attgenerated = '' THEN pg_get_expr(d.adbin, d.adrelid) END AS "defaultText",
-            COALESCE(a.attnum = ANY(i.indkey), false) AS "isPrimaryKey"
-       FROM pg_attribute a
-       JOIN pg_type t ON t.oid = a.atttypid
-       JOIN pg_class c ON c.oid = a.attrelid
-       JOIN pg_namespace n ON n.oid = c.relnamespace
-       LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-       LEFT JOIN pg_index i ON i.indrelid = a.attrelid AND i.indisprimary
-      WHERE n.nspname = $1 AND c.relname = $2 AND a.attnum > 0 AND NOT a.attisdropped
-      ORDER BY a.attnum`,
-    [schema, table],
+            CASE WHEN a.attgenerated = '' THEN pg_get_expr(d.adbin, 0) END AS "defaultText",
+            a.atthasdef OR a.atthasmissing OR a.attnotnull AS "isFilled",
+            ${isIn("indisprimary")} AS "isPrimaryKey", ${isIn("indisreplident")} AS "isInIdentityIndex"
+       FROM pg_attribute a LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
+      WHERE a.attrelid = ANY(string_to_array($1, ',')::oid[]) AND a.attnum > 0 AND NOT a.attisdropped
+      ORDER BY a.attrelid, a.attnum`,
+    [tableIds.join()],
   );
 }

@@ -21,17 +21,14 @@ interface TypeRow {
   readonly labels: readonly string[] | null;
 }
 
+const textTypeId = 25;
+
 export class TypeCatalog {
   readonly #database: Database;
   readonly #rows = new Map<number, TypeRow>();
 
   constructor(database: Database) {
     this.#database = database;
-  }
-
-  /** Types may change: an enumeration gets new labels. */
-  forget(): void {
-    this.#rows.clear();
   }
 
   async resolve(typeIds: readonly number[]): Promise<ReadonlyMap<number, PostgresType>> {
@@ -42,6 +39,28 @@ export class TypeCatalog {
       missing = found.flatMap(({ base, element }) => [base, element]).filter((id) => id !== 0 && !this.#rows.has(id));
     }
     return new Map(typeIds.flatMap((id) => (this.#rows.has(id) ? [[id, this.#typeOf(id)]] : [])));
+  }
+
+  /**
+   * As SQL has them, such as `numeric(10,2)`. Another database lacks the domains and enumerations of this one, so these
+   * have the names of their base types. The types must be resolved.
+   */
+  async textsOf(columns: readonly { readonly typeId: number; readonly typeModifier: number }[]): Promise<string[]> {
+    const plain = columns.map(({ typeId, typeModifier }) => this.#plain(typeId, typeModifier));
+    const rows = await this.#database.query<{ text: string }>(
+      `SELECT format_type((type->>'id')::oid, (type->>'modifier')::int) || (type->>'suffix') AS text
+         FROM jsonb_array_elements($1::text::jsonb) WITH ORDINALITY AS types (type, position) ORDER BY position`,
+      [JSON.stringify(plain)],
+    );
+    return rows.map(({ text }) => text);
+  }
+
+  #plain(id: number, modifier: number): { readonly id: number; readonly modifier: number; readonly suffix: string } {
+    const row = this.#rows.get(id);
+    if (row === undefined || row.kind === "e" || row.kind === "c") return { id: textTypeId, modifier: -1, suffix: "" };
+    if (row.kind === "d") return this.#plain(row.base, row.modifier);
+    if (row.category === "A") return { ...this.#plain(row.element, modifier), suffix: "[]" };
+    return { id, modifier, suffix: "" };
   }
 
   #fetch(ids: readonly number[]): Promise<TypeRow[]> {

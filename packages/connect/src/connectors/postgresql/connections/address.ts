@@ -1,33 +1,81 @@
 /** How the library `postgres` connects. */
 import type { Options } from "postgres";
+import type { ConnectorContext, SettingDefinitions } from "../../../connector/index.ts";
 
-export interface Address {
+/** Each is PEM text, or the path of a file until `withCertificates` has read it. */
+interface Certificates {
+  readonly ca?: string | undefined;
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+}
+
+export interface Tls {
+  readonly sslMode: string;
+  readonly certificates: Certificates;
+}
+
+export interface Address extends Tls {
   readonly host: string;
   readonly port: number;
   readonly user: string;
   readonly password: string | undefined;
   readonly database: string;
-  readonly sslMode: string;
 }
 
 export const defaultPort = 5432;
 
-/** Throws if the URL has another form. */
-export function addressOfUrl(text: string, sslMode: string): Address {
+export const sslModes = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"] as const;
+
+/** Parameters such as `?user=app` override the other parts, as in libpq. Throws if the URL has another form. */
+export function addressOfUrl(text: string, defaults: Tls): Address {
   const url = URL.parse(text);
   if (url === null || !/^postgres(ql)?:$/.test(url.protocol)) {
     throw new Error("url is not like postgres://user:password@host:port/database");
   }
-  const decoded = (part: string): string => decodeURIComponent(part);
-  const user = decoded(url.username) || "postgres";
+  // libpq does not read + as a space.
+  const parameters = new URLSearchParams(url.search.replaceAll("+", "%2B"));
+  const part = (name: string, encoded = ""): string | undefined =>
+    parameters.get(name) || decodeURIComponent(encoded) || undefined;
+  const user = part("user", url.username) ?? "postgres";
+  const { ca, cert, key } = defaults.certificates;
   return {
-    host: decoded(url.hostname) || "localhost",
-    port: Number(url.port) || defaultPort,
+    host: part("host", url.hostname.replace(/^\[(.*)\]$/, "$1")) ?? "localhost",
+    port: Number(part("port", url.port)) || defaultPort,
     user,
-    password: url.password === "" ? undefined : decoded(url.password),
-    database: decoded(url.pathname.slice(1)) || user,
-    sslMode: url.searchParams.get("sslmode") ?? sslMode,
+    password: part("password", url.password),
+    database: part("dbname", url.pathname.slice(1)) ?? user,
+    sslMode: part("sslmode") ?? defaults.sslMode,
+    certificates: { ca: part("sslrootcert") ?? ca, cert: part("sslcert") ?? cert, key: part("sslkey") ?? key },
   };
+}
+
+/** Reads the files of the certificates. Rejects if the worker's connectors may not use their folder. */
+export async function withCertificates(
+  address: Address,
+  context: Pick<ConnectorContext<SettingDefinitions>, "allowedPath" | "files">,
+): Promise<Address> {
+  if (address.sslMode === "disable") return address;
+  const read = async (given: string | undefined): Promise<string | undefined> => {
+    if (given === undefined || given === "") return undefined;
+    if (given.includes("-----BEGIN")) return given;
+    return (await context.files.readWhole(await context.allowedPath(given))).toString();
+  };
+  const { ca, cert, key } = address.certificates;
+  const isSystem = ca === "system";
+  return {
+    ...address,
+    sslMode: isSystem ? "verify-full" : address.sslMode,
+    certificates: { ca: isSystem ? undefined : await read(ca), cert: await read(cert), key: await read(key) },
+  };
+}
+
+/** As in libpq, a given CA is always checked, and the host name only with `verify-full`. */
+function sslOf({ sslMode, certificates }: Tls): NonNullable<Options["ssl"]> {
+  if (sslMode === "disable") return false;
+  const { ca, cert } = certificates;
+  if (ca === undefined && cert === undefined) return sslMode as "prefer";
+  if (ca === undefined) return { ...certificates, rejectUnauthorized: sslMode.startsWith("verify") };
+  return sslMode === "verify-full" ? { ...certificates } : { ...certificates, checkServerIdentity: () => undefined };
 }
 
 /** The codecs of `values/` rely on these forms. */
@@ -43,18 +91,28 @@ const textForms = {
 const connectTimeoutSeconds = 10;
 
 export function connectionOptions(address: Address, applicationName: string): Options {
-  const { host, port, user, password, database, sslMode } = address;
+  const { host, port, user, password, database } = address;
   return {
     host,
     port,
     user,
     ...(password === undefined ? {} : { password }),
     database,
-    ssl: sslMode === "disable" ? false : (sslMode as "prefer"),
+    ssl: sslOf(address),
     connect_timeout: connectTimeoutSeconds,
     fetch_types: false,
     onnotice: false,
     max_lifetime: null,
     connection: { application_name: applicationName, ...textForms },
+  };
+}
+
+/** Snapshots and the creation of a slot take as long as they need, whatever the role's timeouts are. */
+export function sourceOptions(address: Address, applicationName: string): Options {
+  const options = connectionOptions(address, applicationName);
+  const timeouts = ["statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout"];
+  return {
+    ...options,
+    connection: { ...options.connection, ...Object.fromEntries(timeouts.map((name) => [name, "0"])) },
   };
 }

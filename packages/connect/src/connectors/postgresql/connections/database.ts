@@ -1,37 +1,78 @@
 /** SQL connections of one connector. */
-import type { ReservedSql, Sql } from "postgres";
-import { type Address, connectionOptions } from "./address.ts";
+import type { Sql } from "postgres";
+import { type Address, sourceOptions } from "./address.ts";
+import { CopyRows, type TextRow } from "./copy-rows.ts";
 
-/** One for short queries, one for a snapshot. */
+/** One for the stream's queries, one for statements that wait for other transactions. */
 const connectionsMax = 2;
+
+export interface BatchLimits {
+  readonly rowsMax: number;
+  readonly bytesMax: number;
+}
 
 export class Database {
   readonly #sql: Sql;
+  readonly #connection: Pick<Sql, "unsafe">;
 
-  private constructor(sql: Sql) {
+  private constructor(sql: Sql, connection: Pick<Sql, "unsafe">) {
     this.#sql = sql;
+    this.#connection = connection;
   }
 
   static async open(address: Address, applicationName: string): Promise<Database> {
-    const { default: postgres } = await import("postgres");
-    return new Database(postgres({ ...connectionOptions(address, applicationName), max: connectionsMax }));
+    const sql = await connect(address, applicationName);
+    return new Database(sql, sql);
+  }
+
+  /** All queries run in one transaction, which sees the state at the time of its first query. */
+  static async beginReading(address: Address, applicationName: string): Promise<Database> {
+    const sql = await connect(address, applicationName);
+    try {
+      const connection = await sql.reserve();
+      // PostgreSQL 17 has added this timeout, and older servers refuse its name when a session starts.
+      await connection.unsafe(
+        "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'",
+      );
+      await connection.unsafe("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+      return new Database(sql, connection);
+    } catch (error) {
+      await sql.end({ timeout: 0 });
+      throw error;
+    }
   }
 
   /** Numbers of 64 bits come as text. */
   async query<Row extends object>(text: string, parameters: readonly string[] = []): Promise<Row[]> {
-    return [...(await this.#sql.unsafe<Row[]>(text, [...parameters]))];
+    return [...(await this.#connection.unsafe<Row[]>(text, [...parameters]))];
   }
 
-  /** Begins a transaction that sees one state of the database. Its connection is returned by `close`. */
-  async beginReading(): Promise<ReadingTransaction> {
-    const connection = await this.#sql.reserve();
-    try {
-      await connection.unsafe("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-    } catch (error) {
-      connection.release();
-      throw error;
+  /** The values as PostgreSQL writes them. `lockTimeoutMs`: 0 waits without a limit. */
+  async textRows(text: string, parameters: readonly string[], lockTimeoutMs: number): Promise<TextRow[]> {
+    const rows = await this.#sql.begin(async (transaction) => {
+      await transaction.unsafe(`SET LOCAL lock_timeout = ${lockTimeoutMs}`);
+      return await transaction.unsafe(text, [...parameters]).raw();
+    });
+    return rows.map((row) => (row as (Buffer | null)[]).map((value) => value?.toString("utf8") ?? null));
+  }
+
+  /** The rows of a query. Unlike a cursor, COPY lets the reader stop after any row, however large the next ones are. */
+  async *copy(query: string, { rowsMax, bytesMax }: BatchLimits): AsyncGenerator<TextRow[]> {
+    const stream = await this.#connection.unsafe(`COPY (${query}) TO STDOUT`).readable();
+    const parser = new CopyRows();
+    let rows: TextRow[] = [];
+    let bytes = 0;
+    for await (const chunk of stream as unknown as AsyncIterable<Buffer>) {
+      for (const { row, sizeInBytes } of parser.take(chunk)) {
+        rows.push(row);
+        bytes += sizeInBytes;
+        if (rows.length < rowsMax && bytes < bytesMax) continue;
+        yield rows;
+        rows = [];
+        bytes = 0;
+      }
     }
-    return new ReadingTransaction(connection);
+    if (rows.length > 0) yield rows;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -39,30 +80,7 @@ export class Database {
   }
 }
 
-export class ReadingTransaction {
-  readonly #connection: ReservedSql;
-
-  constructor(connection: ReservedSql) {
-    this.#connection = connection;
-  }
-
-  async query<Row extends object>(text: string): Promise<Row[]> {
-    return [...(await this.#connection.unsafe<Row[]>(text))];
-  }
-
-  /** The values of each row as PostgreSQL writes them; null for NULL. */
-  async *rows(text: string, batchSize: number): AsyncGenerator<(string | null)[][]> {
-    const cursor = this.#connection.unsafe(text, [], { prepare: false, simple: false }).raw().cursor(batchSize);
-    for await (const rows of cursor) {
-      yield rows.map((row) => (row as (Buffer | null)[]).map((value) => value?.toString("utf8") ?? null));
-    }
-  }
-
-  async close(): Promise<void> {
-    try {
-      await this.#connection.unsafe("ROLLBACK");
-    } finally {
-      this.#connection.release();
-    }
-  }
+async function connect(address: Address, applicationName: string): Promise<Sql> {
+  const { default: postgres } = await import("postgres");
+  return postgres({ ...sourceOptions(address, applicationName), max: connectionsMax });
 }

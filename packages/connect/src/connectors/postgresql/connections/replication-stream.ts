@@ -7,9 +7,10 @@
  */
 import type { Clock, Timer } from "@samsa/env";
 import type { Sql } from "postgres";
+import { quotedName } from "../catalog/table-catalog.ts";
 import { lsnText } from "../lsn.ts";
 import { type LogicalMessage, postgresEpochUs, readLogicalMessage } from "../pgoutput.ts";
-import { type Address, connectionOptions } from "./address.ts";
+import { type Address, sourceOptions } from "./address.ts";
 
 const heldMessagesMax = 10_000;
 const heldBytesMax = 16 * 1024 * 1024;
@@ -79,7 +80,7 @@ export class ReplicationStream {
   /** Rejects if the slot does not exist or is in use. */
   static async open(address: Address, name: string, start: StreamStart, clock: Clock): Promise<ReplicationStream> {
     const { default: postgres } = await import("postgres");
-    const { connection, ...options } = connectionOptions(address, name);
+    const { connection, ...options } = sourceOptions(address, name);
     const sql = postgres({
       ...options,
       max: 1,
@@ -90,7 +91,7 @@ export class ReplicationStream {
       const stream = await sql
         .unsafe(
           `START_REPLICATION SLOT ${start.slot} LOGICAL ${lsnText(start.lsn)} ` +
-            `(proto_version '1', publication_names '"${start.publication.replaceAll('"', '""')}"')`,
+            `(proto_version '1', publication_names '${quotedName(start.publication).replaceAll("'", "''")}')`,
         )
         .writable();
       return new ReplicationStream(sql, stream as unknown as ByteStream, clock, start.lsn);

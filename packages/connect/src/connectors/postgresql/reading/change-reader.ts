@@ -1,24 +1,25 @@
 /**
  * Turns the messages of the replication stream into records, with the position behind them.
  *
- * Invariants: changes come once, in the order of their transactions; a batch has at most `batchSize` changes; the
+ * Invariants: changes come once, in the order of their transactions; a batch ends when `pending` is full; the
  * position never passes a change that is not in a batch before it, or part of a table's snapshot.
  */
 import type { SourceRecord } from "../../../connector/index.ts";
-import type { TableName } from "../catalog/table-catalog.ts";
+import { tableText } from "../catalog/table-catalog.ts";
 import type { Received } from "../connections/replication-stream.ts";
-import type { Change, LogicalMessage, Relation } from "../pgoutput.ts";
+import type { Change, LogicalMessage } from "../pgoutput.ts";
 import type { PartialTransaction, Position } from "../position.ts";
-import type { ChangeRecords } from "../records/change-records.ts";
-import type { LoadingTables } from "./loading-tables.ts";
+import type { Origin } from "../records/change-records.ts";
+import type { PendingChanges } from "./pending-changes.ts";
 import type { Shapes } from "./shapes.ts";
 
 export interface ChangeReaderOptions {
   readonly shapes: Shapes;
-  readonly records: ChangeRecords;
-  readonly loading: LoadingTables;
-  readonly batchSize: number;
-  isRead(table: TableName): boolean;
+  readonly pending: PendingChanges;
+  readonly writesTruncates: boolean;
+  unfinished(): readonly string[];
+  untilVisible(transactionId: number): Promise<void>;
+  warn(text: string): void;
 }
 
 interface Transaction {
@@ -38,8 +39,8 @@ export interface ChangeBatch {
 
 export class ChangeReader {
   readonly #options: ChangeReaderOptions;
-  readonly #relations = new Map<number, Relation>();
   #lsn: bigint;
+  #yielded: Omit<Position, "unfinished">;
   /** What was written of the next transaction before the start. Undefined once its first new change has come. */
   #resumed: PartialTransaction | undefined;
   #changesAtResumedLsn = 0;
@@ -48,61 +49,58 @@ export class ChangeReader {
 
   constructor(position: Position, options: ChangeReaderOptions) {
     this.#lsn = position.lsn;
+    this.#yielded = position;
     this.#resumed = position.partial;
     this.#options = options;
   }
 
   async *read(received: readonly Received[]): AsyncGenerator<ChangeBatch> {
-    let records: SourceRecord[] = [];
+    const { pending, shapes, untilVisible } = this.#options;
     for (const { message, lsn } of received) {
       if (message === undefined) {
         if (this.#transaction === undefined) this.#passed(lsn);
         continue;
       }
-      if (message.type === "relation") await this.#announce(message.relation);
-      else records.push(...this.#take(message, lsn));
-      if (records.length >= this.#options.batchSize) {
-        yield this.#batch(records);
-        records = [];
-      }
+      if (message.type === "relation") {
+        if (this.#transaction !== undefined) await untilVisible(this.#transaction.transactionId);
+        await shapes.announce(message.relation);
+      } else this.#take(message, lsn);
+      if (pending.isFull) yield await this.#batch();
     }
-    yield this.#batch(records);
+    yield await this.#batch();
   }
 
+  /** The position behind the last batch. */
   get position(): Position {
-    const { loading } = this.#options;
+    return { ...this.#yielded, unfinished: this.#options.unfinished() };
+  }
+
+  async #batch(): Promise<ChangeBatch> {
+    const records = await this.#options.pending.take();
     const { commitLsn, changes } = this.#transaction ?? {};
     const isPartial = this.#resumed === undefined && commitLsn !== undefined && changes !== undefined;
-    const partial = isPartial ? { commitLsn, changes } : this.#resumed;
-    return { lsn: this.#lsn, partial, unfinished: loading.unfinished };
-  }
-
-  #batch(records: readonly SourceRecord[]): ChangeBatch {
+    this.#yielded = { lsn: this.#lsn, partial: isPartial ? { commitLsn, changes } : this.#resumed };
     return { records, position: this.position, newestChangeMs: this.#newestChangeMs };
   }
 
-  async #announce(relation: Relation): Promise<void> {
-    const { shapes, isRead } = this.#options;
-    this.#relations.set(relation.id, relation);
-    if (isRead(relation)) await shapes.announce(relation);
-    else shapes.forget(relation.id);
-  }
-
-  #take(message: Exclude<LogicalMessage, { type: "relation" }>, lsn: bigint): SourceRecord[] {
+  #take(message: Exclude<LogicalMessage, { type: "relation" }>, lsn: bigint): void {
     switch (message.type) {
       case "begin":
         this.#transaction = { ...message, changes: 0 };
-        return [];
+        return;
       case "commit":
         this.#newestChangeMs = this.#transaction && Number(this.#transaction.committedUs / 1000n);
         this.#transaction = undefined;
         if (this.#resumed !== undefined && isBefore(this.#resumed, message.endLsn)) this.#resumed = undefined;
         this.#passed(message.endLsn);
-        return [];
+        return;
+      case "truncate":
+        for (const relationId of message.relationIds) this.#truncate(relationId, lsn);
+        return;
       case "other":
-        return [];
+        return;
       default:
-        return this.#change(message, lsn);
+        this.#change(message, lsn);
     }
   }
 
@@ -110,24 +108,41 @@ export class ChangeReader {
     if (lsn > this.#lsn) this.#lsn = lsn;
   }
 
-  #change(change: Change, lsn: bigint): SourceRecord[] {
-    const transaction = this.#transaction;
-    if (transaction === undefined) throw new Error("PostgreSQL sent a change outside of a transaction");
-    transaction.changes++;
-    const relation = this.#relations.get(change.relationId);
-    const shape = this.#options.shapes.ofRelation(change.relationId);
-    if (this.#isResumed(transaction, lsn) || relation === undefined || shape === undefined) return [];
-    const { loading, records } = this.#options;
-    const { committedUs, transactionId } = transaction;
-    if (loading.has(shape) && !loading.note(shape, change, transactionId)) return [];
+  #current(): Transaction {
+    if (this.#transaction === undefined) throw new Error("PostgreSQL sent a change outside of a transaction");
+    return this.#transaction;
+  }
+
+  #origin({ committedUs, transactionId }: Transaction, lsn: bigint): Origin {
     const lastCommitLsn = this.#lsn === 0n ? undefined : this.#lsn;
-    return records.ofChange(shape, relation, change, {
-      snapshot: "false",
-      committedUs,
-      transactionId,
-      lsn,
-      lastCommitLsn,
-    });
+    return { snapshot: "false", committedUs, transactionId, lsn, lastCommitLsn };
+  }
+
+  #change(change: Change, lsn: bigint): void {
+    const transaction = this.#current();
+    transaction.changes++;
+    const shape = this.#options.shapes.ofRelation(change.relationId);
+    if (this.#isResumed(transaction, lsn) || shape === undefined) return;
+    this.#options.pending.add(shape, change, this.#origin(transaction, lsn));
+  }
+
+  /** Positions do not count it. It is written again unless a later change was written, which does no harm. */
+  #truncate(relationId: number, lsn: bigint): void {
+    const { shapes, pending, writesTruncates, warn } = this.#options;
+    const transaction = this.#current();
+    const shape = shapes.ofRelation(relationId);
+    const resumed = this.#resumed;
+    const isWritten =
+      resumed !== undefined &&
+      ("commitLsn" in resumed
+        ? resumed.commitLsn === transaction.commitLsn && transaction.changes < resumed.changes
+        : lsn < resumed.lsn);
+    if (shape === undefined || isWritten) return;
+    const name = tableText(shape);
+    if (!writesTruncates)
+      warn(`${name} was truncated, and sinks keep its rows. skipped.operations=none writes a record.`);
+    else if (shape.tableId !== relationId) warn(`A partition of ${name} was truncated, and sinks keep its rows.`);
+    else pending.add(shape, { type: "truncate" }, this.#origin(transaction, lsn));
   }
 
   /** Whether the change was written before the start. */

@@ -1,110 +1,221 @@
 /**
  * The tables whose rows are being read, and what happens to their changes meanwhile.
  *
- * 1. Before the snapshot, changes of a new table are left out: the snapshot must contain their transactions.
+ * 1. Changes that the snapshot contains are left out. If the topic may have rows of the table already, and these have a
+ *    key, the changes are written, because the snapshot does not show deletions.
  * 2. The snapshot's rows are written when the stream has passed the snapshot's position, so no older change follows them.
- * 3. Changes behind the snapshot are written at once, and outdated rows are passed over (changed-rows.ts).
- *
- * A snapshot that was interrupted begins again. Rows of the first one may have been deleted since, so all changes are
- * written then, also those that the new snapshot contains.
+ * 3. Later changes of rows with a key are written at once, and the snapshot skips these rows.
+ * 4. Later changes of rows without a key are held until the table's rows are written. A truncate record precedes each
+ *    snapshot after the first, so a restart may forget them.
  */
+import type { SourceRecord } from "../../../connector/index.ts";
+import { valueBytes } from "../../../connector/value-bytes.ts";
 import { type TableName, tableText } from "../catalog/table-catalog.ts";
 import type { Change, Tuple } from "../pgoutput.ts";
 import type { TableShape } from "../records/table-shape.ts";
 import { SnapshotVisibility } from "../snapshot-visibility.ts";
-import { ChangedRows } from "./changed-rows.ts";
 
-/** With more changed rows or transactions than this to remember, the stream waits until the rows are read. */
-const rememberedMax = 1_000_000;
+/** With more to remember than this, the stream waits until the rows are read. */
+const rememberedBytesMax = 64 * 1024 * 1024;
+/** What an entry of a set takes beside its content. */
+const entryBytes = 48;
+const earlierMax = 100_000;
+
+export interface TableHistory {
+  /** Changes of the table may have been written. */
+  readonly isStreamed: boolean;
+  /** Rows of the table may have been written. */
+  readonly hasRows: boolean;
+}
+
+/** A table in the snapshot that is being prepared or read. */
+interface Attempt {
+  readonly changedKeys: Set<string>;
+  readonly held: SourceRecord[];
+  readonly heldTransactions: Set<number>;
+  bytes: number;
+  isTruncated: boolean;
+  /** The table needs another snapshot after this one. */
+  isOutdated: boolean;
+}
+
+interface Loading {
+  history: TableHistory;
+  attempt: Attempt | undefined;
+  /** Transactions that were left out, and that the table's next snapshot must contain. */
+  readonly earlier: Set<number>;
+}
+
+export interface TableChange {
+  readonly shape: TableShape;
+  readonly change: Change | { readonly type: "truncate" };
+  readonly transactionId: number;
+}
 
 export class LoadingTables {
-  /** Of all tables whose rows are not written completely, "schema.table". */
-  readonly #unfinished: Set<string>;
-  /** Those that an earlier run of the connector had begun. */
-  readonly #resumed: ReadonlySet<string>;
-  /** Transactions that changed an unfinished table before there was a snapshot. */
-  #earlier = new Set<number>();
+  /** All tables whose rows are not written completely, by "schema.table". */
+  readonly #tables = new Map<string, Loading>();
   #snapshot: SnapshotVisibility | undefined;
-  readonly #changed = new Map<string, ChangedRows>();
+  #isReading = false;
   #progress: (() => void)[] = [];
 
-  constructor(unfinished: readonly string[], { isResumed }: { readonly isResumed: boolean }) {
-    this.#unfinished = new Set(unfinished);
-    this.#resumed = new Set(isResumed ? unfinished : []);
+  /** `unfinished`: the tables that an earlier run of the connector may have begun. */
+  constructor(unfinished: readonly string[]) {
+    const history = { isStreamed: true, hasRows: true };
+    for (const name of unfinished) this.#tables.set(name, { history, attempt: undefined, earlier: new Set() });
   }
 
   get unfinished(): readonly string[] {
-    return [...this.#unfinished];
+    return [...this.#tables.keys()];
   }
 
   has(table: TableName): boolean {
-    return this.#unfinished.size > 0 && this.#unfinished.has(tableText(table));
+    return this.#tables.size > 0 && this.#tables.has(tableText(table));
   }
 
-  expect(table: TableName): void {
-    this.#unfinished.add(tableText(table));
+  hasRows(table: TableName): boolean {
+    return this.#tables.get(tableText(table))?.history.hasRows === true;
   }
 
-  /** The table's rows are written, or it was dropped. */
-  finish(table: string): void {
-    this.#unfinished.delete(table);
-    this.#changed.delete(table);
+  expect(table: TableName, history: TableHistory): void {
+    const known = this.#tables.get(tableText(table));
+    if (known === undefined) this.#tables.set(tableText(table), { history, attempt: undefined, earlier: new Set() });
+    else if (known.attempt !== undefined) known.attempt.isOutdated = true;
+  }
+
+  /** The table is gone, or cannot be read. */
+  forget(name: string): void {
+    this.#tables.delete(name);
     this.#wake();
+  }
+
+  /** These tables are in the next snapshot. */
+  claim(tables: readonly TableName[]): void {
+    for (const table of tables) {
+      const loading = this.#tables.get(tableText(table));
+      if (loading === undefined) continue;
+      loading.attempt = {
+        changedKeys: new Set(),
+        held: [],
+        heldTransactions: new Set(),
+        bytes: 0,
+        isTruncated: false,
+        isOutdated: false,
+      };
+    }
   }
 
   /** Returns false if a transaction that was left out is missing in the snapshot. Another one is needed then. */
   begin(snapshot: string): boolean {
     const visibility = new SnapshotVisibility(snapshot);
-    for (const id of this.#earlier) if (!visibility.contains(id)) return false;
-    this.#earlier = new Set();
+    const claimed = [...this.#tables.values()].filter(({ attempt }) => attempt !== undefined);
+    if (!claimed.every(({ earlier }) => [...earlier].every((id) => visibility.contains(id)))) return false;
+    for (const { earlier } of claimed) earlier.clear();
     this.#snapshot = visibility;
-    this.#wake();
     return true;
   }
 
+  /** The stream has passed the snapshot's position, so it may wait for the rows. */
+  beginRows(): void {
+    this.#isReading = true;
+  }
+
+  /** The table's rows are written. Returns the changes that follow them. */
+  finish(name: string): readonly SourceRecord[] {
+    const loading = this.#tables.get(name);
+    if (loading?.attempt === undefined) return [];
+    const { held, isOutdated } = loading.attempt;
+    if (!isOutdated) {
+      this.forget(name);
+      return held;
+    }
+    this.#release(loading, { isStreamed: true, hasRows: true });
+    return [];
+  }
+
+  /** Tables that the snapshot has not read wait for the next one. */
   end(): void {
+    for (const loading of this.#tables.values()) {
+      if (loading.attempt !== undefined) this.#release(loading, { ...loading.history, isStreamed: true });
+    }
     this.#snapshot = undefined;
-    this.#changed.clear();
+    this.#isReading = false;
     this.#wake();
   }
 
-  /** Returns whether the change of an unfinished table has to be written. */
-  note(shape: TableShape, change: Change, transactionId: number): boolean {
-    const name = tableText(shape);
-    const isResumed = this.#resumed.has(name);
-    if (this.#snapshot === undefined) {
-      this.#earlier.add(transactionId);
-      return isResumed;
-    }
-    if (this.#snapshot.contains(transactionId)) return isResumed;
-    // Without a key nobody could tell which row is outdated: its old state comes behind the change.
-    if (shape.columns.some(({ isPrimaryKey }) => isPrimaryKey)) {
-      const changed = this.#changed.get(name) ?? new ChangedRows();
-      this.#changed.set(name, changed);
-      changed.note(shape, change);
-    }
-    return true;
+  #release(loading: Loading, history: TableHistory): void {
+    for (const id of loading.attempt?.heldTransactions ?? []) loading.earlier.add(id);
+    loading.attempt = undefined;
+    loading.history = history;
+    this.#wake();
   }
 
-  reconcile(shape: TableShape, tuple: Tuple): Tuple | undefined {
-    const changed = this.#changed.get(tableText(shape));
-    return changed === undefined ? tuple : changed.reconcile(shape, tuple);
+  /** Returns those of a change's records that are written now. */
+  admit({ shape, change, transactionId }: TableChange, records: readonly SourceRecord[]): readonly SourceRecord[] {
+    const loading = this.#tables.size === 0 ? undefined : this.#tables.get(tableText(shape));
+    if (loading === undefined) return records;
+    const { attempt, history } = loading;
+    const hasKey = shape.keySchema !== undefined;
+    const contained = hasKey && history.isStreamed ? records : [];
+    if (attempt === undefined || this.#snapshot === undefined) {
+      // A transaction is invisible only for a moment after its commit, so the newest ones are enough.
+      if (loading.earlier.size >= earlierMax) loading.earlier.delete(loading.earlier.values().next().value ?? 0);
+      loading.earlier.add(transactionId);
+      return contained;
+    }
+    if (this.#snapshot.contains(transactionId)) return contained;
+    if (!hasKey) {
+      attempt.held.push(...records);
+      attempt.heldTransactions.add(transactionId);
+      for (const { value } of records) attempt.bytes += valueBytes(value.value);
+      return [];
+    }
+    // An operation that is skipped must not hide the row.
+    if (records.length > 0) noteChange(attempt, shape, change);
+    return records;
+  }
+
+  /** Whether a newer state of the snapshot's row is written already. */
+  isOutdated(shape: TableShape, tuple: Tuple): boolean {
+    const attempt = this.#tables.get(tableText(shape))?.attempt;
+    if (attempt === undefined || attempt.isTruncated) return true;
+    return attempt.changedKeys.size > 0 && attempt.changedKeys.has(identityOf(shape, tuple));
   }
 
   /** Resolves when there is room to remember more changes. */
   async room(): Promise<void> {
-    while (this.#remembered >= rememberedMax) await new Promise<void>((resolve) => this.#progress.push(resolve));
+    while (this.#isReading && this.#rememberedBytes >= rememberedBytesMax) {
+      await new Promise<void>((resolve) => this.#progress.push(resolve));
+    }
   }
 
-  get #remembered(): number {
-    let count = this.#earlier.size;
-    for (const { size } of this.#changed.values()) count += size;
-    return count;
+  get #rememberedBytes(): number {
+    let bytes = 0;
+    for (const { attempt } of this.#tables.values()) bytes += attempt?.bytes ?? 0;
+    return bytes;
   }
 
   #wake(): void {
-    const waiting = this.#progress;
-    this.#progress = [];
-    for (const resolve of waiting) resolve();
+    for (const resolve of this.#progress.splice(0)) resolve();
   }
+}
+
+function noteChange(attempt: Attempt, shape: TableShape, change: TableChange["change"]): void {
+  if (change.type === "truncate") attempt.isTruncated = true;
+  const tuples = ["before" in change ? change.before : undefined, "after" in change ? change.after : undefined];
+  for (const tuple of tuples) {
+    if (tuple === undefined) continue;
+    const key = identityOf(shape, tuple);
+    if (!attempt.changedKeys.has(key)) attempt.bytes += entryBytes + key.length;
+    attempt.changedKeys.add(key);
+  }
+}
+
+/** A table with `message.key.columns` may have no unique columns. Its changes have whole rows then. */
+function identityOf({ identity, columns }: TableShape, tuple: Tuple): string {
+  if (identity.length > 0) return JSON.stringify(identity.map((index) => tuple[index]));
+  const values = columns.flatMap(({ name, current }, index) =>
+    current?.isGenerated ? [] : [`${name}=${tuple[index]}`],
+  );
+  return JSON.stringify(values.toSorted());
 }

@@ -1,22 +1,33 @@
 /** Reads the rows that tables have at one moment. */
-import { listColumns, quotedName, quotedTable, type TableState, tableText } from "../catalog/table-catalog.ts";
-import type { Database, ReadingTransaction } from "../connections/database.ts";
+import { findRoot, listColumns, quotedName, quotedTable, tableText } from "../catalog/table-catalog.ts";
+import type { Database } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
 import type { Tuple } from "../pgoutput.ts";
 import type { Origin } from "../records/change-records.ts";
 import type { TableShape } from "../records/table-shape.ts";
+import { rowFilter } from "../replication/publication.ts";
 import type { Shapes } from "./shapes.ts";
+import type { SurveyedTable } from "./table-survey.ts";
 
-export interface SnapshotRow {
-  readonly shape: TableShape;
-  readonly tuple: Tuple;
-  readonly origin: Origin;
-}
+const batchBytesMax = 4 * 1024 * 1024;
+/** PostgreSQL's errors for a table or schema that does not exist. */
+const goneCodes: ReadonlySet<unknown> = new Set(["42P01", "3F000"]);
 
-export interface SnapshotRows {
-  readonly rows: readonly SnapshotRow[];
-  /** The tables whose last row is among these, or came before. */
-  readonly ended: readonly string[];
+/** In the order in which they are written. */
+export type SnapshotEntry =
+  | { readonly type: "truncate"; readonly shape: TableShape; readonly origin: Origin }
+  | { readonly type: "row"; readonly shape: TableShape; readonly tuple: Tuple; readonly origin: Origin }
+  | { readonly type: "end"; readonly table: string };
+
+type Row = Extract<SnapshotEntry, { type: "row" }>;
+
+export interface SnapshotReading {
+  /** Sees the current state of the database. */
+  readonly database: Database;
+  readonly shapes: Shapes;
+  readonly rowsMax: number;
+  /** Whether the topic may have rows of an earlier snapshot. */
+  hasRows(shape: TableShape): Promise<boolean>;
 }
 
 export class TableSnapshot {
@@ -24,10 +35,10 @@ export class TableSnapshot {
   readonly visible: string;
   /** Transactions that commit behind this position are not contained. */
   readonly untilLsn: bigint;
-  readonly #transaction: ReadingTransaction;
+  readonly #transaction: Database;
   readonly #origin: Omit<Origin, "snapshot">;
 
-  private constructor(transaction: ReadingTransaction, moment: { visible: string; untilLsn: bigint; us: bigint }) {
+  private constructor(transaction: Database, moment: { visible: string; untilLsn: bigint; us: bigint }) {
     const { visible, untilLsn, us: committedUs } = moment;
     this.#transaction = transaction;
     this.visible = visible;
@@ -36,76 +47,97 @@ export class TableSnapshot {
     this.#origin = { committedUs, transactionId, lsn: untilLsn, lastCommitLsn: undefined };
   }
 
-  static async begin(database: Database): Promise<TableSnapshot> {
-    const transaction = await database.beginReading();
-    try {
-      // The first statement decides what the transaction sees; the position is read after that.
-      const [moment] = await transaction.query<{ visible: string; lsn: string; us: string }>(
-        `SELECT s::text AS visible, pg_current_wal_insert_lsn()::text AS lsn,
-                (extract(epoch FROM clock_timestamp()) * 1000000)::int8::text AS us
-           FROM pg_current_snapshot() s`,
-      );
-      if (moment === undefined) throw new Error("PostgreSQL did not describe its snapshot");
-      const { visible, lsn, us } = moment;
-      return new TableSnapshot(transaction, { visible, untilLsn: parseLsn(lsn), us: BigInt(us) });
-    } catch (error) {
-      await transaction.close();
-      throw error;
-    }
+  /** `transaction`: one that has not run a query yet. */
+  static async begin(transaction: Database): Promise<TableSnapshot> {
+    // The first statement decides what the transaction sees; the position is read after that.
+    const [moment] = await transaction.query<{ visible: string; lsn: string; us: string }>(
+      `SELECT s::text AS visible, pg_current_wal_insert_lsn()::text AS lsn,
+              (extract(epoch FROM clock_timestamp()) * 1000000)::int8::text AS us
+         FROM pg_current_snapshot() s`,
+    );
+    if (moment === undefined) throw new Error("PostgreSQL did not describe its snapshot");
+    const { visible, lsn, us } = moment;
+    return new TableSnapshot(transaction, { visible, untilLsn: parseLsn(lsn), us: BigInt(us) });
   }
 
-  /** One row is held back until it is known whether it is the last one, since Debezium marks it. */
-  async *read(tables: readonly TableState[], reading: SnapshotReading): AsyncGenerator<SnapshotRows> {
-    let held: SnapshotRow | undefined;
+  /**
+   * A table that was altered since the snapshot's start gets no entry. One row is held back until it is known whether it
+   * is the last one, since Debezium marks it.
+   */
+  async *read(tables: readonly SurveyedTable[], reading: SnapshotReading): AsyncGenerator<readonly SnapshotEntry[]> {
+    let held: Row | undefined;
+    let behindHeld: SnapshotEntry[] = [];
     let isFirst = true;
-    let ended: string[] = [];
-    const release = (mark: Origin["snapshot"]): SnapshotRow[] => {
-      if (held === undefined) return [];
+    const release = (mark: Origin["snapshot"]): SnapshotEntry[] => {
+      const others = behindHeld;
+      behindHeld = [];
+      if (held === undefined) return others;
       const snapshot = mark !== "last" && isFirst ? "first" : mark;
       isFirst = false;
-      return [{ ...held, origin: { ...held.origin, snapshot } }];
+      return [{ ...held, origin: { ...held.origin, snapshot } }, ...others];
     };
+    await this.#transaction.query("SAVEPOINT unlocked");
     for (const table of tables) {
-      let isFirstOfTable = true;
-      for await (const { shape, tuples } of this.#rowsOf(table, reading)) {
-        const rows: SnapshotRow[] = [];
-        for (const tuple of tuples) {
-          rows.push(...release(isFirstOfTable ? "last_in_data_collection" : (held?.origin.snapshot ?? "true")));
-          held = {
-            shape,
-            tuple,
-            origin: { ...this.#origin, snapshot: isFirstOfTable ? "first_in_data_collection" : "true" },
-          };
-          isFirstOfTable = false;
+      const shape = await this.#lock(table, reading);
+      if (shape !== undefined) {
+        if (shape.keySchema === undefined && (await reading.hasRows(shape))) {
+          behindHeld.push({ type: "truncate", shape, origin: { ...this.#origin, snapshot: "true" } });
         }
-        yield { rows, ended };
-        ended = [];
+        let isFirstOfTable = true;
+        for await (const tuples of await this.#rowsOf(table, shape, reading.rowsMax)) {
+          const entries: SnapshotEntry[] = [];
+          for (const tuple of tuples) {
+            for (const entry of release(isFirstOfTable ? "last_in_data_collection" : (held?.origin.snapshot ?? "true")))
+              entries.push(entry);
+            const snapshot = isFirstOfTable ? "first_in_data_collection" : "true";
+            held = { type: "row", shape, tuple, origin: { ...this.#origin, snapshot } };
+            isFirstOfTable = false;
+          }
+          yield entries;
+        }
+        behindHeld.push({ type: "end", table: tableText(table) });
       }
-      ended.push(tableText(table));
+      // Releases the lock, so that the table can be altered while the others are read.
+      await this.#transaction.query("ROLLBACK TO SAVEPOINT unlocked");
     }
-    yield { rows: release("last"), ended };
+    yield release("last");
   }
 
-  async *#rowsOf(
-    table: TableState,
-    { database, shapes, batchSize }: SnapshotReading,
-  ): AsyncGenerator<{ shape: TableShape; tuples: readonly Tuple[] }> {
-    const shape = await shapes.ofCatalog(table, await listColumns(database, table));
-    const columns = shape.columns.map(({ name }) => quotedName(name)).join(", ");
-    // Tables that inherit from this one are read by themselves.
-    const from = `${table.isPartitioned ? "" : "ONLY "}${quotedTable(table)}`;
-    for await (const tuples of this.#transaction.rows(`SELECT ${columns} FROM ${from}`, batchSize)) {
-      yield { shape, tuples };
+  /** Returns undefined if the table was altered. A table that was rewritten looks empty to an older snapshot. */
+  async #lock(table: SurveyedTable, { database, shapes }: SnapshotReading): Promise<TableShape | undefined> {
+    try {
+      await this.#transaction.query(`LOCK ${fromOf(table)} IN ACCESS SHARE MODE`);
+    } catch (error) {
+      if (goneCodes.has((error as { readonly code?: unknown }).code)) return undefined;
+      throw error;
     }
+    const [then, now] = await Promise.all([definitionOf(this.#transaction, table), definitionOf(database, table)]);
+    if (then !== now) return undefined;
+    const current = await findRoot(database, table.id);
+    if (current?.id !== table.id || tableText(current) !== tableText(table) || current.hidesRows) return undefined;
+    return shapes.ofCatalog(table, await listColumns(database, [table.id]));
   }
 
-  close(): Promise<void> {
-    return this.#transaction.close();
+  async #rowsOf(table: SurveyedTable, shape: TableShape, rowsMax: number): Promise<AsyncIterable<readonly Tuple[]>> {
+    const isNeeded = (index: number): boolean => shape.identity.length === 0 || shape.identity.includes(index);
+    const columns = shape.columns.map(({ name, codec }, index) =>
+      codec || isNeeded(index) ? quotedName(name) : "NULL",
+    );
+    const filter = await rowFilter(this.#transaction, table, table.published);
+    const query = `SELECT ${columns.join(", ")} FROM ${fromOf(table)} WHERE ${filter}`;
+    return this.#transaction.copy(query, { rowsMax, bytesMax: batchBytesMax });
   }
 }
 
-export interface SnapshotReading {
-  readonly database: Database;
-  readonly shapes: Shapes;
-  readonly batchSize: number;
+/** Tables that inherit from this one are read by themselves. */
+const fromOf = (table: SurveyedTable): string => `${table.isPartitioned ? "" : "ONLY "}${quotedTable(table)}`;
+
+/** The files and columns of a table and its partitions, as the connection's snapshot sees them. */
+async function definitionOf(database: Database, { id }: SurveyedTable): Promise<string> {
+  const files = await database.query(
+    `WITH RECURSIVE tree (id) AS (SELECT $1::text::oid UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = id)
+     SELECT relname, relnamespace, relfilenode FROM pg_class JOIN tree ON oid = id ORDER BY oid`,
+    [String(id)],
+  );
+  return JSON.stringify([files, await listColumns(database, [id])]);
 }

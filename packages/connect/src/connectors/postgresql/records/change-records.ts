@@ -1,7 +1,9 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
 import type { SourceRecord } from "../../../connector/index.ts";
 import type { snapshotMarks } from "../../debezium/envelope-schema.ts";
-import type { Change, Relation, Tuple } from "../pgoutput.ts";
+import { tableText } from "../catalog/table-catalog.ts";
+import type { Change, Tuple } from "../pgoutput.ts";
+import { unsentKey } from "../table-problems.ts";
 import { exactInteger } from "../values/codec.ts";
 import type { ShapedColumn, TableShape } from "./table-shape.ts";
 
@@ -13,6 +15,8 @@ export interface RecordSettings {
   readonly hasTombstones: boolean;
   /** Stands for large values that PostgreSQL leaves out, since the statement did not change them. */
   readonly placeholder: string;
+  /** Called with "schema.table.column" when its schema has no form for a value, such as NaN for a decimal. */
+  onNulled(column: string): void;
 }
 
 export interface Origin {
@@ -26,7 +30,7 @@ export interface Origin {
 }
 
 type Row = Record<string, unknown>;
-type Operation = "r" | "c" | "u" | "d";
+type Operation = "r" | "c" | "u" | "d" | "t";
 
 export class ChangeRecords {
   readonly #settings: RecordSettings;
@@ -41,23 +45,27 @@ export class ChangeRecords {
     return this.#record(shape, "r", { before: null, after: this.#row(shape, tuple) }, origin);
   }
 
+  /** Sinks delete all rows that the topic had before. */
+  ofTruncate(shape: TableShape, origin: Origin): SourceRecord {
+    return { ...this.#record(shape, "t", { before: null, after: null }, origin), key: undefined };
+  }
+
   /** One record, or three for an update that changes the key: the old key is deleted, the new one created. */
-  ofChange(shape: TableShape, relation: Relation, change: Change, origin: Origin): SourceRecord[] {
-    switch (change.type) {
-      case "insert":
-        return [this.#record(shape, "c", { before: null, after: this.#row(shape, change.after) }, origin)];
-      case "delete":
-        return this.#deletion(shape, this.#oldRow(shape, relation, change.before), origin);
-      case "update": {
-        const old = relation.isIdentityFull ? change.before : undefined;
-        const after = this.#row(shape, old === undefined ? change.after : withOldValues(change.after, old));
-        const before = change.before === undefined ? null : this.#oldRow(shape, relation, change.before);
-        if (before !== null && change.before !== undefined && isKeyChanged(shape, change.before, change.after)) {
-          return this.#keyChange(shape, before, after, origin);
-        }
-        return [this.#record(shape, "u", { before: relation.isIdentityFull ? before : null, after }, origin)];
-      }
+  ofChange(shape: TableShape, change: Change, origin: Origin): SourceRecord[] {
+    if (change.type === "insert") {
+      return [this.#record(shape, "c", { before: null, after: this.#row(shape, change.after) }, origin)];
     }
+    const before = change.before === undefined ? null : this.#oldRow(shape, change.before);
+    const after = change.type === "update" ? this.#row(shape, change.after) : null;
+    const losesKey = after === null || isKeyChanged(shape, change);
+    // An update could have changed the primary key unnoticed. A key that the user has chosen need not be unique.
+    if ((losesKey || !shape.hasCustomKey) && shape.columns.some(({ isKey, isInOldRow }) => isKey && !isInOldRow)) {
+      const record = this.#record(shape, after === null ? "d" : "u", { before, after }, origin);
+      return [{ ...record, key: undefined, refused: unsentKey(shape) }];
+    }
+    if (before !== null && after === null) return this.#deletion(shape, before, origin);
+    if (before !== null && after !== null && losesKey) return this.#keyChange(shape, before, after, origin);
+    return [this.#record(shape, "u", { before: shape.isOldRowWhole ? before : null, after }, origin)];
   }
 
   #deletion(shape: TableShape, before: Row, origin: Origin): SourceRecord[] {
@@ -96,10 +104,12 @@ export class ChangeRecords {
       ts_us: nowMs * 1000,
       ts_ns: BigInt(nowMs) * 1_000_000n,
     };
+    const isValid = !lacksRequired(shape, after) && !(shape.isOldRowWhole && lacksRequired(shape, before));
     return {
       topic: shape.topic,
+      isOrdered: true,
       key: shape.keySchema && keyOf(shape, after ?? before ?? {}),
-      value: { schema: shape.envelope, value },
+      value: { schema: isValid ? shape.envelope : shape.nullableEnvelope, value },
     };
   }
 
@@ -130,26 +140,33 @@ export class ChangeRecords {
     const row: Row = {};
     for (const [index, column] of shape.columns.entries()) {
       if (column.codec === undefined) continue;
-      setField(row, column.name, this.#value(column, tuple[index]));
+      setField(row, column.name, this.#value(shape, column, tuple[index]));
     }
     return row;
   }
 
   /** With REPLICA IDENTITY FULL the whole row is there; otherwise only the columns that identify it. */
-  #oldRow(shape: TableShape, relation: Relation, tuple: Tuple): Row {
-    if (relation.isIdentityFull) return this.#row(shape, tuple);
+  #oldRow(shape: TableShape, tuple: Tuple): Row {
     const row: Row = {};
     for (const [index, column] of shape.columns.entries()) {
       if (column.codec === undefined) continue;
-      const isSent = relation.columns[index]?.isKey === true;
-      setField(row, column.name, isSent ? this.#value(column, tuple[index]) : column.valueWhenUnknown);
+      setField(
+        row,
+        column.name,
+        column.isInOldRow ? this.#value(shape, column, tuple[index]) : column.valueWhenUnknown,
+      );
     }
     return row;
   }
 
-  #value({ codec }: ShapedColumn, text: string | null | undefined): unknown {
+  #value(shape: TableShape, { name, codec, isReselected }: ShapedColumn, text: string | null | undefined): unknown {
+    // The row is gone, so a later change deletes it.
+    if (text === undefined && isReselected) return null;
     if (text === undefined) return codec && this.#placeholderOf(codec.schema);
-    return text === null ? null : codec?.read(text);
+    if (text === null) return null;
+    const value = codec?.read(text);
+    if (value === null) this.#settings.onNulled(`${tableText(shape)}.${name}`);
+    return value;
   }
 
   #placeholderOf(schema: TableShape["envelope"]): unknown {
@@ -163,13 +180,15 @@ export class ChangeRecords {
   }
 }
 
-/** With REPLICA IDENTITY FULL the old row has the large values that the new one leaves out. */
-const withOldValues = (after: Tuple, before: Tuple): Tuple =>
-  after.includes(undefined) ? after.map((value, index) => (value === undefined ? before[index] : value)) : after;
+const lacksRequired = ({ columns }: TableShape, row: Row | null): boolean =>
+  row !== null && columns.some(({ name, isRequired }) => isRequired && row[name] === null);
 
-function isKeyChanged(shape: TableShape, before: Tuple, after: Tuple): boolean {
-  return shape.columns.some(
-    ({ isKey }, index) => isKey && after[index] !== undefined && before[index] !== after[index],
+export function isKeyChanged({ columns }: TableShape, change: Change): boolean {
+  if (change.type !== "update" || change.before === undefined) return false;
+  const { before, after } = change;
+  return columns.some(
+    ({ isKey, isInOldRow }, index) =>
+      isKey && isInOldRow && after[index] !== undefined && before[index] !== after[index],
   );
 }
 

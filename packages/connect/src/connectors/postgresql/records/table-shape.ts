@@ -1,10 +1,18 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
 import type { Schema, SchemaField } from "../../../connector/index.ts";
-import { envelopeSchema, field, keySchema, sourceField, topicName } from "../../debezium/envelope-schema.ts";
-import type { CatalogColumn, TableName } from "../catalog/table-catalog.ts";
+import {
+  columnTypesText,
+  envelopeSchema,
+  field,
+  keySchema,
+  sourceField,
+  topicName,
+} from "../../debezium/envelope-schema.ts";
+import { type TableName, tableText } from "../catalog/table-catalog.ts";
 import type { PostgresType } from "../catalog/type-catalog.ts";
 import type { Codec, ValueModes } from "../values/codec.ts";
-import { codecOfType } from "../values/codec-of-type.ts";
+import { codecOfType, unknownTypeCodec } from "../values/codec-of-type.ts";
+import type { RowColumn, RowLayout } from "./row-layout.ts";
 
 const ownFields: readonly SchemaField[] = [
   field("schema", "string", false),
@@ -18,26 +26,30 @@ const ownFields: readonly SchemaField[] = [
 const source = sourceField("postgresql", ownFields, false);
 const sourceWithTypes = sourceField("postgresql", ownFields, true);
 
-export interface ShapedColumn {
-  readonly name: string;
+export interface ShapedColumn extends RowColumn {
   /** Undefined if the column is left out. */
   readonly codec: Codec | undefined;
   /** Whether it is part of the record's key. */
   readonly isKey: boolean;
-  readonly isPrimaryKey: boolean;
-  readonly isGenerated: boolean;
+  /** Whether the schema forbids null. */
+  readonly isRequired: boolean;
   /** Stands in `before` for columns whose old value PostgreSQL does not send. */
   readonly valueWhenUnknown: unknown;
 }
 
-export interface TableShape extends TableName {
+export interface TableShape extends TableName, RowLayout {
+  /** Of the root if the rows are those of a partition. */
+  readonly tableId: number;
   readonly topic: string;
-  /** In the order of the rows. */
   readonly columns: readonly ShapedColumn[];
   /** Undefined if the table has no key. */
   readonly keySchema: Schema | undefined;
+  /** Whether the key is that of `message.key.columns`. */
+  readonly hasCustomKey: boolean;
   readonly envelope: Schema;
-  /** The SQL types of the columns that are written, in their order; undefined if records do not name them. */
+  /** For rows that are older than a NOT NULL constraint. */
+  readonly nullableEnvelope: Schema;
+  /** The SQL types of the columns that are written; undefined if records do not name them. */
   readonly columnTypes: string | undefined;
 }
 
@@ -46,60 +58,69 @@ export interface ShapeSettings {
   readonly modes: ValueModes;
   /** Whether records without a schema say which types their columns have. */
   readonly namesTypes: boolean;
+  readonly includesUnknownTypes: boolean;
+  readonly reselectsGenerated: boolean;
   isIncluded(column: string): boolean;
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */
-  keyColumnsOf(table: TableName): readonly string[] | undefined;
+  keyColumnsOf(table: string): readonly string[] | undefined;
 }
 
-/** A column as it comes in rows; the type of a change may be older than the catalogue. */
-export interface RowColumn {
-  readonly name: string;
-  readonly typeId: number;
-  readonly typeModifier: number;
+export interface ColumnTypes {
+  readonly byId: ReadonlyMap<number, PostgresType>;
+  /** In the order of the columns. */
+  readonly texts: readonly string[];
 }
 
 export function shapeOfTable(
-  table: TableName,
-  rowColumns: readonly RowColumn[],
-  known: { readonly columns: readonly CatalogColumn[]; readonly types: ReadonlyMap<number, PostgresType> },
+  table: TableName & { readonly tableId: number },
+  layout: RowLayout,
+  types: ColumnTypes,
   settings: ShapeSettings,
 ): TableShape {
-  const topic = topicName(`${settings.prefix}.${table.schema}.${table.table}`);
-  const keyColumns =
-    settings.keyColumnsOf(table) ?? known.columns.filter(({ isPrimaryKey }) => isPrimaryKey).map(({ name }) => name);
+  const topic = topicName(`${settings.prefix}.${tableText(table)}`);
+  const customKey = (settings.keyColumnsOf(tableText(table)) ?? []).flatMap(
+    (wanted) => layout.columns.find(({ name, current }) => wanted === name || wanted === current?.name)?.name ?? [],
+  );
+  const key = customKey.length > 0 ? customKey : layout.key;
   const fields: SchemaField[] = [];
-  const columnTypes: string[] = [];
-  const columns = rowColumns.map((column): ShapedColumn => {
-    const { name } = column;
-    const isKey = keyColumns.includes(name);
-    const type = known.types.get(column.typeId);
-    const isIncluded = isKey || settings.isIncluded(`${table.schema}.${table.table}.${name}`);
-    const codec = type && isIncluded ? codecOfType(type, column.typeModifier, settings.modes) : undefined;
-    const inCatalog = known.columns.find((candidate) => candidate.name === name);
-    const { isPrimaryKey = false, isGenerated = false } = inCatalog ?? {};
-    const kind = { name, codec, isKey, isPrimaryKey, isGenerated };
-    if (codec === undefined) return { ...kind, valueWhenUnknown: undefined };
-    const field = fieldOf(name, codec, inCatalog);
+  const columnTypes: [string, string][] = [];
+  const columns = layout.columns.map((column, index): ShapedColumn => {
+    const { name, current } = column;
+    const isKey = key.includes(name);
+    const type = types.byId.get(column.typeId);
+    const isIncluded = isKey || settings.isIncluded(`${tableText(table)}.${name}`);
+    const known = type && codecOfType(type, column.typeModifier, settings.modes);
+    const other = isKey || settings.includesUnknownTypes ? unknownTypeCodec(settings.modes) : undefined;
+    const codec = isIncluded ? (known ?? other) : undefined;
+    if (codec === undefined) return { ...column, codec, isKey, isRequired: false, valueWhenUnknown: undefined };
+    // Columns that earlier versions left out are optional, so that a registry accepts the new schema.
+    const isRequired = current?.isNotNull === true && (isKey || (known !== undefined && !column.isReselected));
+    const field = fieldOf(column, codec, isRequired);
     fields.push(field);
-    columnTypes.push(inCatalog?.typeText ?? "text");
-    return { ...kind, valueWhenUnknown: valueWhenUnknown(field) };
+    columnTypes.push([name, types.texts[index] ?? "text"]);
+    return { ...column, codec, isKey, isRequired, valueWhenUnknown: valueWhenUnknown(field) };
   });
+  const origin = settings.namesTypes ? sourceWithTypes : source;
+  const nullable = fields.map(({ default: _, ...each }): SchemaField => ({ ...each, optional: true }));
   return {
     ...table,
+    ...layout,
     topic,
     columns,
-    keySchema: keySchema(topic, fields, keyColumns),
-    envelope: envelopeSchema(topic, fields, settings.namesTypes ? sourceWithTypes : source),
-    columnTypes: settings.namesTypes ? columnTypes.join("|") : undefined,
+    keySchema: keySchema(topic, fields, key),
+    hasCustomKey: customKey.length > 0,
+    envelope: envelopeSchema(topic, fields, origin),
+    nullableEnvelope: envelopeSchema(topic, nullable, origin),
+    columnTypes: settings.namesTypes ? columnTypesText(columnTypes) : undefined,
   };
 }
 
-function fieldOf(name: string, codec: Codec, column: CatalogColumn | undefined): SchemaField {
-  const constant = column?.defaultText ? constantOf(column.defaultText) : undefined;
+function fieldOf({ name, typeId, current }: RowColumn, codec: Codec, isRequired: boolean): SchemaField {
+  const constant = current?.defaultText && current.typeId === typeId ? constantOf(current.defaultText) : undefined;
   const defaultValue = constant === undefined ? undefined : codec.read(constant);
   return {
     ...codec.schema,
-    optional: column?.isNotNull !== true,
+    optional: !isRequired,
     ...(defaultValue === undefined || defaultValue === null ? {} : { default: defaultValue }),
     field: name,
   };

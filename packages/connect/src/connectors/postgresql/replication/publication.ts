@@ -1,6 +1,46 @@
 /** The publication: which tables' changes PostgreSQL sends. */
-import { quotedName, quotedTable, type TableName, tableText } from "../catalog/table-catalog.ts";
+import { quotedName, quotedTable, type TableName, type TableState } from "../catalog/table-catalog.ts";
 import type { Database } from "../connections/database.ts";
+
+/** How a table is published. */
+export interface Published {
+  /** Changes when the table leaves the publication and returns, or gets another filter. */
+  readonly id: string;
+  /** The publication's column list; undefined for all columns. */
+  readonly columns: readonly string[] | undefined;
+  /** The entries with a row filter, of the table or its partitions. */
+  readonly filterIds: readonly number[];
+}
+
+export interface PublicationState {
+  /** Operations that it leaves out, such as `delete`. */
+  readonly omitted: readonly string[];
+  readonly isOwned: boolean;
+  /** Undefined unless the changes of all its rows are published. */
+  of(table: TableState): Published | undefined;
+}
+
+interface PublicationRow {
+  readonly id: number;
+  readonly isForAllTables: boolean;
+  readonly isViaRoot: boolean;
+  readonly isOwned: boolean;
+  readonly insert: boolean;
+  readonly update: boolean;
+  readonly delete: boolean;
+  /** PostgreSQL 15 has added schemas, column lists and row filters. */
+  readonly hasFilters: boolean;
+}
+
+interface Entry {
+  readonly id: number;
+  /** Of a table or a schema. */
+  readonly targetId: number;
+  readonly columns?: readonly string[] | null;
+  readonly hasFilter?: boolean;
+}
+
+const commentOf = (connector: string): string => `Created by the Samsa connector ${connector}`;
 
 export class Publication {
   readonly name: string;
@@ -11,30 +51,57 @@ export class Publication {
     this.name = name;
   }
 
-  async exists(): Promise<boolean> {
-    const found = await this.#database.query("SELECT FROM pg_publication WHERE pubname = $1", [this.name]);
-    return found.length > 0;
+  /** Undefined if it does not exist. The view `pg_publication_tables` is not used, because it locks the tables. */
+  async state(): Promise<PublicationState | undefined> {
+    const [row] = await this.#database.query<PublicationRow>(
+      `SELECT oid::int8::float8 AS id, puballtables AS "isForAllTables", pubviaroot AS "isViaRoot",
+              pg_has_role(pubowner, 'USAGE') AS "isOwned", pubinsert AS insert, pubupdate AS update, pubdelete AS delete,
+              to_regclass('pg_catalog.pg_publication_namespace') IS NOT NULL AS "hasFilters"
+         FROM pg_publication WHERE pubname = $1`,
+      [this.name],
+    );
+    if (row === undefined) return undefined;
+    const entries = async (query: string): Promise<Map<number, Entry>> =>
+      new Map((await this.#database.query<Entry>(query, [String(row.id)])).map((each) => [each.targetId, each]));
+    const filters = `, prqual IS NOT NULL AS "hasFilter",
+      (SELECT json_agg(attname) FROM pg_attribute WHERE attrelid = prrelid AND attnum = ANY(prattrs)) AS columns`;
+    const tables = await entries(
+      `SELECT oid::int8::float8 AS id, prrelid::int8::float8 AS "targetId" ${row.hasFilters ? filters : ""}
+         FROM pg_publication_rel WHERE prpubid = $1::text::oid`,
+    );
+    const schemas = row.hasFilters
+      ? await entries(
+          `SELECT oid::int8::float8 AS id, pnnspid::int8::float8 AS "targetId"
+             FROM pg_publication_namespace WHERE pnpubid = $1::text::oid`,
+        )
+      : new Map<number, Entry>();
+    return {
+      omitted: (["insert", "update", "delete"] as const).filter((operation) => !row[operation]),
+      isOwned: row.isOwned,
+      of: (table) => publishedOf(table, row, tables, schemas),
+    };
   }
 
   /** The rows of partitions come under the name of the partitioned table. */
-  async create(tables: readonly TableName[]): Promise<void> {
-    const listed = tables.length === 0 ? "" : `FOR TABLE ${tables.map(quotedTable).join(", ")} `;
+  async create(connector: string): Promise<void> {
+    const name = quotedName(this.name);
+    const comment = commentOf(connector).replaceAll(/['\\]/g, "$&$&");
     await this.#database.query(
-      `CREATE PUBLICATION ${quotedName(this.name)} ${listed}WITH (publish_via_partition_root = true)`,
+      `CREATE PUBLICATION ${name} WITH (publish_via_partition_root = true); COMMENT ON PUBLICATION ${name} IS E'${comment}'`,
     );
   }
 
-  async missing<Table extends TableName>(tables: readonly Table[]): Promise<Table[]> {
-    const published = await this.#database.query<TableName>(
-      `SELECT schemaname AS schema, tablename AS table FROM pg_publication_tables WHERE pubname = $1`,
-      [this.name],
+  async isCreatedBy(connector: string): Promise<boolean> {
+    const found = await this.#database.query(
+      "SELECT FROM pg_publication WHERE pubname = $1 AND obj_description(oid, 'pg_publication') = $2",
+      [this.name, commentOf(connector)],
     );
-    const names = new Set(published.map(tableText));
-    return tables.filter((table) => !names.has(tableText(table)));
+    return found.length > 0;
   }
 
+  /** Tables that inherit from these are published only if they are read themselves. */
   async add(tables: readonly TableName[]): Promise<void> {
-    const listed = tables.map(quotedTable).join(", ");
+    const listed = tables.map((table) => `ONLY ${quotedTable(table)}`).join(", ");
     await this.#database.query(`ALTER PUBLICATION ${quotedName(this.name)} ADD TABLE ${listed}`);
   }
 
@@ -43,13 +110,54 @@ export class Publication {
   }
 }
 
+function publishedOf(
+  table: TableState,
+  publication: PublicationRow,
+  tables: ReadonlyMap<number, Entry>,
+  schemas: ReadonlyMap<number, Entry>,
+): Published | undefined {
+  const whole = publication.isForAllTables ? publication : schemas.get(table.schemaId);
+  if (whole !== undefined) return { id: String(whole.id), columns: undefined, filterIds: [] };
+  const own = tables.get(table.id);
+  const hasEntry = ({ ancestors }: TableState["partitions"][number]): boolean => ancestors.some((id) => tables.has(id));
+  if (own === undefined && (table.partitions.length === 0 || !table.partitions.every(hasEntry))) return undefined;
+  const isOwnUsed = own !== undefined && (publication.isViaRoot || !table.isPartitioned);
+  const used = isOwnUsed ? [own] : table.partitions.flatMap(({ id }) => tables.get(id) ?? []);
+  const lists = used.flatMap(({ columns }) => (columns ? [columns] : []));
+  return {
+    id: own === undefined ? `partitions in ${publication.id}` : String(own.id),
+    columns: lists[0]?.filter((name) => lists.every((list) => list.includes(name))),
+    filterIds: used.filter(({ hasFilter }) => hasFilter).map(({ id }) => id),
+  };
+}
+
+/** The condition of the rows that are published. */
+export async function rowFilter(
+  database: Database,
+  table: TableState,
+  published: Published | undefined,
+): Promise<string> {
+  if (published === undefined || published.filterIds.length === 0) return "true";
+  const filters = await database.query<{ tableId: number; filter: string }>(
+    `SELECT prrelid::int8::float8 AS "tableId", pg_get_expr(prqual, prrelid) AS filter
+       FROM pg_publication_rel WHERE oid = ANY(string_to_array($1, ',')::oid[])`,
+    [published.filterIds.join()],
+  );
+  // An entry that is gone must not reveal its rows. The table is read again when its new entry is found.
+  if (filters.length < published.filterIds.length) return "false";
+  return filters
+    .map(({ tableId, filter }) => (tableId === table.id ? `(${filter})` : `(tableoid <> ${tableId} OR (${filter}))`))
+    .join(" AND ");
+}
+
 /**
  * Resolves when all transactions have ended that are running now. Their changes to a table that was published meanwhile
  * are missing in the stream, so the table's snapshot must contain them.
  */
 export async function olderTransactions(database: Database, sleep: (delayMs: number) => Promise<void>): Promise<void> {
   const pollMs = 200;
-  const [now] = await database.query<{ next: string }>("SELECT pg_snapshot_xmax(pg_current_snapshot())::text AS next");
+  // A snapshot's xmax would miss running transactions that are newer than the last one that has ended.
+  const [now] = await database.query<{ next: string }>("SELECT pg_current_xact_id()::text AS next");
   for (;;) {
     const [state] = await database.query<{ isOver: boolean }>(
       'SELECT pg_snapshot_xmin(pg_current_snapshot()) >= $1::text::xid8 AS "isOver"',

@@ -6,6 +6,8 @@ interface SlotState {
   readonly plugin: string;
   readonly database: string;
   readonly isActive: boolean;
+  /** The `application_name` of the connection that uses it. */
+  readonly user: string | null;
   readonly confirmedLsn: bigint;
   /** PostgreSQL has removed log that the slot needs (`max_slot_wal_keep_size`). */
   readonly isLost: boolean;
@@ -15,9 +17,13 @@ interface SlotRow {
   readonly plugin: string;
   readonly database: string;
   readonly active: boolean;
+  readonly user: string | null;
   readonly lsn: string | null;
   readonly status: string;
 }
+
+/** How often a slot is checked until its connection has released it. */
+const releaseMs = 50;
 
 export class Slot {
   readonly name: string;
@@ -30,13 +36,21 @@ export class Slot {
 
   async state(): Promise<SlotState | undefined> {
     const [row] = await this.#database.query<SlotRow>(
-      `SELECT plugin, database, active, confirmed_flush_lsn::text AS lsn, wal_status AS status
+      `SELECT plugin, database, active, confirmed_flush_lsn::text AS lsn, wal_status AS status,
+              (SELECT application_name FROM pg_stat_activity WHERE pid = active_pid) AS user
          FROM pg_replication_slots WHERE slot_name = $1`,
       [this.name],
     );
     if (row === undefined) return undefined;
-    const { plugin, database, active: isActive, lsn, status } = row;
-    return { plugin, database, isActive, confirmedLsn: lsn === null ? 0n : parseLsn(lsn), isLost: status === "lost" };
+    const { plugin, database, active: isActive, user, lsn, status } = row;
+    return {
+      plugin,
+      database,
+      isActive,
+      user,
+      confirmedLsn: lsn === null ? 0n : parseLsn(lsn),
+      isLost: status === "lost",
+    };
   }
 
   /** Returns where the slot begins. PostgreSQL waits for the transactions that are running. */
@@ -57,15 +71,34 @@ export class Slot {
     return parseLsn(row?.lsn ?? "");
   }
 
-  /** Also while a connection that has just ended still holds it. */
-  async drop(): Promise<void> {
-    await this.#database.query(
-      `SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = $1 AND active`,
+  /** Whether the database has other slots that read publications. */
+  async hasOthers(): Promise<boolean> {
+    const others = await this.#database.query(
+      "SELECT FROM pg_replication_slots WHERE database = current_database() AND plugin = 'pgoutput' AND slot_name <> $1",
       [this.name],
     );
-    await this.#database.query(
-      "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = $1",
-      [this.name],
-    );
+    return others.length > 0;
+  }
+
+  /**
+   * A connection of this connector that has just ended may still hold the slot. Returns false if another program uses it,
+   * or if it belongs to another database.
+   */
+  async drop(connector: string, sleep: (delayMs: number) => Promise<void>): Promise<boolean> {
+    for (;;) {
+      const [found] = await this.#database.query<{ isOwn: boolean; pid: number | null }>(
+        `SELECT active_pid AS pid, database = current_database() AND NOT EXISTS (SELECT FROM pg_stat_activity
+                  WHERE pid = active_pid AND application_name <> $2::text::name) AS "isOwn"
+           FROM pg_replication_slots WHERE slot_name = $1`,
+        [this.name, connector],
+      );
+      if (found === undefined) return true;
+      if (!found.isOwn) return false;
+      if (found.pid === null) break;
+      await this.#database.query("SELECT pg_terminate_backend($1::text::int)", [String(found.pid)]);
+      await sleep(releaseMs);
+    }
+    await this.#database.query("SELECT pg_drop_replication_slot($1)", [this.name]);
+    return true;
   }
 }

@@ -57,6 +57,12 @@ const codecs: ReadonlyMap<string, MakeCodec> = new Map<string, MakeCodec>([
   ["point", always(pointCodec)],
 ]);
 
+/** PostgreSQL's text of the value. Debezium writes it as bytes. */
+export function unknownTypeCodec(modes: ValueModes): Codec {
+  const isBytes = modes["binary.handling.mode"] === "bytes";
+  return isBytes ? { schema: { type: "bytes" }, read: (text) => Buffer.from(text) } : stringCodec;
+}
+
 /** Undefined for types that Debezium leaves out, such as composite types and polygons. */
 export function codecOfType(type: PostgresType, typeModifier: number, modes: ValueModes): Codec | undefined {
   const modifier = type.domainModifier ?? typeModifier;

@@ -1,0 +1,120 @@
+/** The statements that store and delete rows. Each gets its rows as one JSON parameter. */
+import type { TransactionSql } from "postgres";
+import { quotedName, quotedTable, type TableName } from "../postgresql/catalog/table-catalog.ts";
+import type { Row } from "../row-changes/row-change.ts";
+import { sqlValue } from "./sql-value.ts";
+import type { Column, Columns } from "./target-columns.ts";
+
+/** JSON goes as text, because JSON's null would become SQL's NULL, and `json` would lose its spelling. */
+const transferTypes: Readonly<Record<string, string>> = {
+  json: "text",
+  jsonb: "text",
+  _json: "text[]",
+  _jsonb: "text[]",
+};
+
+const list = (names: readonly string[], write: (quoted: string) => string = String, separator = ", "): string =>
+  names
+    .map(quotedName)
+    .map((quoted) => write(quoted))
+    .join(separator);
+const equal = (key: readonly string[]): string => list(key, (name) => `t.${name} = k.${name}`, " AND ");
+
+export class RowStatements {
+  readonly #sql: TransactionSql;
+  readonly #table: string;
+  readonly #columns: Columns;
+
+  constructor(sql: TransactionSql, table: TableName, columns: Columns) {
+    this.#sql = sql;
+    this.#table = quotedTable(table);
+    this.#columns = columns;
+  }
+
+  async insert(names: readonly string[], rows: readonly Row[]): Promise<void> {
+    await this.#run(names, rows, (given) => this.#insertion(names, given));
+  }
+
+  /** `key` must be the primary key, and the rows must have all required columns. */
+  async upsert(key: readonly string[], names: readonly string[], rows: readonly Row[]): Promise<void> {
+    const updates = list(this.#updated(key, names), (name) => `${name} = excluded.${name}`);
+    const action = updates === "" ? "NOTHING" : `UPDATE SET ${updates}`;
+    await this.#run(names, rows, (given) => `${this.#insertion(names, given)} ON CONFLICT (${list(key)}) DO ${action}`);
+  }
+
+  /** Needs no constraint, and checks NOT NULL only for new rows. Returns how many are new. */
+  async updateOrInsert(key: readonly string[], names: readonly string[], rows: readonly Row[]): Promise<number> {
+    const updates = list(this.#updated(key, names), (name) => `${name} = k.${name}`);
+    const all = [...new Set([...names, ...key])];
+    if (updates !== "") {
+      await this.#run(all, rows, (given) => `UPDATE ${this.#table} t SET ${updates} FROM ${given} WHERE ${equal(key)}`);
+    }
+    const isNew = `NOT EXISTS (SELECT FROM ${this.#table} t WHERE ${equal(key)})`;
+    return this.#run(all, rows, (given) => `${this.#insertion(names, given)} WHERE ${isNew}`);
+  }
+
+  async delete(key: readonly string[], rows: readonly Row[]): Promise<void> {
+    await this.#run(key, rows, (given) => `DELETE FROM ${this.#table} t USING ${given} WHERE ${equal(key)}`);
+  }
+
+  /** Deletes one of the rows that equal this one. Values are compared as text, since `json` and others have no `=`. */
+  async deleteOne(names: readonly string[], row: Row): Promise<void> {
+    const isSame = names.map((name) => {
+      const [stored, given] = [`t.${quotedName(name)}`, `k.${quotedName(name)}`];
+      if ((row.get(name)?.value ?? null) === null) return `${stored}::text IS NULL`;
+      return comparable.test(this.#column(name).name) ? `${stored} = ${given}` : `${stored}::text = ${given}::text`;
+    });
+    // Rows of different partitions can have the same ctid.
+    await this.#run(
+      names,
+      [row],
+      (given) => `DELETE FROM ${this.#table} d
+      USING (SELECT t.tableoid AS id, t.ctid AS place FROM ${this.#table} t, ${given} WHERE ${isSame.join(" AND ")} LIMIT 1) f
+      WHERE d.tableoid = f.id AND d.ctid = f.place`,
+    );
+  }
+
+  /** TRUNCATE would block readers, and needs another privilege. */
+  async deleteAll(): Promise<void> {
+    await this.#sql.unsafe(`DELETE FROM ${this.#table}`);
+  }
+
+  #insertion(names: readonly string[], given: string): string {
+    return `INSERT INTO ${this.#table} (${list(names)}) OVERRIDING SYSTEM VALUE SELECT ${list(names)} FROM ${given}`;
+  }
+
+  #updated(key: readonly string[], names: readonly string[]): string[] {
+    return names.filter((name) => !key.includes(name) && !this.#column(name).isAlwaysIdentity);
+  }
+
+  #column(name: string): Column {
+    const column = this.#columns.get(name);
+    if (column === undefined) throw new Error(`${this.#table} has no column ${name}`);
+    return column;
+  }
+
+  /** `statement` gets the SQL of a table `k` with the rows. Returns the number of affected rows. */
+  async #run(names: readonly string[], rows: readonly Row[], statement: (given: string) => string): Promise<number> {
+    if (rows.length === 0) return 0;
+    const columns = names.map((name) => ({ name, quoted: quotedName(name), column: this.#column(name) }));
+    const definitions = columns.map(
+      ({ quoted, column }) => `${quoted} ${transferTypes[column.name] ?? column.typeText}`,
+    );
+    const values = columns.map(({ quoted, column }) =>
+      column.name in transferTypes ? `${quoted}::${column.typeText}` : quoted,
+    );
+    const given = `(SELECT ${values.join(", ")} FROM jsonb_to_recordset($1::text::jsonb) AS r (${definitions.join(", ")})) k`;
+    const objects = rows.map((row) =>
+      Object.fromEntries(
+        columns.map(({ name, column }) => {
+          const value = row.get(name);
+          return [name, value === undefined ? null : sqlValue(value, column)];
+        }),
+      ),
+    );
+    return (await this.#sql.unsafe(statement(given), [JSON.stringify(objects)])).count;
+  }
+}
+
+/** Types whose `=` tells all values apart, so an index of the target can be used. */
+const comparable = /^(?:int[248]|text|varchar|uuid|date|timestamp|timestamptz|bool|bytea)$/;

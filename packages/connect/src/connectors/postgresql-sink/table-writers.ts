@@ -1,0 +1,60 @@
+/** Which topics have written to a table. A truncate record must not delete the rows of another topic. */
+import type { ISql } from "postgres";
+import { RecordRefused } from "../../connector/index.ts";
+import { quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
+import type { RowChange } from "../row-changes/row-change.ts";
+import { offsetsTable } from "./stored-offsets.ts";
+
+const table = "samsa_connect_tables";
+
+export class TableWriters {
+  /** False if the user may not create the table, which earlier versions did not need. */
+  #isAvailable = false;
+  #stored = new Set<string>();
+
+  async create(sql: ISql): Promise<void> {
+    const [found] = await sql.unsafe<{ isUsable: boolean | null; mayCreate: boolean }[]>(
+      `SELECT has_table_privilege(to_regclass($1), 'SELECT') AND has_table_privilege(to_regclass($1), 'INSERT') AS "isUsable",
+              has_schema_privilege(current_schema(), 'CREATE') AS "mayCreate"`,
+      [table],
+    );
+    this.#isAvailable = found?.isUsable ?? found?.mayCreate === true;
+    if (found?.isUsable !== null || !this.#isAvailable) return;
+    await sql.unsafe(`CREATE TABLE IF NOT EXISTS ${table} (target text, topic text, PRIMARY KEY (target, topic))`);
+  }
+
+  /** The transaction was rolled back. */
+  forget(): void {
+    this.#stored = new Set();
+  }
+
+  /** Stores the topics of the changes. Throws RecordRefused for a truncate record that could delete other rows. */
+  async admit(sql: ISql, target: TableName, changes: readonly RowChange[]): Promise<void> {
+    for (const topic of new Set(changes.map(({ record }) => record.originalTopic))) {
+      const writer = [quotedTable(target), topic];
+      if (!this.#isAvailable || this.#stored.has(writer.join())) continue;
+      await sql.unsafe(`INSERT INTO ${table} VALUES ($1, $2) ON CONFLICT DO NOTHING`, writer);
+      this.#stored.add(writer.join());
+    }
+    for (const { isTruncate, record } of changes) {
+      const problem = isTruncate ? await this.#problemOf(sql, target, record.originalTopic) : undefined;
+      if (problem === undefined) continue;
+      throw new RecordRefused(
+        record,
+        `the record deletes all earlier rows of its topic in ${tableText(target)}, but ${problem}. Delete these rows yourself, and move the connector's offset past the record`,
+      );
+    }
+  }
+
+  async #problemOf(sql: ISql, target: TableName, topic: string): Promise<string | undefined> {
+    if (!this.#isAvailable) return `the user may not create or use the table ${table}`;
+    const [other] = await sql.unsafe<{ topic: string }[]>(
+      `SELECT topic FROM ${table} WHERE target = $1 AND topic <> $2`,
+      [quotedTable(target), topic],
+    );
+    if (other !== undefined) return `the topic ${other.topic} has written to that table, too`;
+    // Records without a key are all in one partition, and partitions have no order among each other.
+    const used = await sql.unsafe(`SELECT DISTINCT partition FROM ${offsetsTable} WHERE topic = $1`, [topic]);
+    return used.length > 1 ? "its rows come from several partitions, in any order" : undefined;
+  }
+}

@@ -1,0 +1,107 @@
+/** The columns of a table that is written. Missing ones are created, and narrow ones are widened. */
+import type { TransactionSql } from "postgres";
+import { RecordRefused } from "../../connector/index.ts";
+import { quotedName, quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
+import { isPlaceholder } from "../row-changes/document.ts";
+import type { RowChange } from "../row-changes/row-change.ts";
+import { columnTypeOf, isTypeText } from "./column-type.ts";
+import { type ColumnType, sqlValue } from "./sql-value.ts";
+import { fits, widerType } from "./widening.ts";
+
+export interface TableOptions {
+  /** Stands for large values that did not change. */
+  readonly placeholder: string;
+  /** Whether tables and columns are created and widened. */
+  readonly isEvolving: boolean;
+  /** Logs each text once. */
+  warn(text: string): void;
+}
+
+export interface Column extends ColumnType {
+  /** Such as `numeric(10,2)`. */
+  readonly typeText: string;
+  readonly isGenerated: boolean;
+  /** GENERATED ALWAYS AS IDENTITY, which UPDATE cannot set. */
+  readonly isAlwaysIdentity: boolean;
+  readonly isKey: boolean;
+  /** ON CONFLICT cannot use a deferrable key. */
+  readonly isKeyDeferrable: boolean;
+}
+
+/** Empty if there is no such table. */
+export type Columns = ReadonlyMap<string, Column>;
+
+export async function readColumns(sql: TransactionSql, table: TableName): Promise<Columns> {
+  const rows = await sql.unsafe<(Omit<Column, "length"> & { column: string; length: number | null })[]>(
+    `SELECT a.attname AS column, COALESCE(b.typname, t.typname) AS name, NULLIF(a.atttypmod, -1) AS length,
+            format_type(a.atttypid, a.atttypmod) AS "typeText", a.attgenerated <> '' AS "isGenerated",
+            a.attidentity = 'a' AS "isAlwaysIdentity", NOT COALESCE(i.indimmediate, true) AS "isKeyDeferrable",
+            COALESCE(a.attnum = ANY((i.indkey::int2[])[0:i.indnkeyatts - 1]), false) AS "isKey"
+       FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid LEFT JOIN pg_type b ON b.oid = t.typbasetype
+       LEFT JOIN pg_index i ON i.indrelid = a.attrelid AND i.indisprimary
+      WHERE a.attrelid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`,
+    [quotedTable(table)],
+  );
+  return new Map(rows.map(({ column, length, ...others }) => [column, { ...others, length: length ?? undefined }]));
+}
+
+/** Returns whether the table was created or altered. Throws RecordRefused if that is needed but not allowed. */
+export async function evolve(
+  sql: TransactionSql,
+  { table, columns, options }: { readonly table: TableName; readonly columns: Columns; readonly options: TableOptions },
+  changes: readonly RowChange[],
+): Promise<boolean> {
+  const added = new Map<string, string>();
+  const widened = new Map<string, string>();
+  for (const { row, record } of changes) {
+    for (const [name, value] of row ?? []) {
+      const column = columns.get(name);
+      if (column?.isGenerated || (column !== undefined && column.typeText === value.sourceType)) continue;
+      // Without a declared type, the target's column decides how values are rounded.
+      if (column !== undefined && value.sourceType === undefined && value.schema === undefined) continue;
+      const type = columnTypeOf(value);
+      if (type === undefined || isPlaceholder(value.value, options.placeholder)) continue;
+      if (column === undefined) {
+        const first = added.get(name);
+        added.set(name, first === undefined || first === type ? type : (widerType(first, type) ?? first));
+      } else if (column.typeText !== type) {
+        const wider = widerType(widened.get(name) ?? column.typeText, type);
+        if (wider === undefined || wider === column.typeText || fits(sqlValue(value, column), column.typeText))
+          continue;
+        widened.set(name, wider);
+      } else continue;
+      if (options.isEvolving) continue;
+      const problem = column === undefined ? `has no column for ${name}` : `needs the type ${type} for ${name}`;
+      throw new RecordRefused(record, `${tableText(table)} ${problem}, and schema.evolution is none`);
+    }
+  }
+  if (added.size === 0 && widened.size === 0) return false;
+  const definitions = await definitionsOf(sql, added);
+  if (columns.size === 0) {
+    const key = [...(changes.find((change) => change.key !== undefined)?.key?.keys() ?? [])];
+    if (key.length > 0 && key.every((name) => added.has(name)))
+      definitions.push(`PRIMARY KEY (${key.map(quotedName).join(", ")})`);
+    // CREATE SCHEMA IF NOT EXISTS needs a privilege also if the schema exists.
+    const schemas = await sql.unsafe("SELECT FROM pg_namespace WHERE nspname = $1", [table.schema]);
+    if (schemas.length === 0) await sql.unsafe(`CREATE SCHEMA IF NOT EXISTS ${quotedName(table.schema)}`);
+    await sql.unsafe(`CREATE TABLE IF NOT EXISTS ${quotedTable(table)} (${definitions.join(", ")})`);
+    return true;
+  }
+  const actions = [
+    ...definitions.map((definition) => `ADD COLUMN IF NOT EXISTS ${definition}`),
+    ...[...widened].map(([name, type]) => `ALTER COLUMN ${quotedName(name)} TYPE ${type}`),
+  ];
+  await sql.unsafe(`ALTER TABLE ${quotedTable(table)} ${actions.join(", ")}`);
+  return true;
+}
+
+/** A type of the source database, such as an extension's, may be missing here. */
+async function definitionsOf(sql: TransactionSql, types: ReadonlyMap<string, string>): Promise<string[]> {
+  const rows = await sql.unsafe<{ type: string }[]>(
+    "SELECT type FROM unnest(string_to_array($1, '|')) type WHERE to_regtype(type) IS NOT NULL",
+    [[...new Set(types.values())].filter(isTypeText).join("|")],
+  );
+  const found = new Set(rows.map(({ type }) => type));
+  const fallback = (type: string): string => (type.endsWith("[]") ? "text[]" : "text");
+  return [...types].map(([name, type]) => `${quotedName(name)} ${found.has(type) ? type : fallback(type)}`);
+}

@@ -1,0 +1,79 @@
+/** Finds values that a column would round or refuse, and a type that holds them. Types are those of `format_type`. */
+
+interface ParsedType {
+  readonly name: string;
+  /** The length or precision; undefined if there is no limit. */
+  readonly size: number | undefined;
+  readonly scale: number;
+  readonly suffix: string;
+}
+
+const aliases: Readonly<Record<string, string>> = {
+  timestamp: "timestamp without time zone",
+  timestamptz: "timestamp with time zone",
+  time: "time without time zone",
+  varchar: "character varying",
+};
+
+function parsed(type: string): ParsedType {
+  const [, size, scale = "0"] = /\((\d+)(?:,(-?\d+))?\)/.exec(type) ?? [];
+  const name = type.replace(/\([\d,-]+\)/, "").replace(/(?:\[\])+$/, "");
+  const suffix = type.endsWith("[]") ? "[]" : "";
+  return {
+    name: aliases[name] ?? name,
+    size: size === undefined ? undefined : Number(size),
+    scale: Number(scale),
+    suffix,
+  };
+}
+
+const integerBits: Readonly<Record<string, number>> = { smallint: 16, integer: 32, bigint: 64 };
+const numericDigitsMax = 1000;
+
+/** Each type holds all values of those before it. */
+const ladders: readonly (readonly string[])[] = [
+  ["smallint", "integer", "bigint", "numeric", "text"],
+  ["smallint", "integer", "double precision"],
+  ["real", "double precision"],
+  ["character", "character varying", "text"],
+  ["date", "timestamp without time zone", "timestamp with time zone"],
+  ["time without time zone"],
+];
+
+/** Returns a type for the values of both; undefined if there is none. */
+export function widerType(first: string, second: string): string | undefined {
+  const [a, b] = [parsed(first), parsed(second)];
+  if (a.suffix !== b.suffix) return undefined;
+  const ladder = ladders.find((names) => names.includes(a.name) && names.includes(b.name));
+  const isNumber = ({ name }: ParsedType): boolean => /^(?:bigint|numeric|real|double precision)$/.test(name);
+  if (ladder === undefined) return isNumber(a) && isNumber(b) ? `numeric${a.suffix}` : undefined;
+  const name = ladder[Math.max(ladder.indexOf(a.name), ladder.indexOf(b.name))] ?? "";
+  if (a.size === undefined || b.size === undefined) return name + a.suffix;
+  if (name !== "numeric") return name.replace(/(?= with)|$/, `(${Math.max(a.size, b.size)})`) + a.suffix;
+  const scale = Math.max(a.scale, b.scale);
+  const size = Math.max(a.size - a.scale, b.size - b.scale) + scale;
+  return `${size > numericDigitsMax ? name : `numeric(${size},${scale})`}${a.suffix}`;
+}
+
+/** Whether the column stores the value unchanged. `value`: a result of `sqlValue`. */
+export function fits(value: unknown, type: string): boolean {
+  if (Array.isArray(value)) return value.every((item) => fits(item, type));
+  if (typeof value !== "string" && typeof value !== "number") return true;
+  const text = String(value);
+  const { name, size, scale } = parsed(type);
+  const bits = integerBits[name];
+  if (bits !== undefined) return /^-?\d+$/.test(text) && BigInt.asIntN(bits, BigInt(text)) === BigInt(text);
+  if (name === "real")
+    return (
+      Object.is(Math.fround(Number(text)), Number(text)) ||
+      Number(Math.fround(Number(text)).toPrecision(6)) === Number(text)
+    );
+  if (name === "date") return !/\d\d:/.test(text) || /[T ]00:00:00(?:\.0+)?(?![.\d])/.test(text);
+  if (size === undefined) return true;
+  if (name.startsWith("character")) return text.length <= size || [...text].length <= size;
+  const fraction = (/\.(\d+)/.exec(text)?.[1] ?? "").replace(/0+$/, "");
+  if (name.startsWith("time")) return fraction.length <= size;
+  if (name !== "numeric" || text === "NaN") return true;
+  const whole = /^-?0*(\d*)(?:\.\d*)?$/.exec(text)?.[1];
+  return whole !== undefined && whole.length <= size - scale && fraction.length <= scale;
+}

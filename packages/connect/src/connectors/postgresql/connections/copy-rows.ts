@@ -1,0 +1,28 @@
+/** Parses the text format of COPY (postgresql.org/docs/current/sql-copy.html). */
+
+/** Null stands for NULL. */
+export type TextRow = (string | null)[];
+
+const newline = 0x0a;
+const escapes: Readonly<Record<string, string>> = { b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" };
+
+function valueIn(field: string): string | null {
+  if (!field.includes("\\")) return field;
+  return field === "\\N" ? null : field.replaceAll(/\\(.)/gs, (_, letter: string) => escapes[letter] ?? letter);
+}
+
+export class CopyRows {
+  /** The start of a row whose end is in a later chunk. */
+  #parts: Buffer[] = [];
+
+  *take(chunk: Buffer): Generator<{ readonly row: TextRow; readonly sizeInBytes: number }> {
+    let from = 0;
+    for (let end = chunk.indexOf(newline); end >= 0; end = chunk.indexOf(newline, from)) {
+      const last = chunk.subarray(from, end);
+      const line = this.#parts.length === 0 ? last : Buffer.concat([...this.#parts.splice(0), last]);
+      from = end + 1;
+      yield { row: line.toString("utf8").split("\t").map(valueIn), sizeInBytes: line.length };
+    }
+    if (from < chunk.length) this.#parts.push(chunk.subarray(from));
+  }
+}

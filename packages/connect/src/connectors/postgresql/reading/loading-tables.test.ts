@@ -1,0 +1,34 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Change } from "../pgoutput.ts";
+import type { TableShape } from "../records/table-shape.ts";
+import { LoadingTables } from "./loading-tables.ts";
+
+const keyless = { schema: "public", table: "items", identity: [0], keySchema: undefined } as unknown as TableShape;
+const keyed: TableShape = { ...keyless, keySchema: { type: "struct" } };
+const change: Change = { type: "delete", relationId: 1, before: ["7"] };
+const records = [{ value: { value: "deletion" } }];
+
+/** The snapshot contains the transactions before 100. */
+function restarted(): LoadingTables {
+  const loading = new LoadingTables(["public.items"]);
+  loading.claim([keyed]);
+  assert(loading.begin("100:100:"));
+  return loading;
+}
+
+test("a restarted snapshot writes all deletions of a table with a key, and skips rows that have changed since", () => {
+  const loading = restarted();
+  assert.deepEqual(loading.admit({ shape: keyed, change, transactionId: 99 }, records), records);
+  assert.equal(loading.isOutdated(keyed, ["7"]), false);
+  assert.deepEqual(loading.admit({ shape: keyed, change, transactionId: 100 }, records), records);
+  assert.deepEqual([loading.isOutdated(keyed, ["7"]), loading.isOutdated(keyed, ["8"])], [true, false]);
+});
+
+test("changes of a table without a key follow its rows, unless the snapshot contains them", () => {
+  const loading = restarted();
+  for (const transactionId of [99, 100])
+    assert.deepEqual(loading.admit({ shape: keyless, change, transactionId }, records), []);
+  assert.deepEqual(loading.finish("public.items"), records);
+  assert.deepEqual(loading.unfinished, []);
+});

@@ -1,0 +1,98 @@
+/** The changes of the next batch. They become records together, so that one query finds the values that they lack. */
+import type { SourceRecord } from "../../../connector/index.ts";
+import type { Change, Tuple } from "../pgoutput.ts";
+import { type ChangeRecords, isKeyChanged, type Origin } from "../records/change-records.ts";
+import type { TableShape } from "../records/table-shape.ts";
+import type { LoadingTables, TableChange } from "./loading-tables.ts";
+import type { IncompleteRows } from "./reselect.ts";
+
+/** The size of such values is unknown until they are read, so a batch has few of them. */
+const largeValuesMax = 16;
+
+const operations = { insert: "c", update: "u", delete: "d", truncate: "t" } as const;
+
+export interface PendingOptions {
+  readonly records: ChangeRecords;
+  readonly loading: LoadingTables;
+  readonly batchSize: number;
+  /** The letters of `skipped.operations`. */
+  readonly skipped: ReadonlySet<string>;
+  /** `transactionIds`: the query must see them. */
+  reselect(rows: IncompleteRows, transactionIds: readonly number[]): Promise<readonly Tuple[]>;
+}
+
+interface Pending {
+  readonly shape: TableShape;
+  change: TableChange["change"];
+  readonly origin: Origin;
+  readonly missing: readonly number[];
+}
+
+export class PendingChanges {
+  readonly #options: PendingOptions;
+  #pending: Pending[] = [];
+  #largeValues = 0;
+
+  constructor(options: PendingOptions) {
+    this.#options = options;
+  }
+
+  get isFull(): boolean {
+    return this.#pending.length >= this.#options.batchSize || this.#largeValues >= largeValuesMax;
+  }
+
+  add(shape: TableShape, given: TableChange["change"], origin: Origin): void {
+    if (this.#options.skipped.has(operations[given.type])) return;
+    const change = given.type === "update" ? withOldValues(given) : given;
+    const missing = change.type === "insert" || change.type === "update" ? this.#missingIn(shape, change) : [];
+    this.#largeValues += missing.filter((index) => !shape.columns[index]?.isReselected).length;
+    this.#pending.push({ shape, change, origin, missing });
+  }
+
+  /** A sink takes an unchanged large value from the row with the same key. It is queried if there may be no such row. */
+  #missingIn(shape: TableShape, change: Change & { readonly after: Tuple }): number[] {
+    const { columns, identity } = shape;
+    const { after } = change;
+    if (identity.length === 0 || (after.length === columns.length && !after.includes(undefined))) return [];
+    const isNewRow = change.type === "insert" || isKeyChanged(shape, change) || this.#options.loading.has(shape);
+    return columns.flatMap(({ codec, isKey, isReselected }, index) =>
+      codec !== undefined && after[index] === undefined && (isNewRow || isKey || isReselected) ? [index] : [],
+    );
+  }
+
+  async take(): Promise<SourceRecord[]> {
+    const { records, loading } = this.#options;
+    const pending = this.#pending;
+    this.#pending = [];
+    this.#largeValues = 0;
+    const incomplete = pending.filter(({ missing }) => missing.length > 0);
+    for (const [shape, ofShape] of Map.groupBy(incomplete, (each) => each.shape)) {
+      for (const group of Map.groupBy(ofShape, ({ missing }) => missing.join()).values())
+        await this.#complete(shape, group);
+    }
+    return pending.flatMap(({ shape, change, origin }) => {
+      const made =
+        change.type === "truncate" ? [records.ofTruncate(shape, origin)] : records.ofChange(shape, change, origin);
+      return loading.admit({ shape, change, transactionId: origin.transactionId }, made);
+    });
+  }
+
+  async #complete(shape: TableShape, group: readonly Pending[]): Promise<void> {
+    const tuples = group.map(({ change }) => ("after" in change ? change.after : []));
+    const transactionIds = group.map(({ origin }) => origin.transactionId);
+    const completed = await this.#options.reselect({ shape, missing: group[0]?.missing ?? [], tuples }, transactionIds);
+    for (const [at, each] of group.entries()) {
+      if ("after" in each.change) each.change = { ...each.change, after: completed[at] ?? each.change.after };
+    }
+  }
+}
+
+/** The old row has those large values that belong to the replica identity. It has null for the others. */
+function withOldValues(change: Extract<Change, { type: "update" }>): Change {
+  const { before, after } = change;
+  if (before === undefined || !after.includes(undefined)) return change;
+  return {
+    ...change,
+    after: after.map((value, index) => (value === undefined ? (before[index] ?? undefined) : value)),
+  };
+}

@@ -1,0 +1,93 @@
+/** Builds the parts that turn rows and changes into records from the connector's settings. */
+import type { SourceContext } from "../../../connector/index.ts";
+import { keyColumns, matcherOf } from "../../debezium/table-names.ts";
+import type { Address } from "../connections/address.ts";
+import type { Position } from "../position.ts";
+import { ChangeRecords } from "../records/change-records.ts";
+import type { ShapeSettings } from "../records/table-shape.ts";
+import type { Replication } from "../replication/start-position.ts";
+import { type definitions, isTableRead, type PostgresSettings, topicPrefix } from "../settings.ts";
+import { untilVisible } from "../snapshot-visibility.ts";
+import type { ValueModes } from "../values/codec.ts";
+import { warnOnce } from "../warn-once.ts";
+import { ChangeReader } from "./change-reader.ts";
+import { LoadingTables } from "./loading-tables.ts";
+import { PendingChanges } from "./pending-changes.ts";
+import { reselect } from "./reselect.ts";
+import { Shapes } from "./shapes.ts";
+import { TableSurvey } from "./table-survey.ts";
+
+/** An ALTER TABLE that waits for the snapshot blocks queries of its table, and the snapshot waits for those queries. */
+const lockTimeoutInSnapshotMs = 10_000;
+
+export interface ReadingParts {
+  readonly loading: LoadingTables;
+  readonly survey: TableSurvey;
+  readonly shapes: Shapes;
+  readonly records: ChangeRecords;
+  readonly changes: ChangeReader;
+}
+
+export function readingParts(
+  context: SourceContext<typeof definitions>,
+  { database, publication, user }: Replication,
+  { position, address, version }: { readonly position: Position; readonly address: Address; readonly version: string },
+): ReadingParts {
+  const { config, name, clock, logger, sleep } = context;
+  const prefix = topicPrefix(config, name);
+  const warn = warnOnce(logger);
+  const loading = new LoadingTables(position.unfinished);
+  const survey = new TableSurvey(context, { database, publication, loading, user, warn });
+  const shapes = new Shapes({
+    database,
+    settings: shapeSettings(config, prefix),
+    survey,
+    isRead: isTableRead(config),
+    warn,
+  });
+  const records = new ChangeRecords(
+    {
+      version,
+      prefix,
+      database: address.database,
+      hasTombstones: config["tombstones.on.delete"],
+      placeholder: config["unavailable.value.placeholder"],
+      onNulled: (column) => warn(`NaN or Infinity in ${column} is written as null: set decimal.handling.mode=string`),
+    },
+    () => clock.nowMs(),
+  );
+  const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
+  const pending = new PendingChanges({
+    records,
+    loading,
+    skipped,
+    batchSize: config["max.batch.size"],
+    async reselect(rows, transactionIds) {
+      await untilVisible(database, transactionIds, sleep);
+      const lockTimeoutMs = loading.has(rows.shape) ? lockTimeoutInSnapshotMs : 0;
+      return reselect(database, rows, { user, lockTimeoutMs });
+    },
+  });
+  const changes = new ChangeReader(position, {
+    shapes,
+    pending,
+    warn,
+    writesTruncates: !skipped.has("t"),
+    unfinished: () => loading.unfinished,
+    untilVisible: (transactionId) => untilVisible(database, [transactionId], sleep),
+  });
+  return { loading, survey, shapes, records, changes };
+}
+
+function shapeSettings(config: PostgresSettings, prefix: string): ShapeSettings {
+  return {
+    prefix,
+    // The settings allow only the names of modes.
+    modes: config as unknown as ValueModes,
+    namesTypes: config["column.propagate.source.type"] !== "",
+    includesUnknownTypes: config["include.unknown.datatypes"],
+    reselectsGenerated: config["reselect.generated.columns"],
+    isIncluded: matcherOf(config["column.include.list"], config["column.exclude.list"]),
+    keyColumnsOf: keyColumns(config["message.key.columns"]),
+  };
+}

@@ -1,0 +1,197 @@
+/**
+ * Compares the catalogue and the publication with the tables that are known, and finds those that need a snapshot.
+ *
+ * Invariant: a table is only stored as known if its topic has all its rows, or if it is listed as unfinished. A table
+ * whose rows or changes cannot be read is named in the connector's status.
+ */
+import { ConfigurationRefused, type SourceBatch, type SourceContext } from "../../../connector/index.ts";
+import { KnownTables } from "../../debezium/known-tables.ts";
+import { listColumns, listTables, type TableName, type TableState, tableText } from "../catalog/table-catalog.ts";
+import type { Database } from "../connections/database.ts";
+import type { Relation } from "../pgoutput.ts";
+import type { Publication, Published } from "../replication/publication.ts";
+import { startAgain } from "../replication/start-position.ts";
+import { type definitions, isTableRead, topicPrefix } from "../settings.ts";
+import { identityProblem, type Publisher, publishProblem, readProblem } from "../table-problems.ts";
+import type { LoadingTables } from "./loading-tables.ts";
+import { alterationOf, type CurrentState, markOf, type TableMark } from "./table-marks.ts";
+
+/** The status counts further problems. */
+const listedProblemsMax = 3;
+
+export interface SurveyedTable extends TableState {
+  readonly published: Published | undefined;
+  /** The connector has to add it to the publication. */
+  readonly isToPublish: boolean;
+}
+
+/** For the changes of a table or partition that is gone when they are read. */
+interface RememberedTable extends TableName {
+  readonly id: number;
+  readonly key: readonly string[];
+  readonly publishedColumns: readonly string[] | undefined;
+}
+
+export interface SurveyOptions {
+  readonly database: Database;
+  readonly publication: Publication;
+  readonly loading: LoadingTables;
+  readonly user: string;
+  /** Logs each text once. */
+  warn(text: string): void;
+}
+
+export class TableSurvey {
+  readonly #context: SourceContext<typeof definitions>;
+  readonly #options: SurveyOptions;
+  readonly #isRead: (table: TableName) => boolean;
+  readonly #known: KnownTables<TableMark>;
+  readonly #remembered = new Map<number, RememberedTable>();
+  /** The names of all tables and partitions at the last survey, by their ids. */
+  #names = new Map<number, string>();
+  #readable: readonly SurveyedTable[] = [];
+
+  constructor(context: SourceContext<typeof definitions>, options: SurveyOptions) {
+    this.#context = context;
+    this.#options = options;
+    this.#isRead = isTableRead(context.config);
+    this.#known = new KnownTables(context, topicPrefix(context.config, context.name));
+    for (const [name, mark] of this.#known.tables ?? []) {
+      const dot = name.indexOf(".");
+      this.#remember({ schema: name.slice(0, dot), table: name.slice(dot + 1) }, mark, undefined);
+    }
+  }
+
+  /** The tables whose rows can be read, as of the last survey. */
+  get readable(): readonly SurveyedTable[] {
+    return this.#readable;
+  }
+
+  remembered(relationId: number): RememberedTable | undefined {
+    return this.#remembered.get(relationId);
+  }
+
+  isNew(relation: Relation): boolean {
+    return this.#isRead(relation) && this.#names.get(relation.id) !== tableText(relation);
+  }
+
+  /** `position` returns a batch with the current position. `isFirst`: there was no position before. */
+  async *run(position: () => SourceBatch, { isFirst } = { isFirst: false }): AsyncGenerator<SourceBatch> {
+    const { loading } = this.#options;
+    const { states, publisher } = await this.#read();
+    const unfinished = loading.unfinished.join();
+    const marks = new Map<string, TableMark>();
+    const problems: string[] = [];
+    const readable: SurveyedTable[] = [];
+    for (const state of states) {
+      const name = tableText(state.table);
+      const published = publisher.publication?.of(state.table);
+      const unreadable = readProblem(state.table, publisher.user);
+      const unpublishable = published
+        ? undefined
+        : (identityProblem(state.table) ?? publishProblem(state.table, publisher) ?? unreadable);
+      const table = { ...state.table, published, isToPublish: published === undefined && unpublishable === undefined };
+      const earlier = isFirst ? undefined : (this.#known.tables ?? adopted(state)).get(name);
+      const mark = markOf(state, earlier);
+      this.#remember(table, mark, published);
+      const cause = isFirst ? this.#firstCause(table) : this.#causeOfSnapshot(table, state, earlier);
+      if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
+      if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
+        if (unreadable !== unpublishable) problems.push(`Rows are not read: ${unreadable}`);
+        continue;
+      }
+      marks.set(name, mark);
+      readable.push(table);
+      if (cause === undefined) continue;
+      if (!isFirst && !loading.has(table))
+        this.#context.logger.info("A table needs a snapshot", { table: name, cause });
+      loading.expect(table, {
+        isStreamed: !isFirst && published !== undefined,
+        hasRows: earlier !== undefined && earlier.entry !== null,
+      });
+    }
+    // The changes of a table without a key are held until its rows are written, so it is read first.
+    const hasKey = (table: TableName): number => Math.sign(marks.get(tableText(table))?.key.length ?? 0);
+    this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
+    this.#report(problems);
+    if (isFirst || loading.unfinished.join() !== unfinished) yield position();
+    yield* this.#known.store(marks);
+    const gone = loading.unfinished.filter((name) => !marks.has(name));
+    for (const name of gone) loading.forget(name);
+    if (gone.length > 0) yield position();
+  }
+
+  async #read(): Promise<{ readonly states: readonly CurrentState[]; readonly publisher: Publisher }> {
+    const { database, user, warn } = this.#options;
+    const settings = this.#context.config;
+    const all = await listTables(database);
+    const publication = await this.#options.publication.state();
+    if (publication === undefined) {
+      throw new ConfigurationRefused(
+        `the publication ${settings["publication.name"]} was dropped, and changes were lost. ${startAgain}`,
+      );
+    }
+    if (publication.omitted.length > 0) warn(`The publication does not publish: ${publication.omitted.join(", ")}`);
+    this.#names = new Map(
+      all.flatMap((table) => [table, ...table.partitions]).map((each) => [each.id, tableText(each)]),
+    );
+    const tables = all.filter(this.#isRead);
+    const columns = Map.groupBy(
+      await listColumns(
+        database,
+        tables.map(({ id }) => id),
+      ),
+      ({ tableId }) => tableId,
+    );
+    const states = tables.map((table): CurrentState => {
+      return { table, columns: columns.get(table.id) ?? [], entry: publication.of(table)?.id ?? null };
+    });
+    return { states, publisher: { settings, user, publication } };
+  }
+
+  get #takesSnapshots(): boolean {
+    return this.#context.config["snapshot.mode"].startsWith("initial");
+  }
+
+  #firstCause({ isToPublish }: SurveyedTable): string | undefined {
+    return this.#takesSnapshots || isToPublish ? "the connector is new" : undefined;
+  }
+
+  #causeOfSnapshot(table: SurveyedTable, state: CurrentState, earlier: TableMark | undefined): string | undefined {
+    const { warn } = this.#options;
+    const name = tableText(table);
+    const isReplaced =
+      earlier !== undefined && earlier.entry !== null && (earlier.id !== table.id || earlier.entry !== state.entry);
+    if (isReplaced) {
+      warn(`${name} was replaced, or its entry in the publication has changed. Rows that are gone get no deletion.`);
+    }
+    if (table.isToPublish) return "it is not published yet";
+    if (table.published === undefined || !this.#takesSnapshots) return undefined;
+    if (earlier === undefined || earlier.id !== table.id) return "it is new";
+    if (earlier.entry !== state.entry) return "its entry in the publication is new";
+    const alteration = alterationOf(earlier, state);
+    if (alteration === undefined || this.#context.config["snapshot.on.alter"]) return alteration;
+    warn(
+      `The records of ${name} may be outdated, because ${alteration}. snapshot.on.alter=true reads such tables again.`,
+    );
+    return undefined;
+  }
+
+  #remember({ schema, table }: TableName, mark: TableMark, published: Published | undefined): void {
+    const key = mark.columns.filter(([position]) => mark.key.includes(position)).map(([, name]) => name);
+    const remembered = { schema, table, id: mark.id, key, publishedColumns: published?.columns };
+    for (const id of [mark.id, ...mark.partitions]) this.#remembered.set(id, remembered);
+  }
+
+  #report(problems: readonly string[]): void {
+    for (const problem of problems) this.#options.warn(problem);
+    const more =
+      problems.length > listedProblemsMax ? [`${problems.length - listedProblemsMax} more are in the log.`] : [];
+    this.#context.report({ problem: [...problems.slice(0, listedProblemsMax), ...more].join("\n") || null });
+  }
+}
+
+/** Debezium and earlier versions stored no tables. Those that are published count as known. */
+function adopted(state: CurrentState): ReadonlyMap<string, TableMark> {
+  return new Map([[tableText(state.table), markOf(state, undefined)]]);
+}

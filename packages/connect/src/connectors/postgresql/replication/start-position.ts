@@ -1,0 +1,76 @@
+/** Finds the position at which the replication stream starts, and checks that the slot still has its changes. */
+import { ConfigurationRefused, type SourceContext } from "../../../connector/index.ts";
+import { listTables } from "../catalog/table-catalog.ts";
+import type { Database } from "../connections/database.ts";
+import { parseLsn } from "../lsn.ts";
+import { isOwnOffset, type Position, type PostgresOffset, positionOf } from "../position.ts";
+import { type definitions, isTableRead } from "../settings.ts";
+import { identityProblem, publishProblem } from "../table-problems.ts";
+import { olderTransactions, type Publication } from "./publication.ts";
+import type { Slot } from "./slot.ts";
+
+export const startAgain =
+  "To start again with a snapshot of all rows, stop the connector, delete its offsets and resume it.";
+
+export interface Replication {
+  readonly database: Database;
+  readonly publication: Publication;
+  readonly slot: Slot;
+  readonly user: string;
+}
+
+type Context = SourceContext<typeof definitions>;
+
+/** Returns undefined if the connector starts from the beginning. */
+export async function storedPosition(
+  { config }: Context,
+  { database, slot }: Replication,
+  offset: PostgresOffset | undefined,
+): Promise<Position | undefined> {
+  const position = positionOf(offset);
+  if (offset === undefined || position === undefined) return undefined;
+  const state = await slot.state();
+  if (state === undefined) {
+    if (config["slot.drop.on.stop"]) return undefined;
+    throw new ConfigurationRefused(
+      `the replication slot ${slot.name} was dropped, and changes were lost. ${startAgain}`,
+    );
+  }
+  if (state.isLost || (isOwnOffset(offset) && state.confirmedLsn > position.lsn)) {
+    throw new ConfigurationRefused(
+      `the replication slot ${slot.name} no longer has the changes since the last stop. ${startAgain}`,
+    );
+  }
+  const [end] = await database.query<{ lsn: string }>("SELECT pg_current_wal_insert_lsn()::text AS lsn");
+  if (position.lsn > parseLsn(end?.lsn ?? "")) {
+    throw new ConfigurationRefused(
+      `the stored position is past the end of the write-ahead log, so the database was replaced or restored. ${startAgain}`,
+    );
+  }
+  return position;
+}
+
+/** Prepares the publication and the slot. */
+export async function firstPosition(
+  { config: settings, name, sleep }: Context,
+  { database, publication, slot, user }: Replication,
+): Promise<Position> {
+  const state = await slot.state();
+  if (state?.isActive) {
+    throw new Error(
+      `the replication slot ${slot.name} is in use by ${state.user || "another connection"}: set another slot.name`,
+    );
+  }
+  const published = await publication.state();
+  if (published === undefined) await publication.create(name);
+  const missing = (await listTables(database))
+    .filter(isTableRead(settings))
+    .filter((table) => published?.of(table) === undefined)
+    .filter((table) => !identityProblem(table) && !publishProblem(table, { settings, user, publication: published }));
+  if (missing.length > 0) await publication.add(missing);
+  await olderTransactions(database, sleep);
+  // A slot that PostgreSQL has invalidated cannot advance.
+  if (state?.isLost) await slot.drop(name, sleep);
+  const lsn = state === undefined || state.isLost ? await slot.create() : await slot.advance();
+  return { lsn, partial: undefined, unfinished: [] };
+}

@@ -1,0 +1,40 @@
+/** Why the rows or changes of a table cannot be read, each with the statement that fixes it. */
+import { quotedName, quotedTable, type TableName, type TableState, tableText } from "./catalog/table-catalog.ts";
+import type { PublicationState } from "./replication/publication.ts";
+import { addsTables, type PostgresSettings } from "./settings.ts";
+
+export const hiddenRows = (table: TableName, user: string): string =>
+  `row-level security hides rows of ${tableText(table)} from ${user}: ALTER ROLE ${quotedName(user)} BYPASSRLS`;
+
+export function readProblem(table: TableState, user: string): string | undefined {
+  if (table.isReadable) return table.hidesRows ? hiddenRows(table, user) : undefined;
+  return `${user} may not read ${tableText(table)}: GRANT SELECT ON ${quotedTable(table)} TO ${quotedName(user)}, and USAGE on its schema`;
+}
+
+export function identityProblem({ withoutIdentity: table }: TableState): string | undefined {
+  return (
+    table &&
+    `${tableText(table)} has no primary key, so its updates and deletes would fail: ALTER TABLE ${quotedTable(table)} REPLICA IDENTITY FULL`
+  );
+}
+
+export const unsentKey = (table: TableName): string =>
+  `the replica identity of ${tableText(table)} lacks columns of the record's key, so PostgreSQL does not send the old key: ALTER TABLE ${quotedTable(table)} REPLICA IDENTITY FULL, or set message.key.columns to the columns of the replica identity`;
+
+export interface Publisher {
+  readonly settings: PostgresSettings;
+  readonly user: string;
+  /** Undefined if the connector is going to create it. */
+  readonly publication: PublicationState | undefined;
+}
+
+/** Why the connector cannot add the table to the publication. */
+export function publishProblem(table: TableState, { settings, user, publication }: Publisher): string | undefined {
+  const name = settings["publication.name"];
+  const statement = `ALTER PUBLICATION ${quotedName(name)} ADD TABLE ${quotedTable(table)}`;
+  if (publication !== undefined && (!addsTables(settings) || !publication.isOwned)) {
+    return `${tableText(table)} is not in the publication ${name}: ${statement}, or add it to table.exclude.list`;
+  }
+  if (table.isOwned) return undefined;
+  return `${user} does not own ${tableText(table)} and cannot publish it: as its owner, ${statement}, or ALTER TABLE ${quotedTable(table)} OWNER TO ${quotedName(user)}`;
+}

@@ -1,0 +1,131 @@
+/**
+ * Copies a PostgreSQL database with random roles, publications and replica identities into a second one. Rows and tables
+ * change while the connector runs, is stopped or takes its snapshot. The copy must end equal to the source.
+ *
+ * `SAMSA_SEED` chooses other setups, `SAMSA_SETUPS` their number.
+ */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import fc from "fast-check";
+import type { Sql } from "postgres";
+import { PostgresServer } from "./postgres-server.ts";
+import { type ConnectWorker, openPlace } from "./workers.ts";
+
+const seed = Number(process.env.SAMSA_SEED ?? 1);
+const setupCount = Number(process.env.SAMSA_SETUPS ?? 1);
+const timeoutMs = 40_000;
+const tables = ["keyed", "keyless", "parted", "late"];
+const large = "(SELECT string_agg(md5(i::text), '') FROM generate_series(1, 300) i)";
+
+/** `step` is unique, so new keys and columns are, too. */
+const statements: readonly ((table: string, step: number) => string)[] = [
+  (table, step) => `INSERT INTO ${table} (id, code, v, body) VALUES (${1000 + step}, ${1000 + step}, 0, E'a\\tb\\\\')`,
+  (table, step) => `UPDATE ${table} SET v = v + 1 WHERE id % 5 = ${step % 5}`,
+  (table, step) => `DELETE FROM ${table} WHERE id % 20 = ${step % 20}`,
+  (table, step) => `UPDATE ${table} SET id = id + ${10_000 * (step + 1)} WHERE id = ${step % 30}`,
+  (table, step) => `ALTER TABLE ${table} ADD added_${step} int DEFAULT ${step}`,
+  (table) => `ALTER TABLE ${table} ALTER v TYPE numeric(14,4); UPDATE ${table} SET v = v + 0.0001 WHERE id % 7 = 0`,
+];
+
+const setups = fc.record({
+  user: fc.constantFrom("postgres", "reader"),
+  publication: fc.constantFrom("FOR ALL TABLES", "FOR TABLE keyed, keyless, parted", undefined),
+  isViaRoot: fc.boolean(),
+  identity: fc.constantFrom("DEFAULT", "FULL", "USING INDEX keyed_pkey"),
+  steps: fc.array(
+    fc.record({
+      table: fc.constantFrom("keyed", "keyless", "parted"),
+      statement: fc.constantFrom(...statements),
+      action: fc.constantFrom("stop", "resume", "resume", "wait", "wait", "wait"),
+    }),
+    { minLength: 24, maxLength: 24 },
+  ),
+});
+type Setup = typeof setups extends fc.Arbitrary<infer Value> ? Value : never;
+
+async function createTables(shop: Sql, { publication, isViaRoot, identity }: Setup): Promise<void> {
+  const columns =
+    "id int, code int NOT NULL, v numeric(10,2), body text, data json DEFAULT 'null', area polygon DEFAULT '((0,0),(1,1),(1,0))'";
+  await shop.unsafe(`
+    ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader;
+    CREATE TABLE keyed (${columns}, twice int GENERATED ALWAYS AS (id * 2) STORED, "2024" date DEFAULT '0044-03-15 BC', PRIMARY KEY (id));
+    ALTER TABLE keyed REPLICA IDENTITY ${identity === "FULL" ? "DEFAULT" : identity};
+    CREATE TABLE keyless (${columns}); ALTER TABLE keyless REPLICA IDENTITY FULL;
+    CREATE TABLE parted (${columns}, PRIMARY KEY (id)) PARTITION BY RANGE (id);
+    CREATE TABLE parted_all PARTITION OF parted DEFAULT;
+    ALTER TABLE parted_all REPLICA IDENTITY ${identity === "FULL" ? identity : "DEFAULT"}`);
+  for (const table of tables.slice(0, -1)) {
+    await shop.unsafe(
+      `INSERT INTO ${table} (id, code, v, body) SELECT g, g, 0, ${large} FROM generate_series(1, 60) g`,
+    );
+  }
+  if (publication === undefined) return;
+  await shop.unsafe(`CREATE PUBLICATION given ${publication} WITH (publish_via_partition_root = ${isViaRoot})`);
+}
+
+async function rowsOf(sql: Sql, table: string): Promise<string[]> {
+  const rows = await sql.unsafe<{ row: string }[]>(
+    `SELECT (to_jsonb(t) || jsonb_build_object('v', trim_scale(v), 'body', md5(body), 'data', data::text))::text AS row FROM ${table} t ORDER BY 1`,
+  );
+  return rows.map(({ row }) => row);
+}
+
+async function copy(server: PostgresServer, worker: ConnectWorker, name: string, setup: Setup): Promise<void> {
+  const [shop, target] = [server.connect(name), server.connect(`${name}_copy`)];
+  try {
+    await createTables(shop, setup);
+    const user = setup.publication === undefined ? "postgres" : setup.user;
+    await worker.ask("PUT", `/connectors/${name}/config`, {
+      "connector.class": "postgresql",
+      url: `${server.url(name)}?user=${user}`,
+      "publication.name": "given",
+      "snapshot.fetch.size": "1",
+    });
+    for (const [step, { table, statement, action }] of setup.steps.entries()) {
+      await shop.unsafe(statement(table, step));
+      if (action !== "wait") await worker.ask("PUT", `/connectors/${name}/${action}`);
+      // Spreads the steps over the phases of the connector.
+      await sleep(150);
+    }
+    await shop.unsafe("CREATE TABLE late AS TABLE keyless; ALTER TABLE late REPLICA IDENTITY FULL");
+    if (setup.publication?.startsWith("FOR TABLE")) await shop.unsafe("ALTER PUBLICATION given ADD TABLE late");
+    await worker.ask("PUT", `/connectors/${name}/resume`);
+    await worker.ask("PUT", `/connectors/${name}-copy/config`, {
+      "connector.class": "postgresql-sink",
+      url: server.url(`${name}_copy`),
+      topics: tables.map((table) => `${name}.public.${table}`).join(),
+    });
+    const endMs = Date.now() + timeoutMs;
+    for (const table of tables) {
+      const expected = await rowsOf(shop, table);
+      const copied = (): Promise<string[]> => rowsOf(target, table).catch((error: Error) => [error.message]);
+      while (Date.now() < endMs && !isDeepStrictEqual(await copied(), expected)) await sleep(200);
+      const found = await copied();
+      const status = JSON.stringify(await worker.ask("GET", "/connectors?expand=status"));
+      const difference = [found.find((row) => !expected.includes(row)), expected.find((row) => !found.includes(row))];
+      assert(
+        isDeepStrictEqual(found, expected),
+        `${table} has ${found.length} of ${expected.length} rows: ${difference}\n${status}`,
+      );
+    }
+    for (const connector of [name, `${name}-copy`]) await worker.ask("DELETE", `/connectors/${connector}`);
+  } finally {
+    await Promise.all([shop.end({ timeout: 0 }), target.end({ timeout: 0 })]);
+  }
+}
+
+test("the copy equals a database with a random setup and DDL", { timeout: setupCount * 300_000 }, async (context) => {
+  context.diagnostic(`SAMSA_SEED=${seed}`);
+  const server = await PostgresServer.start();
+  const admin = server.connect("postgres");
+  context.after(() => admin.end({ timeout: 0 }).then(() => server.close()));
+  await admin.unsafe("CREATE ROLE reader LOGIN REPLICATION");
+  const worker = await (await openPlace(context)).startSamsa();
+  for (const [index, setup] of fc.sample(setups, { seed, numRuns: setupCount }).entries()) {
+    context.diagnostic(JSON.stringify({ ...setup, steps: undefined }));
+    for (const name of [`shop${index}`, `shop${index}_copy`]) await admin.unsafe(`CREATE DATABASE ${name}`);
+    await copy(server, worker, `shop${index}`, setup);
+  }
+});
