@@ -1,5 +1,6 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
 import type { SourceRecord } from "../../connector/index.ts";
+import { valueBytes } from "../../connector/value-bytes.ts";
 import type { snapshotMarks } from "../debezium/envelope-schema.ts";
 import type { TableShape } from "./table-shape.ts";
 
@@ -8,6 +9,9 @@ export interface RecordSettings {
   readonly version: string;
   readonly prefix: string;
   readonly hasTombstones: boolean;
+  /** The values of `op` that get no record. */
+  readonly skipped: ReadonlySet<string>;
+  readonly batchRecordsMax: number;
 }
 
 export interface Origin {
@@ -23,19 +27,48 @@ export interface Origin {
 
 export type Row = Readonly<Record<string, unknown>>;
 
+const batchBytesMax = 4 * 1024 * 1024;
+
+/** Collects the records of the next batch. */
 export class ChangeRecords {
   readonly #settings: RecordSettings;
   readonly #nowMs: () => number;
+  #records: SourceRecord[] = [];
+  #bytes = 0;
 
   constructor(settings: RecordSettings, nowMs: () => number) {
     this.#settings = settings;
     this.#nowMs = nowMs;
   }
 
+  /** How full the batch is, from 0 to 1 and above. */
+  get fill(): number {
+    return Math.max(this.#records.length / this.#settings.batchRecordsMax, this.#bytes / batchBytesMax);
+  }
+
+  take(): readonly SourceRecord[] {
+    const records = this.#records;
+    this.#records = [];
+    this.#bytes = 0;
+    return records;
+  }
+
+  add(shape: TableShape, before: Row | null, after: Row | null, origin: Origin): void {
+    const old = written(shape, before);
+    const row = written(shape, after);
+    const operation = old === null ? "c" : row === null ? "d" : "u";
+    if (origin.snapshot === "false" && this.#settings.skipped.has(operation)) return;
+    this.#records.push(...this.#of(shape, old, row, origin));
+    this.#bytes += valueBytes(old) + valueBytes(row);
+  }
+
+  /** Tells sinks to delete all earlier rows of the table. */
+  addTruncate(shape: TableShape, origin: Origin): void {
+    this.#records.push({ ...this.#record(shape, "t", null, null, origin), key: undefined, isOrdered: true });
+  }
+
   /** One record, or two for a deletion, or three for an update that changes the key. */
-  of(shape: TableShape, before: Row | null, after: Row | null, origin: Origin): SourceRecord[] {
-    const old = before && written(shape, before);
-    const row = after && written(shape, after);
+  #of(shape: TableShape, old: Row | null, row: Row | null, origin: Origin): SourceRecord[] {
     if (row === null) return old === null ? [] : this.#deletion(shape, old, origin);
     if (old === null) return [this.#record(shape, origin.snapshot === "false" ? "c" : "r", null, row, origin)];
     if (keyText(shape, old) === keyText(shape, row)) return [this.#record(shape, "u", old, row, origin)];
@@ -68,12 +101,18 @@ export class ChangeRecords {
     return {
       topic: shape.topic,
       key: shape.keySchema && keyOf(shape, after ?? before ?? {}),
+      isOrdered: shape.keySchema === undefined,
       value: { schema: shape.envelope, value },
     };
   }
 }
 
-function written({ columns }: TableShape, row: Row): Row {
+/** The largest TIMESTAMP, before and since MariaDB 11.5. */
+const openEnds: ReadonlySet<unknown> = new Set(["2038-01-19 03:14:07.999999", "2106-02-07 06:28:15.999999"]);
+
+/** Returns null for the history rows of a system-versioned table. There, a deletion is an update that ends the period. */
+function written({ columns, periodEnd }: TableShape, row: Row | null): Row | null {
+  if (row === null || (periodEnd !== undefined && !openEnds.has(row[periodEnd]))) return null;
   return Object.fromEntries(
     columns.flatMap(({ name, codec }) => {
       if (codec === undefined) return [];

@@ -35,7 +35,7 @@ const integer = (type: "int8" | "int16" | "int32", sqlType: string): ColumnCodec
 });
 
 /** Returns undefined for types that are left out, such as geometry. */
-export function columnCodec({ text, labels }: ColumnType, modes: Modes): ColumnCodec | undefined {
+export function columnCodec({ text, labels }: ColumnType, modes: Modes, isNullable = true): ColumnCodec | undefined {
   const [, base = "", parameters = "", attributes = ""] = /^(\w+)(?:\((.*?)\))?(.*)$/s.exec(text.toLowerCase()) ?? [];
   const [length = 0, scale = 0] = parameters.split(",").map(Number);
   const isUnsigned = attributes.includes("unsigned");
@@ -60,11 +60,11 @@ export function columnCodec({ text, labels }: ColumnType, modes: Modes): ColumnC
     case "year":
       return { schema: { type: "int32", name: "io.debezium.time.Year", version: 1 }, sqlType: "integer", read: Number };
     case "date":
-      return ofDate(dateCodec(modes), "date");
+      return ofDate(dateCodec(modes), "date", isNullable);
     case "datetime":
-      return ofDate(timestampCodec(length, modes), "timestamp without time zone");
+      return ofDate(timestampCodec(length, modes), "timestamp without time zone", isNullable);
     case "timestamp":
-      return ofDate(zonedTimestampCodec(length), "timestamp with time zone");
+      return ofDate(zonedTimestampCodec(length), "timestamp with time zone", isNullable);
     case "time":
       return ofTime(timeCodec(length, modes));
     case "enum":
@@ -119,12 +119,13 @@ function shortFloat(value: number): number {
   return value;
 }
 
-/** 0000-00-00 is no date. */
-function ofDate(codec: Codec, sqlType: string): ColumnCodec {
+/** 0000-00-00 is no date. As in Debezium, it becomes null, or the epoch if the column is NOT NULL. */
+function ofDate(codec: Codec, sqlType: string, isNullable: boolean): ColumnCodec {
+  const zero = isNullable ? null : codec.read("1970-01-01 00:00:00");
   return {
     schema: codec.schema,
     sqlType,
-    read: (value) => (/^\d{4}-(?:00|\d\d-00)/.test(String(value)) ? null : codec.read(String(value))),
+    read: (value) => (/^\d{4}-(?:00|\d\d-00)/.test(String(value)) ? zero : codec.read(String(value))),
   };
 }
 

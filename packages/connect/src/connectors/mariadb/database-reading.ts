@@ -1,250 +1,150 @@
 /**
- * One run of the connector: the rows of all tables, then the changes since.
+ * One run of the connector: the rows of the tables that have no snapshot yet, and the changes.
  *
- * Invariants: each change is written once and in the order of the binlog; an offset in a transaction says how many of its
- * rows are written; a snapshot that was interrupted begins anew.
+ * Invariant: the position never jumps. Before the rows of a later snapshot are written, the binlog is read up to it.
  */
-import type { BinlogEvent, MariadbGtidEvent, QueryEvent, RotateEvent, RowsEvent, TableMapEvent } from "@vlasky/zongji";
-import {
-  ConfigurationRefused,
-  type SourceBatch,
-  type SourceContext,
-  type SourceRecord,
-} from "../../connector/index.ts";
-import { keyColumns, matcherOf } from "../debezium/table-names.ts";
-import { BinlogStream } from "./binlog-stream.ts";
-import { ChangeRecords, type Row } from "./change-records.ts";
-import type { Modes } from "./column-codec.ts";
+import { ConfigurationRefused, type SourceBatch } from "../../connector/index.ts";
+import { BinlogStream } from "./binlog/binlog-stream.ts";
+import { CommittedTransactions } from "./binlog/committed-transactions.ts";
+import { type CatalogTable, fullName, readCascadingTables, readCharacterSets, readTables } from "./catalog.ts";
+import { ChangeReader } from "./change-reader.ts";
 import type { Database } from "./database.ts";
-import { offsetOf, type Position, positionOf, withGtid } from "./position.ts";
-import { addressOf, type definitions, isTableRead } from "./settings.ts";
-import { type Column, type ShapeSettings, shapeOfTable, type TableShape } from "./table-shape.ts";
+import { type BinlogPosition, isAhead, isSame, positionOf, type StoredPosition, startingAt } from "./position.ts";
+import { type Batches, type Context, prefixOf, Reading } from "./reading.ts";
+import { addressOf, takesSnapshots } from "./settings.ts";
+import { writeSnapshot } from "./snapshot.ts";
 
-/** While no table that is read changes, the position is committed so often, so that it does not become too old. */
-const idleCommitMs = 10_000;
+/** A larger transaction is read twice. */
+const heldBytesMax = 32 * 1024 * 1024;
+const pollMs = 100;
+const snapshotAttemptsMax = 50;
 
-type Context = SourceContext<typeof definitions>;
-
-interface ChangedRow {
-  readonly before: Row | null;
-  readonly after: Row | null;
-}
-
-export class DatabaseReading {
-  readonly #context: Context;
-  readonly #database: Database;
-  readonly #partition: { readonly server: string };
-  readonly #isRead: (database: string, table: string) => boolean;
-  readonly #shapeSettings: ShapeSettings;
-  readonly #records: ChangeRecords;
-  /** By the table ids of the binlog; undefined for tables that are not read. A DDL statement gives a table another id. */
-  readonly #shapes = new Map<number, TableShape | undefined>();
-  #serverId = 0;
-
-  /** `version`: the connector's, for the records. */
-  constructor(context: Context, database: Database, version: string) {
-    const { config, name, clock } = context;
-    const prefix = config["topic.prefix"] ?? name;
-    this.#context = context;
-    this.#database = database;
-    this.#partition = { server: prefix };
-    this.#isRead = isTableRead(config);
-    this.#shapeSettings = {
-      prefix,
-      // The settings allow only the names of modes.
-      modes: config as unknown as Modes,
-      namesTypes: config["column.propagate.source.type"] !== "",
-      isIncluded: matcherOf(config["column.include.list"], config["column.exclude.list"]),
-      keyColumnsOf: keyColumns(config["message.key.columns"]),
-    };
-    const hasTombstones = config["tombstones.on.delete"];
-    this.#records = new ChangeRecords({ version, prefix, hasTombstones }, () => clock.nowMs());
-  }
-
-  async *run(): AsyncGenerator<SourceBatch, void, undefined> {
-    const mode = this.#context.config["snapshot.mode"];
-    this.#serverId = Number(await this.#database.variable("server_id"));
-    let position = positionOf(this.#context.offsetOf(this.#partition));
-    if (position === undefined) {
-      position = yield* this.#snapshot(mode.startsWith("initial"));
-      yield this.#batch([], position);
+/** `version`: the connector's, for the records. */
+export async function* readDatabase(context: Context, database: Database, version: string): Batches {
+  const stored = positionOf(context.offsetOf({ server: prefixOf(context) }));
+  const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
+  if (isSnapshotOnly && stored?.isInSnapshot === false) return;
+  const reading = new Reading(
+    context,
+    database,
+    version,
+    stored?.position ?? startingAt(await database.beginSnapshot()),
+  );
+  await warnOfMissingChanges(reading);
+  if (stored === undefined) {
+    reading.tables.clear();
+    const tables = await listTables(reading);
+    yield* addTables(reading, tables);
+    yield* writeSnapshot(reading, tables, reading.position);
+    await database.query("ROLLBACK");
+    if (isSnapshotOnly) return;
+  } else await takeOver(reading, stored);
+  const transactions = await openTransactions(reading);
+  const changes = new ChangeReader(reading, transactions, {
+    id: Number(await database.variable("server_id")),
+    hasLowerCaseNames: (await database.variable("lower_case_table_names")) === "1",
+  });
+  try {
+    for (;;) {
+      yield* updateTables(reading, changes, transactions);
+      if (isSnapshotOnly) return;
+      yield* changes.follow();
     }
-    if (mode !== "initial_only") yield* this.#follow(position);
-  }
-
-  #batch(records: readonly SourceRecord[], position: Position): SourceBatch {
-    const offset = offsetOf(position, this.#context.clock.nowMs());
-    return { records, partition: this.#partition, offset };
-  }
-
-  /** MariaDB says which position of the binlog belongs to a snapshot, so nothing is locked. */
-  async *#snapshot(areRowsRead: boolean): AsyncGenerator<SourceBatch, Position, undefined> {
-    const { signal, clock, logger, config } = this.#context;
-    await this.#database.query("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-    await this.#database.query("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-    const found = await this.#database.query("SHOW STATUS LIKE 'binlog_snapshot_%'");
-    const status = new Map(found.map((row) => [String(row.Variable_name).toLowerCase(), String(row.Value)]));
-    const file = status.get("binlog_snapshot_file") ?? "";
-    const pos = Number(status.get("binlog_snapshot_position"));
-    const [gtid] = await this.#database.query("SELECT BINLOG_GTID_POS(?, ?) AS gtids", [file, String(pos)]);
-    const position = { file, pos, gtids: String(gtid?.gtids ?? ""), rows: 0 };
-    const unfinished = { ...offsetOf(position, clock.nowMs()), snapshot: "INITIAL", snapshot_completed: false };
-    const tables = areRowsRead ? await this.#database.tables() : [];
-    const origin = {
-      snapshot: "true",
-      timestampMs: clock.nowMs(),
-      serverId: 0,
-      gtid: null,
-      file,
-      pos,
-      row: 0,
-    } as const;
-    for (const { database, table } of tables) {
-      if (!this.#isRead(database, table)) continue;
-      // Without it, the table could not be altered until the end of the snapshot.
-      await this.#database.query("SAVEPOINT before_table");
-      const columns = await this.#database.columns(database, table);
-      const shape = shapeOfTable(database, table, columns, this.#shapeSettings);
-      let records: SourceRecord[] = [];
-      let count = 0;
-      for await (const row of this.#database.rows(database, table, columns)) {
-        records.push(...this.#records.of(shape, null, row, origin));
-        if (records.length < config["max.batch.size"]) continue;
-        count += records.length;
-        yield { records, partition: this.#partition, offset: unfinished };
-        records = [];
-        signal.throwIfAborted();
-      }
-      if (records.length > 0) yield { records, partition: this.#partition, offset: unfinished };
-      await this.#database.query("ROLLBACK TO SAVEPOINT before_table");
-      logger.info(`The rows of ${database}.${table} are read`, { rows: count + records.length });
-    }
-    await this.#database.query("ROLLBACK");
-    return position;
-  }
-
-  async *#follow(from: Position): AsyncGenerator<SourceBatch, void, undefined> {
-    const { config, signal, clock, name, report } = this.#context;
-    const stream = new BinlogStream(addressOf(config));
-    stream.start(from, config["database.server.id"] ?? serverIdOf(name));
-    /** Behind the last whole transaction. */
-    let position: Position = { file: from.file, pos: from.pos, gtids: from.gtids, rows: 0 };
-    let toSkip = from.rows;
-    /** The event of the transaction in which the rows to skip are; those before it are skipped, too. */
-    let eventToSkip = from.events;
-    let events = 0;
-    /** Where the current event begins. */
-    let pos = from.pos;
-    let nextPos = from.pos;
-    /** Rows of the current transaction that are written or left out. */
-    let rows = 0;
-    let gtid: string | null = null;
-    /** The group is a single statement, such as DDL, and has no commit. */
-    let isStatement = false;
-    let records: SourceRecord[] = [];
-    let yieldedMs = clock.monotonicMs();
-    const isDue = () => records.length > 0 || clock.monotonicMs() - yieldedMs > idleCommitMs;
-    const batch = (at: Position): SourceBatch => {
-      const taken = this.#batch(records, at);
-      records = [];
-      yieldedMs = clock.monotonicMs();
-      return taken;
-    };
-    try {
-      while (!signal.aborted) {
-        const event = await stream.next(signal);
-        const type = event.getEventName();
-        pos = nextPos;
-        // Newer servers give events within a transaction no position.
-        if (event.nextPosition > 0) nextPos = event.nextPosition;
-        events++;
-        if (type === "rotate") {
-          const { binlogName: file, position: start } = event as RotateEvent;
-          // The first event names the file again.
-          if (file !== position.file) position = { ...position, file, pos: start };
-        } else if (type === "format") {
-          // A new file. After a restart of the server, other tables can have these ids.
-          this.#shapes.clear();
-        } else if (type === "mariadbgtid") {
-          ({ gtid, standalone: isStatement } = event as MariadbGtidEvent);
-          rows = 0;
-          events = 0;
-        } else if (type === "tablemap") await this.#learn(event as TableMapEvent);
-        else if (isRowsEvent(type)) {
-          const changes = changesOf(event as RowsEvent, type);
-          const shape = this.#shapes.get((event as RowsEvent).tableId);
-          for (const [row, { before, after }] of changes.entries()) {
-            rows++;
-            if (eventToSkip !== undefined && events < eventToSkip) continue;
-            if (toSkip > 0) {
-              toSkip--;
-              continue;
-            }
-            if (shape === undefined) continue;
-            const place = { file: position.file, pos, gtid, row, serverId: this.#serverId };
-            const origin = { snapshot: "false", timestampMs: event.timestamp, ...place } as const;
-            records.push(...this.#records.of(shape, before, after, origin));
-            if (records.length >= config["max.batch.size"]) yield batch({ ...position, rows });
-          }
-          report({ newestChangeMs: event.timestamp });
-        } else if (endsTransaction(event, type, isStatement)) {
-          const gtids = gtid === null ? position.gtids : withGtid(position.gtids, gtid);
-          position = { ...position, pos: event.nextPosition, gtids };
-          toSkip = 0;
-          eventToSkip = undefined;
-          rows = 0;
-        }
-        // Not only at the end of a transaction: events that follow the last one may have been waiting then.
-        const isBetweenTransactions = rows === 0 && toSkip === 0 && eventToSkip === undefined;
-        const isMoreExpected = stream.hasWaiting && records.length < config["max.batch.size"] / 2;
-        if (isBetweenTransactions && isDue() && !isMoreExpected) yield batch(position);
-      }
-    } finally {
-      stream.stop();
-    }
-  }
-
-  /** The binlog says how a table was when it was changed. What it leaves out is taken from the table as it is now. */
-  async #learn(event: TableMapEvent): Promise<void> {
-    const { tableId, schemaName: database, tableName: table } = event;
-    if (this.#shapes.has(tableId)) return;
-    if (!this.#isRead(database, table)) {
-      this.#shapes.set(tableId, undefined);
-      return;
-    }
-    if (!event.hasSelfDescribingMetadata())
-      throw new ConfigurationRefused(
-        `The binlog does not name the columns of ${database}.${table}. SET GLOBAL binlog_row_metadata = 'FULL'; changes that for new changes. Then reset the connector's offsets, so that it reads all rows again.`,
-      );
-    const now = new Map((await this.#database.columns(database, table)).map((column) => [column.name, column]));
-    const columns = event.buildColumnSchemas().map((found, index): Column => {
-      const { COLUMN_NAME: name, COLUMN_TYPE: text, UNSIGNED: isUnsigned, ENUM_VALUES, SET_VALUES } = found;
-      const current = now.get(name);
-      const isUuid = current?.type.text === "uuid" && text === "binary(16)";
-      const type = isUuid ? "uuid" : isUnsigned === true && !text.includes("unsigned") ? `${text} unsigned` : text;
-      return {
-        name,
-        type: { text: type, labels: ENUM_VALUES ?? SET_VALUES ?? [] },
-        isNullable: current?.isNullable ?? true,
-        keyPosition: event.primaryKey?.indexOf(index) ?? -1,
-      };
-    });
-    this.#shapes.set(tableId, shapeOfTable(database, table, columns, this.#shapeSettings));
+  } catch (error) {
+    if (ConfigurationRefused.is(error)) yield* commit(reading);
+    throw error;
+  } finally {
+    transactions.stop();
   }
 }
 
-/** A transaction can contain other statements, such as SAVEPOINT. */
-function endsTransaction(event: BinlogEvent, type: string, isStatement: boolean): boolean {
-  if (type !== "query") return type === "xid" || type === "xaprepare";
-  return isStatement || /^\s*(?:COMMIT|ROLLBACK)\s*$/i.test((event as QueryEvent).query);
+async function listTables({ database, isRead }: Reading): Promise<readonly CatalogTable[]> {
+  return (await readTables(database)).filter((table) => isRead(table));
 }
 
-const isRowsEvent = (type: string): boolean => /^(?:write|update|delete)rows/.test(type);
+/** Without a list of tables, all current ones count as known, and as begun if the snapshot was interrupted. */
+async function takeOver(reading: Reading, { isForeign, isInSnapshot }: StoredPosition): Promise<void> {
+  if (!isForeign && reading.hasStoredTables) return;
+  const tables = await listTables(reading);
+  for (const table of tables) reading.tables.set(fullName(table), table.roles);
+  const names = tables.map(fullName);
+  if (isForeign && isInSnapshot) reading.position = { ...reading.position, unfinished: names, begun: names };
+}
 
-function changesOf(event: BinlogEvent, type: string): readonly ChangedRow[] {
-  const { rows } = event as unknown as { readonly rows: readonly Row[] };
-  if (type.startsWith("update")) return rows as unknown as readonly ChangedRow[];
-  return rows.map((row) => (type.startsWith("write") ? { before: null, after: row } : { before: row, after: null }));
+/** Lists new tables as unfinished, and forgets those that the settings no longer include. */
+function* addTables(reading: Reading, tables: readonly CatalogTable[]): Generator<SourceBatch> {
+  const names = tables.map(fullName);
+  const listed = new Set(reading.position.unfinished);
+  const needed = names.filter((name) => listed.has(name) || !reading.tables.has(name));
+  const unfinished = takesSnapshots(reading.context.config) ? needed : [];
+  const begun = reading.position.begun.filter((name) => unfinished.includes(name));
+  reading.position = { ...reading.position, unfinished, begun };
+  yield reading.batch();
+  const current = new Set(names);
+  for (const name of reading.tables.keys()) {
+    const dot = name.indexOf(".");
+    if (!current.has(name) && !reading.isRead({ database: name.slice(0, dot), table: name.slice(dot + 1) }))
+      reading.tables.delete(name);
+  }
+  for (const table of tables)
+    reading.tables.set(fullName(table), { ...reading.tables.get(fullName(table)), ...table.roles });
+  yield* reading.storeTables();
+}
+
+/** Takes the snapshots that are missing, such as of a table that was added to the list or renamed. */
+async function* updateTables(reading: Reading, changes: ChangeReader, transactions: CommittedTransactions): Batches {
+  changes.haveTablesChanged = false;
+  const tables = await listTables(reading);
+  yield* addTables(reading, tables);
+  const current = new Set(tables.map(fullName));
+  const gone = [...reading.tables.keys()].filter((name) => !current.has(name));
+  if (gone.length === 0 && reading.position.unfinished.length === 0) return;
+  const end = await beginLaterSnapshot(reading);
+  if (reading.position.unfinished.length === 0) await reading.database.query("ROLLBACK");
+  const created = yield* changes.catchUp(end);
+  // Until here, their changes needed the roles of their columns.
+  for (const name of gone) if (!created.has(name)) reading.tables.delete(name);
+  yield* reading.storeTables();
+  if (reading.position.unfinished.length > 0) transactions.stop();
+  yield* writeSnapshot(reading, tables, end);
+  await reading.database.query("ROLLBACK");
+}
+
+/** The binlog has a transaction a moment before snapshots have it. */
+async function beginLaterSnapshot({ database, position, context }: Reading): Promise<BinlogPosition> {
+  for (let attempt = 0; attempt < snapshotAttemptsMax; attempt++) {
+    const at = await database.beginSnapshot();
+    if (!isAhead(position, at) && !(position.rows > 0 && isSame(position, at))) return at;
+    await context.sleep(pollMs);
+  }
+  throw new Error(`The server does not have the transactions up to ${position.gtids}, which are already read.`);
+}
+
+async function openTransactions({ context, database, position }: Reading): Promise<CommittedTransactions> {
+  const { config, name, signal } = context;
+  const serverId = config["database.server.id"] ?? serverIdOf(name);
+  const options = { address: addressOf(config), serverId, characterSets: await readCharacterSets(database), signal };
+  return new CommittedTransactions((from) => new BinlogStream(from, options), position, heldBytesMax);
+}
+
+/** The worker drops uncommitted batches when a source fails. */
+async function* commit(reading: Reading): Batches {
+  const batch = reading.batch();
+  let isCommitted = false;
+  reading.context.onCommitted((offset) => {
+    isCommitted ||= offset === batch.offset;
+  });
+  yield batch;
+  while (!isCommitted) await reading.context.sleep(pollMs);
+}
+
+async function warnOfMissingChanges(reading: Reading): Promise<void> {
+  if (reading.context.config["include.schema.changes"]) reading.warn("DDL statements get no topic of their own.");
+  const cascading = (await readCascadingTables(reading.database)).filter((table) => reading.isRead(table));
+  if (cascading.length > 0)
+    reading.reportProblem(
+      `MariaDB does not log what ON DELETE and ON UPDATE of foreign keys change in ${cascading.slice(0, 10).map(fullName).join(", ")}. Change such rows with statements or triggers.`,
+    );
 }
 
 /** The same for each start, so that the server ends what is left of the connection before. */

@@ -1,19 +1,29 @@
 /** Queries to the server. Values come as texts, as the binlog has them. */
 import { type Connection, type ConnectionOptions, createConnection, type RowDataPacket } from "mysql2";
-import type { SettingMistake } from "../../connector/index.ts";
+import type { TableName } from "./binlog/statements.ts";
+import type { Row } from "./change-records.ts";
+import type { BinlogPosition } from "./position.ts";
 import type { Address } from "./settings.ts";
 import type { Column } from "./table-shape.ts";
 
 const connectMsMax = 10_000;
 
-export function connectionOptions({ host, port, user, password, sslMode }: Address): ConnectionOptions {
-  const isEncrypted = !["disabled", "preferred"].includes(sslMode);
+/** A snapshot takes as long as it needs, and the connector stops reading while Kafka is unavailable. */
+export const sessionTimeouts = "max_statement_time = 0, net_write_timeout = 86400, wait_timeout = 2147483";
+/** The server's defaults could pad texts, cut results off, or end a snapshot while changes are read. */
+const session = `${sessionTimeouts}, time_zone = '+00:00', sql_mode = '', sql_select_limit = 18446744073709551615,
+  idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0, system_versioning_asof = DEFAULT`;
+
+export function connectionOptions({ host, port, user, password, sslMode, ca }: Address): ConnectionOptions {
+  const ssl = {
+    rejectUnauthorized: sslMode !== "required",
+    verifyIdentity: sslMode === "verify_identity",
+    ...(ca === undefined ? {} : { ca }),
+  };
   return {
     ...{ host, port, user, connectTimeout: connectMsMax, enableKeepAlive: true },
     ...(password === undefined ? {} : { password }),
-    ...(isEncrypted
-      ? { ssl: { rejectUnauthorized: sslMode !== "required", verifyIdentity: sslMode === "verify_identity" } }
-      : {}),
+    ...(sslMode === "disabled" ? {} : { ssl }),
     ...{ dateStrings: true, jsonStrings: true, supportBigNumbers: true, bigNumberStrings: true },
     timezone: "Z",
     charset: "utf8mb4",
@@ -21,6 +31,9 @@ export function connectionOptions({ host, port, user, password, sslMode }: Addre
 }
 
 const binaryType = /^(?:bit|binary|varbinary|(?:tiny|medium|long)?blob)\b/;
+/** The stream counts rows, whatever their size. */
+const waitingRowsMax = 16;
+const [tableDenied, columnDenied, noSuchTable] = [1142, 1143, 1146];
 
 export class Database implements AsyncDisposable {
   readonly #connection: Connection;
@@ -34,57 +47,20 @@ export class Database implements AsyncDisposable {
     // Its end shows in the next query.
     connection.on("error", () => {});
     const database = new Database(connection);
-    await database.query("SET time_zone = '+00:00'");
+    try {
+      if (!(await database.variable("version")).includes("MariaDB"))
+        throw new Error("The server is not MariaDB, and MySQL is not supported.");
+      await database.query(`SET ${session}`);
+    } catch (error) {
+      connection.destroy();
+      throw error;
+    }
     return database;
   }
 
-  async query(sql: string, values: readonly string[] = []): Promise<readonly Readonly<Record<string, unknown>>[]> {
+  async query(sql: string, values: readonly string[] = []): Promise<readonly Row[]> {
     const [rows] = await this.#connection.promise().query<RowDataPacket[]>({ sql, values: [...values] });
     return rows;
-  }
-
-  /** All rows of a table, with values in the types that `columnCodec` reads. */
-  async *rows(
-    database: string,
-    table: string,
-    columns: readonly Column[],
-  ): AsyncGenerator<Readonly<Record<string, unknown>>, void, undefined> {
-    const binary = new Set(columns.filter(({ type }) => binaryType.test(type.text)).map(({ name }) => name));
-    const stream = this.#connection
-      .query({
-        sql: `SELECT * FROM ${quoted(database)}.${quoted(table)}`,
-        typeCast: (field) => (binary.has(field.name) ? field.buffer() : field.string("utf8")),
-      })
-      .stream({ highWaterMark: 1000 });
-    for await (const row of stream) yield row as Readonly<Record<string, unknown>>;
-  }
-
-  /** In the order of their names. */
-  async tables(): Promise<readonly { readonly database: string; readonly table: string }[]> {
-    const found = await this.query(
-      "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE' ORDER BY 1, 2",
-    );
-    return found.map(({ TABLE_SCHEMA: database, TABLE_NAME: table }) => ({
-      database: String(database),
-      table: String(table),
-    }));
-  }
-
-  /** As the table is now. */
-  async columns(database: string, table: string): Promise<readonly Column[]> {
-    const found = await this.query(
-      `SELECT COLUMN_NAME, COLUMN_TYPE, IS_NULLABLE, SEQ_IN_INDEX FROM information_schema.COLUMNS
-        LEFT JOIN (SELECT COLUMN_NAME, SEQ_IN_INDEX FROM information_schema.STATISTICS
-          WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND INDEX_NAME = 'PRIMARY') AS primary_key USING (COLUMN_NAME)
-        WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? ORDER BY ORDINAL_POSITION`,
-      [database, table, database, table],
-    );
-    return found.map(({ COLUMN_NAME: name, COLUMN_TYPE: type, IS_NULLABLE: isNullable, SEQ_IN_INDEX: position }) => ({
-      name: String(name),
-      type: { text: String(type), labels: labelsIn(String(type)) },
-      isNullable: isNullable === "YES",
-      keyPosition: Number(position ?? 0) - 1,
-    }));
   }
 
   async variable(name: string): Promise<string> {
@@ -92,32 +68,50 @@ export class Database implements AsyncDisposable {
     return String(row?.Value ?? "");
   }
 
-  async findMistakes(): Promise<readonly SettingMistake[]> {
-    const setting = "database.hostname";
-    if (!(await this.variable("version")).includes("MariaDB"))
-      return [{ setting, message: "The server is not MariaDB, and MySQL is not supported." }];
-    if ((await this.variable("log_bin")) !== "ON")
-      return [
-        {
-          setting,
-          message:
-            "The server writes no binlog. Start it with log_bin, binlog_format=ROW and binlog_row_metadata=FULL.",
-        },
-      ];
-    const mistakes: SettingMistake[] = [];
-    for (const [name, wanted] of [
-      ["binlog_format", "ROW"],
-      ["binlog_row_image", "FULL"],
-      ["binlog_row_metadata", "FULL"],
-    ] as const) {
-      const value = await this.variable(name);
-      if (value.toUpperCase() !== wanted)
-        mistakes.push({
-          setting,
-          message: `${name} is ${value}. SET GLOBAL ${name} = '${wanted}'; changes it, and the server's configuration file keeps it.`,
-        });
+  /** Returns the position of the binlog that belongs to the snapshot. MariaDB knows it, so nothing is locked. */
+  async beginSnapshot(): Promise<BinlogPosition> {
+    await this.query("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+    await this.query("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+    const found = await this.query("SHOW STATUS LIKE 'binlog_snapshot_%'");
+    const status = new Map(found.map((row) => [String(row.Variable_name).toLowerCase(), String(row.Value)]));
+    const file = status.get("binlog_snapshot_file") ?? "";
+    const pos = Number(status.get("binlog_snapshot_position"));
+    const [gtid] = await this.query("SELECT BINLOG_GTID_POS(?, ?) AS gtids", [file, String(pos)]);
+    return { file, pos, gtids: String(gtid?.gtids ?? "") };
+  }
+
+  /** Whether the user may read all columns. In a transaction, the table cannot be altered from then on. */
+  async access(name: TableName): Promise<"readable" | "denied" | "missing"> {
+    try {
+      await this.query(`SELECT * FROM ${qualified(name)} LIMIT 0`);
+      return "readable";
+    } catch (error) {
+      const { errno } = error as { readonly errno?: number };
+      if (errno === tableDenied || errno === columnDenied) return "denied";
+      if (errno === noSuchTable) return "missing";
+      throw error;
     }
-    return mistakes;
+  }
+
+  /** All rows of a table, with values in the types that `columnCodec` reads. */
+  async *rows(name: TableName, columns: readonly Column[]): AsyncGenerator<Row, void, undefined> {
+    const binary = new Set(columns.filter(({ type }) => binaryType.test(type.text)).map((column) => column.name));
+    // An asterisk would omit invisible columns.
+    const list = columns.map((column) => `${selected(column)} AS ${quoted(column.name)}`).join(", ");
+    const stream = this.#connection
+      .query({
+        sql: `SELECT ${list} FROM ${qualified(name)}`,
+        typeCast: (field) => (binary.has(field.name) ? field.buffer() : field.string("utf8")),
+      })
+      .stream({ highWaterMark: waitingRowsMax });
+    // The stream of a query does not notice that its connection has ended.
+    const fail = (error: Error): void => void stream.destroy(error);
+    this.#connection.on("error", fail);
+    try {
+      for await (const row of stream) yield row as Row;
+    } finally {
+      this.#connection.off("error", fail);
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -125,11 +119,12 @@ export class Database implements AsyncDisposable {
   }
 }
 
-function labelsIn(type: string): readonly string[] {
-  if (!/^(?:enum|set)\(/.test(type)) return [];
-  return Array.from(type.matchAll(/'((?:[^']|'')*)'/g), ([, label = ""]) => label.replaceAll("''", "'"));
+function selected({ name, type: { text } }: Column): string {
+  // The text of a FLOAT has only six digits.
+  if (/^(?:float|double)/.test(text)) return `CAST(${quoted(name)} AS DOUBLE)`;
+  if (text.startsWith("binary")) return `CAST(${quoted(name)} AS ${text})`;
+  return /^decimal.*zerofill/.test(text) ? `${quoted(name)} + 0` : quoted(name);
 }
 
-function quoted(name: string): string {
-  return `\`${name.replaceAll("`", "``")}\``;
-}
+const quoted = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
+const qualified = ({ database, table }: TableName): string => `${quoted(database)}.${quoted(table)}`;

@@ -1,7 +1,8 @@
 /** The connector `mariadb`: rows of MariaDB databases and all their changes, in Debezium's envelope. */
 import { type SourceContext, source } from "../../connector/index.ts";
+import { findMistakes } from "./checks.ts";
 import { Database } from "./database.ts";
-import { DatabaseReading } from "./database-reading.ts";
+import { readDatabase } from "./database-reading.ts";
 import { addressOf, definitions, rules } from "./settings.ts";
 
 export const mariadbSource = (version: string) =>
@@ -11,10 +12,10 @@ export const mariadbSource = (version: string) =>
     doc: "Reads the rows of MariaDB databases, then all their changes.",
     async check({ config }) {
       await using database = await Database.open(addressOf(config));
-      return await database.findMistakes();
+      return await findMistakes(database, config);
     },
     async *read(context: SourceContext<typeof definitions>) {
       await using database = await Database.open(addressOf(context.config));
-      yield* new DatabaseReading(context, database, version).run();
+      yield* readDatabase(context, database, version);
     },
   });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { columnCodec, type Modes } from "./column-codec.ts";
-import { offsetOf, positionOf, withGtid } from "./position.ts";
+import { offsetOf, positionOf, startingAt, withGtid } from "./position.ts";
 
 const debezium: Modes = {
   "decimal.handling.mode": "precise",
@@ -47,12 +47,17 @@ test("times can be negative, and 0000-00-00 is no date", () => {
   assert.equal(columnCodec({ text: "geometry", labels: [] }, debezium), undefined);
 });
 
-test("an offset continues in a transaction, and begins again if not all rows were read", () => {
-  const position = { file: "binlog.000002", pos: 4711, gtids: "0-1-5", rows: 3 };
-  assert.deepEqual(positionOf(offsetOf(position, 1000)), position);
-  assert.equal(positionOf({ ...offsetOf(position, 1000), snapshot: "INITIAL", snapshot_completed: false }), undefined);
-  assert.equal(positionOf({ file: "binlog.000002", pos: 4711, snapshot_completed: true })?.gtids, "");
-  const debezium = { file: "binlog.000002", pos: 4711, gtids: "0-1-5", row: 2, server_id: 1, event: 3 };
-  assert.deepEqual(positionOf(debezium), { ...position, rows: 2, events: 3 });
+test("a zero date in a NOT NULL column is the epoch", () => {
+  assert.equal(columnCodec({ text: "datetime", labels: [] }, debezium, false)?.read("0000-00-00 00:00:00"), 0);
+});
+
+test("an offset keeps the rows of a transaction, prepared transactions and unfinished tables", () => {
+  const at = { file: "binlog.000002", pos: 4711, gtids: "0-1-5" };
+  const prepared = [{ ...at, xid: "78,,1", gtid: "0-1-4" }];
+  const position = { ...startingAt(at), rows: 3, prepared, unfinished: ["shop.a", "shop.b"], begun: ["shop.a"] };
+  assert.deepEqual(positionOf(offsetOf(position, 1000)), { position, isForeign: false, isInSnapshot: true });
+  const takenOver = { ...startingAt(at), isTakenOver: true };
+  assert.deepEqual(positionOf({ ...at, samsa_rows: 3 })?.position, { ...takenOver, rows: 3 });
+  assert.deepEqual(positionOf({ ...at, row: 2, event: 3 })?.position, { ...takenOver, rows: 2, events: 3 });
   assert.equal(withGtid("0-1-5,10-2-7", "0-3-1"), "0-3-1,10-2-7");
 });

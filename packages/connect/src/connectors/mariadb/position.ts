@@ -5,41 +5,109 @@
  */
 import type { SourceOffset } from "../../connector/index.ts";
 
-export interface Position {
+export interface BinlogPosition {
   readonly file: string;
   readonly pos: number;
   /** The last transaction of each replication domain, such as `0-1-1234`. Empty if it is unknown. */
   readonly gtids: string;
-  /** Rows of the next transaction, also of tables that are not read. */
+}
+
+/** An XA transaction that is neither committed nor rolled back, with the position before its rows. */
+export interface Prepared extends BinlogPosition {
+  readonly xid: string;
+  readonly gtid: string;
+}
+
+export interface Position extends BinlogPosition {
+  /** Rows of the next transaction, also those that are rolled back or of tables that are not read. */
   readonly rows: number;
   /** In Debezium's offsets: events of the next transaction, after which `rows` begins to count. */
   readonly events?: number | undefined;
+  readonly prepared: readonly Prepared[];
+  /** Debezium or an earlier version has read up to an earlier position. They write XA transactions at XA PREPARE. */
+  readonly isTakenOver: boolean;
+  /** The tables whose snapshot is not complete. */
+  readonly unfinished: readonly string[];
+  /** Those of `unfinished` of which rows are written. */
+  readonly begun: readonly string[];
 }
 
-/** Returns undefined if the rows that were there at the first start are not all read. */
-export function positionOf(offset: SourceOffset | undefined): Position | undefined {
+export interface StoredPosition {
+  readonly position: Position;
+  /** The offset is Debezium's or that of an earlier version, which have no lists of tables. */
+  readonly isForeign: boolean;
+  readonly isInSnapshot: boolean;
+}
+
+export const resetAdvice =
+  "To read all rows again, stop the connector, reset its offsets, and resume it: samsa connect stop, offsets --reset, resume.";
+
+export function startingAt({ file, pos, gtids }: BinlogPosition): Position {
+  return { file, pos, gtids, rows: 0, prepared: [], isTakenOver: false, unfinished: [], begun: [] };
+}
+
+export function positionOf(offset: SourceOffset | undefined): StoredPosition | undefined {
   if (offset === undefined || typeof offset.file !== "string" || typeof offset.pos !== "number") return undefined;
   const { file, pos, gtids, snapshot, snapshot_completed: isRead, samsa_rows: rows, event, row } = offset;
-  if (snapshot !== undefined && snapshot !== null && isRead !== true) return undefined;
-  const place = { file, pos, gtids: typeof gtids === "string" ? gtids : "" };
-  if (typeof event === "number") return { ...place, rows: Number(row ?? 0), events: event };
-  return { ...place, rows: typeof rows === "number" ? rows : 0 };
+  const isInSnapshot = snapshot !== undefined && snapshot !== null && isRead !== true;
+  const isForeign = offset.samsa_prepared === undefined;
+  const position: Position = {
+    ...{ file, pos, gtids: typeof gtids === "string" ? gtids : "" },
+    ...(typeof event === "number" ? { rows: Number(row ?? 0), events: event } : { rows: Number(rows ?? 0) }),
+    prepared: listIn(offset.samsa_prepared),
+    isTakenOver: isForeign ? !isInSnapshot : offset.samsa_taken_over === true,
+    unfinished: listIn(offset.samsa_unfinished),
+    begun: listIn(offset.samsa_begun),
+  };
+  return { position, isForeign, isInSnapshot };
 }
 
-export function offsetOf({ file, pos, gtids, rows }: Position, timestampMs: number): SourceOffset {
+/** Kafka Connect allows no lists in offsets, so they are JSON texts. */
+function listIn<Item>(text: unknown): readonly Item[] {
+  return typeof text === "string" ? (JSON.parse(text) as Item[]) : [];
+}
+
+export function offsetOf(position: Position, timestampMs: number): SourceOffset {
+  const { file, pos, gtids, rows, events, prepared, isTakenOver, unfinished, begun } = position;
+  const snapshot = { snapshot: "INITIAL", snapshot_completed: false };
+  const tables = { samsa_unfinished: JSON.stringify(unfinished), samsa_begun: JSON.stringify(begun) };
+  const within = events === undefined ? { samsa_rows: rows } : { event: events, row: rows };
   return {
-    transaction_id: null,
-    ts_sec: Math.floor(timestampMs / 1000),
-    file,
-    pos,
+    ...{ transaction_id: null, ts_sec: Math.floor(timestampMs / 1000), file, pos },
     ...(gtids === "" ? {} : { gtids }),
-    ...(rows === 0 ? {} : { samsa_rows: rows }),
+    ...(rows === 0 && events === undefined ? {} : within),
+    samsa_prepared: JSON.stringify(prepared),
+    ...(isTakenOver ? { samsa_taken_over: true } : {}),
+    ...(unfinished.length === 0 ? {} : { ...snapshot, ...tables }),
   };
 }
 
+const domainOf = (gtid: string): string => gtid.slice(0, gtid.indexOf("-"));
+const gtidsIn = (gtids: string): string[] => gtids.split(",").filter((each) => each !== "");
+
 /** The position behind one more transaction. */
 export function withGtid(gtids: string, gtid: string): string {
-  const domain = (each: string): string => each.slice(0, each.indexOf("-"));
-  const others = gtids.split(",").filter((each) => each !== "" && domain(each) !== domain(gtid));
-  return [...others, gtid].toSorted((a, b) => Number(domain(a)) - Number(domain(b))).join(",");
+  const others = gtidsIn(gtids).filter((each) => domainOf(each) !== domainOf(gtid));
+  return [...others, gtid].toSorted((a, b) => Number(domainOf(a)) - Number(domainOf(b))).join(",");
+}
+
+/** Whether the positions are behind the same transactions, on whichever servers. */
+export function isSame(a: BinlogPosition, b: BinlogPosition): boolean {
+  if (a.gtids === "" && b.gtids === "") return a.file === b.file && a.pos === b.pos;
+  return gtidsIn(a.gtids).toSorted().join() === gtidsIn(b.gtids).toSorted().join();
+}
+
+/** Whether `a` is behind a transaction that `b` is not. */
+export function isAhead(a: BinlogPosition, b: BinlogPosition): boolean {
+  const split = (gtid: string): [string, bigint] => [gtid.replace(/-\d+$/, ""), BigInt(gtid.replace(/.*-/, ""))];
+  const last = new Map(gtidsIn(b.gtids).map(split));
+  return gtidsIn(a.gtids)
+    .map(split)
+    .some(([origin, sequence]) => sequence > (last.get(origin) ?? sequence));
+}
+
+/** Compares two positions of the same server. */
+export function isAtOrAfter(a: BinlogPosition, b: BinlogPosition): boolean {
+  const numberOf = ({ file }: BinlogPosition): number => Number(file.slice(file.lastIndexOf(".") + 1));
+  return (numberOf(a) - numberOf(b) || a.pos - b.pos) >= 0;
 }

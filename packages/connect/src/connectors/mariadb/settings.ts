@@ -4,11 +4,28 @@ import {
   columnPropagateSourceType,
   databaseHostname,
   databasePassword,
+  debeziumDefaults,
   maxBatchSize,
+  skippedOperations,
   snapshotMode,
   tombstonesOnDelete,
 } from "../debezium/common-settings.ts";
 import { matcherOf } from "../debezium/table-names.ts";
+import { trustedCertificates } from "../trusted-certificates.ts";
+import type { TableName } from "./binlog/statements.ts";
+
+/** MySQL's names, and those of MariaDB's JDBC driver. */
+const sslModes: ReadonlyMap<string, Address["sslMode"]> = new Map([
+  ["disabled", "disabled"],
+  ["preferred", "disabled"],
+  ["required", "required"],
+  ["verify_ca", "verify_ca"],
+  ["verify_identity", "verify_identity"],
+  ["disable", "disabled"],
+  ["trust", "required"],
+  ["verify-ca", "verify_ca"],
+  ["verify-full", "verify_identity"],
+]);
 
 const tables = (doc: string) => ({ type: "list", default: [], group: "Tables", doc }) as const;
 
@@ -42,10 +59,11 @@ export const definitions = {
   "database.ssl.mode": {
     type: "string",
     default: "preferred",
-    values: ["disabled", "preferred", "required", "verify_ca", "verify_identity"],
+    values: [...sslModes.keys()],
     group: "Connection",
-    doc: "Whether the connection is encrypted: disabled and preferred do not encrypt, required trusts any certificate.",
+    doc: "Whether the connection is encrypted: disabled does not encrypt, required trusts any certificate. preferred is verify_ca if a CA is given, and otherwise disabled.",
   },
+  "database.ssl.truststore.certificates": trustedCertificates,
   "topic.prefix": {
     type: "string",
     optional: true,
@@ -104,9 +122,9 @@ export const definitions = {
     type: "boolean",
     default: false,
     group: "Topics",
-    doc: "Only false: DDL statements get no topic of their own here.",
-    check: (value: boolean) => (value ? "DDL statements get no topic of their own here." : undefined),
+    doc: "DDL statements get no topic of their own here. Debezium's default, true, only logs a warning.",
   },
+  "skipped.operations": skippedOperations,
   "max.batch.size": maxBatchSize,
 } as const;
 
@@ -125,14 +143,15 @@ const noClasses = "Java classes cannot be loaded.";
 
 export const rules: SettingRules = {
   ignored,
+  refusedUnless: { ...debeziumDefaults, "include.query": "false", "table.ignore.builtin": "true" },
   refused: {
     "provide.transaction.metadata": "Transactions get no topic of their own here.",
-    "skipped.operations": "Leave operations out by a transform.",
     "incremental.snapshot.*": "Snapshots on request are not built.",
     "signal.data.collection": "Snapshots on request are not built.",
     "snapshot.select.statement.overrides*": "Snapshots read whole tables.",
     "include.query": "Statements are not written.",
-    "database.ssl.*": "Connectors cannot name files of the worker.",
+    "database.ssl.*":
+      "Connectors cannot name files of the worker. Write the CA into database.ssl.truststore.certificates, as PEM.",
     converters: noClasses,
     "post.processors": noClasses,
     "topic.naming.strategy": noClasses,
@@ -148,12 +167,13 @@ export interface Address {
   readonly password: string | undefined;
   /** The only database that is read; undefined for all that the lists include. */
   readonly database: string | undefined;
-  readonly sslMode: string;
+  readonly sslMode: "disabled" | "required" | "verify_ca" | "verify_identity";
+  /** As PEM; undefined for the public CAs. */
+  readonly ca: string | undefined;
 }
 
 /** Throws if a part is missing. */
 export function addressOf(config: MariadbSettings): Address {
-  const sslMode = config["database.ssl.mode"].toLowerCase();
   if (config.url !== undefined) {
     const url = URL.parse(config.url);
     if (url === null || !/^(?:mariadb|mysql):$/.test(url.protocol))
@@ -165,7 +185,7 @@ export function addressOf(config: MariadbSettings): Address {
       user: decoded(url.username) ?? "root",
       password: decoded(url.password),
       database: decoded(url.pathname.slice(1)),
-      sslMode,
+      ...encryptionOf(config, [...url.searchParams].find(([name]) => /^ssl[-_]?mode$/i.test(name))?.[1]),
     };
   }
   const { "database.hostname": host, "database.user": user } = config;
@@ -177,17 +197,27 @@ export function addressOf(config: MariadbSettings): Address {
     user,
     password: config["database.password"],
     database: undefined,
-    sslMode,
+    ...encryptionOf(config, undefined),
   };
 }
 
+function encryptionOf(config: MariadbSettings, modeOfUrl: string | undefined): Pick<Address, "sslMode" | "ca"> {
+  const name = (modeOfUrl ?? config["database.ssl.mode"]).toLowerCase();
+  const ca = config["database.ssl.truststore.certificates"];
+  const sslMode = name === "preferred" && ca !== undefined ? "verify_ca" : sslModes.get(name);
+  if (sslMode === undefined) throw new Error(`The sslmode of url is not one of ${[...sslModes.keys()].join(", ")}.`);
+  return { sslMode, ca };
+}
+
+export const takesSnapshots = (config: MariadbSettings): boolean => config["snapshot.mode"].startsWith("initial");
+
 const systemDatabases: ReadonlySet<string> = new Set(["mysql", "information_schema", "performance_schema", "sys"]);
 
-export function isTableRead(config: MariadbSettings): (database: string, table: string) => boolean {
+export function isTableRead(config: MariadbSettings): (name: TableName) => boolean {
   const only = addressOf(config).database;
   const ofDatabase = matcherOf(config["database.include.list"], config["database.exclude.list"]);
   const ofTable = matcherOf(config["table.include.list"], config["table.exclude.list"]);
-  return (database, table) =>
+  return ({ database, table }) =>
     !systemDatabases.has(database) &&
     (only === undefined || only === database) &&
     ofDatabase(database) &&

@@ -1,6 +1,15 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
-import type { Schema, SchemaField } from "../../connector/index.ts";
-import { envelopeSchema, field, keySchema, sourceField, topicName } from "../debezium/envelope-schema.ts";
+import { ConfigurationRefused, type Schema, type SchemaField } from "../../connector/index.ts";
+import {
+  columnTypesText,
+  envelopeSchema,
+  field,
+  keySchema,
+  sourceField,
+  topicName,
+} from "../debezium/envelope-schema.ts";
+import type { TableName } from "./binlog/statements.ts";
+import type { ColumnRoles } from "./catalog.ts";
 import { type ColumnCodec, type ColumnType, columnCodec, type Modes } from "./column-codec.ts";
 
 export interface Column {
@@ -22,6 +31,8 @@ export interface TableShape {
   readonly table: string;
   readonly topic: string;
   readonly columns: readonly ShapedColumn[];
+  /** In a system-versioned table, the column that tells current rows from history. */
+  readonly periodEnd: string | undefined;
   readonly keySchema: Schema | undefined;
   readonly envelope: Schema;
   /** The SQL types of the columns that are written; undefined if records do not name them. */
@@ -36,6 +47,7 @@ export interface ShapeSettings {
   isIncluded(column: string): boolean;
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */
   keyColumnsOf(table: string): readonly string[] | undefined;
+  warn(message: string): void;
 }
 
 const ownFields: readonly SchemaField[] = [
@@ -52,30 +64,42 @@ const source = sourceField("mariadb", ownFields, false);
 const sourceWithTypes = sourceField("mariadb", ownFields, true);
 
 export function shapeOfTable(
-  database: string,
-  table: string,
-  columns: readonly Column[],
-  { prefix, modes, namesTypes, isIncluded, keyColumnsOf }: ShapeSettings,
+  { database, table }: TableName,
+  all: readonly Column[],
+  roles: ColumnRoles,
+  { prefix, modes, namesTypes, isIncluded, keyColumnsOf, warn }: ShapeSettings,
 ): TableShape {
   const name = `${database}.${table}`;
   const topic = topicName(`${prefix}.${name}`);
-  const keys = keyColumnsOf(name) ?? primaryKeyOf(columns);
+  const roleOf = (column: Column): string => (Object.hasOwn(roles, column.name) ? (roles[column.name] ?? "") : "");
+  const periodEnd = all.find((column) => roleOf(column).endsWith("end") && column.type.text.startsWith("timestamp"));
+  const columns = all.filter((column) => !roleOf(column).startsWith("hidden"));
+  const primaryKey = primaryKeyOf(columns.filter((column) => column !== periodEnd));
+  const keys = keyColumnsOf(name) ?? primaryKey;
   const fields: SchemaField[] = [];
-  const types: string[] = [];
+  const types: [string, string][] = [];
   const shaped = columns.map((column): ShapedColumn => {
     const isWritten = keys.includes(column.name) || isIncluded(`${name}.${column.name}`);
-    const codec = isWritten ? columnCodec(column.type, modes) : undefined;
+    const isUuid = roleOf(column) === "uuid" && column.type.text === "binary(16)";
+    const type = isUuid ? { text: "uuid", labels: [] } : column.type;
+    const codec = isWritten ? columnCodec(type, modes, column.isNullable) : undefined;
     if (codec !== undefined) {
       fields.push({ ...codec.schema, optional: column.isNullable, field: column.name });
-      types.push(codec.sqlType);
-    }
+      types.push([column.name, codec.sqlType]);
+    } else if (isWritten) warn(`The column ${name}.${column.name} is left out, because its type is ${type.text}.`);
     return { name: column.name, codec };
   });
+  const present = keys.filter((key) => fields.some(({ field }) => field === key));
+  const isUnique = primaryKey.length > 0 && primaryKey.every((key) => present.includes(key));
+  if (present.length < keys.length && !isUnique && all.length > 0)
+    throw new ConfigurationRefused(
+      `The rows of ${name} lack the key column ${keys.find((key) => !present.includes(key))}. Set message.key.columns to some of these: ${fields.map(({ field }) => field).join(", ")}. The connector continues with these rows.`,
+    );
   return {
-    ...{ database, table, topic, columns: shaped },
+    ...{ database, table, topic, columns: shaped, periodEnd: periodEnd?.name },
     keySchema: keySchema(topic, fields, keys),
     envelope: envelopeSchema(topic, fields, namesTypes ? sourceWithTypes : source),
-    columnTypes: namesTypes ? types.join("|") : undefined,
+    columnTypes: namesTypes ? columnTypesText(types) : undefined,
   };
 }
 

@@ -5,12 +5,25 @@
  * A record may be written again after a failure. Its offset is the document's version, so an old record never replaces a
  * newer one.
  */
-import { RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
+import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
 import { wrongWebUrl } from "../http/web-target.ts";
-import { defaultPlaceholder, documentOf, keyText } from "../row-changes/document.ts";
+import { defaultPlaceholder } from "../row-changes/document.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
-import { type BulkAction, type BulkResult, SearchApi } from "./bulk-request.ts";
-import { DocumentVersions } from "./document-versions.ts";
+import {
+  isOfOtherRow,
+  type NamedChange,
+  namedChange,
+  type RowStore,
+  type RowWrite,
+  readAll,
+  rowWrites,
+} from "../row-names/row-writes.ts";
+import { formatted, needsOwnName, tablesMerge } from "../row-names/table-names.ts";
+import { trustedCertificates } from "../trusted-certificates.ts";
+import type { BulkAction } from "./bulk-items.ts";
+import { documentId, documentName, indexName, keylessId, partitionInId, splitName } from "./document-names.ts";
+import { SearchApi } from "./search-api.ts";
+import { SearchIndex, versionOf } from "./search-index.ts";
 
 const definitions = {
   url: {
@@ -19,11 +32,13 @@ const definitions = {
     doc: "The server, as https://user:password@host:9200",
     check: wrongWebUrl,
   },
+  "ssl.truststore.certificates": trustedCertificates,
   "index.format": {
     type: "string",
     default: "${table}",
     doc: "The index of a row, with ${topic}, ${schema} and ${table}. Letters become small.",
   },
+  "tables.merge": tablesMerge,
   "unavailable.value.placeholder": {
     type: "string",
     default: defaultPlaceholder,
@@ -31,92 +46,121 @@ const definitions = {
   },
 } as const;
 
-const conflict = 409;
-const tooManyRequests = 429;
-
-interface Write {
-  readonly record: SinkRecord;
-  readonly change: RowChange;
-  readonly index: string;
-  readonly id: string;
-}
+type Context = ConnectorContext<typeof definitions>;
 
 export const opensearchSink = sink({
   config: definitions,
   doc: "Keeps rows as documents in OpenSearch or Elasticsearch.",
-  open({ config, signal, clock }) {
-    const api = new SearchApi(config.url, { signal, clock });
-    const versions = new DocumentVersions(api);
-    const placeholder = config["unavailable.value.placeholder"];
-    return {
-      async write(records) {
-        const actions = new Map<string, { readonly write: Write; readonly action: BulkAction }>();
-        const known = new Map<string, Readonly<Record<string, unknown>>>();
-        for (const write of records.flatMap((record) => writeOf(record, config["index.format"]))) {
-          const name = `${write.index}/${write.id}`;
-          const action = await actionOf(write, { api, versions, placeholder, known });
-          // Of several writes of a document in one request only the last one counts.
-          actions.delete(name);
-          actions.set(name, { write, action });
-        }
-        if (actions.size === 0) return;
-        const sent = [...actions.values()];
-        const results = await api.bulk(sent.map(({ action }) => action));
-        for (const [at, { write }] of sent.entries()) checkResult(results[at], write.record);
-      },
-    };
+  open(context) {
+    const writer = new SearchWriter(context);
+    return { write: (records) => writer.write(records) };
   },
 });
 
-function writeOf(record: SinkRecord, format: string): Write[] {
-  const change = rowChangeOf(record);
-  if (change === undefined) return [];
-  const { key, topic, source } = change;
-  const words: Readonly<Record<string, string>> = {
-    topic,
-    schema: source?.schema ?? topic.split(".").at(-2) ?? "",
-    table: source?.table ?? topic.split(".").at(-1) ?? topic,
-  };
-  const index = format
-    .replaceAll(/\$\{(\w+)\}/g, (all, word: string) => words[word] ?? all)
-    .toLowerCase()
-    .replaceAll(/[^\w.-]/g, "_");
-  // Without a key each record is a document of its own.
-  const id = key === undefined ? `${topic}-${record.partition}-${record.offset}` : keyText(key);
-  return [{ record, change, index, id }];
-}
+class SearchWriter {
+  readonly #context: Context;
+  readonly #api: SearchApi;
+  readonly #store: RowStore;
+  readonly #indexes = new Map<string, SearchIndex>();
 
-async function actionOf(
-  { record, change, index, id }: Write,
-  {
-    api,
-    versions,
-    placeholder,
-    known,
-  }: {
-    readonly api: SearchApi;
-    readonly versions: DocumentVersions;
-    readonly placeholder: string;
-    readonly known: Map<string, Readonly<Record<string, unknown>>>;
-  },
-): Promise<BulkAction> {
-  const name = `${index}/${id}`;
-  const common = { index, id, version: await versions.versionOf(record, index) };
-  if (change.row === undefined) {
-    known.delete(name);
-    return { ...common, action: "delete", document: undefined };
+  constructor(context: Context) {
+    const { config } = context;
+    this.#context = context;
+    this.#api = new SearchApi(config.url, config["ssl.truststore.certificates"], context);
+    this.#store = {
+      placeholder: config["unavailable.value.placeholder"],
+      keepsFields: false,
+      read: (names) => this.#api.documents(names.map(splitName)),
+    };
   }
-  const { fields, unchanged } = documentOf(change.row, placeholder);
-  const before = unchanged.length === 0 ? {} : (known.get(name) ?? (await api.documents([{ index, id }]))[0] ?? {});
-  const whole = { ...fields, ...Object.fromEntries(unchanged.map((column) => [column, before[column] ?? null])) };
-  known.set(name, whole);
-  return { ...common, action: "index", document: JSON.stringify(whole) };
-}
 
-function checkResult(result: BulkResult | undefined, record: SinkRecord): void {
-  const { status, reason } = result ?? { status: 500, reason: "no result" };
-  // 404 is a deletion of what is not there.
-  if (status < 300 || status === conflict || status === 404) return;
-  if (status === tooManyRequests || status >= 500) throw new Error(`the server answers ${status}: ${reason}`);
-  throw new RecordRefused(record, reason);
+  async write(records: readonly SinkRecord[]): Promise<void> {
+    let rows: NamedChange[] = [];
+    for (const change of records.flatMap((record) => rowChangeOf(record) ?? [])) {
+      if (change.isTruncate) {
+        await this.#writeRows(rows);
+        rows = [];
+        await this.#truncate(change);
+      } else rows.push(await this.#named(change));
+    }
+    await this.#writeRows(rows);
+  }
+
+  async #named(change: RowChange): Promise<NamedChange> {
+    const nameOf = (text: string): string => documentName(this.#indexOf(change).name, documentId(text));
+    const generation = await this.#generationOf(change);
+    if (change.key !== undefined) return namedChange(change, change.key, nameOf);
+    return { change, name: nameOf(keylessId(change.record, generation)), escapedName: undefined };
+  }
+
+  async #writeRows(changes: readonly NamedChange[]): Promise<void> {
+    // Of several writes of a document in one request only the last one counts.
+    const writes = [...new Map((await rowWrites(changes, this.#store)).map((write) => [write.name, write])).values()];
+    for (const [index, own] of Map.groupBy(writes, ({ change }) => this.#indexOf(change))) await index.addFields(own);
+    // The later version can be that of another row with the same text of its key, even of a deleted one.
+    const contested = (await this.#send(writes)).filter(
+      ({ name, escapedName = name, document }) => escapedName !== name && document !== undefined,
+    );
+    const stored = await readAll(
+      this.#store,
+      contested.map(({ name }) => name),
+    );
+    const displaced = contested.filter(
+      ({ name, change }) => !stored.has(name) || isOfOtherRow(stored.get(name), change),
+    );
+    await this.#send(displaced.map((write) => ({ ...write, name: write.escapedName ?? write.name })));
+  }
+
+  /** Returns the writes that are outdated. */
+  async #send(writes: readonly RowWrite[]): Promise<RowWrite[]> {
+    const actions: BulkAction[] = [];
+    for (const { change, name, document } of writes) {
+      const version = versionOf(await this.#generationOf(change), change.record.offset);
+      const action = document === undefined ? "delete" : "index";
+      actions.push({ action, ...splitName(name), version, document: document && JSON.stringify(document) });
+    }
+    const results = await this.#api.bulk(actions);
+    for (const [at, result] of results.entries())
+      if (result.type === "refused") throw new RecordRefused(writes[at]?.change.record, result.reason);
+    return writes.filter((_, at) => results[at]?.type === "outdated");
+  }
+
+  /** Deletes the documents that the topic has written before this record. */
+  async #truncate(change: RowChange): Promise<void> {
+    const { record } = change;
+    const index = this.#indexOf(change);
+    const version = versionOf(await this.#generationOf(change), record.offset);
+    const others = (await index.topics()).filter((topic) => topic !== record.originalTopic);
+    const partitions = this.#context.kafka.cluster.metadata.topics.get(record.originalTopic)?.partitions.length;
+    for await (const page of this.#api.versions(index.name)) {
+      const actions = page.flatMap(({ id, version: stored }): BulkAction[] => {
+        const partition = partitionInId(id, record.topic);
+        if (others.some((topic) => partitionInId(id, topic) !== undefined)) return [];
+        if (partition === undefined && (others.length > 0 || partitions !== 1))
+          throw new RecordRefused(
+            record,
+            `the table was truncated, but several topics or partitions write to the index ${index.name}, so its older documents are unknown`,
+          );
+        // Rows without a key go to the partition of the truncation. Those of other partitions are older.
+        if (stored >= version && (partition ?? record.partition) === record.partition) return [];
+        return [
+          { action: "delete", index: index.name, id, version: Math.max(version, stored + 1), document: undefined },
+        ];
+      });
+      await this.#api.bulk(actions);
+    }
+  }
+
+  #generationOf(change: RowChange): Promise<number> {
+    const { config } = this.#context;
+    const isExclusive = change.key !== undefined && needsOwnName(config["index.format"], config["tables.merge"]);
+    return this.#indexOf(change).generationOf(change.record, isExclusive);
+  }
+
+  #indexOf(change: RowChange): SearchIndex {
+    const name = indexName(formatted(this.#context.config["index.format"], change));
+    const index = this.#indexes.get(name) ?? new SearchIndex(name, this.#api, this.#context.logger);
+    this.#indexes.set(name, index);
+    return index;
+  }
 }

@@ -1,9 +1,15 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `redis`: one key for each row, which holds it as JSON or as a hash. */
 import type { Redis } from "ioredis";
-import { RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
-import { defaultPlaceholder, documentOf, keyText } from "../row-changes/document.ts";
+import { reasonOf } from "../../connect-error.ts";
+import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
+import { defaultPlaceholder } from "../row-changes/document.ts";
+import { parseExactly } from "../row-changes/exact-json.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
+import { type Fields, type NamedChange, namedChange, type RowWrite, rowWrites } from "../row-names/row-writes.ts";
+import { formatted, nameInUse, needsOwnName, tablesMerge } from "../row-names/table-names.ts";
+import { trustedCertificates } from "../trusted-certificates.ts";
+import { type Command, checkedReplies } from "./redis-replies.ts";
 
 const definitions = {
   url: {
@@ -11,11 +17,13 @@ const definitions = {
     importance: "high",
     doc: "The server, as redis://user:password@host:port/database; rediss:// with TLS.",
   },
+  "ssl.truststore.certificates": trustedCertificates,
   "key.format": {
     type: "string",
     default: "${table}:${key}",
     doc: "The key of a row, with ${topic}, ${schema}, ${table} and ${key}.",
   },
+  "tables.merge": tablesMerge,
   "value.type": {
     type: "string",
     default: "json",
@@ -29,105 +37,146 @@ const definitions = {
   },
 } as const;
 
-type Store = (redis: Redis, changes: readonly KeyedChange[], placeholder: string) => Promise<void>;
+type Context = ConnectorContext<typeof definitions>;
 
-interface KeyedChange {
-  readonly name: string;
-  readonly change: RowChange;
-}
+/** A hash with the topic that writes the keys of each table. */
+const ownersKey = "samsa:topics";
 
 export const redisSink = sink({
   config: definitions,
   doc: "Keeps rows in Redis, a key for each.",
-  async open({ config, logger, signal }) {
-    // The package is CommonJS, whose names are only found behind `default` once it is bundled.
-    const { Redis } = (await import("ioredis")).default;
-    // A command fails at once while the server is away, and the worker writes the batch again.
-    const redis = new Redis(config.url, { maxRetriesPerRequest: 0, lazyConnect: true, enableOfflineQueue: false });
-    let reason: Error | undefined;
-    redis.on("error", (error) => {
-      reason = error;
-      if (!signal.aborted) logger.debug("Redis cannot be reached", { problem: error.message });
-    });
-    const placeholder = config["unavailable.value.placeholder"];
-    const store = config["value.type"] === "hash" ? storeHashes : storeJson;
-    // The error of the call itself says no more than "Connection is closed."
-    await redis.connect().catch((error: Error) => {
-      redis.disconnect();
-      throw new Error(`Redis cannot be reached: ${(reason ?? error).message}`);
-    });
-    return {
-      async write(records) {
-        await store(redis, newestChanges(records, config["key.format"]), placeholder);
-      },
-      close: () => redis.disconnect(),
-    };
+  async open(context) {
+    const redis = await connect(context);
+    const writer = new RedisWriter(redis, context);
+    return { write: (records) => writer.write(records), close: () => redis.disconnect() };
   },
 });
 
-/** The last change of each key, in their order; of columns that are left out, earlier changes count. */
-function newestChanges(records: readonly SinkRecord[], format: string): KeyedChange[] {
-  return records.flatMap((record) => {
-    const change = rowChangeOf(record);
-    if (change === undefined) return [];
-    const { key, topic, source } = change;
-    if (key === undefined) throw new RecordRefused(record, "the record has no key, and each row needs one");
-    const words: Readonly<Record<string, string>> = {
-      topic,
-      schema: source?.schema ?? topic.split(".").at(-2) ?? "",
-      table: source?.table ?? topic.split(".").at(-1) ?? topic,
-      key: keyText(key),
-    };
-    const name = format.replaceAll(/\$\{(\w+)\}/g, (all, word: string) => words[word] ?? all);
-    return [{ name, change }];
+async function connect({ config, logger, signal }: Context): Promise<Redis> {
+  // The package is CommonJS, whose names are only found behind `default` once it is bundled.
+  const { Redis } = (await import("ioredis")).default;
+  const ca = config["ssl.truststore.certificates"];
+  const redis = new Redis(config.url, {
+    // A command fails at once while the server is away, and the worker writes the batch again.
+    ...{ maxRetriesPerRequest: 0, lazyConnect: true, enableOfflineQueue: false },
+    ...(ca === undefined ? {} : { tls: { ca } }),
   });
-}
-
-const storeJson: Store = async (redis, changes, placeholder) => {
-  const known = new Map<string, Readonly<Record<string, unknown>>>();
-  const commands: (readonly string[])[] = [];
-  for (const { name, change } of changes) {
-    if (change.row === undefined) {
-      known.delete(name);
-      commands.push(["del", name]);
-      continue;
-    }
-    const { fields, unchanged } = documentOf(change.row, placeholder);
-    const before = unchanged.length === 0 ? {} : (known.get(name) ?? (await storedJson(redis, name)));
-    const whole = { ...fields, ...Object.fromEntries(unchanged.map((column) => [column, before[column] ?? null])) };
-    known.set(name, whole);
-    commands.push(["set", name, JSON.stringify(whole)]);
+  let reason: Error | undefined;
+  redis.on("error", (error) => {
+    reason = error;
+    if (!signal.aborted) logger.debug("Redis cannot be reached", { problem: error.message });
+  });
+  try {
+    await redis.connect();
+    // If the database of the URL does not exist, ioredis continues with database 0.
+    if (redis.options.db) await redis.select(redis.options.db);
+    return redis;
+  } catch (error) {
+    redis.disconnect();
+    // The error of the call itself says no more than "Connection is closed."
+    throw new Error(`Redis cannot be reached: ${reasonOf(reason ?? error)}`);
   }
-  await run(redis, commands);
-};
-
-async function storedJson(redis: Redis, name: string): Promise<Readonly<Record<string, unknown>>> {
-  const text = await redis.get(name);
-  return text === null ? {} : (JSON.parse(text) as Readonly<Record<string, unknown>>);
 }
 
-/** Columns that are null have no field. */
-const storeHashes: Store = async (redis, changes, placeholder) => {
-  const commands = changes.flatMap(({ name, change }): (readonly string[])[] => {
-    if (change.row === undefined) return [["del", name]];
-    const { fields } = documentOf(change.row, placeholder);
-    const entries = Object.entries(fields);
-    const missing = entries.filter(([, value]) => value === null).map(([column]) => column);
-    const present = entries.filter(([, value]) => value !== null);
-    const texts = present.flatMap(([column, value]) => [
-      column,
-      typeof value === "string" ? value : JSON.stringify(value),
-    ]);
-    return [
-      ...(missing.length === 0 ? [] : [["hdel", name, ...missing]]),
-      ...(texts.length === 0 ? [] : [["hset", name, ...texts]]),
-    ];
-  });
-  await run(redis, commands);
-};
+class RedisWriter {
+  readonly #redis: Redis;
+  readonly #context: Context;
+  readonly #isHash: boolean;
+  /** The topic of each table's keys. */
+  readonly #owners = new Map<string, string>();
 
-async function run(redis: Redis, commands: readonly (readonly string[])[]): Promise<void> {
-  if (commands.length === 0) return;
-  const answers = await redis.pipeline(commands.map((command) => [...command])).exec();
-  for (const [error] of answers ?? []) if (error !== null) throw error;
+  constructor(redis: Redis, context: Context) {
+    this.#redis = redis;
+    this.#context = context;
+    this.#isHash = context.config["value.type"] === "hash";
+  }
+
+  async write(records: readonly SinkRecord[]): Promise<void> {
+    const { config } = this.#context;
+    const changes = records.flatMap((record) => changeOf(record, config["key.format"]));
+    if (needsOwnName(config["key.format"], config["tables.merge"]))
+      for (const { change } of changes) await this.#requireOwnKeys(change);
+    while (!(await this.#tryWrite(changes))) this.#context.signal.throwIfAborted();
+  }
+
+  /** Returns false if another task has written a key that two rows can have. */
+  async #tryWrite(changes: readonly NamedChange[]): Promise<boolean> {
+    const contested = changes.flatMap(({ name, escapedName }) => (escapedName === undefined ? [] : [name]));
+    if (contested.length > 0) await this.#redis.watch(contested);
+    const writes = await rowWrites(changes, {
+      placeholder: this.#context.config["unavailable.value.placeholder"],
+      keepsFields: this.#isHash,
+      read: (names) => this.#read(names),
+    });
+    const commands = writes.flatMap((write) => commandsOf(write, this.#isHash));
+    if (contested.length === 0) {
+      await this.#run(commands);
+      return true;
+    }
+    const replies = await this.#redis.multi(commands.map((command) => [...command])).exec();
+    if (replies !== null) checkedReplies(commands, replies);
+    return replies !== null;
+  }
+
+  async #read(names: readonly string[]): Promise<(Fields | undefined)[]> {
+    const replies = await this.#run(names.map((name) => [this.#isHash ? "hgetall" : "get", name]));
+    return replies.map((reply) => {
+      if (typeof reply === "string") return parseExactly(reply) as Fields;
+      return reply === null || Object.keys(reply as Fields).length === 0 ? undefined : (reply as Fields);
+    });
+  }
+
+  async #requireOwnKeys(change: RowChange): Promise<void> {
+    const keys = formatted(this.#context.config["key.format"], change);
+    const topic = change.record.originalTopic;
+    const owner = this.#owners.get(keys) ?? (await this.#claim(keys, topic));
+    this.#owners.set(keys, owner);
+    if (owner !== topic) throw nameInUse(`the keys ${keys}`, owner, topic, "key.format");
+  }
+
+  /** Returns the topic that was first. */
+  async #claim(keys: string, topic: string): Promise<string> {
+    try {
+      const [, owner] = await this.#run([
+        ["hsetnx", ownersKey, keys, topic],
+        ["hget", ownersKey, keys],
+      ]);
+      return String(owner);
+    } catch (error) {
+      if (!reasonOf(error).includes("NOPERM")) throw error;
+      this.#context.logger.warn(
+        `The user may not write ${ownersKey}, so other tasks could write to ${keys} unnoticed.`,
+      );
+      return topic;
+    }
+  }
+
+  async #run(commands: readonly Command[]): Promise<unknown[]> {
+    if (commands.length === 0) return [];
+    return checkedReplies(commands, await this.#redis.pipeline(commands.map((command) => [...command])).exec());
+  }
+}
+
+function changeOf(record: SinkRecord, format: string): NamedChange[] {
+  const change = rowChangeOf(record);
+  if (change === undefined) return [];
+  if (change.isTruncate)
+    throw new RecordRefused(record, "the table was truncated, and the sink does not know all its keys. Delete them");
+  if (change.key === undefined) throw new RecordRefused(record, "the record has no key, and each row needs one");
+  return [namedChange(change, change.key, (key) => formatted(format, change, key))];
+}
+
+/** In a hash, columns that are null have no field. */
+function commandsOf({ name, document }: RowWrite, isHash: boolean): Command[] {
+  if (document === undefined) return [["del", name]];
+  if (!isHash) return [["set", name, JSON.stringify(document)]];
+  const entries = Object.entries(document);
+  const missing = entries.filter(([, value]) => value === null).map(([column]) => column);
+  const texts = entries
+    .filter(([, value]) => value !== null)
+    .flatMap(([column, value]) => [column, typeof value === "string" ? value : JSON.stringify(value)]);
+  const commands: Command[] = [];
+  if (missing.length > 0) commands.push(["hdel", name, ...missing]);
+  if (texts.length > 0) commands.push(["hset", name, ...texts]);
+  return commands;
 }

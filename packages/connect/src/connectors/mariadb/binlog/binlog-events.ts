@@ -1,0 +1,140 @@
+/** The events of the binlog, as far as they matter for rows. An event that is not listed here is unknown. */
+import type {
+  BinlogEvent as LibraryEvent,
+  MariadbGtidEvent,
+  QueryEvent,
+  RotateEvent,
+  TableMapEvent,
+} from "@vlasky/zongji";
+import type { Row } from "../change-records.ts";
+import { parseStatement, type Statement } from "./statements.ts";
+import { type CharacterSets, type LoggedTable, TableMap } from "./table-map.ts";
+
+export interface ChangedRow {
+  readonly before: Row | null;
+  readonly after: Row | null;
+}
+
+type Content =
+  | { readonly type: "harmless" | "commit" | "prepare" }
+  | { readonly type: "unknown"; readonly code: number }
+  | { readonly type: "rotate"; readonly file: string; readonly pos: number }
+  /** `isStandalone`: one statement follows, without a commit. `xid`: the id of an XA transaction. */
+  | { readonly type: "begin"; readonly gtid: string; readonly isStandalone: boolean; readonly xid: string | undefined }
+  | { readonly type: "statement"; readonly statement: Statement }
+  /** `isPartial`: the rows lack columns, because binlog_row_image was not FULL. */
+  | {
+      readonly type: "rows";
+      readonly table: LoggedTable;
+      readonly changes: readonly ChangedRow[];
+      readonly isPartial: boolean;
+    };
+
+/** `end`: the position behind the event. Newer servers write 0 within a transaction. */
+export type BinlogEvent = Content & { readonly end: number; readonly timestampMs: number };
+
+/** The codes are those of MariaDB's `Log_event_type`. */
+const harmlessCodes: ReadonlySet<number> = new Set(
+  Object.values({
+    ...{ stop: 3, heartbeat: 27, ignorable: 28, annotateRows: 160, checkpoint: 161, gtidList: 163, encryption: 164 },
+    // These belong to a following statement, which is checked itself.
+    ...{ intVariable: 5, appendBlock: 9, deleteFile: 11, random: 13, userVariable: 14, beginLoad: 17 },
+  }),
+);
+const [query, rotate, format, xid, executeLoad, tableMap, xaPrepare, gtid] = [2, 4, 15, 16, 18, 19, 38, 162];
+const compressedQuery = 165;
+/** In versions 1 and 2, plain and compressed. */
+const [insertCodes, updateCodes, deleteCodes] = [0, 1, 2].map((kind) => [23, 30, 166, 169].map((code) => code + kind));
+
+interface RowsEvent {
+  readonly tableId: number;
+  readonly numberOfColumns: number;
+  readonly columns_present_bitmap: Buffer;
+  readonly columns_present_bitmap2?: Buffer;
+  readonly rows: readonly Record<string, unknown>[];
+}
+
+export class EventDecoder {
+  readonly #characterSets: CharacterSets;
+  /** By the ids of the tables. */
+  readonly #maps = new Map<number, TableMap>();
+
+  constructor(characterSets: CharacterSets) {
+    this.#characterSets = characterSets;
+  }
+
+  /** Must be called before the library decodes the next event. `body`: the event without header and checksum. */
+  decode(code: number, event: LibraryEvent, body: Buffer): BinlogEvent {
+    return { ...this.#contentOf(code, event, body), end: event.nextPosition, timestampMs: event.timestamp };
+  }
+
+  #contentOf(code: number, event: LibraryEvent, body: Buffer): Content {
+    switch (code) {
+      case rotate:
+        return { type: "rotate", file: (event as RotateEvent).binlogName, pos: (event as RotateEvent).position };
+      case format:
+        this.#maps.clear();
+        return { type: "harmless" };
+      case gtid:
+        return beginOf(event as MariadbGtidEvent);
+      case xid:
+        return { type: "commit" };
+      case xaPrepare:
+        return { type: body[0] === 0 ? "prepare" : "commit" };
+      case query:
+      case compressedQuery:
+        return {
+          type: "statement",
+          statement: parseStatement((event as QueryEvent).query, (event as QueryEvent).schema),
+        };
+      case executeLoad:
+        return { type: "statement", statement: loadStatement(body) };
+      case tableMap:
+        this.#learn(event as TableMapEvent, body);
+        return { type: "harmless" };
+      default:
+        if ([insertCodes, updateCodes, deleteCodes].some((codes) => codes?.includes(code)))
+          return this.#rowsOf(code, event as unknown as RowsEvent);
+        return harmlessCodes.has(code) ? { type: "harmless" } : { type: "unknown", code };
+    }
+  }
+
+  #learn(event: TableMapEvent, body: Buffer): void {
+    const known = this.#maps.get(event.tableId);
+    if (known?.body.equals(body) === true) known.prepare(event);
+    else this.#maps.set(event.tableId, new TableMap(event, body, this.#characterSets));
+  }
+
+  #rowsOf(code: number, event: RowsEvent): Content {
+    const map = this.#maps.get(event.tableId);
+    if (map === undefined) throw new Error(`The binlog has rows of the unknown table ${event.tableId}.`);
+    const changes = event.rows.map((row): ChangedRow => {
+      if (insertCodes?.includes(code)) return { before: null, after: map.corrected(row) };
+      if (deleteCodes?.includes(code)) return { before: map.corrected(row), after: null };
+      const { before, after } = row as Record<"before" | "after", Record<string, unknown>>;
+      return { before: map.corrected(before), after: map.corrected(after) };
+    });
+    const { columns_present_bitmap: first, columns_present_bitmap2: second = first, numberOfColumns } = event;
+    const isPartial = !hasAllBits(first, numberOfColumns) || !hasAllBits(second, numberOfColumns);
+    return { type: "rows", table: map.table, changes, isPartial };
+  }
+}
+
+function hasAllBits(bitmap: Buffer, count: number): boolean {
+  for (let bit = 0; bit < count; bit++) if (((bitmap[bit >> 3] ?? 0) & (1 << (bit % 8))) === 0) return false;
+  return true;
+}
+
+function beginOf({ gtid, standalone, xidFormatId, xidGtrid, xidBqual }: MariadbGtidEvent): Content {
+  const id = xidGtrid && `${xidGtrid.toString("hex")},${xidBqual?.toString("hex")},${xidFormatId}`;
+  return { type: "begin", gtid, isStandalone: standalone, xid: id };
+}
+
+const loadHeaderBytes = 26;
+
+/** LOAD DATA has the form of a query event with a longer header. */
+function loadStatement(body: Buffer): Statement {
+  const database = loadHeaderBytes + body.readUInt16LE(11);
+  const end = database + body.readUInt8(8);
+  return parseStatement(body.toString("utf8", end + 1), body.toString("utf8", database, end));
+}

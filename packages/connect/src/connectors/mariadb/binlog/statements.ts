@@ -1,0 +1,242 @@
+/** What the statements in the binlog mean for the rows of tables. A statement that is not listed here is unknown. */
+
+export interface TableName {
+  readonly database: string;
+  readonly table: string;
+}
+
+export type Statement =
+  | { readonly type: "harmless" | "unknown" | "commit" | "rollback" | "xaCommit" | "xaRollback" | "grant" }
+  | { readonly type: "savepoint" | "rollbackTo"; readonly name: string }
+  /** `isEmpty`: the table has no rows after the statement. */
+  | { readonly type: "create"; readonly table: TableName; readonly isEmpty: boolean }
+  | { readonly type: "truncate"; readonly table: TableName }
+  | { readonly type: "dropDatabase"; readonly database: string }
+  /**
+   * `write`: INSERT and the like, whose rows are not in the binlog. `moveRows`: ALTER TABLE that adds or removes rows.
+   * `tables` can have more names than the statement changes, such as aliases.
+   */
+  | { readonly type: "write" | "moveRows" | "dropOrRename"; readonly tables: readonly TableName[] };
+
+const words = (text: string): ReadonlySet<string> => new Set(text.split(" "));
+
+/** Statements that begin with one of these change no rows. */
+const harmlessVerbs = words("BEGIN RELEASE REVOKE FLUSH OPTIMIZE REPAIR INSTALL UNINSTALL");
+/** Creating, altering or dropping one of these changes no rows. */
+const harmlessObjects = words(
+  "DATABASE SCHEMA INDEX UNIQUE FULLTEXT SPATIAL VECTOR VIEW ALGORITHM SQL DEFINER TRIGGER PROCEDURE FUNCTION AGGREGATE PACKAGE EVENT USER ROLE SERVER SEQUENCE TEMPORARY",
+);
+const modifiers = words("LOW_PRIORITY HIGH_PRIORITY DELAYED QUICK IGNORE INTO FROM");
+const partitionVerbs = words("DROP TRUNCATE EXCHANGE CONVERT");
+const harmless: Statement = { type: "harmless" };
+const unknown: Statement = { type: "unknown" };
+
+/** `database`: the session's default. */
+export function parseStatement(sql: string, database: string): Statement {
+  return statementOf(new Tokens(sql, database));
+}
+
+function statementOf(tokens: Tokens): Statement {
+  if (tokens.hasEnded) return harmless;
+  const verb = tokens.word();
+  switch (verb) {
+    case "COMMIT":
+      return { type: "commit" };
+    case "SAVEPOINT":
+      return { type: "savepoint", name: tokens.text() };
+    case "ROLLBACK":
+      if (tokens.hasEnded) return { type: "rollback" };
+      return tokens.skip("TO") ? { type: "rollbackTo", name: tokens.text() } : unknown;
+    case "XA":
+      if (tokens.skip("COMMIT")) return { type: "xaCommit" };
+      if (tokens.skip("ROLLBACK")) return { type: "xaRollback" };
+      return tokens.skip("START") || tokens.skip("END") ? harmless : unknown;
+    case "SET":
+      if (tokens.skip("STATEMENT")) return tokens.skipPast("FOR") ? statementOf(tokens) : unknown;
+      return tokens.skip("PASSWORD") || tokens.skip("DEFAULT", "ROLE") ? harmless : unknown;
+    case "ANALYZE":
+      // ANALYZE UPDATE executes the update.
+      return tokens.skip("TABLE") || tokens.skip("TABLES") ? harmless : statementOf(tokens);
+    case "GRANT":
+      return { type: "grant" };
+    case "TRUNCATE":
+      tokens.skip("TABLE");
+      return { type: "truncate", table: tokens.table() };
+    case "RENAME":
+      if (tokens.skip("USER")) return harmless;
+      return tokens.skipTable() ? { type: "dropOrRename", tables: tokens.tablesUntil(";") } : unknown;
+    case "CREATE":
+      return creation(tokens);
+    case "ALTER":
+      return alteration(tokens);
+    case "DROP":
+      if (tokens.skipTable()) return { type: "dropOrRename", tables: tokens.tablesUntil(";") };
+      if (!tokens.skip("DATABASE") && !tokens.skip("SCHEMA")) return otherObject(tokens);
+      tokens.skip("IF", "EXISTS");
+      return { type: "dropDatabase", database: tokens.text() };
+    default:
+      return harmlessVerbs.has(verb) ? harmless : writing(verb, tokens);
+  }
+}
+
+const otherObject = (tokens: Tokens): Statement => (harmlessObjects.has(tokens.word()) ? harmless : unknown);
+
+function creation(tokens: Tokens): Statement {
+  tokens.skip("OR", "REPLACE");
+  if (!tokens.skip("TABLE")) return otherObject(tokens);
+  const isEmpty = !tokens.skip("IF", "NOT", "EXISTS");
+  const table = tokens.table();
+  // With binlog_format=ROW, the server logs the definition without the query, and then the rows.
+  while (!tokens.hasEnded) {
+    const word = tokens.word();
+    if (word === "SELECT" || (word === "VALUES" && tokens.skip("("))) return { type: "write", tables: [table] };
+  }
+  return { type: "create", table, isEmpty };
+}
+
+function alteration(tokens: Tokens): Statement {
+  tokens.skip("ONLINE");
+  // IGNORE deletes the rows that violate a new unique key.
+  let movesRows = tokens.skip("IGNORE");
+  if (!tokens.skipTable()) return otherObject(tokens);
+  const tables = [tokens.table()];
+  let isRenamed = false;
+  while (!tokens.hasEnded) {
+    const word = tokens.word();
+    if (partitionVerbs.has(word) && tokens.skip("PARTITION")) movesRows = true;
+    else if (word === "IMPORT" || word === "DISCARD") movesRows ||= tokens.skip("TABLESPACE");
+    else if (word === "TABLE") {
+      movesRows = true;
+      tables.push(tokens.table());
+    } else if (word === "RENAME" && !["COLUMN", "INDEX", "KEY"].some((part) => tokens.skip(part))) {
+      if (!tokens.skip("TO")) tokens.skip("AS");
+      isRenamed = true;
+      tables.push(tokens.table());
+    }
+  }
+  if (movesRows) return { type: "moveRows", tables };
+  return isRenamed ? { type: "dropOrRename", tables } : harmless;
+}
+
+function writing(verb: string, tokens: Tokens): Statement {
+  tokens.skipAll(modifiers);
+  switch (verb) {
+    case "INSERT":
+    case "REPLACE":
+      return { type: "write", tables: [tokens.table()] };
+    case "UPDATE":
+      return { type: "write", tables: tokens.tablesUntil("SET") };
+    case "DELETE":
+      return { type: "write", tables: tokens.tablesUntil("WHERE") };
+    case "LOAD":
+      return tokens.skipPast("TABLE") ? { type: "write", tables: [tokens.table()] } : unknown;
+    default:
+      return unknown;
+  }
+}
+
+interface Token {
+  /** In upper case; empty if the token is quoted. */
+  readonly word: string;
+  readonly text: string;
+  readonly isName: boolean;
+}
+
+/** The server executes the content of comments that begin with an exclamation mark, so only their ends are skipped. */
+const ignored = String.raw`\s+|/\*M?!\d*|\*/|/\*.*?\*/|(?:#|--\s)[^\n]*`;
+const quoted = String.raw`\x60(?:[^\x60]|\x60\x60)*\x60|"(?:[^"\\]|\\.|"")*"|'(?:[^'\\]|\\.)*'`;
+const tokenPattern = new RegExp(String.raw`${ignored}|(${quoted})|([\w$\u0080-\uffff]+)|(.)`, "gs");
+
+function* tokensOf(sql: string): Generator<Token, void, undefined> {
+  for (const [, inQuotes, bare, sign] of sql.matchAll(tokenPattern)) {
+    if (bare !== undefined) yield { word: bare.toUpperCase(), text: bare, isName: true };
+    else if (sign !== undefined) yield { word: sign, text: sign, isName: false };
+    else if (inQuotes !== undefined) {
+      const quote = inQuotes.charAt(0);
+      yield { word: "", text: inQuotes.slice(1, -1).replaceAll(quote + quote, quote), isName: quote !== "'" };
+    }
+  }
+}
+
+/** Reads only as far as needed, because the values of a statement can be large. */
+class Tokens {
+  readonly #source: Iterator<Token, void, undefined>;
+  readonly #database: string;
+  readonly #ahead: Token[] = [];
+
+  constructor(sql: string, database: string) {
+    this.#source = tokensOf(sql);
+    this.#database = database;
+  }
+
+  get hasEnded(): boolean {
+    return this.#peek(0) === undefined;
+  }
+
+  word(): string {
+    return this.#take()?.word ?? "";
+  }
+
+  text(): string {
+    return this.#take()?.text ?? "";
+  }
+
+  /** Skips all of the words, or none. */
+  skip(...expected: readonly string[]): boolean {
+    const isNext = expected.every((word, at) => this.#peek(at)?.word === word);
+    if (isNext) this.#ahead.splice(0, expected.length);
+    return isNext;
+  }
+
+  skipAll(skipped: ReadonlySet<string>): void {
+    while (skipped.has(this.#peek(0)?.word ?? "")) this.#take();
+  }
+
+  skipPast(word: string): boolean {
+    while (!this.hasEnded) if (this.word() === word) return true;
+    return false;
+  }
+
+  /** Skips TABLE [IF EXISTS]. */
+  skipTable(): boolean {
+    const isTable = this.skip("TABLE") || this.skip("TABLES");
+    if (isTable) this.skip("IF", "EXISTS");
+    return isTable;
+  }
+
+  table(): TableName {
+    const first = this.text();
+    if (this.#peek(0)?.word !== "." || this.#peek(1)?.isName !== true)
+      return { database: this.#database, table: first };
+    this.#take();
+    return { database: first, table: this.text() };
+  }
+
+  tablesUntil(end: string): TableName[] {
+    const tables: TableName[] = [];
+    for (let depth = 0, next = this.#peek(0); next !== undefined; next = this.#peek(0)) {
+      if (depth === 0 && next.word === end) break;
+      if (next.word === "(" || next.word === ")") depth += next.word === "(" ? 1 : -1;
+      if (next.isName && !separators.has(next.word)) tables.push(this.table());
+      else this.#take();
+    }
+    return tables;
+  }
+
+  #take(): Token | undefined {
+    this.#peek(0);
+    return this.#ahead.shift();
+  }
+
+  #peek(at: number): Token | undefined {
+    while (this.#ahead.length <= at) {
+      const next = this.#source.next();
+      if (next.done === true) return undefined;
+      this.#ahead.push(next.value);
+    }
+    return this.#ahead[at];
+  }
+}
+
+/** Reserved words between the names of tables. */
+const separators = words("TO AS FROM USING JOIN INNER LEFT RIGHT OUTER CROSS ON AND OR ORDER BY LIMIT");

@@ -1,0 +1,129 @@
+/** The tables as they are now, as far as the user may see them. */
+import type { TableName } from "./binlog/statements.ts";
+import type { CharacterSet, CharacterSets } from "./binlog/table-map.ts";
+import type { Database } from "./database.ts";
+import type { Column } from "./table-shape.ts";
+
+/**
+ * What the binlog does not say about columns, by their names. A system-versioned table has a column for the end of each
+ * row's period. Unless that is declared, it and the column for the start are hidden.
+ */
+export type ColumnRoles = Readonly<Record<string, "uuid" | "end" | "hidden end" | "hidden">>;
+
+export interface CatalogTable extends TableName {
+  readonly roles: ColumnRoles;
+  /** The engine has consistent snapshots. */
+  readonly isTransactional: boolean;
+}
+
+export const fullName = ({ database, table }: TableName): string => `${database}.${table}`;
+
+const ofTable = "TABLE_SCHEMA = ? AND TABLE_NAME = ?";
+
+/** In the order of their names. With `only`, the result has at most that table. */
+export async function readTables(server: Database, only?: TableName): Promise<readonly CatalogTable[]> {
+  const where = only === undefined ? "TABLE_SCHEMA NOT IN ('information_schema', 'performance_schema')" : ofTable;
+  const values = only === undefined ? [] : [only.database, only.table];
+  const tables = await server.query(
+    `SELECT TABLE_SCHEMA, TABLE_NAME, TABLE_TYPE, TRANSACTIONS FROM information_schema.TABLES
+      LEFT JOIN information_schema.ENGINES USING (ENGINE)
+      WHERE TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED') AND ${where} ORDER BY 1, 2`,
+    values,
+  );
+  const special = await server.query(
+    `SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, DATA_TYPE FROM information_schema.COLUMNS
+      WHERE (DATA_TYPE = 'uuid' OR GENERATION_EXPRESSION = 'ROW END') AND ${where}`,
+    values,
+  );
+  const columns = Map.groupBy(special, (row) => `${row.TABLE_SCHEMA}.${row.TABLE_NAME}`);
+  return tables.map((row) => {
+    const name = { database: String(row.TABLE_SCHEMA), table: String(row.TABLE_NAME) };
+    const declared: ColumnRoles = Object.fromEntries(
+      (columns.get(fullName(name)) ?? []).map((each) => [each.COLUMN_NAME, each.DATA_TYPE === "uuid" ? "uuid" : "end"]),
+    );
+    const hasHidden = row.TABLE_TYPE === "SYSTEM VERSIONED" && !Object.values(declared).includes("end");
+    const roles: ColumnRoles = hasHidden ? { ...declared, row_start: "hidden", row_end: "hidden end" } : declared;
+    return { ...name, roles, isTransactional: row.TRANSACTIONS === "YES" };
+  });
+}
+
+/** The binlog has values of these types as bytes. */
+const loggedTypes: ReadonlyMap<string, string> = new Map([
+  ["inet4", "binary(4)"],
+  ["inet6", "binary(16)"],
+  ["vector", "blob"],
+]);
+
+export async function readColumns(server: Database, { database, table }: TableName): Promise<readonly Column[]> {
+  const found = await server.query(
+    `SELECT COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, IS_NULLABLE, COLUMN_KEY FROM information_schema.COLUMNS
+      WHERE ${ofTable} ORDER BY ORDINAL_POSITION`,
+    [database, table],
+  );
+  const parts = await server.query(
+    `SELECT INDEX_NAME, COLUMN_NAME, SEQ_IN_INDEX FROM information_schema.STATISTICS WHERE ${ofTable} AND NON_UNIQUE = 0`,
+    [database, table],
+  );
+  // Without a primary key, the server and its binlog take the first unique index whose columns are NOT NULL.
+  const primary = found.filter((row) => row.COLUMN_KEY === "PRI").map((row) => row.COLUMN_NAME);
+  const indexes = Map.groupBy(parts, (part) => part.INDEX_NAME);
+  const key =
+    indexes.get("PRIMARY") ??
+    [...indexes.values()].find(
+      (index) => index.length === primary.length && index.every((part) => primary.includes(part.COLUMN_NAME)),
+    );
+  return found.map(({ COLUMN_NAME: name, DATA_TYPE: base, COLUMN_TYPE: type, IS_NULLABLE: isNullable }) => ({
+    name: String(name),
+    type: { text: loggedTypes.get(String(base)) ?? String(type), labels: labelsIn(String(type)) },
+    isNullable: isNullable === "YES",
+    keyPosition: Number(key?.find((part) => part.COLUMN_NAME === name)?.SEQ_IN_INDEX ?? 0) - 1,
+  }));
+}
+
+function labelsIn(type: string): readonly string[] {
+  if (!/^(?:enum|set)\(/.test(type)) return [];
+  return Array.from(type.matchAll(/'((?:[^']|'')*)'/g), ([, label = ""]) => label.replaceAll("''", "'"));
+}
+
+/** Whether a statement that writes to this name can change other tables, too. */
+export async function writesElsewhere(server: Database, { database, table }: TableName): Promise<boolean> {
+  const found = await server.query(
+    `SELECT 1 FROM information_schema.TABLES WHERE ${ofTable} AND TABLE_TYPE = 'VIEW' UNION ALL
+      SELECT 1 FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ?`,
+    [database, table, database, table],
+  );
+  return found.length > 0;
+}
+
+/** The tables whose rows a foreign key changes. The binlog does not have such changes. */
+export async function readCascadingTables(server: Database): Promise<readonly TableName[]> {
+  const found = await server.query(
+    `SELECT DISTINCT CONSTRAINT_SCHEMA, TABLE_NAME FROM information_schema.REFERENTIAL_CONSTRAINTS
+      WHERE DELETE_RULE IN ('CASCADE', 'SET NULL') OR UPDATE_RULE IN ('CASCADE', 'SET NULL')`,
+  );
+  return found.map((row) => ({ database: String(row.CONSTRAINT_SCHEMA), table: String(row.TABLE_NAME) }));
+}
+
+const allBytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)).toString("hex");
+
+export async function readCharacterSets(server: Database): Promise<CharacterSets> {
+  const collations = [
+    ...(await server.query("SELECT * FROM information_schema.COLLATIONS")),
+    // Since MariaDB 10.10, only this table has the ids of the UCA 14 collations.
+    ...(await server.query("SELECT * FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY")),
+  ].filter(({ ID }) => ID !== null && ID !== undefined);
+  const small = await server.query(
+    "SELECT CHARACTER_SET_NAME AS name FROM information_schema.CHARACTER_SETS WHERE MAXLEN = 1 AND CHARACTER_SET_NAME <> 'binary'",
+  );
+  const conversions = small.map(
+    ({ name }) => `CONVERT(CONVERT(x'${allBytes}' USING ${name}) USING utf8mb4) AS ${name}`,
+  );
+  const [characters = {}] = await server.query(`SELECT ${conversions.join(", ")}`);
+  const sets = new Map<number, CharacterSet>();
+  for (const [name, own] of Map.groupBy(collations, (row) => String(row.CHARACTER_SET_NAME))) {
+    const ids = own.map(({ ID }) => Number(ID));
+    const set = { firstCollation: Math.min(...ids), characters: characters[name] as string | undefined };
+    for (const id of ids) sets.set(id, set);
+  }
+  return sets;
+}

@@ -1,0 +1,205 @@
+/**
+ * Writes the committed changes of the binlog.
+ *
+ * Invariants: each change is written once and in the order of the commits; an offset in a transaction says how many of
+ * its rows are written; a change that cannot be written stops the connector before the position moves past it.
+ */
+import { ConfigurationRefused } from "../../connector/index.ts";
+import type { CommittedTransactions, TransactionEvent } from "./binlog/committed-transactions.ts";
+import { unknownEvent } from "./binlog/event-groups.ts";
+import type { Statement, TableName } from "./binlog/statements.ts";
+import type { LoggedTable } from "./binlog/table-map.ts";
+import { fullName, readColumns, writesElsewhere } from "./catalog.ts";
+import type { Origin } from "./change-records.ts";
+import { shapeOfLogged } from "./logged-shapes.ts";
+import { type BinlogPosition, isAtOrAfter, isSame, resetAdvice } from "./position.ts";
+import type { Batches, Reading } from "./reading.ts";
+import { shapeOfTable, type TableShape } from "./table-shape.ts";
+
+/** While no table that is read changes, the position is committed so often, so that it does not become too old. */
+const idleCommitMs = 10_000;
+
+export interface Server {
+  readonly id: number;
+  /** With lower_case_table_names=1, statements can spell a name in another case. */
+  readonly hasLowerCaseNames: boolean;
+}
+
+export class ChangeReader {
+  /** Tables were dropped, renamed or granted since this was reset. */
+  haveTablesChanged = false;
+  readonly #reading: Reading;
+  readonly #transactions: CommittedTransactions;
+  readonly #server: Server;
+  /** Null for tables that are not read. */
+  readonly #shapes = new WeakMap<LoggedTable, TableShape | null>();
+  readonly #created = new Set<string>();
+  #yieldedMs: number;
+
+  constructor(reading: Reading, transactions: CommittedTransactions, server: Server) {
+    this.#reading = reading;
+    this.#transactions = transactions;
+    this.#server = server;
+    this.#yieldedMs = reading.context.clock.monotonicMs();
+  }
+
+  /** Ends when the tables have changed. */
+  async *follow(): Batches {
+    while (!this.haveTablesChanged) yield* this.#step();
+    yield this.#reading.batch();
+  }
+
+  /** Ends exactly at the position, which is one of this server. Returns the tables that were created on the way. */
+  async *catchUp(end: BinlogPosition): Batches<ReadonlySet<string>> {
+    const reading = this.#reading;
+    this.#created.clear();
+    while (!isSame(reading.position, end)) {
+      yield* this.#step();
+      if (isAtOrAfter(reading.position, end)) break;
+    }
+    yield reading.batch();
+    return this.#created;
+  }
+
+  async *#step(): Batches {
+    const reading = this.#reading;
+    const { clock } = reading.context;
+    const events = await this.#transactions.next();
+    if (events !== undefined) yield* this.#transaction(events);
+    const within = events === undefined ? {} : { rows: 0, events: undefined };
+    reading.position = { ...reading.position, ...this.#transactions.position, ...within };
+    const { fill } = reading.records;
+    // Also after events between transactions, which may have been waiting at the end of the last one.
+    if (this.#transactions.hasWaiting && fill > 0 && fill < 0.5) return;
+    if (fill === 0 && clock.monotonicMs() - this.#yieldedMs <= idleCommitMs) return;
+    this.#yieldedMs = clock.monotonicMs();
+    yield reading.batch();
+  }
+
+  async *#transaction(events: AsyncIterable<TransactionEvent>): Batches {
+    const reading = this.#reading;
+    const { events: firstEvent = 0 } = reading.position;
+    let toSkip = reading.position.rows;
+    let rows = 0;
+    for await (const each of events) {
+      const { event } = each;
+      // A rollback does not undo a statement on a table without transactions.
+      if (event.type === "statement") yield* this.#statement(event.statement, each);
+      if (event.type === "unknown") throw unknownEvent(event, each);
+      if (event.type !== "rows") continue;
+      const { table, changes, isPartial } = event;
+      const skipped = each.number < firstEvent ? changes.length : Math.min(toSkip, changes.length);
+      if (each.number >= firstEvent) toSkip -= skipped;
+      const shape = each.isUndone || skipped === changes.length ? null : yield* this.#shapeOf(table);
+      if (shape !== null && !this.#isInSnapshot(shape)) {
+        if (isPartial) throw wrongFormat(`Rows of ${fullName(table)} lack columns`, "binlog_row_image=FULL", each);
+        for (const [row, { before, after }] of changes.entries()) {
+          if (row < skipped) continue;
+          reading.records.add(shape, before, after, this.#originOf(each, row));
+          reading.position = { ...reading.position, rows: rows + row + 1, events: undefined };
+          if (reading.records.fill >= 1) yield reading.batch();
+        }
+      }
+      rows += changes.length;
+      reading.context.report({ newestChangeMs: event.timestampMs });
+    }
+  }
+
+  /** Changes before a snapshot are only written with a key, so that rows of an earlier attempt get their deletions. */
+  #isInSnapshot(shape: TableShape): boolean {
+    return shape.keySchema === undefined && this.#reading.position.unfinished.includes(fullName(shape));
+  }
+
+  async *#shapeOf(table: LoggedTable): Batches<TableShape | null> {
+    const known = this.#shapes.get(table);
+    if (known !== undefined) return known;
+    const shape = this.#reading.isRead(table) ? await shapeOfLogged(this.#reading, table) : null;
+    this.#shapes.set(table, shape);
+    if (shape !== null) yield* this.#reading.storeTables();
+    return shape;
+  }
+
+  #originOf({ event, gtid, file, pos }: TransactionEvent, row: number): Origin {
+    return { snapshot: "false", timestampMs: event.timestampMs, serverId: this.#server.id, gtid, file, pos, row };
+  }
+
+  async *#statement(statement: Statement, at: TransactionEvent): Batches {
+    const reading = this.#reading;
+    switch (statement.type) {
+      case "harmless":
+      case "commit":
+      case "rollback":
+      case "savepoint":
+      case "rollbackTo":
+        return;
+      case "create":
+        for (const table of this.#readAmong([statement.table])) this.#create(fullName(table), statement.isEmpty);
+        return yield* reading.storeTables();
+      case "truncate":
+        for (const table of this.#readAmong([statement.table])) await this.#truncate(table, at);
+        return;
+      case "write":
+        return this.#requireUnread(statement.tables, at);
+      case "moveRows":
+        for (const name of this.#readAmong(statement.tables).map(fullName)) {
+          this.haveTablesChanged = true;
+          reading.reportProblem(
+            `ALTER TABLE has added or removed rows of ${name} without a change each. ${resetAdvice}`,
+          );
+        }
+        return;
+      case "dropOrRename":
+        for (const name of this.#readAmong(statement.tables).map(fullName)) {
+          this.haveTablesChanged = true;
+          if (reading.tables.has(name) && !reading.position.unfinished.includes(name))
+            reading.warn(`${name} was dropped, renamed or replaced. Its topic keeps the earlier rows.`);
+        }
+        return;
+      case "dropDatabase":
+      case "grant":
+        this.haveTablesChanged = true;
+        return;
+      default:
+        throw wrongFormat("A statement may have changed rows", "binlog_format=ROW", at);
+    }
+  }
+
+  #readAmong(tables: readonly TableName[]): TableName[] {
+    const stored = (name: string): string => (this.#server.hasLowerCaseNames ? name.toLowerCase() : name);
+    return tables
+      .map(({ database, table }) => ({ database: stored(database), table: stored(table) }))
+      .filter((table) => this.#reading.isRead(table));
+  }
+
+  /** The binlog has all rows of a new table, so it needs no snapshot. */
+  #create(name: string, isEmpty: boolean): void {
+    const reading = this.#reading;
+    this.#created.add(name);
+    if (!reading.tables.has(name)) reading.tables.set(name, {});
+    else if (isEmpty && !reading.position.begun.includes(name)) reading.finish(name);
+  }
+
+  async #truncate(table: TableName, at: TransactionEvent): Promise<void> {
+    const reading = this.#reading;
+    if (reading.context.config["skipped.operations"].some((operation) => operation.toLowerCase() === "t"))
+      return reading.warn(`TRUNCATE ${fullName(table)} gets no record. With skipped.operations=none it gets one.`);
+    const columns = await readColumns(reading.database, table);
+    const settings = { ...reading.shapeSettings, keyColumnsOf: () => [] };
+    reading.records.addTruncate(shapeOfTable(table, columns, {}, settings), this.#originOf(at, 0));
+  }
+
+  /** Tools such as pt-heartbeat log statements for their own tables. */
+  async #requireUnread(tables: readonly TableName[], at: TransactionEvent): Promise<void> {
+    for (const table of tables) {
+      if (this.#readAmong([table]).length > 0 || (await writesElsewhere(this.#reading.database, table)))
+        throw wrongFormat(`A change of ${fullName(table)} is logged as a statement`, "binlog_format=ROW", at);
+      this.#reading.warn(`Statements that change ${fullName(table)} are skipped, because that table is not read.`);
+    }
+  }
+}
+
+function wrongFormat(fact: string, setting: string, { gtid, file, pos }: TransactionEvent): ConfigurationRefused {
+  return new ConfigurationRefused(
+    `${fact} in the transaction ${gtid}, at position ${pos} of ${file}. Every session needs ${setting}, and open sessions keep their value after SET GLOBAL. ${resetAdvice}`,
+  );
+}

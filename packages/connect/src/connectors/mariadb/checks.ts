@@ -1,0 +1,83 @@
+/** Finds what would keep rows or changes from the connector, before it is created. */
+import type { SettingMistake } from "../../connector/index.ts";
+import { fullName, readTables } from "./catalog.ts";
+import type { Database } from "./database.ts";
+import { addressOf, isTableRead, type MariadbSettings, takesSnapshots } from "./settings.ts";
+
+/** The check has a time limit. The snapshot checks each table again. */
+const checkedTablesMax = 200;
+
+export async function findMistakes(server: Database, config: MariadbSettings): Promise<readonly SettingMistake[]> {
+  const setting = config.url === undefined ? "database.hostname" : "url";
+  const ofServer = (await serverMistakes(server, config)).map((message) => ({ setting, message }));
+  return [...ofServer, ...(await tableMistakes(server, config))];
+}
+
+async function serverMistakes(server: Database, config: MariadbSettings): Promise<readonly string[]> {
+  if ((await server.variable("log_bin")) !== "ON")
+    return ["The server writes no binlog. Start it with log_bin, binlog_format=ROW and binlog_row_metadata=FULL."];
+  const mistakes: string[] = [];
+  for (const [name, required] of [
+    ["binlog_format", "ROW"],
+    ["binlog_row_image", "FULL"],
+    ["binlog_row_metadata", "FULL"],
+  ] as const) {
+    const value = await server.variable(name);
+    if (value.toUpperCase() !== required)
+      mistakes.push(
+        `${name} is ${value}. SET GLOBAL ${name} = '${required}'; changes it, and the server's configuration file keeps it.`,
+      );
+  }
+  if (config["snapshot.mode"] === "initial_only") return mistakes;
+  const [replicating] = await server.query("SHOW GLOBAL STATUS LIKE 'Slaves_running'");
+  if (Number(replicating?.Value) > 0 && (await server.variable("log_slave_updates")) !== "ON")
+    mistakes.push(
+      "The server is a replica whose binlog lacks the replicated changes. Start it with log_slave_updates.",
+    );
+  const grants = (await server.query("SHOW GRANTS")).flatMap((row) => Object.values(row));
+  if (!grants.some((grant) => /(?:ALL PRIVILEGES|REPLICATION (?:SLAVE|REPLICA)(?:,.*)?) ON \*\.\*/.test(String(grant))))
+    mistakes.push(`The user may not read the binlog. GRANT REPLICATION SLAVE ON *.* TO ${await userOf(server)};`);
+  return mistakes;
+}
+
+async function tableMistakes(server: Database, config: MariadbSettings): Promise<readonly SettingMistake[]> {
+  const { database } = addressOf(config);
+  const setting = config.url === undefined ? "database.user" : "url";
+  const isRead = isTableRead(config);
+  const tables = (await readTables(server)).filter((table) => isRead(table));
+  const mistakes: SettingMistake[] = [];
+  const user = await userOf(server);
+  const denied = (name: string): SettingMistake => ({
+    setting,
+    message: `The user may not read ${name}. GRANT SELECT ON ${name} TO ${user};`,
+  });
+  if (takesSnapshots(config)) {
+    for (const table of tables.slice(0, checkedTablesMax))
+      if ((await server.access(table)) === "denied") mistakes.push(denied(fullName(table)));
+  }
+  if (tables.length > 0) return mistakes;
+  // The catalog hides tables without privileges. The server checks privileges before it looks for a table.
+  if ((await server.access({ database: database ?? "samsa_check", table: "samsa_check" })) === "denied") {
+    if (!takesSnapshots(config)) return [];
+    const hasList = config["table.include.list"].length + config["database.include.list"].length > 0;
+    if (!hasList) return [denied(`${database ?? "*"}.*`)];
+  }
+  const databases = (await server.query("SHOW DATABASES")).map((row) => row.Database);
+  if (database !== undefined && !databases.includes(database))
+    return [{ setting, message: `The user sees no database ${database}. There are: ${databases.join(", ")}.` }];
+  if (config["table.include.list"].length > 0)
+    return [matchesNothing("table.include.list", "table, as DATABASE.TABLE")];
+  const isListed = (name: unknown): boolean => isRead({ database: String(name), table: "samsa_check" });
+  if (config["database.include.list"].length > 0 && !databases.some(isListed))
+    return [matchesNothing("database.include.list", "database")];
+  return [];
+}
+
+function matchesNothing(setting: string, what: string): SettingMistake {
+  return { setting, message: `The list matches no ${what}, on which the user has SELECT.` };
+}
+
+async function userOf(server: Database): Promise<string> {
+  const [row] = await server.query("SELECT CURRENT_USER() AS user");
+  return String(row?.user).replace(/^(.*)@(.*)$/, "'$1'@'$2'");
+}

@@ -1,0 +1,47 @@
+/** The shapes of tables as they were when they were changed. Only the roles of columns come from the catalog. */
+import { ConfigurationRefused } from "../../connector/index.ts";
+import type { LoggedTable } from "./binlog/table-map.ts";
+import { type ColumnRoles, fullName, readColumns, readTables } from "./catalog.ts";
+import { resetAdvice } from "./position.ts";
+import type { Reading } from "./reading.ts";
+import { takesSnapshots } from "./settings.ts";
+import { type Column, shapeOfTable, type TableShape } from "./table-shape.ts";
+
+/** A unique index on a long column has such a column, which only the binlog shows. */
+const hashColumn = /^DB_ROW_HASH_\d+$/;
+
+export async function shapeOfLogged(reading: Reading, table: LoggedTable): Promise<TableShape> {
+  const { database, tables, context } = reading;
+  const name = fullName(table);
+  const { columns } = table;
+  if (columns === undefined)
+    throw new ConfigurationRefused(
+      `The binlog does not name the columns of ${name}. SET GLOBAL binlog_row_metadata = 'FULL'; changes that for new changes. ${resetAdvice}`,
+    );
+  const [listed] = await readTables(database, table);
+  if (listed === undefined && !tables.has(name) && takesSnapshots(context.config)) {
+    if ((await database.access(table)) === "denied")
+      reading.reportProblem(`The user may not read ${name}, so its topic has only changes. Grant SELECT on it.`);
+  }
+  const roles = rolesOf(columns, await readColumns(database, table), listed?.roles ?? {}, tables.get(name) ?? {});
+  if (tables.has(name)) tables.set(name, { ...tables.get(name), ...roles });
+  return shapeOfTable(table, columns, roles, reading.shapeSettings);
+}
+
+/** `remembered`: from earlier times, for columns and tables that are renamed or dropped by now. */
+function rolesOf(
+  logged: readonly Column[],
+  current: readonly Column[],
+  currentRoles: ColumnRoles,
+  remembered: ColumnRoles,
+): ColumnRoles {
+  const names = new Set(current.map(({ name }) => name));
+  const [now, before] = [new Map(Object.entries(currentRoles)), new Map(Object.entries(remembered))];
+  const roles = logged.flatMap(({ name }, at) => {
+    const successor = logged.length === current.length ? now.get(current[at]?.name ?? "") : undefined;
+    const earlier = hashColumn.test(name) ? "hidden" : (before.get(name) ?? successor);
+    const role = now.get(name) ?? (names.has(name) ? undefined : earlier);
+    return role === undefined ? [] : [[name, role] as const];
+  });
+  return Object.fromEntries(roles);
+}

@@ -1,0 +1,90 @@
+/** What the snapshot and the binlog's reader share in one run of the connector: settings, position and the next batch. */
+import type { SourceBatch, SourceContext } from "../../connector/index.ts";
+import { KnownTables } from "../debezium/known-tables.ts";
+import { keyColumns, matcherOf } from "../debezium/table-names.ts";
+import type { TableName } from "./binlog/statements.ts";
+import type { ColumnRoles } from "./catalog.ts";
+import { ChangeRecords } from "./change-records.ts";
+import type { Modes } from "./column-codec.ts";
+import type { Database } from "./database.ts";
+import { offsetOf, type Position } from "./position.ts";
+import { type definitions, isTableRead } from "./settings.ts";
+import type { ShapeSettings } from "./table-shape.ts";
+
+export type Context = SourceContext<typeof definitions>;
+export type Batches<Result = void> = AsyncGenerator<SourceBatch, Result, undefined>;
+
+const warningsMax = 1000;
+
+export const prefixOf = ({ config, name }: Context): string => config["topic.prefix"] ?? name;
+
+export class Reading {
+  readonly context: Context;
+  readonly database: Database;
+  readonly isRead: (name: TableName) => boolean;
+  readonly shapeSettings: ShapeSettings;
+  readonly records: ChangeRecords;
+  /** Behind the collected records. */
+  position: Position;
+  /** The tables that have a snapshot, need none, or are listed as unfinished. */
+  readonly tables: Map<string, ColumnRoles>;
+  /** Whether a run has stored them. */
+  readonly hasStoredTables: boolean;
+  readonly #known: KnownTables<ColumnRoles>;
+  readonly #warnings = new Set<string>();
+
+  /** `version`: the connector's, for the records. */
+  constructor(context: Context, database: Database, version: string, position: Position) {
+    const { config, clock } = context;
+    const prefix = prefixOf(context);
+    this.context = context;
+    this.database = database;
+    this.position = position;
+    this.isRead = isTableRead(config);
+    this.shapeSettings = {
+      prefix,
+      // The settings allow only the names of modes.
+      modes: config as unknown as Modes,
+      namesTypes: config["column.propagate.source.type"] !== "",
+      isIncluded: matcherOf(config["column.include.list"], config["column.exclude.list"]),
+      keyColumnsOf: keyColumns(config["message.key.columns"]),
+      warn: (message) => this.warn(message),
+    };
+    const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
+    const { "tombstones.on.delete": hasTombstones, "max.batch.size": batchRecordsMax } = config;
+    this.records = new ChangeRecords({ version, prefix, hasTombstones, skipped, batchRecordsMax }, () => clock.nowMs());
+    this.#known = new KnownTables(context, prefix);
+    this.tables = new Map(this.#known.tables);
+    this.hasStoredTables = this.#known.tables !== undefined;
+  }
+
+  batch(): SourceBatch {
+    const offset = offsetOf(this.position, this.context.clock.nowMs());
+    return { records: this.records.take(), partition: { server: this.shapeSettings.prefix }, offset };
+  }
+
+  /** Returns a batch if `tables` has changed. */
+  storeTables(): SourceBatch[] {
+    return this.#known.store(new Map(this.tables));
+  }
+
+  finish(table: string): void {
+    const without = (tables: readonly string[]): string[] => tables.filter((each) => each !== table);
+    const { unfinished, begun } = this.position;
+    this.position = { ...this.position, unfinished: without(unfinished), begun: without(begun) };
+  }
+
+  /** Logs a message only once. */
+  warn(message: string): void {
+    if (this.#warnings.has(message)) return;
+    if (this.#warnings.size === warningsMax) this.#warnings.clear();
+    this.#warnings.add(message);
+    this.context.logger.warn(message);
+  }
+
+  /** Some rows or changes are not in the topics. The status shows the latest such problem. */
+  reportProblem(problem: string): void {
+    this.warn(problem);
+    this.context.report({ problem });
+  }
+}

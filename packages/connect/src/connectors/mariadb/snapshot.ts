@@ -1,0 +1,53 @@
+/** Writes the rows of the unfinished tables, as they are in the open snapshot. */
+import { ConfigurationRefused } from "../../connector/index.ts";
+import { hasRecords } from "../debezium/earlier-rows.ts";
+import { type CatalogTable, fullName, readColumns } from "./catalog.ts";
+import type { BinlogPosition } from "./position.ts";
+import type { Batches, Reading } from "./reading.ts";
+import { shapeOfTable } from "./table-shape.ts";
+
+/** `at`: the snapshot's position. */
+export async function* writeSnapshot(reading: Reading, tables: readonly CatalogTable[], at: BinlogPosition): Batches {
+  const { database } = reading;
+  const unfinished = new Set(reading.position.unfinished);
+  for (const table of tables.filter((each) => unfinished.has(fullName(each)))) {
+    const name = fullName(table);
+    // Without it, the table could not be altered until the end of the snapshot.
+    await database.query("SAVEPOINT before_table");
+    const access = await database.access(table);
+    if (access === "denied")
+      throw new ConfigurationRefused(
+        `The user may not read ${name}. Grant SELECT on it, or exclude it from the lists.`,
+      );
+    if (access === "readable") yield* writeTable(reading, table, at);
+    await database.query("ROLLBACK TO SAVEPOINT before_table");
+    reading.finish(name);
+    yield reading.batch();
+  }
+}
+
+async function* writeTable(reading: Reading, table: CatalogTable, { file, pos }: BinlogPosition): Batches {
+  const { database, records, context } = reading;
+  const name = fullName(table);
+  const columns = await readColumns(database, table);
+  const shape = shapeOfTable(table, columns, table.roles, reading.shapeSettings);
+  const timestampMs = context.clock.nowMs();
+  const origin = { snapshot: "true", timestampMs, serverId: 0, gtid: null, file, pos, row: 0 } as const;
+  const { begun } = reading.position;
+  if (shape.keySchema === undefined) {
+    // Without a key, a sink cannot tell that it already has a row.
+    if (begun.includes(name) || (await hasRecords(context.kafka, shape.topic))) records.addTruncate(shape, origin);
+    if (!table.isTransactional)
+      reading.warn(`${name} has neither transactions nor a key, so rows that change during the snapshot are doubled.`);
+  }
+  reading.position = { ...reading.position, begun: [...new Set([...begun, name])] };
+  let rows = 0;
+  for await (const row of database.rows(table, columns)) {
+    records.add(shape, null, row, origin);
+    rows++;
+    if (records.fill < 1) continue;
+    yield reading.batch();
+    context.signal.throwIfAborted();
+  }
+  context.logger.info(`The rows of ${name} are read`, { rows });
+}

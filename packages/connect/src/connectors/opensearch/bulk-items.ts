@@ -1,0 +1,54 @@
+/** What the items of a bulk response mean. Only listed ones are a success or a bad record; all others are retried. */
+
+export interface BulkAction {
+  readonly action: "index" | "delete";
+  readonly index: string;
+  readonly id: string;
+  /** A write with a lower version than the document's is refused with 409. */
+  readonly version: number;
+  /** JSON; undefined for a deletion. */
+  readonly document: string | undefined;
+}
+
+export type BulkResult =
+  /** `outdated`: the index has this version of the document, or a later one. */
+  { readonly type: "written" | "outdated" } | { readonly type: "refused"; readonly reason: string };
+
+interface Item {
+  readonly status?: unknown;
+  readonly result?: unknown;
+  readonly error?: { readonly type?: unknown; readonly reason?: unknown } | null;
+}
+
+/** With status 400, these are caused by the document. A closed index and a full cluster have that status, too. */
+const documentErrors: ReadonlySet<unknown> = new Set([
+  "mapper_parsing_exception",
+  "document_parsing_exception",
+  "strict_dynamic_mapping_exception",
+  "mapper_exception",
+]);
+
+/** The reasons of `illegal_argument_exception` that are caused by the document, unlike a missing pipeline or write index. */
+const documentReasons = /immense term|^mapper \[|^can't merge|^Limit of (?:total fields|mapping depth)|^object field/i;
+
+/** Returns a result for each action. Throws if any item is neither a success nor a bad record. */
+export function bulkResults(actions: readonly BulkAction[], response: unknown): BulkResult[] {
+  const items = (response as { readonly items?: unknown } | null)?.items;
+  if (!Array.isArray(items) || items.length !== actions.length)
+    throw new Error(`The bulk response does not have an item for each of the ${actions.length} documents.`);
+  return actions.map((action, at) => resultOf(action, items[at]?.[action.action] ?? {}));
+}
+
+function resultOf({ action, index }: BulkAction, { status, result, error }: Item): BulkResult {
+  if (error === undefined) {
+    if (status === 200 || status === 201) return { type: "written" };
+    if (status === 404 && action === "delete" && result === "not_found") return { type: "written" };
+  }
+  if (status === 409 && error?.type === "version_conflict_engine_exception") return { type: "outdated" };
+  const reason = error ? `${error.type}: ${error.reason}` : "no reason";
+  const isOfDocument =
+    documentErrors.has(error?.type) ||
+    (error?.type === "illegal_argument_exception" && documentReasons.test(String(error.reason)));
+  if (status === 400 && action === "index" && isOfDocument) return { type: "refused", reason };
+  throw new Error(`The index ${index} responds with ${status}: ${reason}`);
+}

@@ -1,0 +1,36 @@
+/** Names of indexes and ids of documents that the server accepts. */
+import { createHash } from "node:crypto";
+import type { SinkRecord } from "../../connector/index.ts";
+
+const indexBytesMax = 255;
+const idBytesMax = 512;
+const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
+
+export function indexName(text: string): string {
+  const plain = text.toLowerCase().replaceAll(/[^\w.-]/g, "_");
+  const name = /^[_-]|^\.{0,2}$/.test(plain) ? `table${plain}` : plain;
+  return name.length <= indexBytesMax ? name : `${name.slice(0, indexBytesMax / 2)}-${hashOf(name)}`;
+}
+
+export function documentId(key: string): string {
+  return key !== "" && Buffer.byteLength(key) <= idBytesMax ? key : `sha256-${hashOf(key)}`;
+}
+
+/** Without a key each record is a document of its own. The offsets of a recreated topic begin again. */
+export function keylessId({ topic, partition, offset }: SinkRecord, generation: number): string {
+  return `${topic}-${partition}-${offset}${generation === 0 ? "" : `.${generation}`}`;
+}
+
+/** Returns undefined unless the id is that of a record of the topic without a key. */
+export function partitionInId(id: string, topic: string): number | undefined {
+  const partition = id.startsWith(topic) ? /^-(\d+)-\d+(?:\.\d+)?$/.exec(id.slice(topic.length))?.[1] : undefined;
+  return partition === undefined ? undefined : Number(partition);
+}
+
+/** The name of an index has no slash. */
+export const documentName = (index: string, id: string): string => `${index}/${id}`;
+
+export function splitName(name: string): { readonly index: string; readonly id: string } {
+  const slash = name.indexOf("/");
+  return { index: name.slice(0, slash), id: name.slice(slash + 1) };
+}

@@ -1,0 +1,163 @@
+/** OpenSearch's and Elasticsearch's HTTP API, as far as a sink needs it. */
+// biome-ignore lint/style/noRestrictedImports: connectors reach other systems by sockets of their own
+import { type RequestOptions, request } from "node:https";
+import { type ConnectorContext, RecordRefused, type SettingDefinitions } from "../../connector/index.ts";
+import { type WebTarget, webTargetOf, withinTime } from "../http/web-target.ts";
+import { parseExactly } from "../row-changes/exact-json.ts";
+import type { Fields } from "../row-names/row-writes.ts";
+import { type BulkAction, type BulkResult, bulkResults } from "./bulk-items.ts";
+
+export interface Mapping {
+  readonly _meta?: Fields;
+  readonly dynamic?: unknown;
+  readonly dynamic_templates?: readonly unknown[];
+  readonly properties?: Fields;
+}
+
+export interface DocumentVersion {
+  readonly id: string;
+  readonly version: number;
+}
+
+interface Failure {
+  readonly error?: { readonly type?: string; readonly reason?: string };
+}
+
+interface FoundDocuments {
+  readonly docs?: readonly (Failure & { readonly found?: boolean; readonly _source?: Fields })[];
+}
+
+interface Page {
+  readonly _scroll_id?: string;
+  readonly timed_out?: boolean;
+  readonly _shards?: { readonly failed?: number };
+  readonly hits?: { readonly hits?: readonly { readonly _id: string; readonly _version: number }[] };
+}
+
+interface Response {
+  readonly status: number;
+  readonly text: string;
+}
+
+type Method = "GET" | "POST" | "PUT";
+type Context = Pick<ConnectorContext<SettingDefinitions>, "signal" | "clock">;
+
+const invalid = 400;
+const missing = 404;
+const tooLarge = 413;
+const pageSize = 1000;
+
+export class SearchApi {
+  readonly #target: WebTarget;
+  readonly #ca: string | undefined;
+  readonly #context: Context;
+
+  constructor(url: string, ca: string | undefined, context: Context) {
+    this.#target = webTargetOf(url.endsWith("/") ? url : `${url}/`);
+    this.#ca = ca;
+    this.#context = context;
+  }
+
+  async bulk(actions: readonly BulkAction[]): Promise<BulkResult[]> {
+    if (actions.length === 0) return [];
+    const lines = actions.flatMap(({ action, index, id, version, document }) => [
+      JSON.stringify({ [action]: { _index: index, _id: id, version, version_type: "external" } }),
+      ...(document === undefined ? [] : [document]),
+    ]);
+    const { status, text } = await this.#request("POST", "_bulk", `${lines.join("\n")}\n`, tooLarge);
+    // The worker halves the batch until it fits.
+    if (status === tooLarge) throw new RecordRefused(undefined, "the document exceeds http.max_content_length");
+    return bulkResults(actions, JSON.parse(text));
+  }
+
+  /** Undefined if there is no such index. */
+  async mapping(index: string): Promise<Mapping | undefined> {
+    const { status, text } = await this.#request("GET", `${encodeURIComponent(index)}/_mapping`, undefined, missing);
+    const [first] = status === missing ? [] : Object.values(JSON.parse(text) as Record<string, { mappings?: Mapping }>);
+    return first && (first.mappings ?? {});
+  }
+
+  /** Replaces `_meta` as a whole. */
+  async setMeta(index: string, meta: Fields): Promise<void> {
+    await this.#request("PUT", `${encodeURIComponent(index)}/_mapping`, JSON.stringify({ _meta: meta }));
+  }
+
+  /** Returns the reason if the server refuses the fields, such as when one has another type by now. */
+  async addFields(index: string, properties: Fields): Promise<string | undefined> {
+    const path = `${encodeURIComponent(index)}/_mapping`;
+    const { status, text } = await this.#request("PUT", path, JSON.stringify({ properties }), invalid);
+    return status === invalid ? text.slice(0, 500) : undefined;
+  }
+
+  /** Does nothing if another task was first. */
+  async createIndex(index: string): Promise<void> {
+    const { status, text } = await this.#request("PUT", encodeURIComponent(index), "{}", invalid);
+    if (status === invalid && !text.includes("resource_already_exists_exception"))
+      throw new Error(`The index ${index} cannot be created: ${text.slice(0, 500)}`);
+  }
+
+  /** Undefined for documents that do not exist. */
+  async documents(names: readonly { readonly index: string; readonly id: string }[]): Promise<(Fields | undefined)[]> {
+    const body = JSON.stringify({ docs: names.map(({ index, id }) => ({ _index: index, _id: id })) });
+    const { docs } = parseExactly((await this.#request("POST", "_mget", body)).text) as FoundDocuments;
+    return names.map(({ index, id }, at) => {
+      const { found, _source, error } = docs?.[at] ?? {};
+      if (found === true && _source !== undefined) return _source;
+      if (found === false || error?.type === "index_not_found_exception") return undefined;
+      const reason = error === undefined ? "the response has no _source" : `${error.type}: ${error.reason}`;
+      throw new Error(`The document ${id} of the index ${index} cannot be read: ${reason}`);
+    });
+  }
+
+  /** Yields all documents of the index, in pages. */
+  async *versions(index: string): AsyncGenerator<readonly DocumentVersion[], void, undefined> {
+    const read = async (path: string, body?: object): Promise<Page> => {
+      const page = JSON.parse((await this.#request("POST", path, body && JSON.stringify(body))).text) as Page;
+      if (page._shards?.failed !== 0 || page.timed_out === true)
+        throw new Error(`Not all shards of the index ${index} respond.`);
+      return page;
+    };
+    await read(`${encodeURIComponent(index)}/_refresh`);
+    const query = { size: pageSize, version: true, _source: false, sort: ["_doc"] };
+    let page = await read(`${encodeURIComponent(index)}/_search?scroll=2m`, query);
+    for (;;) {
+      const hits = page.hits?.hits;
+      if (hits === undefined) throw new Error(`The search in the index ${index} has no result.`);
+      if (hits.length === 0) return;
+      yield hits.map(({ _id, _version }) => ({ id: _id, version: _version }));
+      page = await read("_search/scroll", { scroll: "2m", scroll_id: page._scroll_id });
+    }
+  }
+
+  /** Rejects if the server cannot be reached, or if the status is neither 200, 201 nor `expected`. */
+  async #request(method: Method, path: string, body?: string, expected?: number): Promise<Response> {
+    const { url, authorization } = this.#target;
+    const headers = {
+      "content-type": path === "_bulk" ? "application/x-ndjson" : "application/json",
+      ...(authorization === undefined ? {} : { authorization }),
+    };
+    const response = await withinTime(this.#context, async (signal): Promise<Response> => {
+      const target = new URL(path, url);
+      if (this.#ca !== undefined && target.protocol === "https:")
+        return requestWithCa(target, { method, headers, signal, ca: this.#ca }, body);
+      // biome-ignore lint/style/noRestrictedGlobals: connectors reach other systems by sockets of their own
+      const fetched = await fetch(target, { method, headers, signal, body: body ?? null });
+      return { status: fetched.status, text: await fetched.text() };
+    });
+    if (![200, 201, expected].includes(response.status))
+      throw new Error(`${url.host} responds with ${response.status}: ${response.text.slice(0, 500)}`);
+    return response;
+  }
+}
+
+/** `fetch` has no option for a CA. */
+function requestWithCa(url: URL, options: RequestOptions, body: string | undefined): Promise<Response> {
+  return new Promise((resolve, reject) => {
+    const sent = request(url, options, (response) => {
+      const read = (chunks: Buffer[]): void =>
+        resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() });
+      response.toArray().then(read, reject);
+    });
+    sent.on("error", reject).end(body);
+  });
+}

@@ -1,0 +1,31 @@
+/** The replies of Redis that mean success. Every other reply is an error, after which the batch is written again. */
+
+export type Command = readonly [name: keyof typeof successes, ...parameters: string[]];
+
+/** As ioredis returns them for a pipeline or a transaction. */
+export type Replies = readonly (readonly [error: Error | null, reply: unknown])[];
+
+const isCount = (reply: unknown): boolean => Number.isSafeInteger(reply) && (reply as number) >= 0;
+
+const successes = {
+  set: (reply: unknown) => reply === "OK",
+  del: isCount,
+  hdel: isCount,
+  hset: isCount,
+  hsetnx: isCount,
+  get: (reply: unknown) => reply === null || typeof reply === "string",
+  hget: (reply: unknown) => typeof reply === "string",
+  hgetall: (reply: unknown) => typeof reply === "object" && reply !== null && !Array.isArray(reply),
+} as const;
+
+/** Returns the value of each reply. Throws unless every command has succeeded. */
+export function checkedReplies(commands: readonly Command[], replies: Replies | null): unknown[] {
+  if (replies?.length !== commands.length)
+    throw new Error(`Redis sent ${replies?.length ?? 0} replies for ${commands.length} commands.`);
+  return commands.map(([name, key], at) => {
+    const [error, reply] = replies[at] ?? [];
+    if (error === null && successes[name](reply)) return reply;
+    const reason = error?.message ?? `unexpected reply ${JSON.stringify(reply)?.slice(0, 100)}`;
+    throw new Error(`Redis did not execute ${name.toUpperCase()} ${key?.slice(0, 200)}: ${reason}`, { cause: error });
+  });
+}

@@ -1,0 +1,107 @@
+/**
+ * Turns changes into whole documents with names, for targets that store a row under a text.
+ *
+ * The text of a key is its values joined by colons, so (`x:y`, `z`) and (`x`, `y:z`) have the same. The first of such rows
+ * gets that text, and the others an escaped one. The stored document shows which row has it.
+ *
+ * Invariant: a row is stored under one name, and keeps it until it is deleted.
+ */
+import { documentOf, keyText } from "../row-changes/document.ts";
+import type { Row, RowChange } from "../row-changes/row-change.ts";
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+export interface NamedChange {
+  readonly change: RowChange;
+  readonly name: string;
+  /** The name if another row has `name`; undefined if no other key has the same text. */
+  readonly escapedName: string | undefined;
+}
+
+export interface RowWrite extends NamedChange {
+  /** Undefined for a deletion. */
+  readonly document: Fields | undefined;
+}
+
+export interface RowStore {
+  readonly placeholder: string;
+  /** A write leaves the fields alone that it does not name. */
+  readonly keepsFields: boolean;
+  /** Returns a document or undefined for each name. */
+  read(names: readonly string[]): Promise<readonly (Fields | undefined)[]>;
+}
+
+/** Documents that are read again have large values. */
+const namesPerReadMax = 32;
+
+/** `nameOf` gets the text of a key. */
+export function namedChange(change: RowChange, key: Row, nameOf: (text: string) => string): NamedChange {
+  const values = Array.from(key, (column) => ({ type: typeof column[1].value, text: keyText(new Map([column])) }));
+  const texts = values.filter(({ type }) => type === "string" || type === "object");
+  const isAmbiguous = texts.length > 1 && texts.some(({ text }) => text.includes(":"));
+  // Without a colon, it differs from the plain text of every key with several columns.
+  const escaped = (): string => values.map(({ text }) => text.replaceAll(/[%:,]/g, encodeURIComponent)).join(",");
+  return { change, name: nameOf(keyText(key)), escapedName: isAmbiguous ? nameOf(escaped()) : undefined };
+}
+
+/** Returns a write for each change, in the same order. */
+export async function rowWrites(changes: readonly NamedChange[], store: RowStore): Promise<RowWrite[]> {
+  const rows = changes.map((named) => ({
+    named,
+    row: named.change.row && documentOf(named.change.row, store.placeholder),
+  }));
+  const current = await readAll(
+    store,
+    rows.flatMap(({ named: { name, escapedName }, row }) => {
+      if (escapedName !== undefined) return [name, escapedName];
+      return row !== undefined && row.unchanged.length > 0 && !store.keepsFields ? [name] : [];
+    }),
+  );
+  // A name does not pass to another row within a batch, because a target may skip all but the last write of a name.
+  const owners = new Map(current);
+  return rows.map(({ named, row }) => {
+    const { change, escapedName } = named;
+    const isEscaped =
+      escapedName !== undefined && (owners.has(escapedName) || isOfOtherRow(owners.get(named.name), change));
+    const name = isEscaped ? escapedName : named.name;
+    if (row === undefined) {
+      current.delete(name);
+      return { change, name, escapedName, document: undefined };
+    }
+    const unchanged = store.keepsFields ? [] : row.unchanged;
+    const before = unchanged.map((column) => [column, current.get(name)?.[column] ?? null]);
+    const document: Fields = { ...row.fields, ...Object.fromEntries(before) };
+    current.set(name, document);
+    owners.set(name, document);
+    return { change, name, escapedName, document };
+  });
+}
+
+/** Whether the document has another key with the same text. */
+export function isOfOtherRow(document: Fields | undefined, { key }: RowChange): boolean {
+  if (document === undefined || key === undefined) return false;
+  const columns = Object.entries(documentOf(key, "\0").fields);
+  const own = columns.map(([, value]) => comparable(value));
+  const stored = columns.map(([column, value]) => comparable(document[column] ?? value));
+  return own.join(":") === stored.join(":") && own.some((text, at) => text !== stored[at]);
+}
+
+/** Documents have dates and local times without the Z that they have in keys. */
+function comparable(value: unknown): string {
+  return typeof value === "string" ? value.replace(/^(\d[\d:.T-]{7,})Z$/, "$1") : JSON.stringify(value);
+}
+
+/** Returns the documents that exist, by their names. */
+export async function readAll(store: Pick<RowStore, "read">, names: readonly string[]): Promise<Map<string, Fields>> {
+  const distinct = [...new Set(names)];
+  const found = new Map<string, Fields>();
+  for (let first = 0; first < distinct.length; first += namesPerReadMax) {
+    const some = distinct.slice(first, first + namesPerReadMax);
+    const documents = await store.read(some);
+    for (const [at, name] of some.entries()) {
+      const document = documents[at];
+      if (document !== undefined) found.set(name, document);
+    }
+  }
+  return found;
+}

@@ -1,0 +1,115 @@
+/**
+ * Only listed responses, events and statements count as success. `SAMSA_SEEDS=500` runs that many seeds, `SAMSA_SEED=7`
+ * a single one.
+ */
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { test } from "node:test";
+import { type BinlogEvent, EventDecoder } from "./mariadb/binlog/binlog-events.ts";
+import { CommittedTransactions } from "./mariadb/binlog/committed-transactions.ts";
+import { parseStatement } from "./mariadb/binlog/statements.ts";
+import { type BinlogPosition, startingAt } from "./mariadb/position.ts";
+import { bulkResults } from "./opensearch/bulk-items.ts";
+import { checkedReplies } from "./redis/redis-replies.ts";
+
+const { SAMSA_SEED: one, SAMSA_SEEDS: many = 20 } = process.env;
+const seeds = one === undefined ? Array.from({ length: Number(many) }, (_, seed) => seed) : [Number(one)];
+
+type Pick = <Item>(items: readonly Item[]) => Item;
+
+function seeded(title: string, rounds: number, check: (pick: Pick) => void | Promise<void>): void {
+  test(title, async () => {
+    for (const seed of seeds) {
+      let count = 0;
+      const pick: Pick = (items) =>
+        items[createHash("md5").update(`${seed} ${count++}`).digest().readUInt32BE() % items.length] as never;
+      try {
+        for (let round = 0; round < rounds; round++) await check(pick);
+      } catch (cause) {
+        throw new Error(`SAMSA_SEED=${seed} fails`, { cause });
+      }
+    }
+  });
+}
+
+seeded("a bulk item that is neither a listed success nor a bad document is retried", 200, (pick) => {
+  const action = pick(["index", "delete"] as const);
+  const status = pick([200, 201, 202, 302, 400, 401, 403, 404, 409, 429, 503, undefined]);
+  const type = pick([undefined, "index_not_found", "cluster_block", "mapper_parsing", "version_conflict_engine"]);
+  const item = { status, result: "not_found", error: type && { type: `${type}_exception`, reason: "x" } };
+  const listed: Readonly<Record<string, string>> = {
+    ...{ "200 undefined": "written", "201 undefined": "written", "409 version_conflict_engine": "outdated" },
+    ...(action === "index" ? { "400 mapper_parsing": "refused" } : { "404 undefined": "written" }),
+  };
+  const expected = listed[`${status} ${type}`];
+  const results = () =>
+    bulkResults([{ action, index: "i", id: "1", version: 1, document: "{}" }], { items: [{ [action]: item }] });
+  if (expected === undefined) assert.throws(results);
+  else assert.equal(results()[0]?.type, expected);
+});
+
+seeded("a reply of Redis that is not the command's success is an error", 100, (pick) => {
+  const name = pick(["set", "del", "hset"] as const);
+  const reply = pick(["OK", "QUEUED", null, 1, -1, []]);
+  const error = pick([null, new Error("READONLY")]);
+  const count = pick([0, 1, 2]);
+  const check = () => checkedReplies([[name, "key"]], Array(count).fill([error, reply]));
+  if (count === 1 && error === null && reply === (name === "set" ? "OK" : 1)) check();
+  else assert.throws(check);
+});
+
+seeded("a statement that may change rows is never harmless, and an unlisted event is unknown", 50, (pick) => {
+  const [sql, type] = pick([
+    ["insert ignore into `t` values (1)", "write"],
+    ["UPDATE other.a JOIN t SET x = 1", "write"],
+    ["CREATE TABLE t AS SELECT 1", "write"],
+    ["ANALYZE DELETE FROM t", "write"],
+    ["ALTER TABLE t DROP PARTITION p", "moveRows"],
+    ["ALTER TABLE t ADD c int COMMENT 'drop partition'", "harmless"],
+    ["SELECT f()", "unknown"],
+    ["MERGE INTO t", "unknown"],
+  ] as const);
+  const prefix = pick(["", "/* CREATE USER */ ", "-- x\n", "/*!40000 ", "SET STATEMENT a=1 FOR "]);
+  assert.equal(parseStatement(prefix + sql, "shop").type, type, prefix + sql);
+  const code = pick([0, 1, 6, 20, 26, 33, 39, 40, 172, 255]);
+  assert.equal(new EventDecoder(new Map()).decode(code, {} as never, Buffer.alloc(0)).type, "unknown");
+});
+
+seeded("only committed rows are read, with any memory limit and restarts between transactions", 5, async (pick) => {
+  const log: BinlogEvent[] = [];
+  const add = (event: object): number => log.push({ ...event, end: log.length + 5, timestampMs: 0 } as BinlogEvent);
+  const run = (sql: string): number => add({ type: "statement", statement: parseStatement(sql, "") });
+  const committed: number[] = [];
+  const prepared: { readonly xid: string; readonly rows: readonly number[] }[] = [];
+  for (let number = 1; number < 20; number++) {
+    const end = pick(["COMMIT", "ROLLBACK", "prepare", "XA COMMIT", "XA ROLLBACK"]);
+    const earlier = end.startsWith("XA") ? prepared.shift() : undefined;
+    if (end.startsWith("XA") && earlier === undefined) continue;
+    const xid = earlier?.xid ?? (end === "prepare" ? `x${number}` : undefined);
+    add({ type: "begin", gtid: `0-1-${number}`, isStandalone: earlier !== undefined, xid });
+    const rows = [...(earlier?.rows ?? [])];
+    for (let count = earlier ? 0 : pick([1, 4]); count > 0; count--) {
+      run("SAVEPOINT `s`");
+      rows.push(add({ type: "rows" }) + 4);
+      if (pick([true, false]) && run("ROLLBACK TO `S`")) rows.pop();
+    }
+    if (end !== "prepare") run(end);
+    else if (add({ type: end })) prepared.push({ xid: xid ?? "", rows });
+    if (end.endsWith("COMMIT")) committed.push(...rows);
+  }
+  const open = ({ pos }: BinlogPosition) => {
+    let at = pos - 4;
+    return { hasWaiting: false, stop() {}, next: async () => ({ event: log[at++] ?? assert.fail("ended"), bytes: 1 }) };
+  };
+  const start = startingAt({ file: "binlog.000001", pos: 4, gtids: "" });
+  let reader = new CommittedTransactions(open, start, pick([3, 1000]));
+  const read: number[] = [];
+  while (reader.position.pos < log.length + 4) {
+    for await (const { event, isUndone } of (await reader.next()) ?? [])
+      if (event.type === "rows" && !isUndone) read.push(event.end);
+    // Without the list, prepared transactions are searched, as after a snapshot.
+    const position = { ...start, ...reader.position, ...pick([{}, { prepared: [] }]) };
+    if (pick([true, false])) reader = new CommittedTransactions(open, position, pick([3, 1000]));
+  }
+  assert.deepEqual(read, committed);
+});
