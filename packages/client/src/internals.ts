@@ -39,6 +39,7 @@ export type { PartitionReader, PartitionReaderOptions } from "./consumer/reading
 export type { PartitionState } from "./consumer/reading/partition-state.ts";
 export { type ReadAnswer, readOnce } from "./consumer/reading/read-once.ts";
 export { kafkaOptionsOf } from "./kafka-options.ts";
+export { epochEnds } from "./offsets/epoch-ends.ts";
 export type { Commit, OffsetToCommit } from "./offsets/group-identity.ts";
 export { type CommittedOffset, commitOffsets, committedOffsets } from "./offsets/group-offsets.ts";
 export { offsetsAt, specialTimestamp } from "./offsets/list-offsets.ts";

@@ -24,6 +24,13 @@ export function passes(error: unknown): error is KafkaError {
   return error.retriable || error.code === "UNKNOWN_SERVER_ERROR" || passingCodes.has(error.code);
 }
 
+/** The error of one partition in a response. A retry with the same fenced leader epoch would fail again. */
+export function partitionError(code: number, what: string): KafkaError {
+  const error = KafkaError.ofCode(code, what);
+  const retriable = passes(error) && error.code !== "FENCED_LEADER_EPOCH";
+  return new KafkaError(error.code, error.message, { retriable });
+}
+
 /**
  * Creates the error of a rejected commit. During a rebalance the commit can be retried. An expired generation is no
  * reason to give up either: the member either joins the next one, which may already have started, or loses its

@@ -22,6 +22,8 @@ export interface FetchPlace extends TopicPartitionOffset {
    * responds with the offset at which the logs diverge.
    */
   readonly leaderEpoch: number;
+  /** A leader with another epoch refuses the fetch. Any leader responds by default. */
+  readonly currentLeaderEpoch?: number;
 }
 
 /** The partitions of a request: in a session only the changes. */
@@ -68,10 +70,10 @@ export function fetchFrom(asked: FetchPlaces, limits: FetchLimits): Fetch {
       maxBytes: limits.bytesMax,
       isolationLevel: limits.isReadCommitted ? 1 : 0,
       ...(version >= 11 ? { rackId: limits.rack } : {}),
-      topics: byTopic(places, version, ({ partition, offset, leaderEpoch }) => ({
+      topics: byTopic(places, version, ({ partition, offset, leaderEpoch, currentLeaderEpoch = -1 }) => ({
         partition,
         fetchOffset: offset,
-        ...(version >= fetchedEpochVersion ? { lastFetchedEpoch: leaderEpoch } : {}),
+        ...(version >= fetchedEpochVersion ? { lastFetchedEpoch: leaderEpoch, currentLeaderEpoch } : {}),
         partitionMaxBytes: limits.partitionBytesMax,
       })),
       ...(version >= sessionVersion

@@ -6,10 +6,9 @@ import { errorCode } from "@samsa/protocol";
 import { loadCodecs } from "@samsa/protocol/records";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
-import { KafkaError } from "../../kafka-error.ts";
 import { loadPart } from "../../load-part.ts";
 import { leaderOf } from "../../offsets/list-offsets.ts";
-import { passes } from "../../offsets/passing-errors.ts";
+import { partitionError } from "../../offsets/passing-errors.ts";
 import type { TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 import { FetchedRecords } from "../fetched-records.ts";
 import type { AbortedTransaction } from "./batches/batches-of.ts";
@@ -20,6 +19,10 @@ export interface ReadOnceOptions {
   readonly isReadCommitted: boolean;
   /** The first batch is complete, even if it is larger. */
   readonly bytesMax: number;
+  /** Only the topic with this id is read, not another one of the same name. */
+  readonly topicId?: string;
+  /** The read rejects with FENCED_LEADER_EPOCH if the leader has a later epoch. */
+  readonly currentLeaderEpoch?: number;
 }
 
 export interface ReadAnswer {
@@ -40,8 +43,8 @@ export function readOnce(cluster: Cluster, from: TopicPartitionOffset, options: 
     const { id } = await cluster.topic(from.topic, options.deadline);
     if (cluster.isOld) await cluster.refresh(options.deadline);
     const broker = leaderOf(cluster, from.topic, from.partition);
-    const { bytesMax, isReadCommitted, deadline } = options;
-    const { api, message } = fetchFrom(withoutSession({ ...from, topicId: id, leaderEpoch: -1 }), {
+    const { bytesMax, isReadCommitted, deadline, topicId = id, currentLeaderEpoch = -1 } = options;
+    const { api, message } = fetchFrom(withoutSession({ ...from, topicId, leaderEpoch: -1, currentLeaderEpoch }), {
       waitMsMax: 0,
       bytesMin: 0,
       bytesMax,
@@ -54,7 +57,7 @@ export function readOnce(cluster: Cluster, from: TopicPartitionOffset, options: 
     const { errorCode: error, responses } = response;
     const answer = responses[0]?.partitions[0];
     const code = error === errorCode.NONE ? (answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR) : error;
-    if (code !== errorCode.NONE) throw refusalOf(code, name);
+    if (code !== errorCode.NONE) throw partitionError(code, `reading ${name}`);
     const bytes = answer?.records ?? noBytes;
     const aborted = (answer?.abortedTransactions ?? []).map(({ producerId, firstOffset }) => ({
       producerId: Number(producerId),
@@ -63,9 +66,4 @@ export function readOnce(cluster: Cluster, from: TopicPartitionOffset, options: 
     const records = new FetchedRecords(name, bytes, from.offset, { aborted });
     return { bytes, aborted, records };
   });
-}
-
-function refusalOf(code: number, name: string): KafkaError {
-  const refused = KafkaError.ofCode(code, `reading ${name}`);
-  return new KafkaError(refused.code, refused.message, { retriable: passes(refused) });
 }
