@@ -219,7 +219,7 @@ export class PartitionLog {
   }
 
   /**
-   * Keeps retention from deleting segments that reach above `offset`, until the same holder calls this again; undefined
+   * Keeps retention and compaction from changing segments that reach above `offset`, until the same holder calls this again; undefined
    * ends that. Segments below the log start offset are deleted nevertheless.
    */
   holdRetention(holder: string, offset: number | undefined): void {

@@ -69,5 +69,7 @@ function uncleanableFrom(state: PartitionState, dirty: readonly Segment[], nowMs
     config.minCompactionLagMs <= 0
       ? undefined
       : dirty.find((segment) => segment.largestTimestamp > nowMs - config.minCompactionLagMs);
-  return Math.min(lastStableOffset, segments.active.baseOffset, young?.baseOffset ?? Number.POSITIVE_INFINITY);
+  // Compaction removes records and tombstones, which a holder needs like those that retention would delete.
+  const held = Math.min(...state.holds.values());
+  return Math.min(lastStableOffset, held, segments.active.baseOffset, young?.baseOffset ?? Number.POSITIVE_INFINITY);
 }

@@ -49,6 +49,8 @@ class MemoryStore implements ObjectStore {
 }
 
 const recordedMs = 1_797_900_000_000;
+/** The seconds since 2020, which are above the epochs of lost records, too. */
+const recoveredEpoch = 220_063_200;
 
 async function withStore(
   body: (test: {
@@ -94,8 +96,8 @@ test("each topic is recovered with the epoch after its last one, and a refused o
     ]);
     const shown = created.map(({ topic, partitions, leaderEpoch }) => [topic, partitions, leaderEpoch]);
     assert.deepEqual(shown.toSorted(), [
-      ["orders", 2, 3],
-      ["sealed", 1, 1],
+      ["orders", 2, recoveredEpoch],
+      ["sealed", 1, recoveredEpoch],
     ]);
     // Each segment has a record for its copy, and one for its end.
     assert.equal(records.length, 2 * (17 - 8));
@@ -121,7 +123,7 @@ test("the settings and the number of partitions come from the topic's note", () 
     const note = { topic: "sealed", topicId, partitions: 7, settings, clusterId: "lost", isBeingRecovered: false };
     store.objects.set(topicNoteKey("", note), Buffer.from(formatTopicNote(note)));
     await ask({ names: [`sealed-${topicId}`] });
-    assert.deepEqual(created, [{ topic: "sealed", topicId, partitions: 7, settings, leaderEpoch: 1 }]);
+    assert.deepEqual(created, [{ topic: "sealed", topicId, partitions: 7, settings, leaderEpoch: recoveredEpoch }]);
     const after = JSON.parse(store.objects.get(topicNoteKey("", note))?.toString() ?? "");
     assert.deepEqual([after.clusterId, after.isBeingRecovered], ["own", false]);
     store.objects.set(topicNoteKey("", note), Buffer.from("damaged"));

@@ -6,6 +6,7 @@
  * says that it is being recovered, so that nobody takes its segments for those of a deleted topic. An interrupted recovery
  * is repeated.
  */
+import type { Clock } from "@samsa/env";
 import { someAtOnce } from "@samsa/log";
 import { recordOf } from "../copying/partition-upkeep.ts";
 import type { DescribedSegment } from "../layout/manifest.ts";
@@ -25,6 +26,7 @@ export interface TopicToCreate {
 }
 
 export interface RecoveryTools extends StorePlace {
+  readonly clock: Clock;
   readonly clusterId: string;
   /** Resolves to the controller's reason if it refuses the topic. */
   readonly create: (topic: TopicToCreate, options: { readonly validateOnly: boolean }) => Promise<string | undefined>;
@@ -67,10 +69,21 @@ export async function recoverTopic(
       await tools.write(segment.partition, copiedRecord(segment));
     }
   }
-  const problem = await tools.create({ ...wanted, leaderEpoch: latestEpoch + 1 }, { validateOnly: false });
+  const leaderEpoch = Math.max(latestEpoch + 1, epochAt(tools.clock.nowMs()));
+  const problem = await tools.create({ ...wanted, leaderEpoch }, { validateOnly: false });
   if (problem !== undefined) return problem;
   await writeTopicNote(tools.store, tools.prefix, { ...claim, isBeingRecovered: false });
   return undefined;
+}
+
+/**
+ * The lost records may have had later leader epochs than the copied ones, and tables and consumers remember those. They
+ * only notice the truncation if the new epochs are later still. The seconds since 2020 are, also after an earlier recovery,
+ * because elections are rarer.
+ */
+function epochAt(nowMs: number): number {
+  const year2020Ms = 1_577_836_800_000;
+  return Math.floor((nowMs - year2020Ms) / 1000);
 }
 
 /** Returns the segments in the order in which they were copied, and removes what interrupted copies have left. */
