@@ -2,9 +2,9 @@
 
 /**
  * `missing`: there is no such table. `conflict`: somebody else has changed the table. `refused`: it stays so until
- * somebody changes something.
+ * somebody changes something. `waiting`: the table exists, and its next records need something that is not there.
  */
-export type LakeProblem = "missing" | "conflict" | "refused";
+export type LakeProblem = "missing" | "conflict" | "refused" | "waiting";
 
 export class LakeError extends Error {
   override readonly name = "LakeError";

@@ -68,7 +68,7 @@ def ask_pyiceberg(request):
         table = load_catalog("samsa", **properties).load_table(f"kafka.{request['table']}")
     else:
         table = StaticTable.from_metadata(request["folder"], store)
-    iceberg = table.scan().to_arrow()
+    iceberg = table.inspect.entries().flatten().select(["data_file.record_count"]) if request.get("entries") else table.scan().to_arrow()
     return duckdb.sql(request["sql"])
 
 

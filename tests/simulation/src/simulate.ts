@@ -4,7 +4,7 @@
  *   npm run simulate -- 100 --from 301    the next hundred
  *   npm run simulate -- --seed 17         one seed again, with the nodes' log lines
  *   npm run simulate -- 50 --of node      another scenario: cluster, node, copying, client, connect, streams,
- *                                         tables, refused-clients, refused-groups, refused-streams
+ *                                         tables, combinations, refused-clients, refused-groups, refused-streams
  *   npm run simulate -- 300 --json        a line of JSON for each seed
  */
 import { availableParallelism } from "node:os";
@@ -23,6 +23,7 @@ const scenarios: Readonly<Record<string, () => Promise<Scenario>>> = {
   connect: async () => (await import("./connect/connect-scenario.ts")).runConnectScenario,
   streams: async () => (await import("./streams/streams-scenario.ts")).runStreamsScenario,
   tables: async () => (await import("./tables/tables-scenario.ts")).runTablesScenario,
+  combinations: async () => (await import("./combinations/combinations-scenario.ts")).runCombinationsScenario,
   "refused-clients": async () => (await import("./refusals/clients-scenario.ts")).runRefusedClients,
   "refused-groups": async () => (await import("./refusals/groups-scenario.ts")).runRefusedGroups,
   "refused-streams": async () => (await import("./refusals/streams-scenario.ts")).runRefusedStreams,

@@ -18,6 +18,8 @@ export interface TableState {
   readonly bytes: number;
   readonly unfitRows: number;
   readonly lag: number | null;
+  /** Servers of earlier releases send none. */
+  readonly warnings?: readonly string[];
   readonly problem: string | null;
   /** Whether the problem remains until somebody changes something. */
   readonly isRefused: boolean;

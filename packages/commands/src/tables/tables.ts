@@ -89,7 +89,9 @@ function shown(tables: readonly TableState[], duckdbLine: string): string {
     "LAG (RECORDS)": ({ lag }) => lag ?? unknown,
     "ONE ROW PER": ({ isLatest }) => (isLatest ? "key" : "record"),
   });
-  const problems = tables.flatMap(({ name, problem }) => (problem === null ? [] : [`\n${name}: ${problem}\n`]));
+  const problems = tables.flatMap(({ name, problem, warnings = [] }) =>
+    [...(problem === null ? [] : [problem]), ...warnings].map((text) => `\n${name}: ${text}\n`),
+  );
   return `${rows}${problems.join("")}\n${duckdbLine}\n`;
 }
 

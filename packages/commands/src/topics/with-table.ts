@@ -81,10 +81,18 @@ export async function tableMade(
   const service = new TablesService(options.tablesUrl, access);
   const endMs = Date.now() + waitMsMax;
   let isReplaced = false;
-  const isMeant = (each: TableState) => each.topic === topic && each.name === (options.tableName ?? topic);
+  // The server may still list a deleted topic of the same name.
+  const [described] = await admin.topics.describe([topic]);
+  const isMeant = (each: TableState) =>
+    each.topic === topic &&
+    each.topicId === (described?.id ?? each.topicId) &&
+    each.name === (options.tableName ?? topic);
   for (;;) {
     const tables = await tablesOf(service, terminal);
-    if (tables === undefined) return undefined;
+    if (tables === undefined) {
+      if (options.replaceTable === true && !isReplaced) terminal.writeMessage(notReplaced(options.tableName ?? topic));
+      return undefined;
+    }
     const state = tables.find(isMeant);
     if (state?.uuid && state.problem === null) {
       const hasWantedRows = (state.isLatest === true) === (options.latest === true);
@@ -109,10 +117,15 @@ export async function tableMade(
       terminal.writeMessage(
         `The table does not exist yet: ${reason.replace(/\.$/, "")}. ${commandForm()} tables shows when it does.`,
       );
+      if (options.replaceTable === true && !isReplaced) terminal.writeMessage(notReplaced(options.tableName ?? topic));
       return undefined;
     }
     await new Promise((resolve) => setTimeout(resolve, lookMs));
   }
+}
+
+function notReplaced(table: string): string {
+  return `No table was replaced. If there is an old one, ${commandForm()} tables rebuild ${table} replaces it.`;
 }
 
 /** An existing table keeps its kind, because the topic may not have all of its records any more. */

@@ -132,6 +132,10 @@ export interface ShownTable {
   readonly unfitRows: number;
   /** The records that are not in the table yet; null if unknown. */
   readonly lag: number | null;
+  /** At most so many records were deleted from the topic before they were in the table. */
+  readonly missedRecords?: number;
+  /** What the readers of the table should know, in sentences. */
+  readonly warnings?: readonly string[];
   /** Why the table cannot be written; null if nothing is wrong. */
   readonly problem: string | null;
 }

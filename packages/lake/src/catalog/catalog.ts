@@ -15,6 +15,7 @@ export interface CatalogRequest {
   readonly method: string;
   /** The parts of the path after `/v1/`, decoded. */
   readonly path: readonly string[];
+  readonly query: URLSearchParams;
   readonly body: string;
 }
 
@@ -36,6 +37,11 @@ const endpoints = [
   `HEAD ${tablesPath}/{table}`,
   `POST ${tablesPath}/{table}`,
 ];
+/**
+ * DuckDB reads the newest state that is older than its query, and a commit for that query is younger. So a response to a
+ * reader dates the commits of the last seconds back. The stored times are true, and so are those of older states.
+ */
+const datedBackMs = 10_000;
 /** Samsa's own properties say which records the table has. */
 const ownProperties = "samsa.";
 
@@ -49,16 +55,22 @@ export class Catalog {
   }
 
   /** Rejects with `LakeError`, `ObjectStoreError` or the error of `rights`. */
-  async answer({ method, path, body }: CatalogRequest, rights: CatalogRights): Promise<CatalogAnswer> {
+  async answer({ method, path, query, body }: CatalogRequest, rights: CatalogRights): Promise<CatalogAnswer> {
     const [first, name, tables, table, ...more] = path;
     const isRead = method === "GET" || method === "HEAD";
-    if (first === "config" && name === undefined) return json({ defaults: {}, overrides: {}, endpoints });
+    if (first === "config" && name === undefined && isRead) return json({ defaults: {}, overrides: {}, endpoints });
+    if (method === "POST" && isUnsupported(path))
+      return failure(406, "UnsupportedOperationException", readOnly().message);
     if (first !== "namespaces" || more.length > 0 || (tables !== undefined && tables !== "tables"))
-      throw new LakeError("missing", `Samsa's catalog has no route ${method} /v1/${path.join("/")}.`);
+      return failure(404, "NotFoundException", `Samsa's catalog has no route ${method} /v1/${path.join("/")}.`);
+    // An empty parent counts as none.
+    const named = name ?? (query.get("parent") || undefined);
+    if (named !== undefined && named !== namespace)
+      return failure(404, "NoSuchNamespaceException", `There is no namespace ${named}, only ${namespace}.`);
     if (table === undefined && !isRead) throw readOnly();
-    if (name === undefined) return json({ namespaces: [[namespace]] });
-    if (name !== namespace) throw new LakeError("missing", `There is no namespace ${name}, only ${namespace}.`);
-    if (tables === undefined) return json({ namespace: [namespace], properties: {} });
+    if (name === undefined) return json({ namespaces: named === undefined ? [[namespace]] : [] });
+    if (tables === undefined)
+      return method === "HEAD" ? { status: 204 } : json({ namespace: [namespace], properties: {} });
     if (table === undefined) {
       const names = await this.#tables.visible(rights);
       return json({ identifiers: names.map((each) => ({ namespace: [namespace], name: each })) });
@@ -75,7 +87,11 @@ export class Catalog {
       await this.#tables.load(table);
       return { status: 204 };
     }
-    return loaded(await this.#tables.loadForReader(table));
+    const snapshots = query.get("snapshots") ?? "all";
+    if (snapshots !== "all" && snapshots !== "refs") throw new LakeError("refused", "snapshots must be all or refs.");
+    const latestMs = this.#nowMs() - datedBackMs;
+    const version = datedBack(await this.#tables.loadForReader(table), latestMs);
+    return loaded(snapshots === "all" ? version : withReferencedSnapshots(version));
   }
 
   /** A change by another engine, such as Spark when it merges files. */
@@ -88,7 +104,13 @@ export class Catalog {
     const nowMs = this.#nowMs();
     const changed = checkUpdates(version.metadata, updates, nowMs);
     if (mayRemoveRows(version.metadata, changed)) await rights.require("DELETE", this.#tables.topicOf(table));
-    return loaded(await versions.commit(version, { requirements, updates, nowMs }));
+    try {
+      return loaded(await versions.commit(version, { requirements, updates, nowMs }));
+    } catch (error) {
+      if (error instanceof LakeError) throw error;
+      // The commit may have taken effect. After other errors, engines delete the files of its snapshot.
+      return failure(500, "CommitStateUnknownException", Error.isError(error) ? error.message : String(error));
+    }
   }
 }
 
@@ -121,9 +143,15 @@ function parsed(body: string): CommitBody {
     throw new LakeError("refused", "The body is no JSON.", { cause: error });
   }
   const { requirements, updates } = (value ?? {}) as CommitBody;
-  const areLists = [requirements, updates].every((list) => list === undefined || Array.isArray(list));
-  if (typeof value === "object" && areLists) return value as CommitBody;
+  const areLists = [requirements, updates].every(
+    (list) => list === undefined || (Array.isArray(list) && list.every(isObject)),
+  );
+  if (isObject(value) && areLists) return value as CommitBody;
   throw new LakeError("refused", "The body needs lists of requirements and updates.");
+}
+
+function isObject(value: unknown): boolean {
+  return typeof value === "object" && value !== null;
 }
 
 function refuseOwnProperties(update: Update): void {
@@ -147,6 +175,39 @@ function readOnly(): LakeError {
 function loaded({ url, metadata }: TableVersion): CatalogAnswer {
   // Settings for S3 in `config` would make DuckDB forget its own keys.
   return json({ "metadata-location": url, metadata, config: {} });
+}
+
+/** No time is later than `latestMs` afterwards, and the order stays the same. */
+function datedBack(version: TableVersion, latestMs: number): TableVersion {
+  const { metadata } = version;
+  const dated = <Entry extends { readonly "timestamp-ms": number }>(entries: readonly Entry[]): readonly Entry[] =>
+    entries.map((entry, index) => ({
+      ...entry,
+      "timestamp-ms": Math.min(entry["timestamp-ms"], latestMs - (entries.length - index)),
+    }));
+  const times = {
+    "last-updated-ms": Math.min(metadata["last-updated-ms"], latestMs),
+    snapshots: dated(metadata.snapshots),
+    "snapshot-log": dated(metadata["snapshot-log"]),
+    "metadata-log": dated(metadata["metadata-log"]),
+  };
+  return { ...version, metadata: { ...metadata, ...times } };
+}
+
+function withReferencedSnapshots(version: TableVersion): TableVersion {
+  const { metadata } = version;
+  const referenced = new Set(Object.values(metadata.refs).map((reference) => String(reference["snapshot-id"])));
+  const snapshots = metadata.snapshots.filter((snapshot) => referenced.has(String(snapshot["snapshot-id"])));
+  return { ...version, metadata: { ...metadata, snapshots } };
+}
+
+/** The requests that the specification lets a catalog refuse with 406. */
+function isUnsupported(path: readonly string[]): boolean {
+  return /^(?:namespaces(?:\/[^/]+\/properties)?|tables\/rename)$/.test(path.join("/"));
+}
+
+function failure(status: number, type: string, message: string): CatalogAnswer {
+  return { status, body: JSON.stringify({ error: { message, type, code: status } }) };
 }
 
 function json(value: object): CatalogAnswer {

@@ -52,3 +52,8 @@ export function isSupported({ type }: Column): boolean {
 export function nameKey(name: string): string {
   return name.toLowerCase();
 }
+
+export function decimalIn(type: ColumnType): { readonly precision: number; readonly scale: number } | undefined {
+  const [, precision, scale] = /^decimal\((\d+), ?(\d+)\)$/.exec(type) ?? [];
+  return precision === undefined ? undefined : { precision: Number(precision), scale: Number(scale) };
+}

@@ -1,6 +1,15 @@
 /** A record whose value is decoded, on its way into a row. */
 import type { ColumnType } from "./column.ts";
 
+/** The value of a field that belongs in `kafka_unfit`, whatever the field's column is. */
+export class Unfit {
+  readonly value: unknown;
+
+  constructor(value: unknown) {
+    this.value = value;
+  }
+}
+
 export interface DecodedRecord {
   readonly partition: number;
   readonly offset: number;
@@ -14,6 +23,10 @@ export interface DecodedRecord {
   readonly types?: ReadonlyMap<string, ColumnType> | undefined;
   /** The types of new columns for fields that are values of JSON. */
   readonly expected?: ReadonlyMap<string, ColumnType> | undefined;
+  /** Whether it was decoded with a schema from a registry. */
+  readonly hasSchema?: boolean;
+  /** Whether its value is null. */
+  readonly isTombstone?: boolean;
   /** The whole value as text, for records without fields; null for a tombstone. */
   readonly text: () => unknown;
 }

@@ -4,11 +4,13 @@
  */
 import { typeOfJson } from "./cells.ts";
 import { type Column, type ColumnType, isRecordColumn, nameKey, recordColumns } from "./column.ts";
-import type { DecodedRecord } from "./decoded-record.ts";
+import { type DecodedRecord, Unfit } from "./decoded-record.ts";
 
 /** Records whose keys are data, such as user names, would otherwise create columns without end. */
 export const columnsMax = 500;
 const nameLengthMax = 200;
+/** If a commit has more new fields than there is room for, only those in this share of its records get columns. */
+const commonShare = 0.01;
 
 export interface GrownColumns {
   /** The fields of the records, then those that every table has. */
@@ -16,9 +18,34 @@ export interface GrownColumns {
   readonly lastId: number;
 }
 
-export function grownColumns(current: GrownColumns, records: Iterable<DecodedRecord>): GrownColumns {
-  const known = new Set(current.columns.map(({ name }) => nameKey(name)));
-  const added = new Map<string, { readonly name: string; type: ColumnType }>();
+interface NewField {
+  readonly name: string;
+  type: ColumnType;
+  /** The records that have it. */
+  records: number;
+}
+
+export function grownColumns(current: GrownColumns, records: readonly DecodedRecord[]): GrownColumns {
+  const room = columnsMax - current.columns.length;
+  if (room <= 0) return current;
+  const fields = newFields(current.columns, records);
+  // Generated keys must not take the room of the fields that come later.
+  const common =
+    fields.length <= room ? fields : fields.filter((field) => field.records >= records.length * commonShare);
+  const added = common.slice(0, room);
+  if (added.length === 0) return current;
+  let { lastId } = current;
+  const columns = added.map(({ name, type }): Column => ({ id: ++lastId, name, required: false, type }));
+  const [own, ofRecords] = [
+    current.columns.filter((column) => !isRecordColumn(column)),
+    current.columns.filter(isRecordColumn),
+  ];
+  return { columns: [...own, ...columns, ...ofRecords], lastId };
+}
+
+function newFields(columns: readonly Column[], records: readonly DecodedRecord[]): readonly NewField[] {
+  const known = new Set(columns.map(({ name }) => nameKey(name)));
+  const found = new Map<string, NewField>();
   for (const { fields, types, expected } of records) {
     for (const name in fields) {
       const value = fields[name];
@@ -26,24 +53,20 @@ export function grownColumns(current: GrownColumns, records: Iterable<DecodedRec
       if (known.has(name) && declared === undefined) continue;
       const key = nameKey(name);
       if (known.has(key)) continue;
-      const type = declared ?? (value === null ? undefined : (expected?.get(name) ?? typeOfJson(value)));
-      if (type === undefined || name === "" || name.length > nameLengthMax) continue;
-      const column = added.get(key);
-      if (column !== undefined) column.type = widerType(column.type, type);
-      else if (current.columns.length + added.size < columnsMax) added.set(key, { name, type });
+      const hasType = value !== null && !(value instanceof Unfit);
+      const type = declared ?? (hasType ? (expected?.get(name) ?? typeOfJson(value)) : undefined);
+      if (type === undefined || !isColumnName(name)) continue;
+      const field = found.get(key) ?? { name, type, records: 0 };
+      field.type = widerType(field.type, type);
+      if (field.records++ === 0) found.set(key, field);
     }
   }
-  if (added.size === 0) return current;
-  let { lastId } = current;
-  const columns = Array.from(
-    added.values(),
-    ({ name, type }): Column => ({ id: ++lastId, name, required: false, type }),
-  );
-  const [own, ofRecords] = [
-    current.columns.filter((column) => !isRecordColumn(column)),
-    current.columns.filter(isRecordColumn),
-  ];
-  return { columns: [...own, ...columns, ...ofRecords], lastId };
+  return [...found.values()];
+}
+
+/** Engines cannot read a table whose metadata has a null character or half of a surrogate pair. */
+function isColumnName(name: string): boolean {
+  return name !== "" && name.length <= nameLengthMax && name.isWellFormed() && !name.includes("\0");
 }
 
 export const firstColumns: GrownColumns = { columns: recordColumns, lastId: recordColumns.length };

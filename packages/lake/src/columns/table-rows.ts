@@ -6,7 +6,10 @@
 import { exactText } from "../exact-json.ts";
 import { cellOfDeclared, cellOfJson } from "./cells.ts";
 import { type Cell, type Column, isRecordColumn, nameKey, recordColumns } from "./column.ts";
-import type { DecodedRecord } from "./decoded-record.ts";
+import { type DecodedRecord, Unfit } from "./decoded-record.ts";
+
+/** The last millisecond whose microseconds fit into 64 bits, rounded down to a value that a number has exactly. */
+const timestampMsMax = 9_223_372_036_854_774;
 
 export interface TableRows {
   readonly columns: readonly Column[];
@@ -29,7 +32,8 @@ export function tableRows(columns: readonly Column[], records: readonly DecodedR
   for (const [row, record] of records.entries()) {
     partitions[row] = record.partition;
     offsets[row] = BigInt(record.offset);
-    timestamps[row] = record.timestampMs < 0 ? null : BigInt(record.timestampMs) * 1000n;
+    timestamps[row] =
+      record.timestampMs < 0 || record.timestampMs > timestampMsMax ? null : BigInt(record.timestampMs) * 1000n;
     keys[row] = record.key;
     headers[row] = record.headers;
     const rest = unfitText(fill, row, record);
@@ -43,11 +47,21 @@ export function tableRows(columns: readonly Column[], records: readonly DecodedR
 function unfitText(fill: RowFiller, row: number, record: DecodedRecord): string | null {
   try {
     const rest = record.fields === undefined ? record.text() : fill.fill(row, record);
-    return rest === null ? null : exactText(rest);
-  } catch (error) {
+    if (record.timestampMs <= timestampMsMax) return rest === null ? null : exactText(rest);
+    const others = record.fields === undefined ? { value: rest } : (rest as object | null);
+    return exactText({ kafka_timestamp: record.timestampMs, ...others });
+  } catch {
     // Values can be nested deeper than JSON can be written.
-    if (!Error.isError(error) || error.name !== "RangeError") throw error;
+    return wholeText(record);
+  }
+}
+
+function wholeText(record: DecodedRecord): string {
+  try {
     return JSON.stringify(record.text());
+  } catch (error) {
+    // A compressed value can be longer than the longest string.
+    return JSON.stringify({ error: String(error) });
   }
 }
 
@@ -74,11 +88,11 @@ class RowFiller {
       const column = place === undefined ? undefined : this.#columns[place];
       const declared = types?.get(name);
       const cell =
-        column === undefined
+        column === undefined || value instanceof Unfit
           ? undefined
           : declared === undefined
             ? cellOfJson(column.type, value)
-            : cellOfDeclared(column.type, declared, value as Cell);
+            : cellOfDeclared(column.type, declared, value);
       const target = place === undefined ? undefined : this.#cells[place];
       if (cell !== undefined && target !== undefined) {
         target[row] = cell;
@@ -86,7 +100,7 @@ class RowFiller {
       }
       // Without a prototype, a field can be called __proto__.
       rest ??= Object.create(null) as Record<string, unknown>;
-      rest[name] = value;
+      rest[name] = value instanceof Unfit ? value.value : value;
     }
     return rest;
   }

@@ -5,6 +5,8 @@ import type { Cell, Column, ColumnType } from "../columns/column.ts";
 export type ByFieldId<Value> = readonly { readonly key: number; readonly value: Value }[];
 
 export interface ColumnMetrics {
+  /** The bytes in the file. */
+  readonly column_sizes: ByFieldId<number>;
   readonly value_counts: ByFieldId<number>;
   readonly null_value_counts: ByFieldId<number>;
   readonly lower_bounds: ByFieldId<Buffer>;
@@ -75,7 +77,7 @@ export class MetricsCollector {
     for (const [index, seen] of this.#seen.entries()) addTo(seen, cells[index] ?? []);
   }
 
-  get metrics(): ColumnMetrics {
+  get metrics(): Omit<ColumnMetrics, "column_sizes"> {
     const bounded = this.#seen.filter(({ isBounded, lowest }) => isBounded && lowest !== null);
     const bounds = (of: "lowest" | "highest") =>
       bounded.map(({ column: { id, type }, [of]: value }) => ({

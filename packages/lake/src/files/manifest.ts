@@ -61,6 +61,7 @@ const dataFileSchema = {
     field("partition", { type: "record", name: "r102", fields: [] }, 102),
     field("record_count", "long", 103),
     field("file_size_in_bytes", "long", 104),
+    optional("column_sizes", mapById(117, 118, "long"), 108),
     optional("value_counts", mapById(119, 120, "long"), 109),
     optional("null_value_counts", mapById(121, 122, "long"), 110),
     optional("lower_bounds", mapById(126, 127, "bytes"), 125),
@@ -105,7 +106,12 @@ export function writeManifest(
   entries: readonly ManifestEntry[],
   { schema, schemaId, content }: { readonly schema: string; readonly schemaId: number; readonly content: number },
 ): Promise<Buffer> {
-  return writeAvro(entrySchema, entries, {
+  // pyiceberg's `inspect.entries()` fails without the sizes, which entries of older manifests do not have.
+  const withSizes = entries.map((entry) => ({
+    ...entry,
+    data_file: { ...entry.data_file, column_sizes: entry.data_file.column_sizes ?? [] },
+  }));
+  return writeAvro(entrySchema, withSizes, {
     schema,
     "schema-id": String(schemaId),
     "partition-spec": "[]",

@@ -2,7 +2,7 @@
 import { zstdCompressSync } from "node:zlib";
 import type { SchemaElement } from "hyparquet";
 import { ByteWriter, type ColumnSource, ParquetWriter } from "hyparquet-writer";
-import type { Cell, Column, ColumnType } from "../columns/column.ts";
+import { type Cell, type Column, type ColumnType, decimalIn } from "../columns/column.ts";
 import { type ColumnMetrics, MetricsCollector } from "./column-metrics.ts";
 
 type Physical = Omit<SchemaElement, "name" | "repetition_type" | "field_id">;
@@ -28,6 +28,10 @@ const physicalTypes: Readonly<Record<string, Physical>> = {
 };
 
 export const rowGroupRows = 100_000;
+/** A row group is encoded and decoded at once. This limits its values before compression. */
+export const rowGroupBytes = 32 * 1024 * 1024;
+/** What a cell takes in memory besides its text or bytes, also if it is null. */
+export const cellBytes = 8;
 const sampleRows = 1000;
 /** The precision up to which a decimal fits into 64 bits. */
 const longPrecisionMax = 18;
@@ -63,6 +67,17 @@ export class ParquetFile {
 
   /** `cells`: the values of each column. */
   add(cells: readonly (readonly Cell[])[]): void {
+    const rows = cells[0]?.length ?? 0;
+    let [first, bytes] = [0, 0];
+    for (let row = 0; row < rows; row++) {
+      for (const values of cells) bytes += sizeOfCell(values[row] ?? null);
+      if (bytes < rowGroupBytes && row < rows - 1) continue;
+      this.#addGroup(first === 0 && row === rows - 1 ? cells : cells.map((values) => values.slice(first, row + 1)));
+      [first, bytes] = [row + 1, 0];
+    }
+  }
+
+  #addGroup(cells: readonly (readonly Cell[])[]): void {
     const columnData = this.#columns.map(({ name, type }, index) => {
       const data = (cells[index] ?? []) as Cell[];
       return type === "string" ? textColumn(name, data) : { name, data };
@@ -74,8 +89,20 @@ export class ParquetFile {
 
   finish(): FinishedFile {
     void this.#writer.finish();
-    return { bytes: Buffer.from(this.#bytes.getBuffer()), rows: this.#rows, metrics: this.#metrics.metrics };
+    const sizes = this.#columns.map(({ id }, index) => ({
+      key: id,
+      value: this.#writer.row_groups.reduce(
+        (sum, { columns }) => sum + Number(columns[index]?.meta_data?.total_compressed_size ?? 0),
+        0,
+      ),
+    }));
+    const metrics = { ...this.#metrics.metrics, column_sizes: sizes };
+    return { bytes: Buffer.from(this.#bytes.getBuffer()), rows: this.#rows, metrics };
   }
+}
+
+export function sizeOfCell(cell: Cell): number {
+  return cellBytes + (typeof cell === "string" || (typeof cell === "object" && cell !== null) ? cell.length : 0);
 }
 
 export interface FinishedFile {
@@ -104,9 +131,4 @@ function physicalTypeOf(type: ColumnType): Physical {
       ? { type: "INT64" }
       : { type: "FIXED_LEN_BYTE_ARRAY", type_length: largeDecimalBytes };
   return { ...stored, converted_type: "DECIMAL", precision, scale };
-}
-
-function decimalIn(type: ColumnType): { readonly precision: number; readonly scale: number } | undefined {
-  const [, precision, scale] = /^decimal\((\d+), ?(\d+)\)$/.exec(type) ?? [];
-  return precision === undefined ? undefined : { precision: Number(precision), scale: Number(scale) };
 }

@@ -5,7 +5,7 @@
 import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from "node:zlib";
 import { type ColumnData, type FileMetaData, parquetMetadata, parquetRead, type SchemaElement } from "hyparquet";
 import type { Cell, Column, ColumnType } from "../columns/column.ts";
-import { rowGroupRows } from "./parquet-file.ts";
+import { cellBytes, rowGroupBytes, rowGroupRows } from "./parquet-file.ts";
 
 const textTypes: ReadonlySet<string | undefined> = new Set(["UTF8", "ENUM", "JSON"]);
 /** The library has snappy itself. Spark's default is gzip. */
@@ -25,7 +25,7 @@ export async function* readParquetParts(bytes: Buffer, columns: readonly Column[
   const names = new Map(metadata.schema.map(({ field_id, name }) => [field_id, name]));
   const plain = { ...metadata, schema: metadata.schema.map(withoutMeaning) };
   const wanted = columns.flatMap(({ id }) => names.get(id) ?? []);
-  for (const { rowStart, rowEnd } of partsOf(metadata)) {
+  for (const { rowStart, rowEnd } of partsOf(metadata, columns.length)) {
     const chunks: ColumnData[] = [];
     const onChunk = (chunk: ColumnData) => void chunks.push(chunk);
     await parquetRead({ file, metadata: plain, columns: wanted, rowStart, rowEnd, compressors, utf8: false, onChunk });
@@ -48,15 +48,26 @@ export async function readParquet(bytes: Buffer, columns: readonly Column[]): Pr
 }
 
 /** Small row groups are read together, so that they become one when they are written again. */
-function partsOf({ row_groups: groups }: FileMetaData): readonly { rowStart: number; rowEnd: number }[] {
-  const parts: { rowStart: number; rowEnd: number }[] = [];
-  for (const rows of groups.map(({ num_rows }) => Number(num_rows))) {
+function partsOf({ row_groups: groups }: FileMetaData, columns: number): readonly Part[] {
+  const parts: Part[] = [];
+  for (const group of groups) {
+    const rows = Number(group.num_rows);
+    const bytes = Number(group.total_byte_size) + rows * columns * cellBytes;
     const last = parts.at(-1);
     const rowStart = last?.rowEnd ?? 0;
-    if (last !== undefined && rowStart + rows - last.rowStart <= rowGroupRows) last.rowEnd += rows;
-    else parts.push({ rowStart, rowEnd: rowStart + rows });
+    if (last !== undefined && rowStart + rows - last.rowStart <= rowGroupRows && last.bytes + bytes <= rowGroupBytes) {
+      last.rowEnd += rows;
+      last.bytes += bytes;
+    } else parts.push({ rowStart, rowEnd: rowStart + rows, bytes });
   }
   return parts;
+}
+
+interface Part {
+  readonly rowStart: number;
+  rowEnd: number;
+  /** After decoding. */
+  bytes: number;
 }
 
 type Stored = boolean | number | bigint | string | Uint8Array | null | undefined;

@@ -6,7 +6,7 @@
  */
 import { recordColumns } from "../columns/column.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
-import { readParquet } from "../files/read-parquet.ts";
+import { readParquetParts } from "../files/read-parquet.ts";
 import { LakeError } from "../lake-error.ts";
 import { currentManifests, isOfDeletes, type ListedManifest } from "../table/live-files.ts";
 import { readDeletes } from "../table/row-deletes.ts";
@@ -123,15 +123,25 @@ export class KeyIndex {
 
   async #read(file: IndexedFile): Promise<void> {
     const bytes = await this.#table.warehouse.read(file.path);
-    const [partitions = [], timestamps = [], keys = [], unfit = []] = await readParquet(bytes, columns);
-    if (keys.some((key) => key !== null)) {
-      file.partitions = Int32Array.from(partitions as number[]);
-      file.timestampsMs = Float64Array.from(timestamps, (time) => (time === null ? -1 : Number(time) / 1000));
-      file.unfit = Uint8Array.from(unfit, (text) => (text === null ? 0 : 1));
-    } else file.deleted = new Uint8Array();
-    for (const [position, key] of keys.entries())
-      if (key !== null && file.deleted[position] === 0)
-        this.#places.set(String(key), file.number * rowsPerFileMax + position);
+    const rows = file.deleted.length;
+    const read = {
+      partitions: new Int32Array(rows),
+      timestampsMs: new Float64Array(rows),
+      unfit: new Uint8Array(rows),
+    };
+    let [position, hasKeys] = [0, false];
+    for await (const [partitions = [], timestamps = [], keys = [], unfit = []] of readParquetParts(bytes, columns)) {
+      for (let row = 0; row < keys.length; row++, position++) {
+        const [key = null, time = null] = [keys[row], timestamps[row]];
+        if (key === null) continue;
+        hasKeys = true;
+        read.partitions[position] = Number(partitions[row]);
+        read.timestampsMs[position] = time === null ? -1 : Number(time) / 1000;
+        read.unfit[position] = unfit[row] === null ? 0 : 1;
+        if (file.deleted[position] === 0) this.#places.set(String(key), file.number * rowsPerFileMax + position);
+      }
+    }
+    Object.assign(file, hasKeys ? read : { deleted: new Uint8Array() });
     file.isRead = true;
   }
 

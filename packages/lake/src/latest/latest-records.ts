@@ -31,7 +31,7 @@ export function latestRecords(
   for (const [key, record] of newest) {
     const row = index.find(key);
     if (row === undefined) {
-      if (isTombstone(record)) newest.delete(key);
+      if (record.isTombstone === true) newest.delete(key);
       else newKeys++;
       continue;
     }
@@ -41,7 +41,7 @@ export function latestRecords(
     }
     deleted.set(row.path, (deleted.get(row.path) ?? new Set()).add(row.position));
     if (row.isUnfit) unfitDeleted++;
-    if (isTombstone(record)) newest.delete(key);
+    if (record.isTombstone === true) newest.delete(key);
   }
   index.makeRoom(newKeys, metadata);
   const kept = records.filter((record) => record.key === null || newest.get(record.key) === record);
@@ -56,8 +56,4 @@ interface RecordPlace {
 /** A key moves to another partition when the topic gets more of them. There only the time tells. */
 function isNewer(record: RecordPlace, before: RecordPlace): boolean {
   return record.partition === before.partition || record.timestampMs >= before.timestampMs;
-}
-
-function isTombstone({ fields, text }: DecodedRecord): boolean {
-  return fields === undefined && text() === null;
 }

@@ -66,7 +66,7 @@ function openWriter(store: MemoryStore, seed: number, keysMax = 1000) {
     },
     merge: (exclusively = <Result>(work: () => Promise<Result>) => work()) =>
       mergeFiles({
-        ...{ warehouse, versions, random, exclusively, datedMs: () => 1 },
+        ...{ warehouse, versions, random, exclusively },
         clock: { ...clock, nowMs: () => 1, defer: (next) => next() },
       }),
   };

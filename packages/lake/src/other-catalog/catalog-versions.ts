@@ -79,10 +79,6 @@ export class CatalogVersions implements TableVersions {
     }
   }
 
-  loadOrRecall(): Promise<TableVersion | undefined> {
-    return this.load().catch(() => this.#last);
-  }
-
   async create(metadata: TableMetadata): Promise<TableVersion> {
     const { catalog, table } = this.#options;
     const properties = { ...tableProperties, ...metadata.properties };

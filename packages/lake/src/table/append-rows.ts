@@ -21,6 +21,8 @@ export interface RowsToAppend extends TableRows {
   readonly deleted?: DeletedRows;
   /** The next offset of each partition that has rows here. */
   readonly offsets: ReadonlyMap<number, number>;
+  /** Other properties that change together with the offsets. */
+  readonly properties?: Readonly<Record<string, string>>;
 }
 
 export interface TableAccess {
@@ -62,6 +64,7 @@ export async function appendRows(
   }
   const unfitBefore = Number(metadata.properties[unfitProperty] ?? 0);
   const properties = {
+    ...rows.properties,
     ...offsetProperties(rows.offsets),
     [unfitProperty]: String(unfitBefore + rows.unfitCount),
   };

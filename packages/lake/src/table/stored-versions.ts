@@ -41,10 +41,6 @@ export class StoredVersions implements TableVersions {
     return this.warehouse.check();
   }
 
-  async loadOrRecall(): Promise<TableVersion | undefined> {
-    return this.load().catch(() => this.#last);
-  }
-
   #urlOf(version: number): string {
     return `${this.location}/metadata/v${version}.metadata.json`;
   }

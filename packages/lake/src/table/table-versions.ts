@@ -29,8 +29,6 @@ export interface TableVersions {
   check(): Promise<void>;
   /** Resolves to undefined if there is no table. */
   load(): Promise<TableVersion | undefined>;
-  /** Like `load`, but if nobody responds, returns the version that was loaded last. */
-  loadOrRecall(): Promise<TableVersion | undefined>;
   /** Rejects with `LakeError` if there is a table. */
   create(metadata: TableMetadata): Promise<TableVersion>;
   /**

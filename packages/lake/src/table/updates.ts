@@ -15,6 +15,8 @@ import {
 } from "./table-metadata.ts";
 
 export type Requirement =
+  | { readonly type: "assert-create" }
+  | { readonly type: "assert-last-assigned-partition-id"; readonly "last-assigned-partition-id": number }
   | { readonly type: "assert-table-uuid"; readonly uuid: string }
   | { readonly type: "assert-ref-snapshot-id"; readonly ref: string; readonly "snapshot-id": Long | null }
   | { readonly type: "assert-last-assigned-field-id"; readonly "last-assigned-field-id": number }
@@ -53,6 +55,10 @@ export function checkRequirements(metadata: TableMetadata, requirements: readonl
 
 function isMet(metadata: TableMetadata, requirement: Requirement): boolean {
   switch (requirement.type) {
+    case "assert-create":
+      return false;
+    case "assert-last-assigned-partition-id":
+      return requirement["last-assigned-partition-id"] === metadata["last-partition-id"];
     case "assert-table-uuid":
       return requirement.uuid === metadata["table-uuid"];
     case "assert-ref-snapshot-id":

@@ -2,28 +2,27 @@
  * Keeps the table of a topic up to date. The table itself knows which records it has, so the writer has no other state:
  * it can die at any time, and a second one does no harm.
  */
-import type { Kafka } from "@samsa/client";
-import type { Logger, Random } from "@samsa/env";
-import { firstColumns, grownColumns } from "../columns/grown-columns.ts";
-import { tableRows } from "../columns/table-rows.ts";
+import { type Kafka, KafkaError } from "@samsa/client";
+import type { Clock, Logger, Random } from "@samsa/env";
+import { firstColumns } from "../columns/grown-columns.ts";
 import { LakeError } from "../lake-error.ts";
-import { KeyIndex } from "../latest/key-index.ts";
-import { latestRecords } from "../latest/latest-records.ts";
-import { appendRows } from "../table/append-rows.ts";
-import {
-  currentSchema,
-  hasLatestRows,
-  newMetadata,
-  offsetsOf,
-  type TableTopic,
-  topicOf,
-} from "../table/table-metadata.ts";
+import { newMetadata, offsetsOf, type TableTopic, topicOf } from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
 import { Upkeep } from "../upkeep/upkeep.ts";
-import { columnsWithFractions, widenColumns } from "../upkeep/widen-columns.ts";
 import type { ValueReader } from "../values/value-reader.ts";
+import {
+  checkNotAhead,
+  needsNewRanges,
+  type Positions,
+  type Progress,
+  positionsOf,
+  progressOf,
+  type TopicRanges,
+} from "./positions.ts";
 import { uuidOf } from "./random-uuid.ts";
-import { type TopicRanges, TopicReader } from "./topic-reader.ts";
+import { RecordAppender } from "./record-appender.ts";
+import type { Slots } from "./slots.ts";
+import { TopicReader } from "./topic-reader.ts";
 
 export interface TableWriterOptions extends TableTopic {
   /** The name of the table. */
@@ -37,64 +36,77 @@ export interface TableWriterOptions extends TableTopic {
   readonly isLatest: boolean;
   /** The number of keys for which there is room in memory. */
   readonly keysMax: () => number;
+  /** Shared by all tables of the node. */
+  readonly commitSlots: Slots;
+  readonly mergeSlots: Slots;
   /** Called when the table has all records below these offsets. */
   readonly committed: (offsets: ReadonlyMap<number, number>) => void;
 }
 
-/**
- * How far commits are dated back. DuckDB reads the newest snapshot that is older than its query, and a commit that is
- * made for a query contains only what was there before it.
- */
-const datedBackMs = 10_000;
-/** Another writer of the same table has been faster. */
+/** Another writer of the same table has been faster, or a partition has a new leader. */
 const conflictsMax = 20;
+/** A broker responds without records while it waits for remote storage. */
+const emptyReads = { max: 20, pauseMs: 250 };
+
+/** One run of `catchUp`. */
+interface Run {
+  /** What the table must reach; undefined if it must be requested again. */
+  ranges: TopicRanges | undefined;
+  emptyReads: number;
+}
 
 export class TableWriter {
   readonly versions: TableVersions;
   readonly upkeep: Upkeep;
   readonly #options: TableWriterOptions;
+  readonly #clock: Clock;
   readonly #reader: TopicReader;
-  /** Empty if each record is a row. */
-  readonly #keys: KeyIndex;
+  readonly #appender: RecordAppender;
   #running: Promise<void> | undefined;
   /** Starts when the running one has ended, because that may have begun too early to see the newest records. */
   #next: Promise<void> | undefined;
   #isClosed = false;
-  /** Columns of whole numbers that cannot have fractions. */
-  readonly #wholeColumns = new Set<string>();
   #changing: Promise<unknown> = Promise.resolve();
 
   constructor(options: TableWriterOptions) {
+    const { clock } = options.kafka.cluster.world;
     this.#options = options;
+    this.#clock = clock;
     this.versions = options.versions;
-    this.#reader = new TopicReader(options.kafka, options, options.values);
-    this.#keys = new KeyIndex(options.versions, options.keysMax);
-    this.upkeep = new Upkeep({
-      ...options,
-      clock: options.kafka.cluster.world.clock,
-      exclusively: (work) => this.#exclusively(work),
-      datedMs: () => this.#datedMs(),
-    });
+    this.#reader = new TopicReader(options.kafka, options);
+    this.#appender = new RecordAppender({ ...options, clock, reader: this.#reader });
+    this.upkeep = new Upkeep({ ...options, clock, exclusively: (work) => this.#exclusively(work) });
   }
 
   /** The number of keys in memory. */
   get keys(): number {
-    return this.#keys.size;
+    return this.#appender.keys;
   }
 
-  /** Creates the table if there is none. Rejects with `LakeError` if it belongs to another topic. */
+  /** Creates the table if there is none. Rejects with `LakeError` if it belongs to another topic or has moved. */
   async open(): Promise<TableVersion> {
     await this.versions.check();
     const version = (await this.versions.load()) ?? (await this.#create());
+    this.#checkWritable(version);
+    return version;
+  }
+
+  #checkWritable({ metadata }: TableVersion): void {
     const { name, topic, topicId } = this.#options;
-    const owner = topicOf(version.metadata);
-    if (owner?.topicId === topicId) return version;
-    const whose =
-      owner?.topic === topic ? `a deleted topic of the same name` : owner ? `the topic ${owner.topic}` : "no topic";
-    throw new LakeError(
-      "refused",
-      `The table ${name} is there already and belongs to ${whose}. --replace-table replaces it, and --table-name NAME takes another name.`,
-    );
+    const owner = topicOf(metadata);
+    if (owner?.topicId !== topicId) {
+      const whose =
+        owner?.topic === topic ? `a deleted topic of the same name` : owner ? `the topic ${owner.topic}` : "no topic";
+      throw new LakeError(
+        "refused",
+        `The table ${name} is there already and belongs to ${whose}. --replace-table replaces it, and --table-name NAME takes another name.`,
+      );
+    }
+    if (metadata.location !== this.versions.location)
+      throw new LakeError(
+        "refused",
+        `The table ${name} has moved from ${metadata.location} to ${this.versions.location}, and Iceberg's files contain absolute paths. Move it back, or start the node with the old path as a symbolic link. Otherwise samsa tables rebuild ${name} fills it again, with only the records that the topic still has.`,
+      );
   }
 
   async #create(): Promise<TableVersion> {
@@ -115,7 +127,7 @@ export class TableWriter {
       ...{ topic, topicId, isLatest, columns, lastColumnId: lastId },
       uuid: uuidOf(random.bytes(16)),
       location: this.versions.location,
-      nowMs: this.#datedMs(),
+      nowMs: this.#clock.nowMs(),
     });
   }
 
@@ -126,11 +138,14 @@ export class TableWriter {
   }
 
   /** Begins again with an empty table, which gets all records that the topic still has. */
-  async replace(): Promise<void> {
-    this.#wholeColumns.clear();
-    const version = await this.versions.load();
-    if (version === undefined) await this.#create();
-    else await this.versions.replace(version, this.#empty());
+  replace(): Promise<void> {
+    return this.#exclusively(async () => {
+      this.#appender.reset();
+      const version = (await this.versions.load()) ?? (await this.#create());
+      await this.versions.replace(version, this.#empty());
+      // Retention waits again for the records that the old table had.
+      this.#options.committed(new Map());
+    });
   }
 
   /** Resolves when the table has every record that was committed in the topic before the call. */
@@ -151,47 +166,71 @@ export class TableWriter {
   }
 
   async #catchUpOnce(): Promise<void> {
-    const ranges = await this.#reader.ranges();
+    const run: Run = { ranges: undefined, emptyReads: 0 };
     for (let conflicts = 0; !this.#isClosed; ) {
       try {
-        if (await this.#exclusively(() => this.#appendMissing(ranges))) return;
+        if (await this.#exclusively(() => this.#appendMissing(run))) return;
         conflicts = 0;
       } catch (error) {
-        if (!(error instanceof LakeError) || error.problem !== "conflict" || ++conflicts > conflictsMax) throw error;
+        const isFenced = KafkaError.is(error) && error.code === "FENCED_LEADER_EPOCH";
+        const isConflict = error instanceof LakeError && error.problem === "conflict";
+        if (!(isFenced || isConflict) || ++conflicts > conflictsMax) throw error;
+        if (isFenced) run.ranges = undefined;
       }
+      if (run.emptyReads > 0) await new Promise<void>((resolve) => this.#clock.setTimer(emptyReads.pauseMs, resolve));
     }
   }
 
   /** Adds a part of what is missing. Resolves to true if nothing is. */
-  async #appendMissing(ranges: TopicRanges): Promise<boolean> {
+  async #appendMissing(run: Run): Promise<boolean> {
+    const { commitSlots, committed } = this.#options;
     const version = await this.open();
-    const missing = this.#missing(version, ranges);
-    if (missing.size > 0) await this.#append(version, missing);
-    else this.#options.committed(offsetsOf(version.metadata));
-    return missing.size === 0;
+    const positions = positionsOf(version.metadata);
+    if (run.ranges === undefined || needsNewRanges(positions, run.ranges)) run.ranges = await this.#ranges(positions);
+    const progress = progressOf(positions, run.ranges, await this.#reader.epochEnds(positions, run.ranges));
+    committed(progress.offsets);
+    if (progress.behind.size + progress.moved.size === 0) return true;
+    const appended = await commitSlots.run(this, async () =>
+      this.#isClosed ? version : this.#appender.append(version, progress),
+    );
+    if (appended === undefined) {
+      if (++run.emptyReads > emptyReads.max) throw this.#emptyReadError(progress.behind);
+      return false;
+    }
+    run.emptyReads = 0;
+    if (appended !== version) committed(offsetsOf(appended.metadata));
+    return false;
   }
 
-  /** Tells what the table has, for a node where another one writes it. Rejects with `ObjectStoreError`. */
+  /** `positions` must have been loaded before: then they cannot be ahead of the ranges because of newer records. */
+  async #ranges(positions: Positions): Promise<TopicRanges> {
+    const ranges = await this.#reader.ranges();
+    checkNotAhead(this.#options, positions, ranges);
+    return ranges;
+  }
+
+  #emptyReadError(behind: Positions): Error {
+    const [partition, position] = behind.entries().next().value ?? [];
+    return new Error(
+      `The broker returns no records of ${this.#options.topic}-${partition} at offset ${position?.offset}, although the partition has some. If they are in remote storage, it is not available: the broker's log has the cause.`,
+    );
+  }
+
+  /** Reports what the table has, for a node where another one writes it. Rejects like `progress`. */
   async report(): Promise<void> {
     const version = await this.versions.load();
-    if (version !== undefined && topicOf(version.metadata)?.topicId === this.#options.topicId)
-      this.#options.committed(offsetsOf(version.metadata));
+    if (version !== undefined) this.#options.committed((await this.progress(version)).offsets);
   }
 
-  /** The partitions with records that the table does not have, with their next offsets. */
-  #missing({ metadata }: TableVersion, ranges: TopicRanges): ReadonlyMap<number, number> {
-    const offsets = offsetsOf(metadata);
-    const missing = new Map<number, number>();
-    for (const [partition, { start, end }] of ranges) {
-      const next = offsets.get(partition) ?? start;
-      if (next < start) {
-        const { name, logger } = this.#options;
-        logger.warn(`Records were deleted before they were in the table ${name}`, { partition, from: next, to: start });
-      }
-      // Also without records to add, so that the table knows where the partition begins.
-      if (next < start || next < end) missing.set(partition, Math.max(next, start));
-    }
-    return missing;
+  /**
+   * Compares the version with the topic. Rejects with `LakeError` if the table cannot continue from it, and with
+   * `KafkaError` if the brokers do not respond.
+   */
+  async progress(version: TableVersion | undefined): Promise<Progress> {
+    if (version !== undefined) this.#checkWritable(version);
+    const positions: Positions = version === undefined ? new Map() : positionsOf(version.metadata);
+    const ranges = await this.#ranges(positions);
+    return progressOf(positions, ranges, await this.#reader.epochEnds(positions, ranges));
   }
 
   /** Changes by this writer follow one another, so that they have no conflicts among themselves. */
@@ -199,46 +238,6 @@ export class TableWriter {
     const changed = this.#changing.then(work);
     this.#changing = changed.catch(() => {});
     return changed;
-  }
-
-  #datedMs(): number {
-    return this.#options.kafka.cluster.world.clock.nowMs() - datedBackMs;
-  }
-
-  async #append(version: TableVersion, from: ReadonlyMap<number, number>): Promise<void> {
-    const { metadata } = version;
-    const isLatest = hasLatestRows(metadata);
-    if (isLatest) await this.#keys.follow(metadata);
-    const { records: all, offsets } = await this.#reader.read(from);
-    const { records, deleted, unfitDeleted } = isLatest
-      ? latestRecords(this.#keys, metadata, all)
-      : { records: all, deleted: new Map(), unfitDeleted: 0 };
-    const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
-    const { random } = this.#options;
-    const nowMs = this.#datedMs();
-    const access = { warehouse: this.versions.warehouse, random, versions: this.versions };
-    const fractions = columnsWithFractions(current.columns, records, this.#wholeColumns);
-    if (fractions.size > 0) {
-      for (const name of await widenColumns(access, version, fractions, nowMs)) this.#wholeColumns.add(name);
-      // The records are read again for the new columns.
-      return;
-    }
-    const grown = grownColumns(current, records);
-    const rows = tableRows(grown.columns, records);
-    const unfitCount = rows.unfitCount - unfitDeleted;
-    const change = { ...rows, unfitCount, deleted, lastColumnId: grown.lastId, offsets };
-    const committed = await appendRows(access, version, change, nowMs);
-    this.#options.committed(offsetsOf(committed.metadata));
-  }
-
-  /** The number of records that the version does not have. Rejects if the brokers do not respond. */
-  async lag(version: TableVersion | undefined): Promise<number> {
-    const ranges = await this.#reader.ranges();
-    const offsets = version === undefined ? new Map<number, number>() : offsetsOf(version.metadata);
-    let lag = 0;
-    for (const [partition, { start, end }] of ranges)
-      lag += Math.max(0, end - Math.max(start, offsets.get(partition) ?? 0));
-    return lag;
   }
 
   /** The commit that is being made is completed. */

@@ -3,14 +3,15 @@
  * it commits to every table.
  */
 import type { Kafka } from "@samsa/client";
-import { DiskTimeLeft, type Logger, ObjectStoreError, type Timer, type World } from "@samsa/env";
+import { DiskTimeLeft, type Logger, type Timer, type World } from "@samsa/env";
 import { LakeError } from "../lake-error.ts";
 import { keysInMemoryMax } from "../latest/key-index.ts";
 import type { TableTopic } from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
 import type { ValueReader } from "../values/value-reader.ts";
 import type { CatalogRights } from "./rights.ts";
-import { type Problem, stateOf, type TableState } from "./table-state.ts";
+import { Slots } from "./slots.ts";
+import { type Problem, problemOf, stateOf, type TableState } from "./table-state.ts";
 import { TableWriter } from "./table-writer.ts";
 
 /** A topic that is a table. */
@@ -39,9 +40,12 @@ export interface TablesOptions {
 interface Kept {
   readonly table: TopicTable;
   readonly writer: TableWriter;
-  problem: Problem | undefined;
+  /** With the number of times that it has occurred in a row. */
+  problem: (Problem & { readonly times: number }) | undefined;
   /** When the table was last due for a commit. */
   checkedMs: number;
+  /** When its lag was last checked between two commits. */
+  polledMs: number;
   isBusy: boolean;
 }
 
@@ -50,7 +54,10 @@ const readerWaitMsMax = 8000;
 const checkIntervalMs = 2000;
 const closeMsMax = 3000;
 /** A commit can take a hundred megabytes of memory. */
-const busyMax = 8;
+const commitsMax = 8;
+const mergesMax = 4;
+/** The lag of so many tables is requested in one check. They take turns. */
+const pollsMax = 16;
 /** So many records are committed before the interval is over, so that no reader waits for more. */
 const lagMax = 50_000;
 
@@ -61,7 +68,8 @@ export class Tables {
   /** By topic: two topics can name the same table, which belongs to one of them. */
   #kept: ReadonlyMap<string, Kept> = new Map();
   #timer: Timer | undefined;
-  #busy = 0;
+  readonly #commitSlots = new Slots(commitsMax);
+  readonly #mergeSlots = new Slots(mergesMax);
   #isClosed = false;
 
   constructor(options: TablesOptions) {
@@ -117,11 +125,13 @@ export class Tables {
       ...{ name, topic, topicId, isLatest, kafka, values },
       versions: versionsOf(name),
       keysMax: () => keysInMemoryMax - this.#keysBeside(writer),
+      commitSlots: this.#commitSlots,
+      mergeSlots: this.#mergeSlots,
       random: world.random,
       logger: this.#logger,
       committed: (offsets) => committed(table, offsets),
     });
-    return { table, writer, problem: undefined, checkedMs: Number.NEGATIVE_INFINITY, isBusy: false };
+    return { table, writer, problem: undefined, checkedMs: Number.NEGATIVE_INFINITY, polledMs: 0, isBusy: false };
   }
 
   #keysBeside(writer: TableWriter): number {
@@ -135,6 +145,7 @@ export class Tables {
   async loadForReader(name: string): Promise<TableVersion> {
     const kept = this.#find(name);
     const { clock } = this.#options.world;
+    using _ = this.#commitSlots.exempt(kept.writer);
     await new Promise<void>((resolve) => {
       const timer = clock.setTimer(readerWaitMsMax, resolve);
       void this.#catchUp(kept).then(() => {
@@ -219,9 +230,7 @@ export class Tables {
       if ((kept.problem?.times ?? 0) > 1) this.#logger.info(`The table ${name} is up to date again`);
       kept.problem = undefined;
     } catch (error) {
-      const message = messageOf(error);
-      const isOf = error instanceof LakeError || error instanceof ObjectStoreError ? error.problem : undefined;
-      const isRefused = isOf === "refused";
+      const { message, isRefused } = problemOf(error);
       const times = kept.problem?.message === message ? kept.problem.times + 1 : 1;
       kept.problem = { message, isRefused, times };
       // Some problems end at once, for example when this broker has not heard of a new topic yet.
@@ -234,19 +243,19 @@ export class Tables {
   async #tidyUp({ table: { name }, writer }: Kept): Promise<void> {
     await writer.upkeep.runIfDue().catch((error: unknown) => {
       if (!this.#isClosed)
-        this.#logger.warn(`The files of the table ${name} could not be tidied up: ${messageOf(error)}`);
+        this.#logger.warn(`The files of the table ${name} could not be tidied up: ${problemOf(error).message}`);
     });
   }
 
-  /** Each table has its own turn, so that one that waits does not delay the others. */
+  /** Each table has its own task, so that one that waits does not delay the others. The slots limit their memory. */
   #check(): void {
-    for (const kept of this.#kept.values()) {
-      if (kept.isBusy || this.#busy >= busyMax) continue;
+    const idle = [...this.#kept.values()].filter(({ isBusy }) => !isBusy);
+    const led = idle.filter(({ table }) => table.isLed);
+    const polled = new Set(led.sort((a, b) => a.polledMs - b.polledMs).slice(0, pollsMax));
+    for (const kept of idle) {
       kept.isBusy = true;
-      this.#busy++;
-      void this.#commitIfDue(kept).finally(() => {
+      void this.#commitIfDue(kept, { isPolled: polled.has(kept) }).finally(() => {
         kept.isBusy = false;
-        this.#busy--;
       });
     }
     void this.#disks.check({ hasTrouble: [...this.#kept.values()].some(({ problem }) => (problem?.times ?? 0) > 1) });
@@ -254,16 +263,26 @@ export class Tables {
   }
 
   /** Never rejects. */
-  async #commitIfDue(kept: Kept): Promise<void> {
+  async #commitIfDue(kept: Kept, { isPolled }: { readonly isPolled: boolean }): Promise<void> {
     const { world, commitIntervalMs } = this.#options;
     const { writer, table } = kept;
-    const isDue = kept.problem !== undefined || world.clock.monotonicMs() - kept.checkedMs >= commitIntervalMs;
-    if (isDue) kept.checkedMs = world.clock.monotonicMs();
-    // This node may have other partitions of the topic, whose retention waits for the table.
-    if (!table.isLed) return isDue ? writer.report().catch(() => {}) : undefined;
-    const isFarBehind = async () => (await writer.lag(writer.versions.last).catch(() => 0)) >= lagMax;
-    if (isDue || (await isFarBehind())) await this.#catchUp(kept);
+    const nowMs = world.clock.monotonicMs();
+    const isDue = kept.problem !== undefined || nowMs - kept.checkedMs >= commitIntervalMs;
+    if (isDue) kept.checkedMs = nowMs;
+    if (isPolled) kept.polledMs = nowMs;
+    if (!table.isLed) return isDue ? this.#report(kept) : undefined;
+    if (isDue || (isPolled && (await isUrgent(writer)))) await this.#catchUp(kept);
     if (kept.problem === undefined) await this.#tidyUp(kept);
+  }
+
+  /** This node may have other partitions of the topic, whose retention waits for the table. Never rejects. */
+  async #report(kept: Kept): Promise<void> {
+    try {
+      await kept.writer.report();
+      kept.problem = undefined;
+    } catch {
+      // Retention keeps waiting, and the table's state has the cause.
+    }
   }
 
   /** Completes the commits that are being made, unless that takes long: a writer can end at any time. */
@@ -281,6 +300,10 @@ export class Tables {
   }
 }
 
-function messageOf(error: unknown): string {
-  return Error.isError(error) ? error.message : String(error);
+/** Whether the table cannot wait for its next commit. After a truncation, retention does not wait for the new records. */
+function isUrgent(writer: TableWriter): Promise<boolean> {
+  return writer.progress(writer.versions.last).then(
+    ({ lag, truncated }) => lag >= lagMax || truncated > 0,
+    () => false,
+  );
 }

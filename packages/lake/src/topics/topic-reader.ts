@@ -1,24 +1,23 @@
 /** Reads the committed records of a topic from given offsets on, a limited part at a time. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, type RawRecord, readOnce } from "@samsa/client/internals";
+import { Deadline, epochEnds, readOnce } from "@samsa/client/internals";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { LakeError } from "../lake-error.ts";
 import type { TableTopic } from "../table/table-metadata.ts";
-import { headersText, keyText } from "../values/json-values.ts";
+import { decodedRecord } from "../values/decode-record.ts";
 import type { ValueReader } from "../values/value-reader.ts";
-
-/** What a partition has: records from `start` up to `end` (exclusive). */
-export interface PartitionRange {
-  readonly start: number;
-  readonly end: number;
-}
-
-export type TopicRanges = ReadonlyMap<number, PartitionRange>;
+import type { Position, Positions, TopicRanges } from "./positions.ts";
 
 export interface ReadRecords {
   readonly records: readonly DecodedRecord[];
   /** The next offset of each partition that was read. */
   readonly offsets: ReadonlyMap<number, number>;
+}
+
+export interface ReadOptions {
+  readonly values: ValueReader;
+  /** Lowers the limit of one commit. */
+  readonly rows?: number;
 }
 
 /** The limits of one commit. Decoded records take several times their size. */
@@ -30,22 +29,16 @@ const answerMsMax = 30_000;
 export class TopicReader {
   readonly #kafka: Kafka;
   readonly #topic: TableTopic;
-  readonly #values: ValueReader;
 
-  constructor(kafka: Kafka, topic: TableTopic, values: ValueReader) {
+  constructor(kafka: Kafka, topic: TableTopic) {
     this.#kafka = kafka;
     this.#topic = topic;
-    this.#values = values;
   }
 
   /** Rejects with `LakeError` if the topic was deleted, and with `KafkaError`. */
   async ranges(): Promise<TopicRanges> {
-    const { topic: name, topicId } = this.#topic;
-    const { topics, records } = this.#kafka.admin();
-    const [topic] = await topics.describe([name]);
-    if (topic === undefined || topic.error !== undefined) throw topic?.error ?? new Error(`${name} is missing`);
-    if (topic.id !== topicId) throw new LakeError("missing", `The topic ${name} was deleted and created again.`);
-    const partitions = topic.partitions.map(({ partition }) => ({ topic: name, partition }));
+    const { records } = this.#kafka.admin();
+    const partitions = await this.partitions();
     const [starts, ends] = await Promise.all([
       records.offsets(partitions, "earliest"),
       records.offsets(partitions, "latest", { isolation: "read_committed" }),
@@ -54,16 +47,41 @@ export class TopicReader {
       partitions.map(({ partition }, index) => {
         const [start, end] = [starts[index], ends[index]];
         if (start?.error !== undefined || end?.error !== undefined) throw start?.error ?? end?.error;
-        return [partition, { start: start?.offset ?? 0, end: end?.offset ?? 0 }];
+        return [partition, { start: start?.offset ?? 0, end: end?.offset ?? 0, leaderEpoch: end?.leaderEpoch ?? -1 }];
       }),
     );
   }
 
-  /** `from`: the partitions to read, with their next offsets. Rejects with `KafkaError`. */
-  async read(from: ReadonlyMap<number, number>): Promise<ReadRecords> {
-    const share = { rows: Math.ceil(rowsMax / from.size), bytes: Math.ceil(bytesMax / from.size) };
+  /** Rejects like `ranges`. */
+  async partitions(): Promise<readonly { readonly topic: string; readonly partition: number }[]> {
+    const { topic: name, topicId } = this.#topic;
+    const [topic] = await this.#kafka.admin().topics.describe([name]);
+    if (topic === undefined || topic.error !== undefined) throw topic?.error ?? new Error(`${name} is missing`);
+    if (topic.id !== topicId) throw new LakeError("missing", `The topic ${name} was deleted and created again.`);
+    return topic.partitions.map(({ partition }) => ({ topic: name, partition }));
+  }
+
+  /**
+   * Returns where the leader epochs of those positions end that are from earlier leaders. Rejects with `KafkaError`, with
+   * FENCED_LEADER_EPOCH if the ranges are outdated.
+   */
+  async epochEnds(positions: Positions, ranges: TopicRanges): Promise<ReadonlyMap<number, number>> {
+    const queries = Array.from(positions).flatMap(([partition, { leaderEpoch }]) => {
+      const currentLeaderEpoch = ranges.get(partition)?.leaderEpoch ?? -1;
+      return leaderEpoch >= 0 && leaderEpoch < currentLeaderEpoch
+        ? [{ partition, leaderEpoch, currentLeaderEpoch }]
+        : [];
+    });
+    if (queries.length === 0) return new Map();
+    const { cluster } = this.#kafka;
+    return epochEnds(cluster, this.#topic.topic, queries, new Deadline(cluster.world.clock, answerMsMax));
+  }
+
+  /** Reads from the leaders of the positions' epochs. Rejects like `epochEnds`, or with the error of `values`. */
+  async read(from: Positions, { values, rows = rowsMax }: ReadOptions): Promise<ReadRecords> {
+    const share = { rows: Math.ceil(Math.min(rows, rowsMax) / from.size), bytes: Math.ceil(bytesMax / from.size) };
     const parts = await Promise.all(
-      Array.from(from, ([partition, offset]) => this.#readPart(partition, offset, share)),
+      Array.from(from, ([partition, position]) => this.#readPart(partition, position, share, values)),
     );
     return {
       records: parts.flatMap(({ records }) => records),
@@ -73,41 +91,32 @@ export class TopicReader {
 
   async #readPart(
     partition: number,
-    from: number,
+    from: Position,
     share: { readonly rows: number; readonly bytes: number },
+    values: ValueReader,
   ): Promise<{ readonly partition: number; readonly offset: number; readonly records: readonly DecodedRecord[] }> {
     const { cluster } = this.#kafka;
-    const { topic } = this.#topic;
+    const { topic, topicId } = this.#topic;
     const records: DecodedRecord[] = [];
     const bytesAtOnce = Math.min(requestBytes.max, Math.max(requestBytes.min, share.bytes));
-    let offset = from;
-    for (let bytes = 0; records.length < share.rows && bytes < share.bytes; ) {
+    const request = { topicId, currentLeaderEpoch: from.leaderEpoch, isReadCommitted: true, bytesMax: bytesAtOnce };
+    let { offset } = from;
+    for (let bytes = 0; ; ) {
       const deadline = new Deadline(cluster.world.clock, answerMsMax);
-      const options = { deadline, isReadCommitted: true, bytesMax: bytesAtOnce };
-      const { records: fetched } = await readOnce(cluster, { topic, partition, offset }, options);
+      const { records: fetched } = await readOnce(cluster, { topic, partition, offset }, { ...request, deadline });
       for (let taken = fetched.take(); taken.length > 0; taken = fetched.take()) {
         for (const record of taken) {
-          const preparation = this.#values.prepare(record);
+          const preparation = values.prepare(record);
           if (preparation !== undefined) await preparation;
-          records.push(this.#decoded(partition, record));
-          bytes += (record.key?.length ?? 0) + (record.value?.length ?? 0);
+          const decoded = decodedRecord(partition, record, values);
+          records.push(decoded);
+          bytes += (record.key?.length ?? 0) + (record.value?.length ?? 0) + (decoded.headers?.length ?? 0);
+          if (records.length >= share.rows || bytes >= share.bytes)
+            return { partition, offset: record.offset + 1, records };
         }
-        if (records.length >= share.rows || bytes >= share.bytes) break;
       }
-      if (fetched.nextOffset === offset) break;
+      if (fetched.nextOffset === offset) return { partition, offset, records };
       offset = fetched.nextOffset;
     }
-    return { partition, offset, records };
-  }
-
-  #decoded(partition: number, record: RawRecord): DecodedRecord {
-    return {
-      partition,
-      offset: record.offset,
-      timestampMs: record.timestamp,
-      key: keyText(record.key),
-      headers: headersText(record),
-      ...this.#values.decode(record),
-    };
   }
 }

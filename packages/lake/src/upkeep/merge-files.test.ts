@@ -62,7 +62,6 @@ async function openTable() {
           defer: (next) => next(),
           setTimer: () => ({ cancel() {} }),
         },
-        datedMs: () => nowMs,
       }),
     async files(): Promise<readonly ManifestEntry[]> {
       const version = await versions.load();

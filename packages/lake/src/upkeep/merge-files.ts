@@ -39,8 +39,6 @@ export interface MergeOptions extends TableAccess {
   readonly clock: World["clock"];
   /** Runs work that no other change by this writer interrupts. */
   readonly exclusively: <Result>(work: () => Promise<Result>) => Promise<Result>;
-  /** When commits are dated. */
-  readonly datedMs: () => number;
 }
 
 /**
@@ -146,7 +144,7 @@ function sizeOf({ data_file }: ManifestEntry): number {
 
 /** Resolves to false if the files are not all in the table any more. */
 async function replaceFiles(
-  { warehouse, versions, random, datedMs }: MergeOptions,
+  { warehouse, versions, random, clock }: MergeOptions,
   { moved, added }: MergedFiles,
 ): Promise<boolean> {
   const version = await versions.load();
@@ -160,7 +158,7 @@ async function replaceFiles(
   if (deleted === undefined || files.filter(isGone).length !== moved.size) return false;
   const rewritten = ofData.filter((each) => each.entries.length < manifestFilesMin || each.entries.some(isGone));
   const replaced = new Set([...rewritten, ...manifests.filter(isOfDeletes)].map((each) => each.manifest.manifest_path));
-  const nowMs = datedMs();
+  const nowMs = clock.nowMs();
   const remaining = new Set(files.filter((entry) => !isGone(entry)).map(({ data_file }) => data_file.file_path));
   const needed = neededDeletes(deleted, remaining, { moved, added });
   const change = await snapshotChange({ warehouse, random }, metadata, {

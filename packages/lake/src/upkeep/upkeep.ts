@@ -1,17 +1,20 @@
 /** Decides when the files of a table are merged, its snapshots expire, and the files that nobody needs are deleted. */
 import type { Clock, Logger, Random } from "@samsa/env";
 import type { TableVersions } from "../table/table-versions.ts";
+import type { Slots } from "../topics/slots.ts";
 import { expiredSnapshots } from "./expire-snapshots.ts";
 import { type MergeOptions, mergeFiles } from "./merge-files.ts";
 import { removeOrphans } from "./remove-orphans.ts";
 
-export interface UpkeepOptions extends Pick<MergeOptions, "exclusively" | "datedMs"> {
+export interface UpkeepOptions extends Pick<MergeOptions, "exclusively"> {
   /** The name of the table. */
   readonly name: string;
   readonly versions: TableVersions;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  /** Shared by all tables of the node. */
+  readonly mergeSlots: Slots;
 }
 
 /** A busy table is tidied up after so many snapshots, a quiet one so long after its last. */
@@ -56,23 +59,24 @@ export class Upkeep {
   }
 
   async #merge(): Promise<void> {
-    const { name, versions, logger } = this.#options;
-    const merged = await mergeFiles({ ...this.#options, warehouse: versions.warehouse });
+    const { name, versions, logger, mergeSlots } = this.#options;
+    const merged = await mergeSlots.run(this, () => mergeFiles({ ...this.#options, warehouse: versions.warehouse }));
     if (merged > 0) logger.debug(`Merged files of the table ${name}`, { files: merged });
   }
 
   #expire(): Promise<void> {
-    const { versions, clock, exclusively, datedMs } = this.#options;
+    const { versions, clock, exclusively } = this.#options;
     return exclusively(async () => {
       const version = await versions.load();
       const updates = version === undefined ? [] : expiredSnapshots(version.metadata, clock.nowMs());
-      if (version !== undefined && updates.length > 0) await versions.commit(version, { updates, nowMs: datedMs() });
+      if (version !== undefined && updates.length > 0)
+        await versions.commit(version, { updates, nowMs: clock.nowMs() });
     });
   }
 
   async #clean(): Promise<void> {
-    const { name, versions, clock, logger } = this.#options;
-    const removed = await removeOrphans(versions.warehouse, versions, clock.nowMs());
+    const { name, versions, clock, logger, mergeSlots } = this.#options;
+    const removed = await mergeSlots.run(this, () => removeOrphans(versions.warehouse, versions, clock.nowMs()));
     if (removed > 0) logger.info(`Deleted old files of the table ${name}`, { files: removed });
   }
 }

@@ -12,7 +12,7 @@ export function textOrBytes(bytes: Buffer): string | { readonly base64: string }
 }
 
 export function jsonValue(value: Buffer | null): DecodedValue {
-  if (value === null) return { fields: undefined, text: () => null };
+  if (value === null) return { fields: undefined, isTombstone: true, text: () => null };
   return { fields: fieldsIn(value), text: () => textOrBytes(value) };
 }
 
@@ -53,6 +53,7 @@ export function headersText({ headers }: RawRecord): string | null {
 
 /** For topics without schemas. */
 export const jsonValues: ValueReader = {
+  hasRegistry: false,
   prepare: () => undefined,
   decode: ({ value }) => jsonValue(value),
 };

@@ -10,7 +10,9 @@ import {
   type SchemaStore,
   schemaPlaceOf,
 } from "@samsa/registry/values";
-import type { Cell, ColumnType } from "../columns/column.ts";
+import { isCellOf } from "../columns/cells.ts";
+import type { ColumnType } from "../columns/column.ts";
+import { Unfit } from "../columns/decoded-record.ts";
 import { jsonValue, jsonValues, textOrBytes } from "./json-values.ts";
 import { columnOfShape, type ShapeColumn } from "./shape-cells.ts";
 import type { DecodedValue, ValueReader } from "./value-reader.ts";
@@ -18,6 +20,8 @@ import type { DecodedValue, ValueReader } from "./value-reader.ts";
 /** After this time the table falls behind, and says why. */
 const patience = { forMs: 20_000 };
 const readersMax = 1000;
+/** Registries respond to larger ids with other errors than for a missing schema. */
+const schemaIdMax = 2 ** 31 - 1;
 
 /** Reads the values of one schema, without the bytes that name it. */
 type ReadValue = (bytes: Buffer) => DecodedValue;
@@ -46,6 +50,7 @@ export function registryValues(schemas: SchemaStore): ValueReader {
   }
 
   return {
+    hasRegistry: true,
     prepare(record) {
       const place = placeOf(record);
       return place && schemas.load(place.key, patience);
@@ -69,11 +74,12 @@ export function registryValues(schemas: SchemaStore): ValueReader {
 }
 
 /** Where the schema and the data are; undefined for a record without a schema. */
-function placeOf({ value, headers }: RawRecord): ReturnType<typeof schemaPlaceOf> | undefined {
+export function placeOf({ value, headers }: RawRecord): ReturnType<typeof schemaPlaceOf> | undefined {
   if (value === null) return undefined;
   const header = (name: string) => headers?.headers.findLast(({ key }) => key === name)?.value as Buffer | undefined;
   try {
-    return schemaPlaceOf(value, headers && { part: "value", header });
+    const place = schemaPlaceOf(value, headers && { part: "value", header });
+    return typeof place.key === "number" && place.key > schemaIdMax ? undefined : place;
   } catch {
     return undefined;
   }
@@ -100,20 +106,21 @@ function columnsIn(shapeOfSchema: () => DataShape): readonly FieldColumn[] | und
 function readJson(columns: readonly FieldColumn[] = []): ReadValue {
   const ofJson: ReadonlySet<ColumnType> = new Set(["boolean", "int", "long", "double", "string"]);
   const expected = new Map(columns.filter(({ type }) => ofJson.has(type)).map(({ name, type }) => [name, type]));
-  return (bytes) => ({ ...jsonValue(bytes), expected });
+  return (bytes) => ({ ...jsonValue(bytes), expected, hasSchema: true });
 }
 
 function readObjects(decoder: Decoder, columns: readonly FieldColumn[] | undefined): ReadValue {
   const types = new Map(columns?.map(({ name, type }) => [name, type]));
   return (bytes) => {
     const value = decoder.decode(bytes, 0);
-    if (columns === undefined) return jsonValue(Buffer.from(textOfValue(value)));
+    if (columns === undefined) return { ...jsonValue(Buffer.from(textOfValue(value))), hasSchema: true };
     const given = value as Readonly<Record<string, unknown>>;
-    const fields: Record<string, Cell> = {};
-    for (const { name, property, cellOf } of columns) {
+    const fields: Record<string, unknown> = {};
+    for (const { name, property, type, cellOf } of columns) {
       const field = given[property];
-      fields[name] = field === null || field === undefined ? null : cellOf(field);
+      const cell = field === null || field === undefined ? null : cellOf(field);
+      fields[name] = cell === null || isCellOf(type, cell) ? cell : new Unfit(field);
     }
-    return { fields, types, text: () => textOfValue(value) };
+    return { fields, types, hasSchema: true, text: () => textOfValue(value) };
   };
 }

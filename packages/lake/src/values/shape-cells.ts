@@ -30,11 +30,16 @@ export function columnOfShape(shape: DataShape): ShapeColumn {
     case "timestamp":
       return { type: "timestamptz", cellOf: shape.isMessage ? timestampOfMessage : microsOf(shape.unitsPerMs) };
     case "decimal":
-      if (shape.precision > precisionMax || shape.isMessage) return { type: "string", cellOf: textOfValue };
+      if (!isIcebergDecimal(shape) || shape.isMessage) return { type: "string", cellOf: textOfValue };
       return { type: `decimal(${shape.precision}, ${shape.scale})`, cellOf: (value) => integerIn(value as Uint8Array) };
     default:
       return { type: "string", cellOf: textOfValue };
   }
+}
+
+function isIcebergDecimal({ precision, scale }: { readonly precision: number; readonly scale: number }): boolean {
+  const areIntegers = Number.isInteger(precision) && Number.isInteger(scale);
+  return areIntegers && precision >= 1 && precision <= precisionMax && scale >= 0 && scale <= precision;
 }
 
 const microsPerMs = 1000;

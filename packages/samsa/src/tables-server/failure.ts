@@ -13,7 +13,7 @@ export class RequestRefused extends Error {
   }
 }
 
-const statusOfProblem = { missing: 404, conflict: 409, refused: 400 } as const;
+const statusOfProblem = { missing: 404, conflict: 409, refused: 400, waiting: 503 } as const;
 /** Engines choose their exception by the type, Spark also whether it tries again. */
 const typeOfStatus: Readonly<Record<number, string>> = {
   400: "BadRequestException",

@@ -87,7 +87,8 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
   for (const method of ["GET", "HEAD", "POST", "PUT", "DELETE"] as const)
     route(method, "/v1/*", (request) => {
       const path = (request.url.split("?")[0] ?? "").split("/").slice(2).map(decoded);
-      return catalog.answer({ method, path, body: String(request.body ?? "") }, rightsOf(request));
+      const query = new URLSearchParams(/\?(.*)/.exec(request.url)?.[1]);
+      return catalog.answer({ method, path, query, body: String(request.body ?? "") }, rightsOf(request));
     });
   route("POST", tokenPath, async (request) => {
     const token = await signIn.issueToken(request, String(request.body ?? ""));

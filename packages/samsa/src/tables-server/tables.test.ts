@@ -277,3 +277,75 @@ test("users see the tables whose topics they may read, with a password or a toke
       },
     },
   ));
+
+test("the catalog's routes and parameters have the statuses and error types of the specification", () =>
+  withTables(async ({ kafka, tables, add, ask }) => {
+    await add("orders");
+    const outcome = async (...request: Parameters<typeof ask>) => {
+      const { status, body } = await ask(...request);
+      return body?.error === undefined ? status : `${status} ${body.error.type}`;
+    };
+    assert.deepEqual((await ask("GET", "/v1/namespaces?parent=kafka")).body, { namespaces: [] });
+    assert.deepEqual((await ask("GET", "/v1/namespaces?parent=&pageToken=")).body, { namespaces: [["kafka"]] });
+    for (const path of ["?parent=other", "?parent=kafka%1Fkafka", "/other", "/other/tables"])
+      assert.equal(await outcome("GET", `/v1/namespaces${path}`), "404 NoSuchNamespaceException");
+    assert.equal(await outcome("HEAD", "/v1/namespaces/kafka"), 204);
+    assert.equal(await outcome("GET", "/v1/namespaces/kafka/views"), "404 NotFoundException");
+    for (const path of ["namespaces", "namespaces/kafka/properties", "tables/rename"])
+      assert.equal(await outcome("POST", `/v1/${path}`, {}), "406 UnsupportedOperationException");
+    assert.equal(
+      await outcome("POST", orders, { requirements: [{ type: "assert-create" }] }),
+      "409 CommitFailedException",
+    );
+    assert.equal(await outcome("POST", orders, { updates: [null] }), "400 BadRequestException");
+    for (const n of [1, 2]) {
+      const timestamp = Date.now();
+      await kafka.producer().send("orders", { value: `{"n":${n}}` });
+      const { metadata } = (await ask("GET", `${orders}?snapshots=refs`)).body;
+      assert.equal(metadata.snapshots.length, 1);
+      const stored = (await tables.load("orders")).metadata.snapshots.at(-1);
+      assert((stored?.["timestamp-ms"] ?? 0) >= timestamp, "a stored snapshot is not older than its records");
+    }
+  }));
+
+test("a table counts the records that were deleted before they were rows", () =>
+  withTables(async ({ kafka, store, add, ask }) => {
+    await add("orders");
+    await ask("GET", orders);
+    store.isAway = true;
+    for (const n of [1, 2, 3]) await kafka.producer().send("orders", { partition: 1, value: `{"n":${n}}` });
+    await kafka.admin().records.delete([{ topic: "orders", partition: 1, offset: 2 }]);
+    store.isAway = false;
+    await ask("GET", orders);
+    const [{ rows, missedRecords, warnings }] = (await ask("GET", "/samsa/tables")).body;
+    assert.deepEqual([rows, missedRecords], [1, 2]);
+    assert.match(warnings[0], /missed up to 2 records/);
+  }));
+
+test("a table with the latest rows keeps a large value that Debezium marks as unchanged", () =>
+  withTables(async ({ kafka, add, ask, rows }) => {
+    await add("orders", "orders", true);
+    const unchanged = "__debezium_unavailable_value";
+    const send = (key: string, value: object) => kafka.producer().send("orders", { key, value: JSON.stringify(value) });
+    await send("stored", { n: 1, text: "long", list: ["a"], after: { text: "nested" } });
+    await ask("GET", orders);
+    for (const n of [2, 3])
+      await send("stored", { n, text: unchanged, list: [unchanged], after: { n, text: unchanged } });
+    await send("batch", { n: 1, text: "other" });
+    await send("batch", { n: 2, text: unchanged });
+    await send("unknown", { n: 1, text: unchanged });
+    await ask("GET", orders);
+    const found = (await rows("orders")).map((row) => [
+      row.kafka_key,
+      row.n,
+      row.text,
+      row.list,
+      row.after,
+      row.kafka_unfit,
+    ]);
+    assert.deepEqual(found.sort(), [
+      ["batch", 2n, "other", null, null, null],
+      ["stored", 3n, "long", '["a"]', '{"n":3,"text":"nested"}', null],
+      ["unknown", 1n, null, null, null, `{"text":"${unchanged}"}`],
+    ]);
+  }));

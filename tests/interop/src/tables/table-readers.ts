@@ -13,6 +13,8 @@ export interface TableQuestion {
   readonly folder?: string;
   /** For pyiceberg with a catalog. */
   readonly table?: string;
+  /** For pyiceberg: the query reads the entries of the manifests instead of the rows. */
+  readonly entries?: true;
   readonly sql: string;
   readonly access?: unknown;
 }

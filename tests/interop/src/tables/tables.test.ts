@@ -52,6 +52,24 @@ test("each SELECT has the record that was acknowledged just before it", async ()
   assert.deepEqual([table.name, table.rows, table.lag, table.unfitRows], ["orders", 21, 0, 0]);
 });
 
+test("a query of an earlier time has no later record, and pyiceberg lists the files", async () => {
+  await place.topics("create", "history", "--table");
+  const count = (at = "") =>
+    readers.ask({ engine: "duckdb", catalog, sql: `SELECT count(*)::INT FROM samsa.kafka.history ${at}` });
+  await kafka.producer().send("history", { value: '{"n":1}' });
+  assert.deepEqual(await count(), [[1]]);
+  const betweenMs = Date.now();
+  while (Date.now() === betweenMs) await sleep(1);
+  await kafka.producer().send("history", { value: '{"n":2}' });
+  assert.deepEqual(await count(), [[2]]);
+  // The catalog dates the commits of the last ten seconds back.
+  const earlier = () => count(`AT (TIMESTAMP => epoch_ms(${betweenMs}))`);
+  for (const endMs = Date.now() + 60_000; String(await earlier()) !== "1" && Date.now() < endMs; ) await sleep(500);
+  assert.deepEqual(await earlier(), [[1]]);
+  const sql = 'SELECT sum("data_file.record_count")::INT FROM iceberg';
+  assert.deepEqual(await readers.ask({ engine: "pyiceberg", catalog, table: "history", entries: true, sql }), [[2]]);
+});
+
 /** Names that need quotes, types, and what does not fit. */
 const events = [
   '{"user name":"mia","a.b":1,"Ærø":true,"rate":0.5,"id":9007199254740993,"tags":["x"]}',

@@ -39,7 +39,7 @@ export function TableDialog({ topic, table, address, error, close }: TableDialog
 }
 
 function TableState({ table, address }: { readonly table: Table; readonly address: string }) {
-  const { name, columns, rows, files, bytes, lag, unfitRows, problem } = table;
+  const { name, columns, rows, files, bytes, lag, unfitRows, problem, warnings = [] } = table;
   const { data: shown } = useConsole();
   const figures = {
     Rows: countInWords(rows),
@@ -51,6 +51,9 @@ function TableState({ table, address }: { readonly table: Table; readonly addres
   return (
     <>
       {problem !== null && <Trouble error={{ message: problem }} />}
+      {warnings.map((message) => (
+        <Trouble key={message} error={{ message }} />
+      ))}
       <dl className="figures">
         {Object.entries(figures).map(([title, value]) => (
           <div key={title}>

@@ -53,5 +53,6 @@ export function TopicTable({ topic }: { readonly topic: string }) {
 function stateInWords(table: Answer<"describeTable">["table"] | undefined): string {
   if (table == null) return "not ready";
   if (table.problem !== null) return "problem";
+  if ((table.missedRecords ?? 0) > 0) return "records are missing";
   return `${countInWords(table.rows)} row${table.rows === 1 ? "" : "s"}`;
 }

@@ -1,0 +1,133 @@
+/**
+ * Where a table continues in each partition of its topic. An offset alone does not say that: after a recovery, an unclean
+ * election or a power failure, the log is shorter and other records get the same offsets.
+ *
+ * Invariant: the table has the records that the leader of a position's epoch had below its offset, except those that it
+ * counts as missed.
+ */
+import { LakeError } from "../lake-error.ts";
+import { offsetsOf, type TableMetadata } from "../table/table-metadata.ts";
+
+export interface Position {
+  readonly offset: number;
+  /** -1 if it is unknown. */
+  readonly leaderEpoch: number;
+}
+
+/** By partition. */
+export type Positions = ReadonlyMap<number, Position>;
+
+/** What the leader of this epoch has: committed records from `start` up to `end` (exclusive). */
+export interface PartitionRange {
+  readonly start: number;
+  readonly end: number;
+  readonly leaderEpoch: number;
+}
+
+export type TopicRanges = ReadonlyMap<number, PartitionRange>;
+
+/** Numbers of offsets. Not every offset has a record. */
+export interface Losses {
+  /** Deleted from the topic before they were in the table. */
+  readonly missed: number;
+  /** In the table, but truncated from the topic. */
+  readonly truncated: number;
+}
+
+/** A table compared with its topic. The losses are those that the table does not count yet. */
+export interface Progress extends Losses {
+  /** The next offset of each partition. */
+  readonly offsets: ReadonlyMap<number, number>;
+  /** The partitions with records that the table does not have. */
+  readonly behind: Positions;
+  /** The positions that differ from those in the table. */
+  readonly moved: Positions;
+  readonly lag: number;
+}
+
+/** The value is `EPOCH@OFFSET`: a writer of an earlier release changes only the offset, and then the epoch is unknown. */
+const epochPrefix = "samsa.leader.epoch.";
+const missedProperty = "samsa.missed.records";
+const truncatedProperty = "samsa.truncated.records";
+
+export function positionsOf(metadata: TableMetadata): Positions {
+  return new Map(
+    Array.from(offsetsOf(metadata), ([partition, offset]) => {
+      const [epoch, ofOffset] = metadata.properties[`${epochPrefix}${partition}`]?.split("@") ?? [];
+      return [partition, { offset, leaderEpoch: Number(ofOffset) === offset ? Number(epoch) : -1 }];
+    }),
+  );
+}
+
+export function lossesOf({ properties }: TableMetadata): Losses {
+  return { missed: Number(properties[missedProperty] ?? 0), truncated: Number(properties[truncatedProperty] ?? 0) };
+}
+
+/** The properties that a commit sets besides the offsets of these positions. */
+export function positionProperties(
+  metadata: TableMetadata,
+  positions: Positions,
+  added: Losses,
+): Record<string, string> {
+  const { missed, truncated } = lossesOf(metadata);
+  const properties: Record<string, string> = {};
+  for (const [partition, { offset, leaderEpoch }] of positions)
+    properties[`${epochPrefix}${partition}`] = `${leaderEpoch}@${offset}`;
+  if (added.missed > 0) properties[missedProperty] = String(missed + added.missed);
+  if (added.truncated > 0) properties[truncatedProperty] = String(truncated + added.truncated);
+  return properties;
+}
+
+/** `epochEnds`: where the epochs of those positions end in the log that are from earlier leaders. */
+export function progressOf(
+  positions: Positions,
+  ranges: TopicRanges,
+  epochEnds: ReadonlyMap<number, number>,
+): Progress {
+  const [behind, moved] = [new Map<number, Position>(), new Map<number, Position>()];
+  const offsets = new Map<number, number>();
+  let [missed, truncated, lag] = [0, 0, 0];
+  for (const [partition, { start, end, leaderEpoch }] of ranges) {
+    // The first position is committed without records, too, so that records deleted after it count as missed.
+    const stored = positions.get(partition);
+    const next = stored?.offset ?? start;
+    const epochEnd = epochEnds.get(partition) ?? -1;
+    const valid = epochEnd < 0 ? next : Math.min(next, epochEnd);
+    const offset = Math.max(valid, start);
+    truncated += next - valid;
+    missed += offset - valid;
+    lag += Math.max(0, end - offset);
+    offsets.set(partition, offset);
+    if (offset < end) behind.set(partition, { offset, leaderEpoch });
+    if (offset !== stored?.offset || leaderEpoch !== stored.leaderEpoch) moved.set(partition, { offset, leaderEpoch });
+  }
+  return { offsets, behind, moved, missed, truncated, lag };
+}
+
+/** Whether another writer has committed from a leader that is newer than the ranges, or from an unknown one. */
+export function needsNewRanges(positions: Positions, ranges: TopicRanges): boolean {
+  return Array.from(positions).some(([partition, { leaderEpoch }]) => {
+    const range = ranges.get(partition);
+    return leaderEpoch < 0 || (range !== undefined && leaderEpoch > range.leaderEpoch);
+  });
+}
+
+/**
+ * Throws a conflict if a position is beyond its log and the epochs do not say where the two diverge. Nothing is rewound
+ * then, because a leader that does not know of its successor looks the same.
+ */
+export function checkNotAhead(
+  { name, topic }: { readonly name: string; readonly topic: string },
+  positions: Positions,
+  ranges: TopicRanges,
+): void {
+  for (const [partition, { end, leaderEpoch }] of ranges) {
+    const position = positions.get(partition);
+    if (position === undefined || (position.leaderEpoch >= 0 && position.leaderEpoch < leaderEpoch)) continue;
+    if (position.offset > end || position.leaderEpoch > leaderEpoch)
+      throw new LakeError(
+        "conflict",
+        `The table ${name} is ahead of ${topic}-${partition}: it continues at offset ${position.offset}, which is from another log. If the node's data was restored from a backup, samsa tables rebuild ${name} fills the table again, with only the records that the topic has. samsa topics alter ${topic} --table --table-name NAME starts a second table instead.`,
+      );
+  }
+}
