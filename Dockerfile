@@ -1,7 +1,7 @@
 # Samsa with the settings of Apache Kafka's own image: docs/docker.md
 FROM node:26-slim AS package
 COPY . /samsa
-RUN cd /samsa && npm run pack -- /packed && mv /packed/samsa-*.tgz /packed/samsa.tgz
+RUN cd /samsa && npm run pack -- /packed && mv /packed/samsa-[0-9]*.tgz /packed/samsa.tgz
 
 FROM node:26-alpine
 COPY --from=package /packed/samsa.tgz /tmp/

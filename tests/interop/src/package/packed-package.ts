@@ -3,7 +3,7 @@
  * ways.
  */
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { run } from "../processes.ts";
@@ -22,11 +22,13 @@ export function newPlace(): string {
   return place;
 }
 
-/** Packs the package into `directory` and returns the file's path. */
+/** Packs the package into `directory` with the Dockerfile's own line, and returns the file that the image installs. */
 export async function packSamsa(directory: string): Promise<string> {
-  await run("npm", ["run", "pack", "--", directory], { cwd: root, timeoutMs: installMsMax });
-  const file = readdirSync(directory).find((name) => /^samsa-\d.*\.tgz$/.test(name));
-  assert(file !== undefined);
+  const dockerfile = readFileSync(join(root, "Dockerfile"), "utf8");
+  const line = /^RUN cd \/samsa && (npm run pack .*)$/m.exec(dockerfile)?.[1];
+  const file = /^COPY --from=package \/packed\/(\S+)/m.exec(dockerfile)?.[1];
+  assert(line !== undefined && file !== undefined);
+  await run("sh", ["-c", line.replaceAll("/packed", '"$0"'), directory], { cwd: root, timeoutMs: installMsMax });
   return join(directory, file);
 }
 
