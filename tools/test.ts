@@ -32,6 +32,7 @@ runSteps("npm test", [
     "tests/interop/src/our-client/streams-examples.test.ts",
     "tests/interop/src/format-version-1.test.ts",
     "tests/interop/src/served-apis.test.ts",
+    "tests/interop/src/requests/zero-copy.test.ts",
   ),
   { name: "decoders: branch coverage", node: ["packages/protocol/tools/decoder-coverage.ts"], isCoverage: true },
   testFiles("hot path: bytes allocated per request; which rounds of the bench count", "bench/src/*.test.ts"),

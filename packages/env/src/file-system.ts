@@ -24,6 +24,19 @@ export class FileSystemError extends Error {
   }
 }
 
+/**
+ * Bytes of a file that a connection sends without copying them (`Connection.sendsRanges`). They must never be
+ * overwritten or truncated, not even after `release`: the kernel keeps referring to the file's pages until the peer has
+ * read them. The file may be closed, renamed, replaced or removed at any time.
+ */
+export interface FileRange {
+  readonly length: number;
+  /** How many of the bytes have been sent without a copy. */
+  readonly zeroCopyBytes: number;
+  /** Must be called when the range was sent, or never will be. */
+  release(): void;
+}
+
 export interface File {
   readonly path: string;
   size(): Promise<number>;
@@ -39,6 +52,10 @@ export interface File {
   readNow(target: Buffer, position: number): number;
   /** Like `readNow`, in the thread pool. */
   read(target: Buffer, position: number, done: (error: FileSystemError | undefined, bytesRead: number) => void): void;
+  /** Whether these bytes can be read without waiting for the disk; false if that is unknown. */
+  isCached(position: number, length: number): boolean;
+  /** `failed` is called if the bytes cannot be read while they are sent; their connection is then closed. */
+  range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange;
   /** Makes written data durable (fdatasync). */
   sync(done: (error: FileSystemError | undefined) => void): void;
   truncate(size: number): Promise<void>;

@@ -7,6 +7,10 @@
  * method of the owner is called synchronously inside `connect`, `listen` or `write`; after `pause()` there is no
  * further `received` until `resume()`.
  */
+import type { FileRange } from "./file-system.ts";
+
+export type WritePart = Buffer | FileRange;
+
 export interface ConnectionOwner {
   /** Connected (client side) or accepted (server side). */
   opened?(connection: Connection): void;
@@ -36,11 +40,13 @@ export interface Connection {
   readonly sentBytes: number;
   /** The peer's trusted certificate, in DER; available from `opened` on. Undefined if it has sent none. */
   readonly peerCertificate?: Buffer | undefined;
+  /** Whether `write` accepts file ranges. */
+  readonly sendsRanges?: boolean;
   /**
    * Sends the parts in order. They must not change until `done` is called, which happens once: after sending, or if the
    * connection fails.
    */
-  write(parts: readonly Buffer[], done?: (error: Error | undefined) => void): void;
+  write(parts: readonly WritePart[], done?: (error: Error | undefined) => void): void;
   pause(): void;
   resume(): void;
   /** Sends what is queued, then closes the connection. */

@@ -8,6 +8,7 @@ export { DiskTimeLeft } from "./disk-time-left.ts";
 export {
   type File,
   type FileLock,
+  type FileRange,
   type FileStatus,
   type FileSystem,
   FileSystemError,
@@ -30,6 +31,7 @@ export type {
   TlsListenerOptions,
   TlsOptions,
   TlsVersion,
+  WritePart,
 } from "./network.ts";
 export {
   checkObjectKey,

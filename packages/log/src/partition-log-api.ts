@@ -1,7 +1,7 @@
 /**
  * The requests and results of a partition log. Results are plain values; their `error` is Kafka's error code (0: none).
  */
-import type { SharedBuffer } from "@samsa/env";
+import type { FileRange, SharedBuffer } from "@samsa/env";
 import type { Int64 } from "@samsa/protocol";
 
 /**
@@ -73,6 +73,8 @@ export interface ReadRequest {
   readonly upTo: number;
   /** Whether to return the aborted transactions that overlap the result (read_committed). */
   readonly includeAborted?: boolean;
+  /** From this size on, batches in a file may be returned as `range` instead of `parts`. */
+  readonly rangeBytesMin?: number | undefined;
 }
 
 export interface AbortedTransaction {
@@ -84,6 +86,10 @@ export interface ReadResult {
   readonly error: number;
   /** Whole batches in order. The first may start below the requested offset. */
   readonly parts: Buffer[];
+  /** The batches instead of `parts`, if the request allows it. */
+  readonly range?: FileRange | undefined;
+  /** With `range`: the offset after its last batch. */
+  readonly nextOffset?: number;
   readonly sizeInBytes: number;
   /**
    * Why the result ends before `upTo`: because of a size limit, because the rest is in later segments, or because it is

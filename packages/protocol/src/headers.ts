@@ -84,16 +84,20 @@ function hasFlexibleResponseHeader(codec: HeaderFacts, version: number): boolean
   return version >= codec.flexibleFrom && codec.apiKey !== apiKey.API_VERSIONS;
 }
 
-/** Returns length, header and body of a response as parts to be sent one after another. Throws ProtocolError. */
-export function encodeResponseFrame<T>(
+/**
+ * Returns length, header and body of a response as parts to be sent one after another. External bytes are parts of
+ * their own. Throws ProtocolError.
+ */
+export function encodeResponseFrame<T, External extends { readonly length: number } = never>(
   codec: MessageCodec<T>,
   version: number,
   correlationId: number,
-  message: Encodable<T>,
-): Buffer[] {
+  message: NoInfer<Encodable<T, External>>,
+): (Buffer | NoInfer<External>)[] {
   assert(codec.type === "response");
   const writer = beginResponse(codec, version, correlationId);
-  codec.encode(writer, version, message);
+  // The writer only uses the length of a part that is not a buffer.
+  codec.encode(writer, version, message as Encodable<T>);
   return frameParts(writer);
 }
 

@@ -2,8 +2,8 @@
  * Writes protocol values into memory that grows as needed, and returns the result as a list of parts.
  *
  * Invariants: large byte arrays are not copied but become separate parts (except within a tagged field, whose size
- * precedes it); a value outside the range of its type causes a ProtocolError and never overflows. The last parameter of
- * each method is the field's name for that error.
+ * precedes it), and so do external bytes (`Encodable`); a value outside the range of its type causes a ProtocolError
+ * and never overflows. The last parameter of each method is the field's name for that error.
  */
 import assert from "node:assert";
 import { copyBytes } from "./copy-bytes.ts";
@@ -245,7 +245,8 @@ export class Writer {
   }
 
   #one(bytes: Buffer): void {
-    if (bytes.length >= separatePartBytesMin && this.#openTaggedFields === 0) {
+    const isExternal = !ArrayBuffer.isView(bytes);
+    if (isExternal || (bytes.length >= separatePartBytesMin && this.#openTaggedFields === 0)) {
       this.#closePart();
       this.#parts.push(bytes);
       this.#partsBytes += bytes.length;

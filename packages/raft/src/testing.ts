@@ -159,6 +159,8 @@ export class MemoryWorld {
         this.later(() => done(undefined));
       },
       readNow: refused,
+      isCached: refused,
+      range: refused,
       read: (target, position, done) => {
         const bytesRead = this.#content(path, "read").copy(target, 0, position);
         this.later(() => done(undefined, bytesRead));

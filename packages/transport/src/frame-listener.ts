@@ -15,6 +15,7 @@ import type {
   SharedBuffer,
   TlsListenerOptions,
   World,
+  WritePart,
 } from "@samsa/env";
 import { ConnectionAdmission, type ConnectionCounts, type ConnectionLimits } from "./connection-admission.ts";
 import { type ConnectionPace, KeptConnections, PacedDoor } from "./connection-pace.ts";
@@ -71,6 +72,8 @@ export interface FrameConnection {
   readonly remotePort: number;
   /** The client's trusted certificate, in DER. Available from the first frame on. */
   readonly peerCertificate?: Buffer | undefined;
+  /** Whether `send` accepts file ranges. */
+  readonly sendsRanges?: boolean;
   /** Bytes passed to `send` that the kernel has not accepted yet. */
   readonly unsentBytes: number;
   /**
@@ -81,7 +84,7 @@ export interface FrameConnection {
   /**
    * Queues one frame, including its length. `sent` is called exactly once, synchronously if the connection is closed.
    */
-  send(parts: readonly Buffer[], sent?: (error: Error | undefined) => void): void;
+  send(parts: readonly WritePart[], sent?: (error: Error | undefined) => void): void;
   /** Sends queued frames at once, instead of together at the end of the turn. */
   flush(): void;
   pause(): void;
@@ -273,6 +276,10 @@ class ServerConnection implements ConnectionOwner, FrameReceiver, FrameConnectio
     return this.#connection.peerCertificate;
   }
 
+  get sendsRanges(): boolean {
+    return this.#connection.sendsRanges === true;
+  }
+
   get unsentBytes(): number {
     return this.#writer.unsentBytes;
   }
@@ -323,7 +330,7 @@ class ServerConnection implements ConnectionOwner, FrameReceiver, FrameConnectio
     this.refuse(reason);
   }
 
-  send(parts: readonly Buffer[], sent?: (error: Error | undefined) => void): void {
+  send(parts: readonly WritePart[], sent?: (error: Error | undefined) => void): void {
     this.lastActiveMs = this.#shared.world.clock.monotonicMs();
     if (this.#writer.unsentBytes === 0) this.#lastTakenMs = this.lastActiveMs;
     this.#writer.send(parts, sent);

@@ -190,6 +190,8 @@ export interface FetchConfig {
   readonly bytesMax: number;
   /** `max.incremental.fetch.session.cache.slots` */
   readonly sessionCacheSlots: number;
+  /** `samsa.sendfile.min.bytes`: the smallest range of a segment that is sent without a copy; undefined if none is. */
+  readonly rangeBytesMin: number | undefined;
 }
 
 export interface TopicsConfig {

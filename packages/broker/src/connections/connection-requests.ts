@@ -91,6 +91,10 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     return this.#frames.remotePort;
   }
 
+  get sendsRanges(): boolean {
+    return this.#frames.sendsRanges === true;
+  }
+
   get listenerName(): string {
     return this.#context.name;
   }

@@ -3,10 +3,10 @@
  *
  * Invariant: the frame's count is released exactly once.
  */
-import type { SharedBuffer } from "@samsa/env";
+import type { SharedBuffer, WritePart } from "@samsa/env";
 import type { RequestHeader } from "@samsa/protocol";
 import type { FrameConnection } from "@samsa/transport";
-import type { Handler, RequestSlot } from "../handlers/handler.ts";
+import type { Handler, RequestSlot, Sent } from "../handlers/handler.ts";
 import { type ApiCounters, RequestTimer } from "../metrics/request-counters.ts";
 import type { ConnectionRequests } from "./connection-requests.ts";
 import type { CountedRequest } from "./connection-throttle.ts";
@@ -29,8 +29,8 @@ export class Slot implements RequestSlot {
   /** Undefined if this request is not timed. */
   #timer: RequestTimer | undefined;
   #held: SharedBuffer | undefined;
-  #response: readonly Buffer[] | undefined;
-  #sent: (() => void) | undefined;
+  #response: readonly WritePart[] | undefined;
+  #sent: Sent | undefined;
 
   constructor(connection: ConnectionRequests, handler: Handler, header: RequestHeader, frame: SharedBuffer) {
     this.connection = connection;
@@ -70,7 +70,7 @@ export class Slot implements RequestSlot {
     return this.#held;
   }
 
-  finish(response: readonly Buffer[] | undefined, sent: (() => void) | undefined): void {
+  finish(response: readonly WritePart[] | undefined, sent: Sent | undefined): void {
     this.releaseRequest();
     this.onAbandoned = undefined;
     if (this.abandoned) {
@@ -95,14 +95,14 @@ export class Slot implements RequestSlot {
     else sent?.();
   }
 
-  #timedSending(timer: RequestTimer): () => void {
+  #timedSending(timer: RequestTimer): Sent {
     const { connection } = this;
     const sent = this.#sent;
     const counters = this.#counters;
     timer.sends(connection.nowMs());
-    return () => {
+    return (error) => {
       counters.timed(timer, connection.nowMs());
-      sent?.();
+      sent?.(error);
     };
   }
 

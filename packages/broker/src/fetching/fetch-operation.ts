@@ -137,10 +137,12 @@ export class FetchOperation {
       this.#answerLater();
       return;
     }
-    const { unsentFetchBytes: unsent } = this.#services;
+    const { unsentFetchBytes: unsent, config } = this.#services;
+    const { rangeBytesMin: configured } = config.fetch;
+    const rangeBytesMin = configured !== undefined && this.#exchange.connection.sendsRanges ? configured : undefined;
     readPartitions(
       this.#readable,
-      { bytesMax, reader, isFirst: this.#parked === undefined, unsent },
+      { bytesMax, reader, isFirst: this.#parked === undefined, unsent, rangeBytesMin },
       before,
       (results) => {
         if (this.#exchange.abandoned) this.#abort(results);
@@ -213,7 +215,12 @@ export class FetchOperation {
       listenerName: this.#exchange.connection.listenerName,
       services: this.#services,
     });
-    this.#exchange.answer(response, () => releaseResults(outcome.named));
+    this.#exchange.answer(response, (error) => {
+      const isSent = error === undefined && !this.#exchange.abandoned;
+      for (const { read } of outcome.named)
+        if (isSent && read !== undefined) this.#services.unsentFetchBytes.countSent(read);
+      releaseResults(outcome.named);
+    });
   }
 }
 

@@ -7,6 +7,7 @@
  * - Otherwise the sum over all partitions stays below `bytesMax`, and below the room for unsent bytes.
  * - Whoever gets a ReadResult releases it with `releaseResults`.
  */
+import type { WritePart } from "@samsa/env";
 import type { AbortedTransaction, ReadResult } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
 import type { Partition } from "../partitions/partition.ts";
@@ -20,10 +21,12 @@ export interface FetchLimits {
   /** Whether this is the first read of this fetch. After a wait the reader's progress is not recorded again. */
   readonly isFirst: boolean;
   readonly unsent: UnsentFetchBytes;
+  /** See `ReadRequest.rangeBytesMin`. */
+  readonly rangeBytesMin: number | undefined;
 }
 
 export interface FetchedPartition extends FetchedState {
-  readonly parts: Buffer[];
+  readonly parts: readonly WritePart[];
   /** Null unless the isolation level is `read_committed`. */
   readonly abortedTransactions: readonly AbortedTransaction[] | null;
   readonly divergingEpoch: EpochEnd | undefined;
@@ -148,7 +151,7 @@ function readOne(
   { bytesMax, minOneBatch }: OneReading,
   done: (result: FetchedPartition) => void,
 ): void {
-  const { reader, isFirst } = limits;
+  const { reader, isFirst, rangeBytesMin } = limits;
   if (isFirst) partition.traffic.fetchRequests++;
   const { fetchOffset } = target;
   const refusal = reader.refusal(partition, target);
@@ -191,7 +194,7 @@ function readOne(
     sendsElsewhere,
     partition,
     leaderEpoch,
-    parts: read?.parts ?? [],
+    parts: read?.range === undefined ? (read?.parts ?? []) : [read.range],
     abortedTransactions: aborted,
     divergingEpoch,
     preferredReplica,
@@ -205,7 +208,7 @@ function readOne(
     return;
   }
   const committedOnly = reader.isolation === "lastStableOffset";
-  const request = { offset: fetchOffset, bytesMax, minOneBatch, upTo, includeAborted: committedOnly };
+  const request = { offset: fetchOffset, bytesMax, minOneBatch, upTo, includeAborted: committedOnly, rangeBytesMin };
   reader.read(partition, request, (read) => {
     if (read.error !== errorCode.NONE) {
       read.release();

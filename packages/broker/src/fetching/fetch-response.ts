@@ -1,4 +1,5 @@
 /** Builds the Fetch response: partitions grouped by topic, record bytes in the parts in which they were read. */
+import type { FileRange } from "@samsa/env";
 import type { Encodable } from "@samsa/protocol";
 import { errorCode } from "@samsa/protocol";
 import type { FetchResponse, FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
@@ -22,9 +23,16 @@ interface FetchResponseOptions {
 const storageErrorVersion = 6;
 const currentLeaderVersion = 16;
 
-export function encodableFetchResponse(outcome: FetchOutcome, options: FetchResponseOptions): Encodable<FetchResponse> {
+export function encodableFetchResponse(
+  outcome: FetchOutcome,
+  options: FetchResponseOptions,
+): Encodable<FetchResponse, FileRange> {
   const leaders = new CurrentLeaders(options.services, options.listenerName);
-  const responses: { topic: string; topicId: string; partitions: Encodable<FetchResponsePartitionData>[] }[] = [];
+  const responses: {
+    topic: string;
+    topicId: string;
+    partitions: Encodable<FetchResponsePartitionData, FileRange>[];
+  }[] = [];
   let last: (typeof responses)[number] | undefined;
   for (const result of outcome.named) {
     const { target } = result;
@@ -43,7 +51,7 @@ function partitionData(
   result: FetchedPartition,
   version: number,
   leaders: CurrentLeaders,
-): Encodable<FetchResponsePartitionData> {
+): Encodable<FetchResponsePartitionData, FileRange> {
   const data = {
     partitionIndex: result.target.partition,
     errorCode: errorInVersion(result.errorCode, version),

@@ -22,6 +22,8 @@ export interface Readers {
 }
 
 export class UnsentFetchBytes {
+  /** The bytes of records that Fetch responses have sent, by their path to the socket. */
+  readonly sent = { sendfile: 0, copy: 0 };
   readonly #clock: Clock;
   readonly #readers: readonly Readers[];
   readonly #bytesMax: number;
@@ -48,12 +50,19 @@ export class UnsentFetchBytes {
     if (sizeInBytes === 0) return read;
     this.#bytes += sizeInBytes;
     if (this.#bytes > this.#bytesMax) this.#closeStalled();
-    const { error, parts, cutShort, abortedTransactions } = read;
+    const { error, parts, range, cutShort, abortedTransactions } = read;
     const release = (): void => {
       this.#bytes -= sizeInBytes;
       read.release();
     };
-    return { error, parts, sizeInBytes, cutShort, abortedTransactions, release };
+    return { error, parts, range, sizeInBytes, cutShort, abortedTransactions, release };
+  }
+
+  /** Counts the records of a response when it has left. */
+  countSent({ sizeInBytes, range }: ReadResult): void {
+    const zeroCopyBytes = range?.zeroCopyBytes ?? 0;
+    this.sent.sendfile += zeroCopyBytes;
+    this.sent.copy += sizeInBytes - zeroCopyBytes;
   }
 
   #closeStalled(): void {

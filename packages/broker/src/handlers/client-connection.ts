@@ -18,6 +18,8 @@ export interface ClientConnection extends Requester {
   readonly client: { name: string; version: string; address?: string };
   /** Undefined if the listener has no authentication, and if a broker forwarded the request. */
   readonly login?: ConnectionLogin | undefined;
+  /** Whether a response may contain file ranges. */
+  readonly sendsRanges?: boolean;
   /** Calls `callback` once when the connection has closed. Undefined if a broker forwarded the request. */
   whenOver?(callback: () => void): void;
   /** Whether the client's principal is authorized for the operation. */

@@ -9,7 +9,7 @@
  * its connection closed; `version` is one of the handler's.
  */
 import assert from "node:assert";
-import type { SharedBuffer } from "@samsa/env";
+import type { FileRange, SharedBuffer, WritePart } from "@samsa/env";
 import type { RequestContext } from "@samsa/metadata";
 import {
   decodeMessage,
@@ -120,12 +120,15 @@ function requestReader({ frame, header }: RequestSlot, fromCopy: boolean): Reade
   return new Reader(bytes, header.bodyStart, bytes.length, requestElementsMax);
 }
 
+/** Called when a response has left, or never will. `error`: the connection closed while it was being sent. */
+export type Sent = (error?: Error) => void;
+
 /** One request's place in the order of its connection. */
 export interface RequestSlot {
   readonly header: RequestHeader;
   readonly frame: SharedBuffer;
   readonly connection: ClientConnection;
-  finish(response: readonly Buffer[] | undefined, sent: (() => void) | undefined): void;
+  finish(response: readonly WritePart[] | undefined, sent: Sent | undefined): void;
   close(reason: string): void;
   /** Reports a bug: logs one line and closes the connection. */
   fail(error: unknown): void;
@@ -225,7 +228,7 @@ export class Exchange<Q, R> {
   }
 
   /** `sent` is called exactly once: when the response was sent, or when it never will be. */
-  answer(response: Encodable<R>, sent?: () => void): void {
+  answer(response: Encodable<R> | Encodable<R, FileRange>, sent?: Sent): void {
     this.answerInVersion(this.version, response, sent);
   }
 
@@ -244,11 +247,11 @@ export class Exchange<Q, R> {
   }
 
   /** Only ApiVersions answers in another version than that of the request. */
-  answerInVersion(version: number, response: Encodable<R>, sent?: () => void): void {
+  answerInVersion(version: number, response: Encodable<R> | Encodable<R, FileRange>, sent?: Sent): void {
     this.#finish();
     this.#slot.noteAnswer?.(response);
     const parts = this.#unlessFailed(() => {
-      const frame = encodeResponseFrame(this.#codec, version, this.correlationId, response);
+      const frame = this.#encode(version, response);
       return this.#counted(frame, version, throttleTimeOf(response), () => response);
     });
     if (parts === undefined) sent?.();
@@ -256,7 +259,12 @@ export class Exchange<Q, R> {
   }
 
   /** Counts the response, and returns its frame, encoded again if the throttle time has changed. */
-  #counted(frame: Buffer[], version: number, throttleTimeMs: number, response: () => Encodable<R>): Buffer[] {
+  #counted(
+    frame: WritePart[],
+    version: number,
+    throttleTimeMs: number,
+    response: () => Encodable<R> | Encodable<R, FileRange>,
+  ): WritePart[] {
     const { quota } = this.#slot;
     if (quota === undefined) return frame;
     const bytes = frame.reduce((sum, part) => sum + part.length, 0);
@@ -264,13 +272,22 @@ export class Exchange<Q, R> {
     this.#slot.noteThrottle?.(throttledMs);
     if (throttledMs === throttleTimeMs) return frame;
     const message = { ...response(), throttleTimeMs: throttledMs };
-    return encodeResponseFrame(this.#codec, version, this.correlationId, message);
+    return this.#encode(version, message);
+  }
+
+  #encode(version: number, response: Encodable<R> | Encodable<R, FileRange>): WritePart[] {
+    return encodeResponseFrame<R, FileRange>(
+      this.#codec,
+      version,
+      this.correlationId,
+      response as Encodable<R, FileRange>,
+    );
   }
 
   /**
    * Returns undefined if encoding fails, which is a bug. Throws nothing, since this is also called from inside the log.
    */
-  #unlessFailed(encode: () => Buffer[]): Buffer[] | undefined {
+  #unlessFailed(encode: () => WritePart[]): WritePart[] | undefined {
     try {
       return encode();
     } catch (error) {

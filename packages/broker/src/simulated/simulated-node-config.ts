@@ -121,7 +121,8 @@ const servingConfig: Pick<NodeConfig, "logs" | "network" | "fetch" | "topics"> =
     connectionsPerIpMax: 1000,
     connectionsPerIpOverrides: new Map(),
   },
-  fetch: { bytesMax: 57_671_680, sessionCacheSlots: 4 },
+  // Simulated logs are small, and their fetches should take both paths.
+  fetch: { bytesMax: 57_671_680, sessionCacheSlots: 4, rangeBytesMin: 300 },
   topics: {
     autoCreateEnable: false,
     deleteEnable: true,

@@ -10,9 +10,11 @@
 import assert from "node:assert";
 import fs from "node:fs";
 import net from "node:net";
-import type { Connection, ConnectionOwner, TlsOptions } from "../network.ts";
+import type { Connection, ConnectionOwner, TlsOptions, WritePart } from "../network.ts";
 import { realClock } from "./clock.ts";
+import { RangeWrites } from "./range-writes.ts";
 import { descriptorOf, handleOf, sentBytes, takeHandle } from "./socket-handle.ts";
+import { systemCalls } from "./system-calls.ts";
 import { connectTls } from "./tls.ts";
 import type { TlsListener } from "./tls-listener.ts";
 
@@ -36,6 +38,7 @@ export class RealConnection implements Connection {
   /** The TCP socket below an accepted TLS socket: only it knows the progress of a large write. */
   #carrier: net.Socket | undefined;
   #writtenNow = 0;
+  #rangeWrites: RangeWrites | undefined;
   /** The callbacks of writes that the kernel accepted immediately. */
   #written: ((error?: null) => void)[] = [];
   readonly #callWritten = (): void => {
@@ -162,6 +165,7 @@ export class RealConnection implements Connection {
       // Both the TLS socket and the TCP socket below it emit `close`.
       if (this.#owner === undefined) return;
       this.#callWritten();
+      this.#rangeWrites?.closed();
       this.#owner = undefined;
       owner.closed(this.#error);
     });
@@ -215,21 +219,33 @@ export class RealConnection implements Connection {
   }
 
   get queuedBytes(): number {
-    return this.#socket.writableLength;
+    return this.#socket.writableLength + (this.#rangeWrites?.queuedBytes ?? 0);
   }
 
   get sentBytes(): number {
-    return this.#writtenNow + sentBytes(this.#carrier ?? this.#socket);
+    return this.#writtenNow + (this.#rangeWrites?.directBytes ?? 0) + sentBytes(this.#carrier ?? this.#socket);
   }
 
-  write(parts: readonly Buffer[], done?: Done): void {
+  get sendsRanges(): boolean {
+    return !this.#isEncrypted && this.#opened && this.#descriptorNow() >= 0 && systemCalls() !== undefined;
+  }
+
+  write(parts: readonly WritePart[], done?: Done): void {
     const socket = this.#socket;
-    const written = (error: Error | null | undefined): void => {
+    const written = (error?: Error | null): void => {
       // Writes that `destroy` has aborted call back without an error.
       const failure = error ?? (socket.destroyed ? (this.#error ?? new Error("The connection was closed")) : undefined);
       done?.(failure);
-      if (failure === undefined && socket.writableLength === 0) this.#owner?.drained?.();
+      if (failure === undefined && this.queuedBytes === 0) this.#owner?.drained?.();
     };
+    if (this.#rangeWrites?.isEmpty === false || !areBuffers(parts)) {
+      assert(!this.#isEncrypted, "ranges would bypass TLS");
+      this.#rangeWrites ??= new RangeWrites(socket);
+      // After `close` nothing else would call back.
+      if (socket.destroyed) this.#callWrittenLater(written);
+      else this.#rangeWrites.add(parts, written);
+      return;
+    }
     if (totalBytes(parts, joinedBytesMax) <= joinedBytesMax) {
       const joined = parts.length === 1 ? (parts[0] ?? nothing) : Buffer.concat(parts);
       const count = this.#writeNow(joined);
@@ -292,7 +308,8 @@ export class RealConnection implements Connection {
   }
 
   end(): void {
-    this.#socket.end(() => this.#socket.destroy());
+    if (this.#rangeWrites?.isEmpty === false) this.#rangeWrites.whenEmpty(() => this.end());
+    else this.#socket.end(() => this.#socket.destroy());
   }
 
   destroy(error?: Error): void {
@@ -303,6 +320,10 @@ export class RealConnection implements Connection {
 const nothing = Buffer.alloc(0);
 /** Up to this size, joining the parts is cheaper than writing them one by one. */
 const joinedBytesMax = 8 * 1024;
+
+function areBuffers(parts: readonly WritePart[]): parts is readonly Buffer[] {
+  return parts.every(ArrayBuffer.isView);
+}
 
 /** Returns the size of the parts; stops counting above `enough`. */
 function totalBytes(parts: readonly Buffer[], enough: number): number {

@@ -7,8 +7,10 @@
  */
 import assert from "node:assert";
 import fs from "node:fs";
-import type { File, FileSystemError } from "../file-system.ts";
+import type { File, FileRange, FileSystemError } from "../file-system.ts";
+import { RealFileRange } from "./file-range.ts";
 import { fileSystemError } from "./file-system-error.ts";
+import { systemCalls } from "./system-calls.ts";
 import { readLane } from "./thread-pool.ts";
 
 type Kind = "read" | "write" | "sync";
@@ -33,6 +35,8 @@ export class RealFile implements File {
   readonly #descriptor: number;
   /** In order. The length is limited by the number of operations that the callers have in flight. */
   readonly #calls: Call[] = [];
+  /** The ranges that are not sent yet. */
+  #ranges: Set<RealFileRange> | undefined;
   #closed: Promise<void> | undefined;
   #idle: (() => void) | undefined;
 
@@ -144,6 +148,22 @@ export class RealFile implements File {
     });
   }
 
+  isCached(position: number, length: number): boolean {
+    this.#assertOpen();
+    return systemCalls()?.isCached(this.#descriptor, position, length) ?? false;
+  }
+
+  range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange {
+    this.#assertOpen();
+    this.#ranges ??= new Set();
+    return new RealFileRange(
+      { file: this, descriptor: this.#descriptor, ranges: this.#ranges },
+      position,
+      length,
+      failed,
+    );
+  }
+
   sync(done: (error: FileSystemError | undefined) => void): void {
     this.#enqueue("sync", 0, Number.POSITIVE_INFINITY, (finished) =>
       fs.fdatasync(this.#descriptor, (error) => {
@@ -175,8 +195,12 @@ export class RealFile implements File {
     return this.#closed;
   }
 
-  /** Waits for pending operations, because their descriptor could be reused for another file after closing. */
+  /**
+   * Waits for pending operations, because their descriptor could be reused for another file after closing. Unsent
+   * ranges are read into memory, so that a slow reader does not keep a deleted file on the disk.
+   */
   async #close(): Promise<void> {
+    for (const range of this.#ranges ?? []) range.detach();
     if (this.#calls.length > 0) await new Promise<void>((resolve) => (this.#idle = resolve));
     await new Promise<void>((resolve, reject) =>
       fs.close(this.#descriptor, (error) => (error ? reject(fileSystemError("close", this.path, error)) : resolve())),
@@ -185,6 +209,11 @@ export class RealFile implements File {
 
   closeNow(): void {
     if (this.#closed !== undefined) return;
+    // The owner does not know when its ranges are read, and cannot wait for that.
+    if (this.#ranges !== undefined && (this.#ranges.size > 0 || this.#calls.length > 0)) {
+      this.close().catch(() => {});
+      return;
+    }
     assert(this.#calls.length === 0, `${this.path} was closed during a pending call`);
     this.#closed = Promise.resolve();
     try {

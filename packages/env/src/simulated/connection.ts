@@ -6,7 +6,9 @@
  * sends what is queued and closes; a paused end notices nothing.
  */
 import assert from "node:assert";
-import type { Connection, ConnectionOwner } from "../network.ts";
+import { FileSystemError } from "../file-system.ts";
+import type { Connection, ConnectionOwner, WritePart } from "../network.ts";
+import { SimulatedFileRange } from "./file-range.ts";
 import type { SimulatedInternet } from "./internet.ts";
 import { networkError } from "./network-error.ts";
 import type { NetworkHost } from "./network-host.ts";
@@ -16,7 +18,7 @@ import type { HostProcess } from "./timeline.ts";
 type Done = (error: Error | undefined) => void;
 
 interface QueuedPart {
-  readonly bytes: Buffer;
+  readonly bytes: WritePart;
   left: number;
   readonly done: Done | undefined;
 }
@@ -38,6 +40,7 @@ export class SimulatedConnection implements Connection {
   readonly localPort: number;
   readonly remoteAddress: string;
   readonly remotePort: number;
+  readonly sendsRanges = true;
   queuedBytes = 0;
   sentBytes = 0;
   /** The other end; undefined while connecting. */
@@ -177,7 +180,7 @@ export class SimulatedConnection implements Connection {
     this.#unofferedBytes = 0;
   }
 
-  write(parts: readonly Buffer[], done?: Done): void {
+  write(parts: readonly WritePart[], done?: Done): void {
     const { timeline } = this.#internet;
     timeline.trace.text("write");
     if (this.#arrived.some((item) => item.kind === "reset")) this.fail("EPIPE");
@@ -191,7 +194,7 @@ export class SimulatedConnection implements Connection {
     this.#pump();
   }
 
-  #enqueue(bytes: Buffer, done: Done | undefined): void {
+  #enqueue(bytes: WritePart, done: Done | undefined): void {
     this.#queue.push({ bytes, left: bytes.length, done });
     this.queuedBytes += bytes.length;
   }
@@ -209,6 +212,11 @@ export class SimulatedConnection implements Connection {
       }
       this.#waitsForRoom = false;
       const segment = this.#takeSegment(room, dones);
+      if (Error.isError(segment)) {
+        this.#schedule("sent", sentUs, () => this.#notifySent(dones));
+        this.destroy(segment);
+        return;
+      }
       sent = true;
       this.#unreadBytes += segment.length;
       if (segment.length > 0) this.#outgoing.send({ kind: "data", bytes: segment });
@@ -220,15 +228,20 @@ export class SimulatedConnection implements Connection {
     }
   }
 
-  /** Removes and returns a copy of the next bytes in the queue, at most `room`. */
-  #takeSegment(room: number, dones: Done[]): Buffer {
+  /** Removes and returns a copy of the next bytes in the queue, at most `room`; or the error of a file. */
+  #takeSegment(room: number, dones: Done[]): Buffer | FileSystemError {
     const pieces: Buffer[] = [];
     let left = room;
     let finished = 0;
     for (const part of this.#queue) {
       const from = part.bytes.length - part.left;
       const length = Math.min(part.left, left);
-      pieces.push(part.bytes.subarray(from, from + length));
+      const piece = pieceOf(part.bytes, from, from + length);
+      if (Error.isError(piece)) {
+        this.#queue.splice(0, finished);
+        return piece;
+      }
+      pieces.push(piece);
       part.left -= length;
       left -= length;
       if (part.left > 0) break;
@@ -311,5 +324,15 @@ export class SimulatedConnection implements Connection {
     const { timeline } = this.#internet;
     this.#lastSentUs = Math.max(this.#lastSentUs, timeline.nowUs + delayUs);
     timeline.schedule(this.#process, kind, delayUs, run);
+  }
+}
+
+function pieceOf(part: WritePart, from: number, to: number): Buffer | FileSystemError {
+  if (!(part instanceof SimulatedFileRange)) return (part as Buffer).subarray(from, to);
+  try {
+    return part.take(from, to);
+  } catch (error) {
+    if (error instanceof FileSystemError) return error;
+    throw error;
   }
 }

@@ -3,8 +3,9 @@
  * after their latency, in order if they overlap.
  */
 import assert from "node:assert";
-import { type File, FileSystemError } from "../file-system.ts";
+import { type File, type FileRange, FileSystemError } from "../file-system.ts";
 import type { FileNode } from "./disk-node.ts";
+import { SimulatedFileRange } from "./file-range.ts";
 import type { SimulatedFileSystem } from "./file-system.ts";
 
 type Kind = "read" | "write" | "sync";
@@ -16,6 +17,8 @@ interface Call {
   readonly atUs: number;
 }
 
+const notCachedProbability = 0.1;
+
 function mustFollow(later: Kind, earlier: Call): boolean {
   return earlier.kind === "write" || (earlier.kind === "read" && later === "write");
 }
@@ -26,6 +29,8 @@ export class SimulatedFile implements File {
   readonly #node: FileNode;
   readonly #writable: boolean;
   readonly #calls = new Set<Call>();
+  /** The end of the last range: the bytes below it must not change. */
+  #sentUpTo = 0;
   #closed: Promise<void> | undefined;
 
   constructor(system: SimulatedFileSystem, node: FileNode, path: string, writable: boolean) {
@@ -73,6 +78,7 @@ export class SimulatedFile implements File {
 
   #write(bytes: Buffer, position: number): void {
     const { timeline, files } = this.#system;
+    this.#assertUnsent(position);
     timeline.trace.number(position);
     timeline.trace.bytes(bytes);
     const code = this.#writable ? this.#system.drawFault("write", this.path) : "EBADF";
@@ -103,6 +109,21 @@ export class SimulatedFile implements File {
     return this.#node.current.read(target, position);
   }
 
+  isCached(): boolean {
+    const { prng } = this.#system.timeline;
+    return !prng.chance(notCachedProbability);
+  }
+
+  range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange {
+    this.#assertOpen();
+    this.#sentUpTo = Math.max(this.#sentUpTo, position + length);
+    return new SimulatedFileRange((target, at) => this.#read(target, at), position, length, failed);
+  }
+
+  #assertUnsent(position: number): void {
+    if (position < this.#sentUpTo) assert.fail(`${this.path} changes at ${position}, within a range that was sent`);
+  }
+
   sync(done: (error: FileSystemError | undefined) => void): void {
     this.#enqueue("sync", 0, Number.POSITIVE_INFINITY, () => {
       const { files, timeline } = this.#system;
@@ -129,6 +150,7 @@ export class SimulatedFile implements File {
   }
 
   #truncate(size: number): void {
+    this.#assertUnsent(size);
     this.#system.timeline.trace.number(size);
     this.#system.now("truncate", this.path);
     if (!this.#writable) throw new FileSystemError({ code: "EINVAL", operation: "truncate", path: this.path });

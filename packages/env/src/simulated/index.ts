@@ -7,6 +7,7 @@ import { Simulation, type SimulationOptions } from "./simulation.ts";
 export { createBufferPool } from "../buffer-pool.ts";
 export { type BucketRequest, type BucketTrouble, SimulatedBucket } from "./bucket.ts";
 export { type FaultKind, faultKinds } from "./faults.ts";
+export { SimulatedFileRange } from "./file-range.ts";
 export type { NetworkObserver, Way } from "./network-observer.ts";
 export type { Item } from "./pipe.ts";
 export type { Simulation, SimulationOptions };

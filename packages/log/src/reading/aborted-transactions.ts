@@ -2,7 +2,7 @@
 
 import { recordBatch } from "@samsa/protocol/records";
 import { lastOffsetOf } from "../batches/batch-header.ts";
-import type { AbortedTransaction } from "../partition-log-api.ts";
+import type { AbortedTransaction, ReadResult } from "../partition-log-api.ts";
 import type { PartitionState } from "../partition-state.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 
@@ -10,14 +10,16 @@ import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 export function collectAborted(
   state: PartitionState,
   fromOffset: number,
-  parts: readonly Buffer[],
+  { parts, nextOffset }: ReadResult,
 ): AbortedTransaction[] {
   // Most logs have none, so the batches' end offset need not be determined.
   if (firstWithAborted(state, fromOffset) === state.segments.all.length) return [];
-  return collectAbortedBetween(state, fromOffset, endOffsetOf(parts)).map(({ producerId, firstOffset }) => ({
-    producerId,
-    firstOffset,
-  }));
+  return collectAbortedBetween(state, fromOffset, nextOffset ?? endOffsetOf(parts)).map(
+    ({ producerId, firstOffset }) => ({
+      producerId,
+      firstOffset,
+    }),
+  );
 }
 
 /**

@@ -69,9 +69,9 @@ export class PartitionReads {
     if (result.error !== 0 || result.sizeInBytes === 0) return result;
     try {
       // The fields are copied one by one because the spread operator is slower.
-      const { error, parts, sizeInBytes, cutShort, release } = result;
-      const abortedTransactions = collectAborted(this.#state, request.offset, parts);
-      return { error, parts, sizeInBytes, cutShort, abortedTransactions, release };
+      const { error, parts, range, sizeInBytes, cutShort, release } = result;
+      const abortedTransactions = collectAborted(this.#state, request.offset, result);
+      return { error, parts, range, sizeInBytes, cutShort, abortedTransactions, release };
     } catch (error) {
       this.#state.fail(errorOf(error));
       result.release();

@@ -1,35 +1,32 @@
 /**
  * Reads what is not in the tail cache: an index lookup, a scan of the batch headers up to the requested offset, then
- * one positioned read into a pooled buffer. Synchronous while the directory is fast, otherwise on the thread pool.
+ * one positioned read into a pooled buffer. Synchronous while the directory is fast, otherwise on the thread pool. If
+ * the request allows a range of the file, a second lookup and scan find its end, and nothing else is read.
  *
- * Invariants: only whole batches with plausible headers and increasing offsets are returned; a read restarts if the log
- * was truncated meanwhile; the buffer belongs to the result until its `release`.
+ * Invariants: only whole batches are returned; all headers that were read are plausible and have increasing offsets; a
+ * read restarts if the log was truncated meanwhile; the buffer belongs to the result until its `release`.
  */
-import { FileSystemError } from "@samsa/env";
+import { type FileRange, FileSystemError } from "@samsa/env";
 import { errorCode, ProtocolError } from "@samsa/protocol";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { lastOffsetOf } from "../batches/batch-header.ts";
 import type { CachedFile } from "../files/file-cache.ts";
-import { isLetGo } from "../files/storage-error.ts";
+import { errorOf, isLetGo } from "../files/storage-error.ts";
 import { emptyRead, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
 import type { PartitionState, ReadHint } from "../partition-state.ts";
+import type { OffsetIndex } from "../segments/offset-index.ts";
 import type { Segment } from "../segments/segment.ts";
+import { type FoundBatch, type HeaderTest, headerBytesMin, RangeEnd, searchBlock } from "./header-search.ts";
 
 /** The most bytes per read, unless the first batch alone is larger. */
 const readBytesMax = 4 * 1024 * 1024;
 /** Headers are read in blocks of this size, which covers an index interval of small batches. */
 const headerBlockBytes = 4096;
-/** The fewest bytes that contain an entry's size, magic and last offset in every format. */
-const headerBytesMin = 27;
 
 type Done = (result: ReadResult) => void;
 
-interface Found {
-  readonly position: number;
-  readonly sizeInBytes: number;
-}
-
-type FoundBatch = (error: FileSystemError | ProtocolError | undefined, found: Found | undefined) => void;
+/** Without an error and a batch, the search has reached the end of the segment. */
+type Found = (error: FileSystemError | ProtocolError | undefined, found: FoundBatch | undefined) => void;
 
 export class SegmentReader {
   readonly #state: PartitionState;
@@ -64,13 +61,13 @@ export class SegmentReader {
       return;
     }
     const { truncations } = this.#state;
-    this.#find(segment, request.offset, (error, found) => {
+    this.#find(segment, request, (error, found) => {
       if (truncations !== this.#state.truncations) this.#again(request, done);
       else if (error !== undefined) this.#failed(error, request, done);
       // Earlier segments may have been removed meanwhile.
       else if (found === undefined)
         this.#readFrom(this.#state.segments.floorIndex(segment.baseOffset) + 1, request, done);
-      else this.#readBatches(segment, found, request, done);
+      else this.#readFound(segment, found, request, done);
     });
   }
 
@@ -95,13 +92,23 @@ export class SegmentReader {
     }
   }
 
-  /** Finds the first batch of the segment that ends at or above `offset`. */
-  #find(segment: Segment, offset: number, done: FoundBatch): void {
+  /** Finds the first batch of the segment that ends at or above the requested offset. */
+  #find(segment: Segment, request: ReadRequest, done: Found): void {
+    const { offset } = request;
+    const test: HeaderTest = (_position, _sizeInBytes, lastOffset) => lastOffset >= offset;
     const hint = this.#hint;
-    if (hint !== undefined && hint.segment === segment && hint.offset === offset) {
-      this.#hop(segment, offset, hint.position, done);
-      return;
-    }
+    if (hint !== undefined && hint.segment === segment && hint.offset === offset)
+      this.#search(segment, hint.position, test, request, done);
+    else this.#searchFromIndex(segment, (index) => index.lookup(offset), test, request, done);
+  }
+
+  #searchFromIndex(
+    segment: Segment,
+    lookup: (index: OffsetIndex) => number,
+    test: HeaderTest,
+    request: ReadRequest,
+    done: Found,
+  ): void {
     segment.offsetIndex.load((error) => {
       if (error !== undefined) {
         done(error, undefined);
@@ -110,13 +117,13 @@ export class SegmentReader {
       this.#state.context.indexCache.used(segment.offsetIndex);
       let position: number;
       try {
-        position = segment.offsetIndex.lookup(offset);
+        position = lookup(segment.offsetIndex);
       } catch (failure) {
         if (!(failure instanceof FileSystemError)) throw failure;
         done(failure, undefined);
         return;
       }
-      this.#hop(segment, offset, position, done);
+      this.#search(segment, position, test, request, done);
     });
   }
 
@@ -124,7 +131,7 @@ export class SegmentReader {
    * Reads one header after another. It loops where reads are synchronous, so that a sparse index cannot overflow the
    * stack.
    */
-  #hop(segment: Segment, offset: number, from: number, done: FoundBatch): void {
+  #search(segment: Segment, from: number, test: HeaderTest, request: ReadRequest, done: Found): void {
     let position = from;
     for (;;) {
       if (segment.sizeInBytes - position < headerBytesMin) {
@@ -135,15 +142,15 @@ export class SegmentReader {
       const blockAt = position;
       let answeredAt: number | undefined;
       let isNow = true;
-      this.#readInto(segment.log, block, blockAt, (error, bytesRead) => {
-        const next = error ?? findBatch(block.subarray(0, bytesRead), blockAt, offset, segment);
+      this.#readInto(segment.log, block, blockAt, request, (error, bytesRead) => {
+        const next = error ?? searchBlock(segment, block.subarray(0, bytesRead), blockAt, test);
         if (typeof next !== "number") {
           if (Error.isError(next)) done(next, undefined);
           else done(undefined, next);
         } else if (isNow) {
           answeredAt = next;
         } else {
-          this.#hop(segment, offset, next, done);
+          this.#search(segment, next, test, request, done);
         }
       });
       isNow = false;
@@ -152,15 +159,64 @@ export class SegmentReader {
     }
   }
 
-  #readBatches(segment: Segment, first: Found, request: ReadRequest, done: Done): void {
+  #readFound(segment: Segment, first: FoundBatch, request: ReadRequest, done: Done): void {
     if (first.sizeInBytes > request.bytesMax && !request.minOneBatch) {
       done(emptyRead(errorCode.NONE, this.#cutShort(segment, first.position, request.offset, request.upTo)));
       return;
     }
-    const wanted = Math.max(first.sizeInBytes, Math.min(request.bytesMax, readBytesMax));
+    const allowed = Math.max(first.sizeInBytes, Math.min(request.bytesMax, readBytesMax));
+    const bytesMax = Math.min(allowed, segment.sizeInBytes - first.position);
+    const { rangeBytesMin = Number.POSITIVE_INFINITY, upTo } = request;
+    if (bytesMax >= rangeBytesMin && first.lastOffset < Math.min(upTo, this.#state.highWatermark))
+      this.#readRange(segment, first, bytesMax, request, done);
+    else this.#readBatches(segment, first, bytesMax, request, done);
+  }
+
+  /**
+   * Returns the same batches as `#readBatches`, which also takes over if anything is irregular. A range ends below the
+   * high watermark, so that only an unclean election truncates it.
+   */
+  #readRange(segment: Segment, first: FoundBatch, bytesMax: number, request: ReadRequest, done: Done): void {
+    const state = this.#state;
+    const { truncations } = state;
+    const { upTo, rangeBytesMin = 0 } = request;
+    const positionMax = first.position + bytesMax;
+    const end = new RangeEnd(first, upTo, positionMax);
+    const lookup = (index: OffsetIndex): number => Math.max(end.position, index.lookupEnding(upTo, positionMax));
+    this.#searchFromIndex(segment, lookup, end.test, request, (error, beyond) => {
+      if (truncations !== state.truncations) {
+        this.#again(request, done);
+        return;
+      }
+      const sizeInBytes = end.position - first.position;
+      const isEndKnown = error === undefined && end.position === (beyond?.position ?? segment.sizeInBytes);
+      if (isEndKnown && sizeInBytes >= rangeBytesMin && end.nextOffset <= state.highWatermark)
+        this.#sendRange(segment, first.position, end, request, done);
+      else this.#readBatches(segment, first, bytesMax, request, done);
+    });
+  }
+
+  #sendRange(segment: Segment, from: number, end: RangeEnd, request: ReadRequest, done: Done): void {
+    const { position, nextOffset } = end;
+    const sizeInBytes = position - from;
+    let range: FileRange;
+    try {
+      range = segment.log.now().range(from, sizeInBytes, (error) => this.#state.fail(error));
+    } catch (error) {
+      this.#failed(errorOf(error), request, done);
+      return;
+    }
+    segment.sentUpTo = Math.max(segment.sentUpTo, position);
+    this.#noteHint({ segment, offset: nextOffset, position });
+    const cutShort = this.#cutShort(segment, position, nextOffset, request.upTo);
+    const release = (): void => range.release();
+    done({ error: 0, parts: [], range, nextOffset, sizeInBytes, cutShort, abortedTransactions: [], release });
+  }
+
+  #readBatches(segment: Segment, first: FoundBatch, bytesMax: number, request: ReadRequest, done: Done): void {
     const { truncations } = this.#state;
-    const buffer = this.#state.context.pool.take(Math.min(wanted, segment.sizeInBytes - first.position));
-    this.#readInto(segment.log, buffer.bytes, first.position, (error, bytesRead) => {
+    const buffer = this.#state.context.pool.take(bytesMax);
+    this.#readInto(segment.log, buffer.bytes, first.position, request, (error, bytesRead) => {
       if (error !== undefined || truncations !== this.#state.truncations) {
         buffer.release();
         // Errors in files that are no longer part of the log are irrelevant.
@@ -200,12 +256,15 @@ export class SegmentReader {
     file: CachedFile,
     target: Buffer,
     position: number,
+    { rangeBytesMin }: ReadRequest,
     done: (error: FileSystemError | undefined, bytesRead: number) => void,
   ): void {
     const { pace } = this.#state.context;
     let bytesRead = 0;
     try {
-      if (this.#isBackground || !pace.isQuick(target.length)) {
+      // Where ranges can be sent, the page cache can also be queried.
+      const isCold = rangeBytesMin !== undefined && !file.now().isCached(position, target.length);
+      if (isCold || this.#isBackground || !pace.isQuick(target.length)) {
         file.pin().read(target, position, (error, length) => {
           file.unpin();
           done(error, length);
@@ -220,35 +279,6 @@ export class SegmentReader {
     }
     done(undefined, bytesRead);
   }
-}
-
-/**
- * Returns the first batch in the block that ends at or above `offset`; else the position to continue at, or an error.
- */
-function findBatch(block: Buffer, position: number, offset: number, segment: Segment): Found | number | ProtocolError {
-  let at = 0;
-  try {
-    while (block.length - at >= headerBytesMin) {
-      const sizeInBytes = plausibleSize(block, at, position + at, segment);
-      if (lastOffsetOf(block, at) >= offset) return { position: position + at, sizeInBytes };
-      at += sizeInBytes;
-    }
-  } catch (error) {
-    if (error instanceof ProtocolError) return error;
-    throw error;
-  }
-  return at === 0 ? new ProtocolError(segment.log.path, `ends at ${position + block.length}`) : position + at;
-}
-
-/** Throws ProtocolError if no valid entry starts here. */
-function plausibleSize(b: Buffer, at: number, position: number, segment: Segment): number {
-  const magic = recordBatch.magic(b, at);
-  const sizeInBytes = recordBatch.sizeInBytes(b, at);
-  if (magic < 0 || magic > 2) throw new ProtocolError(segment.log.path, `magic ${magic} at ${position}`);
-  if (sizeInBytes < headerBytesMin - 1 || position + sizeInBytes > segment.sizeInBytes) {
-    throw new ProtocolError(segment.log.path, `batch size ${sizeInBytes} at ${position}`);
-  }
-  return sizeInBytes;
 }
 
 interface WholeBatches {

@@ -13,6 +13,7 @@ import type { PartitionState } from "../partition-state.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
 import { sync } from "../segments/flusher.ts";
 import type { Segment } from "../segments/segment.ts";
+import { truncateByCopy } from "./segment-copy.ts";
 import type { SegmentRemoval } from "./segment-removal.ts";
 
 /** Rejects with `FileSystemError`. */
@@ -139,8 +140,12 @@ async function truncateSegment(state: PartitionState, segment: Segment, offset: 
     endOffset = Math.min(offset, recordBatch.baseOffset(b, at));
     return stopScan;
   });
-  segment.truncateNow(offset, cutAt);
-  forgetReads(state);
+  const truncate = (): void => {
+    segment.truncateNow(offset, cutAt);
+    forgetReads(state);
+  };
+  if (cutAt < segment.sentUpTo) await truncateByCopy(state, segment, cutAt, truncate);
+  else truncate();
   await sync(segment.log);
   const known = segment.offsetIndex.lookup(segment.timeIndex.lastOffset);
   await scanBatches(state.context.pool, segment.log, { from: known, to: cutAt }, (b, at) => {

@@ -35,6 +35,16 @@ export class OffsetIndex extends IndexFile {
     return after === 0 ? 0 : this.entryAt(after - 1, position);
   }
 
+  /** Returns the position of a late batch that ends below `offset` and at or before `endPosition`; 0 if none is known. */
+  lookupEnding(offset: number, endPosition: number): number {
+    const relative = offset - this.baseOffset;
+    const after = this.partitionPoint(
+      (buffer, at) => buffer.readInt32BE(at) < relative && position(buffer, at) <= endPosition,
+    );
+    // The batch of the last such entry may extend beyond `endPosition`.
+    return after < 2 ? 0 : this.entryAt(after - 2, position);
+  }
+
   /** Returns the position of the last entry, or 0. Reads only that entry. */
   lastPosition(): number {
     return this.lastEntry(position) ?? 0;

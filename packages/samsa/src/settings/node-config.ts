@@ -20,7 +20,7 @@ import {
 import { readTokenKeys } from "../logins/token-keys.ts";
 import { openFilesMax } from "../process/open-files.ts";
 import { isOpenToAll } from "./machine-name.ts";
-import { replicationFactorMaxOf, scrubConfigOf } from "./own-keys.ts";
+import { replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";
 import { remoteStorageOf } from "./remote-storage.ts";
 
 /**
@@ -164,6 +164,7 @@ function servingSettings(config: BrokerConfig): Pick<NodeConfig, "network" | "fe
     fetch: {
       bytesMax: config.number("fetch.max.bytes"),
       sessionCacheSlots: config.number("max.incremental.fetch.session.cache.slots"),
+      rangeBytesMin: sendfileBytesMinOf(config.layers.fixed),
     },
     brokerLifecycle: {
       heartbeatIntervalMs: config.number("broker.heartbeat.interval.ms"),

@@ -13,6 +13,8 @@ import { tablesCatalogKeyNames, tablesCatalogOf } from "./tables-catalog.ts";
 /** -1 disables scrubbing. */
 const scrubIntervalKey = "samsa.log.scrub.interval.ms";
 const scrubRateKey = "samsa.log.scrub.max.bytes.per.second";
+/** -1 disables `sendfile`. */
+const sendfileBytesMinKey = "samsa.sendfile.min.bytes";
 /**
  * The default replication factor is the number of brokers, up to this maximum, unless `default.replication.factor` is
  * set.
@@ -120,6 +122,7 @@ export interface MetricsSettings {
 const keys: ReadonlyMap<string, OwnKey> = new Map([
   [scrubIntervalKey, { defaultValue: defaultScrubConfig.intervalMs, lowest: -1 }],
   [scrubRateKey, { defaultValue: defaultScrubConfig.bytesPerSecondMax, lowest: 1 }],
+  [sendfileBytesMinKey, { defaultValue: 64 * 1024, lowest: -1 }],
   [replicationFactorMaxKey, { defaultValue: 1, lowest: 1 }],
   [consolePortKey, { defaultValue: 9080, lowest: -1 }],
   [sqlPortKey, { defaultValue: -1, lowest: -1 }],
@@ -160,6 +163,12 @@ export function scrubConfigOf(settings: ReadonlyMap<string, string>): ScrubConfi
     intervalMs: intervalMs < 0 ? Number.POSITIVE_INFINITY : intervalMs,
     bytesPerSecondMax: numberOf(settings, scrubRateKey),
   };
+}
+
+/** Returns undefined if `sendfile` is disabled. Throws `StartError` if the value is not an integer in range. */
+export function sendfileBytesMinOf(settings: ReadonlyMap<string, string>): number | undefined {
+  const bytes = numberOf(settings, sendfileBytesMinKey);
+  return bytes < 0 ? undefined : bytes;
 }
 
 /** Throws `StartError` if the value is not an integer in range. */

@@ -23,6 +23,7 @@ import {
   registrySettingsOf,
   replicationFactorMaxOf,
   scrubConfigOf,
+  sendfileBytesMinOf,
   sqlSettingsOf,
   tablesSettingsOf,
 } from "./own-keys.ts";
@@ -55,6 +56,7 @@ export function checkedProperties(
   if (error !== undefined)
     throw new StartError([error, ...unknown.filter(({ hint }) => hint !== "").map(complaint)].join("\n"));
   scrubConfigOf(settings);
+  sendfileBytesMinOf(settings);
   replicationFactorMaxOf(settings);
   consoleSettingsOf(settings);
   sqlSettingsOf(settings);

@@ -71,6 +71,10 @@ const waiting: readonly Family<number>[] = [
   gauge("kafka_server_delayedoperationpurgatory_purgatorysize", "Waiting requests", (count) => count),
 ];
 
+const fetchedBytes: readonly Family<number>[] = [
+  counter("samsa_fetch_sent_bytes_total", "Bytes of records in Fetch responses, by path: sendfile or copy", (n) => n),
+];
+
 interface ListenerFigures {
   readonly listener: RequestListener;
   readonly creationRate: number;
@@ -139,6 +143,13 @@ export class NodeFamilies {
     yield* text.write(waiting, [
       { labels: labelsOf({ delayedOperation: "Fetch" }), subject: services.parkedFetches.size },
     ]);
+    yield* text.write(
+      fetchedBytes,
+      Object.entries(services.unsentFetchBytes.sent).map(([path, subject]) => ({
+        labels: labelsOf({ path }),
+        subject,
+      })),
+    );
     yield* text.write(ofListener, this.#listenerFigures());
     yield* text.write(
       ofHeldClients,

@@ -1,0 +1,181 @@
+/** Real connections send file ranges with `sendfile`, in order with their buffers. */
+import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import fs from "node:fs";
+import net from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
+import { type TestContext, test } from "node:test";
+import fc from "fast-check";
+import type { FileRange } from "../file-system.ts";
+import { silentLogger } from "../logger.ts";
+import type { Connection, WritePart } from "../network.ts";
+import { realFileSystem } from "./file-system.ts";
+import { RealNetwork } from "./network.ts";
+
+const megabyte = 1024 * 1024;
+/** More than the buffers of two sockets hold. */
+const content = randomBytes(24 * megabyte);
+
+function fileOf(context: TestContext, directory = tmpdir()) {
+  const folder = fs.mkdtempSync(join(directory, "samsa-range-"));
+  const path = join(folder, "segment");
+  fs.writeFileSync(path, content);
+  const file = realFileSystem.openNow(path, "write");
+  context.after(async () => {
+    await file.close();
+    fs.rmSync(folder, { recursive: true });
+  });
+  const failures: string[] = [];
+  const range = (position = 0, length = content.length): FileRange =>
+    file.range(position, length, ({ code }) => failures.push(code));
+  return { path, file, range, failures };
+}
+
+/** The peer reads nothing until the test does. */
+async function connected() {
+  const opened = Promise.withResolvers<Connection>();
+  const closed = Promise.withResolvers<Error | undefined>();
+  const events: string[] = [];
+  const listener = await new RealNetwork({ logger: silentLogger }).listen({ host: "127.0.0.1", port: 0 }, () => ({
+    opened: opened.resolve,
+    buffer: () => Buffer.alloc(100),
+    received() {},
+    drained: () => events.push("drained"),
+    closed(error) {
+      events.push("closed");
+      closed.resolve(error);
+    },
+  }));
+  const peer = net.connect({ port: listener.port, host: "127.0.0.1", allowHalfOpen: true });
+  const connection = await opened.promise;
+  await listener.close();
+  assert.equal(connection.sendsRanges, true);
+  const write = (...parts: WritePart[]): void =>
+    connection.write(parts, (error) => {
+      events.push(error === undefined ? "sent" : "failed");
+      for (const part of parts) if (!Buffer.isBuffer(part)) part.release();
+    });
+  const readAll = (): Promise<Buffer> => buffer(peer).finally(() => peer.destroy());
+  return { connection, peer, events, write, readAll, closed: closed.promise };
+}
+
+async function until(condition: () => boolean): Promise<void> {
+  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
+}
+
+test("random writes of buffers and ranges arrive whole and in order, and are counted", async (context) => {
+  const { range } = fileOf(context);
+  const length = fc.oneof(fc.integer({ min: 1, max: 9000 }), fc.integer({ min: 1, max: 3 * megabyte }));
+  const part = fc.record({ isRange: fc.boolean(), position: fc.nat(20 * megabyte), length });
+  const property = fc.asyncProperty(fc.array(fc.array(part, { maxLength: 4 }), { maxLength: 5 }), async (writes) => {
+    const { connection, events, write, readAll, closed } = await connected();
+    const bytesOf = ({ position, length }: { position: number; length: number }) =>
+      content.subarray(position, position + length);
+    for (const parts of writes)
+      write(...parts.map((each) => (each.isRange ? range(each.position, each.length) : bytesOf(each))));
+    const expected = Buffer.concat(writes.flat().map(bytesOf));
+    const reading = readAll();
+    await until(() => events.filter((event) => event === "sent").length === writes.length);
+    assert.deepEqual([connection.sentBytes, connection.queuedBytes], [expected.length, 0]);
+    connection.end();
+    assert((await reading).equals(expected));
+    assert.equal(await closed, undefined);
+  });
+  await fc.assert(property, { numRuns: 25 });
+});
+
+test("a range waits for a slow reader without being copied, and end() waits for the range", async (context) => {
+  const whole = fileOf(context).range();
+  const { connection, events, write, readAll, closed } = await connected();
+  write(Buffer.from("head"), whole, Buffer.from("tail"));
+  connection.end();
+  await until(() => whole.zeroCopyBytes > 0);
+  assert(connection.queuedBytes > megabyte);
+  assert((await readAll()).equals(Buffer.concat([Buffer.from("head"), content, Buffer.from("tail")])));
+  await closed;
+  assert(whole.zeroCopyBytes > content.length * 0.9, `${whole.zeroCopyBytes} bytes without a copy`);
+  assert.deepEqual(events, ["sent", "drained", "closed"]);
+});
+
+test("a peer that has ended its side still gets the whole range", async (context) => {
+  const { peer, write, readAll, closed } = await connected();
+  write(fileOf(context).range());
+  peer.end();
+  assert((await readAll()).equals(content));
+  await closed;
+});
+
+test("a deleted file is closed while its reader is stalled, and the reader gets all bytes later", async (context) => {
+  const { path, file, range } = fileOf(context);
+  const { connection, write, readAll } = await connected();
+  const [first, second] = [range(), range(5, 100_000)];
+  write(first);
+  write(second);
+  connection.end();
+  await until(() => first.zeroCopyBytes > 0);
+  file.closeNow();
+  fs.rmSync(path);
+  await file.close();
+  const targetOf = (link: string): string => (fs.existsSync(link) ? fs.readlinkSync(link) : "");
+  const open = fs.readdirSync("/proc/self/fd").map((descriptor) => targetOf(`/proc/self/fd/${descriptor}`));
+  assert(!open.some((target) => target.startsWith(path)));
+  assert((await readAll()).equals(Buffer.concat([content, content.subarray(5, 100_005)])));
+});
+
+test("a range that is not in the page cache is read ahead on the thread pool", async (context) => {
+  // The system's temporary directory may be in memory.
+  const { path, file, range } = fileOf(context, "/var/tmp");
+  assert(file.isCached(0, content.length));
+  await new Promise((resolve) => file.sync(resolve));
+  execFileSync("dd", [`if=${path}`, "iflag=nocache", "count=0", "status=none"]);
+  assert(!file.isCached(0, content.length));
+  const reads = context.mock.method(file, "read");
+  const { connection, write, readAll } = await connected();
+  const whole = range();
+  write(whole);
+  connection.end();
+  assert((await readAll()).equals(content));
+  assert(reads.mock.callCount() > 0);
+  assert(whole.zeroCopyBytes > content.length * 0.9);
+});
+
+test("a file that another program has truncated fails its range and closes the connection", async (context) => {
+  const { path, range, failures } = fileOf(context);
+  const { events, write, readAll, closed } = await connected();
+  fs.truncateSync(path, 3 * megabyte);
+  write(range(), Buffer.from("tail"));
+  assert((await readAll()).length <= 3 * megabyte);
+  assert.match(String(await closed), /ENODATA/);
+  assert.deepEqual([failures, events], [["ENODATA"], ["failed", "closed"]]);
+});
+
+for (const closer of ["owner", "peer"] as const) {
+  test(`unsent ranges fail once, before closed, when the ${closer} closes the connection`, async (context) => {
+    const { range, failures } = fileOf(context);
+    const { connection, peer, events, write, closed } = await connected();
+    write(range());
+    write(Buffer.from("later"));
+    await once(peer, "readable");
+    if (closer === "owner") connection.destroy();
+    else peer.resetAndDestroy();
+    await closed;
+    peer.destroy();
+    assert.deepEqual([failures, events, connection.queuedBytes], [[], ["failed", "failed", "closed"], 0]);
+  });
+}
+
+test("loading the system calls prints no warning, and Node without node:ffi has none", () => {
+  const module = JSON.stringify(import.meta.resolve("./system-calls.ts"));
+  const program = `console.log(typeof (await import(${module})).systemCalls())`;
+  const run = (...flags: string[]): string => {
+    const { stdout, stderr } = spawnSync(process.execPath, [...flags, "--input-type=module", "--eval", program]);
+    return `${stdout}${stderr}`;
+  };
+  assert.equal(run(), "object\n");
+  assert.equal(run("--no-experimental-ffi"), "undefined\n");
+  assert.equal(run("--permission", "--allow-fs-read=*"), "undefined\n");
+});

@@ -1,0 +1,75 @@
+/**
+ * The system calls for zero copy, through `node:ffi` (docs/design/network.md#zero-copy). No caller needs `errno`: after
+ * a failure it makes the ordinary call, which reports the cause.
+ */
+
+export interface SystemCalls {
+  /** Returns how many bytes the socket has accepted; 0 if it is full, and after any error. */
+  sendFile(socket: number, file: number, position: number, length: number): number;
+  /** Like `sendFile`, for bytes that should share a packet with what is sent next. */
+  sendAhead(socket: number, bytes: Buffer): number;
+  /** Whether all these bytes are in the page cache; false if that cannot be determined. */
+  isCached(file: number, position: number, length: number): boolean;
+}
+
+/** These have a 64-bit `off_t`, and the constants below. */
+const architectures: readonly string[] = ["x64", "arm64"];
+const MSG_MORE = 0x8000;
+const PROT_READ = 1;
+const MAP_SHARED = 1;
+const MAP_FAILED = 2n ** 64n - 1n;
+
+let loaded: { readonly calls: SystemCalls | undefined } | undefined;
+
+/** Returns undefined on other systems than 64-bit Linux, and if Node has no `node:ffi` or does not permit it. */
+export function systemCalls(): SystemCalls | undefined {
+  loaded ??= { calls: process.platform === "linux" && architectures.includes(process.arch) ? load() : undefined };
+  return loaded.calls;
+}
+
+function load(): SystemCalls | undefined {
+  const { emitWarning } = process;
+  // Node warns that the module is experimental, which the user has not chosen and cannot change.
+  process.emitWarning = () => {};
+  try {
+    const ffi = process.getBuiltinModule("node:ffi");
+    return ffi === undefined ? undefined : bind(ffi);
+  } catch {
+    return undefined;
+  } finally {
+    process.emitWarning = emitWarning;
+  }
+}
+
+function bind(ffi: typeof import("node:ffi")): SystemCalls {
+  const { functions: libc } = ffi.dlopen(null, {
+    getpagesize: { arguments: [], return: "i32" },
+    sendfile: { arguments: ["i32", "i32", "pointer", "u64"], return: "i64" },
+    send: { arguments: ["i32", "pointer", "u64", "i32"], return: "i64" },
+    mmap: { arguments: ["pointer", "u64", "i32", "i32", "i32", "i64"], return: "pointer" },
+    mincore: { arguments: ["pointer", "u64", "pointer"], return: "i32" },
+    munmap: { arguments: ["pointer", "u64"], return: "i32" },
+  });
+  const pageBytes = libc.getpagesize();
+  const offset = new BigInt64Array(1);
+  let residency = new Uint8Array(0);
+  return {
+    sendFile(socket, file, position, length) {
+      offset[0] = BigInt(position);
+      return Math.max(0, Number(libc.sendfile(socket, file, offset, BigInt(length))));
+    },
+    sendAhead: (socket, bytes) => Math.max(0, Number(libc.send(socket, bytes, BigInt(bytes.length), MSG_MORE))),
+    isCached(file, position, length) {
+      const start = position - (position % pageBytes);
+      const pages = Math.ceil((position + length - start) / pageBytes);
+      if (residency.length < pages) residency = new Uint8Array(pages);
+      const size = BigInt(pages * pageBytes);
+      // The mapping is never accessed, so it causes no page faults.
+      const address = libc.mmap(0n, size, PROT_READ, MAP_SHARED, file, BigInt(start));
+      if (address === MAP_FAILED) return false;
+      const result = libc.mincore(address, size, residency);
+      libc.munmap(address, size);
+      return result === 0 && residency.subarray(0, pages).every((page) => (page & 1) === 1);
+    },
+  };
+}

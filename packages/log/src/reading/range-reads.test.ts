@@ -1,0 +1,134 @@
+/** Reads that return a range of a file, compared with reads that return buffers. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { SimulatedFileRange } from "@samsa/env/simulated";
+import { buildControlBatch } from "@samsa/protocol/records";
+import fc from "fast-check";
+import type { LogConfig } from "../log-config.ts";
+import { Throttle } from "../long-work/throttle.ts";
+import type { ReadResult } from "../partition-log-api.ts";
+import { batchOf, smallConfig, TestLog } from "../test-log.ts";
+
+function bytesOf({ range, parts }: ReadResult): Buffer {
+  return range instanceof SimulatedFileRange ? range.take() : Buffer.concat(parts);
+}
+
+function contentOf(result: ReadResult) {
+  const { error, sizeInBytes, cutShort, abortedTransactions } = result;
+  return { error, sizeInBytes, cutShort, abortedTransactions, bytes: bytesOf(result) };
+}
+
+async function opened(config: LogConfig, options: { seed?: number; isSlow?: boolean } = {}): Promise<TestLog> {
+  const t = await TestLog.open({ config, tailCacheBytesMax: 0, ...options });
+  t.log.updateConfig(config);
+  return t;
+}
+
+async function appendBatches(t: TestLog, sizes: readonly number[], letter = "v"): Promise<void> {
+  for (const size of sizes) {
+    const keys = [`${size % 7}`, `${size % 11}`];
+    assert.equal((await t.append(batchOf({ values: [letter.repeat(size), letter], keys }))).error, 0);
+  }
+  t.log.updateHighWatermark(t.log.logEndOffset);
+}
+
+async function appendAborted(t: TestLog, producerId: number): Promise<void> {
+  const producer = { producerId, producerEpoch: 0 };
+  await t.append(batchOf({ values: ["aborted"], keys: ["a"], ...producer, baseSequence: 0, isTransactional: true }));
+  const marker = buildControlBatch({
+    ...producer,
+    timestamp: 1000,
+    isTransactional: true,
+    records: [{ type: "ABORT", message: { coordinatorEpoch: 0 } }],
+  });
+  assert.equal((await t.append(marker, { origin: "coordinator" })).error, 0);
+  t.log.updateHighWatermark(t.log.logEndOffset);
+}
+
+async function compact(t: TestLog): Promise<void> {
+  const range = t.log.cleanableRange(t.world.clock.nowMs());
+  if (range === undefined || range.cleanableBytes === 0) return;
+  await t.flush();
+  const throttle = new Throttle(t.world.clock, { bytesPerSecond: Number.MAX_VALUE });
+  await t.settle(t.log.compact(range, { throttle, offsetMapBytesMax: 24_000, offsetMapLoadFactor: 1 }));
+}
+
+/** A fraction of the log's offsets. */
+const share = fc.integer({ min: 0, max: 100 }).map((percent) => percent / 100);
+const read = fc.record({
+  from: share,
+  upTo: fc.option(share),
+  bytesMax: fc.integer({ min: 1, max: 12_000 }),
+  minOneBatch: fc.boolean(),
+  includeAborted: fc.boolean(),
+});
+const step = fc.record({
+  sizes: fc.array(fc.integer({ min: 0, max: 1500 }), { minLength: 3, maxLength: 20 }),
+  reads: fc.array(read, { minLength: 3, maxLength: 8 }),
+  change: fc.constantFrom("abort", "abort", "truncate", "delete", "compact"),
+  at: share,
+});
+
+test("ranges have the bytes of buffers, and keep them while segments roll, are truncated, compacted and deleted", async () => {
+  let ranges = 0;
+  const setup = fc.record({ seed: fc.nat(), isSlow: fc.boolean(), interval: fc.constantFrom(0, 256, 4096, 1 << 20) });
+  const property = fc.asyncProperty(setup, fc.array(step, { maxLength: 6 }), async ({ interval, ...world }, steps) => {
+    const config = { ...smallConfig, segmentBytes: 10_000, indexIntervalBytes: interval, cleanupCompact: true };
+    const t = await opened(config, world);
+    const offsetAt = (at: number) =>
+      t.log.logStartOffset + Math.floor(at * (t.log.logEndOffset - t.log.logStartOffset));
+    const held: [result: ReadResult, bytes: Buffer][] = [];
+    for (const [index, { sizes, reads, change, at }] of steps.entries()) {
+      await appendBatches(t, sizes, String(index));
+      for (const { from, upTo, ...limits } of reads) {
+        const request = { ...limits, offset: offsetAt(from), upTo: offsetAt(upTo ?? 1) };
+        const result = await t.read({ ...request, rangeBytesMin: 200 });
+        const copied = await t.read(request);
+        assert.deepEqual(contentOf(result), contentOf(copied));
+        copied.release();
+        held.push([result, bytesOf(result)]);
+        if (result.range !== undefined) ranges++;
+      }
+      if (change === "abort") await appendAborted(t, index + 1);
+      else if (change === "truncate") await t.settle(t.log.truncateTo(offsetAt(at)));
+      else if (change === "delete") await t.settle(t.log.incrementLogStartOffset(offsetAt(at)));
+      else await compact(t);
+    }
+    for (const [result, bytes] of held) {
+      assert.deepEqual(bytesOf(result), bytes);
+      result.release();
+    }
+    const values = await t.values();
+    await t.restart({ config });
+    assert.deepEqual(await t.values(Number.parseInt(values[0] ?? `${t.log.logEndOffset}`, 10)), values);
+  });
+  await fc.assert(property, { numRuns: 80 });
+  assert(ranges > 100, `only ${ranges} ranges`);
+});
+
+test("small reads, and reads that end above the high watermark, return buffers", async () => {
+  const t = await opened(smallConfig);
+  await appendBatches(t, [500, 500, 500, 500]);
+  await t.append(batchOf({ values: ["not replicated"] }));
+  const isRange = async (request: { upTo?: number; bytesMax?: number }) =>
+    (await t.read({ offset: 0, rangeBytesMin: 1000, ...request })).range !== undefined;
+  assert.equal(await isRange({ upTo: 8 }), true);
+  assert.equal(await isRange({ upTo: 2 }), false);
+  assert.equal(await isRange({ upTo: 8, bytesMax: 900 }), false);
+  assert.equal(await isRange({ upTo: 9 }), false);
+});
+
+test("a power failure while sent batches are truncated leaves at least the batches before them", async () => {
+  for (let seed = 0; seed < 60; seed++) {
+    const t = await opened(smallConfig, { seed });
+    await appendBatches(t, [500, 500, 500, 500]);
+    await t.flush();
+    const before = await t.values();
+    assert.notEqual((await t.read({ offset: 0, rangeBytesMin: 1 })).range, undefined);
+    void t.log.truncateTo(4);
+    for (let event = 0; event < seed / 2; event++) await t.simulation.step();
+    await t.crash();
+    assert.deepEqual(await t.values(), t.log.logEndOffset === 4 ? before.slice(0, 4) : before);
+    assert(!(await t.files()).some((name) => name.endsWith(".cleaned")));
+  }
+});
