@@ -4,6 +4,7 @@ produce BOOTSTRAP TOPIC TOTAL_BYTES RECORD_BYTES [SETTING=VALUE...]
 single  BOOTSTRAP TOPIC COUNT                       one 100-byte record per request
 keyless BOOTSTRAP TOPIC RECORDS RECORD_BYTES        settings and partitioner are librdkafka's own
 consume BOOTSTRAP TOPIC TOTAL_RECORDS [SETTING=VALUE...]
+consume_partitions BOOTSTRAP TOPIC PARTITIONS TOTAL_RECORDS
 latency BOOTSTRAP TOPIC RATE SECONDS                produce -> consume, in one process by one clock
 tail    BOOTSTRAP TOPIC CONSUMERS MB_PER_SECOND SECONDS   a paced producer, each consumer reads everything at the tail
 paced   BOOTSTRAP TOPIC KEYS MB_PER_SECOND SECONDS  a paced producer of 1 KB records; KEYS > 0: over so many keys
@@ -122,6 +123,17 @@ def assigned(bootstrap, topic, offset, **extra):
 
 def consume(bootstrap, topic, total, *extra):
     consumer = assigned(bootstrap, topic, 0, **{"fetch.message.max.bytes": 10_000_000, "queued.max.messages.kbytes": 65536, **settings(extra)})
+    read_all(consumer, total)
+
+
+def consume_partitions(bootstrap, topic, partitions, total):
+    """librdkafka's default sizes. By default it also pauses for a second whenever its queue is full."""
+    consumer = assigned(bootstrap, topic, 0, **{"fetch.queue.backoff.ms": 10})
+    consumer.assign([TopicPartition(topic, partition, 0) for partition in range(int(partitions))])
+    read_all(consumer, total)
+
+
+def read_all(consumer, total):
     seen = size = 0
     started = time.monotonic()
     while seen < int(total):
@@ -336,5 +348,5 @@ def percentiles(delays):
     return {"p50Ms": at(0.5), "p99Ms": at(0.99), "p999Ms": at(0.999)}
 
 
-verbs = {"produce": produce, "keyless": keyless, "single": single, "consume": consume, "latency": latency, "tail": tail, "paced": paced, "readers": readers, "many": many}
+verbs = {"produce": produce, "keyless": keyless, "single": single, "consume": consume, "consume_partitions": consume_partitions, "latency": latency, "tail": tail, "paced": paced, "readers": readers, "many": many}
 verbs[sys.argv[1]](*sys.argv[2:])

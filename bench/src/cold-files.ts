@@ -7,6 +7,7 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { paths } from "@samsa/interop-tests/install";
+import { run } from "@samsa/interop-tests/processes";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
 
 const root = join(import.meta.dirname, "..", "..");
@@ -14,18 +15,22 @@ const root = join(import.meta.dirname, "..", "..");
 const readBytesMin = 10_000_000;
 
 /** Removes the broker's program from the page cache; returns the Node for Samsa, which is copied to `directory`. */
-export function makeProgramCold(kind: BrokerKind, directory: string): string {
+export async function makeProgramCold(kind: BrokerKind, directory: string): Promise<string> {
   const node = join(directory, "node");
   if (kind === "samsa") {
     copyFileSync(process.execPath, node);
     const natives = filesBelow(join(root, "node_modules")).filter((path) => path.endsWith(".node"));
-    drop([node, ...filesBelow(join(root, "dist")), ...natives]);
+    await drop([node, ...filesBelow(join(root, "dist")), ...natives]);
   } else {
     const java = execFileSync("sh", ["-c", "command -v java"]).toString().trim();
     const home = dirname(dirname(realpathSync(java)));
-    drop([...filesBelow(home), ...filesBelow(paths.kafkaLibs)]);
+    await drop([...filesBelow(home), ...filesBelow(paths.kafkaLibs)]);
   }
   return node;
+}
+
+export function evictDirectory(directory: string): Promise<void> {
+  return drop(filesBelow(directory));
 }
 
 function filesBelow(directory: string): string[] {
@@ -35,10 +40,10 @@ function filesBelow(directory: string): string[] {
 }
 
 /** Dirty pages cannot be dropped, so everything is written first. */
-function drop(files: readonly string[]): void {
-  execFileSync("sync");
+async function drop(files: readonly string[]): Promise<void> {
+  await run("sync", []);
   for (const path of files) {
-    if (statSync(path).size > 0) execFileSync("dd", [`if=${path}`, "iflag=nocache", "count=0", "status=none"]);
+    if (statSync(path).size > 0) await run("dd", [`if=${path}`, "iflag=nocache", "count=0", "status=none"]);
   }
 }
 

@@ -218,22 +218,28 @@ export interface SessionPlace {
 const sessionless: SessionPlace = { sessionId: 0, sessionEpoch: -1 };
 
 /** Reads partition 0 from `offset` on, and waits up to half a minute for records. */
-export function fetchFrame(topic: string, offset: number, session: SessionPlace = sessionless): Buffer {
-  const message = fetchOf(topic, [[0, offset]], { ...session, maxWaitMs: 30_000 });
+export function fetchFrame(
+  topic: string,
+  offset: number,
+  session: SessionPlace = sessionless,
+  partitionMaxBytes?: number,
+): Buffer {
+  const message = fetchOf(topic, [[0, offset]], { ...session, maxWaitMs: 30_000 }, partitionMaxBytes);
   return Buffer.concat(encodeRequestFrame(fetchRequest, fetchVersion, 1, "bench", message));
 }
 
-/** A request for at most 1 MB of each partition, by its offset. */
+/** A request for each partition, by its offset. */
 export function fetchOf(
   topic: string,
   offsets: Iterable<readonly [partition: number, fetchOffset: number]>,
   options: SessionPlace & { readonly maxWaitMs: number },
+  partitionMaxBytes = 1_000_000,
 ) {
   const partitions = Array.from(offsets, ([partition, fetchOffset]) => ({
     partition,
     fetchOffset,
     currentLeaderEpoch: -1,
-    partitionMaxBytes: 1_000_000,
+    partitionMaxBytes,
   }));
   const topics = partitions.length === 0 ? [] : [{ topic, partitions }];
   return { minBytes: 1, maxBytes: 50_000_000, topics, ...options };

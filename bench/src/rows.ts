@@ -48,6 +48,15 @@ export const rows = {
   start: { work: "start to first acknowledged produce, empty directory", unit: "s", own: { needed: 0.5, aim: 0.25 } },
   startCold: { work: "the same, read from the disk", unit: "s", own: { needed: 0.5, aim: 0.25 } },
   rssIdle: { work: "RSS idle", unit: "MB", own: { needed: 120, aim: 80 } },
+  ...preparedRows("Small", "16 KB"),
+  ...preparedRows("Large", "500 KB"),
+  produceSixCpu: {
+    work: "librdkafka writes 1 KB records to six partitions",
+    unit: cpuPerGb,
+    ratio: { needed: 0.7, aim: 0.4 },
+  },
+  fetchSixCpu: { work: "librdkafka reads them", unit: cpuPerGb, ratio: { needed: 1, aim: 0.5 } },
+  coldReaderP99: { work: "produce → consume at 1,000/s beside a reader of cold data: p99", unit: "ms" },
   produceCpu: {
     work: "produce 1 KB records, large batches, acks=all",
     unit: cpuPerGb,
@@ -61,7 +70,7 @@ export const rows = {
   gzip: { work: "produce gzip, per uncompressed GB", unit: cpuPerGb, ratio: { needed: 1, aim: 0.9 } },
   javaRate: { work: "Kafka's ProducerPerformance, 16 KB batches: throughput", unit: "MB/s", higherIsBetter: true },
   javaCpu: { work: "the same: broker CPU", unit: cpuPerGb },
-  fetch: { work: "fetch out of the page cache", unit: cpuPerGb, ratio: { needed: 1.3, aim: 1 } },
+  fetch: { work: "fetch out of the page cache", unit: cpuPerGb, ratio: { needed: 1, aim: 0.5 } },
   tail1: {
     work: "produce and fetch at the tail, 1 consumer, per GB delivered",
     unit: cpuPerGb,
@@ -185,6 +194,22 @@ function coordinatorRows(name: string, work: string): Record<string, Row> {
   return {
     [`${name}Rate`]: { work, unit: "1/s", higherIsBetter: true, ratio: { needed: 1, aim: 1.5 } },
     [`${name}Cpu`]: { work: "the same: CPU for each", unit: "CPU-µs", ratio: { needed: 1, aim: 0.5 } },
+  };
+}
+
+function preparedRows(size: string, batch: string): Record<string, Row> {
+  return {
+    [`produce${size}Rate`]: {
+      work: `produce 100-byte records, prepared batches of ${batch}`,
+      unit: "million records/s",
+      higherIsBetter: true,
+    },
+    [`produce${size}Cpu`]: { work: "the same: broker CPU", unit: cpuPerGb, ratio: { needed: 0.6, aim: 0.25 } },
+    [`fetch${size}Cpu`]: {
+      work: `fetch 1 MiB at a time, batches of ${batch}`,
+      unit: cpuPerGb,
+      ratio: { needed: 0.7, aim: 0.5 },
+    },
   };
 }
 

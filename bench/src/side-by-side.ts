@@ -20,6 +20,7 @@ import { PageCacheBallast } from "./page-cache-ballast.ts";
 import { apacheKafka, bareLoop, markdown } from "./report.ts";
 import { type GroupResults, judgeGroup, readResults, rivalOf, writeResults } from "./results.ts";
 import { takeRounds } from "./rounds.ts";
+import { measureThroughput } from "./throughput.ts";
 import { measureDepth, measureGrowth, measureLatency, measureLoad, measurePartitions, measureTopics } from "./works.ts";
 
 const root = join(import.meta.dirname, "..", "..");
@@ -89,6 +90,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, Measure>>>> = {
     const fewer = await measurePartitions(kind, "a", scale.partitions.a);
     return new Map([...fewer, ...(await measurePartitions(kind, "b", scale.partitions.b))]);
   }),
+  throughput: beside(measureThroughput),
   load: beside(measureLoad),
   latency: beside(measureLatency),
   limits: { samsa: measureLimitsOfSamsa, [bareLoop.key]: measureLimitsOfBareLoop },

@@ -332,7 +332,7 @@ export async function measurePartitions(kind: BrokerKind, size: "a" | "b", count
  */
 async function coldStart(kind: BrokerKind): Promise<number> {
   const setup = await setUpNode({ formatBy: kind });
-  const node = makeProgramCold(kind, setup.directory);
+  const node = await makeProgramCold(kind, setup.directory);
   const startedMs = performance.now();
   const broker = new Broker(kind, setup, { node });
   try {
