@@ -57,7 +57,10 @@ export function layoutOf(
     return { cells, end, filled: cells.filter((cell) => cell !== "").length };
   });
   const widest = Math.max(0, ...rows.map(({ filled }) => filled));
-  const header = rows.find(({ filled }) => (widest > 1 ? filled > 1 : filled > 0));
+  const header = rows.find(
+    // pandas writes no name for its index, so its header for one column has only one name.
+    ({ cells, filled }) => filled > (widest > 1 ? 1 : 0) || (widest === 2 && cells.length === 2 && cells[0] === ""),
+  );
   if (header === undefined) return undefined;
   if (hasHeader) return { delimiter, columns: columnNames(header.cells), start: offset + header.end };
   return { delimiter, columns: columnNames(header.cells.map(() => "")), start: offset };

@@ -18,6 +18,8 @@ export interface ReadingOptions {
   readonly encoding: string;
   readonly delimiter: string;
   readonly hasHeader: boolean;
+  /** A last line without a line break is never a record, as in Kafka's FileStreamSource. */
+  readonly waitsForLineEnd: boolean;
   /** Records read at once. */
   readonly recordsMax: number;
 }
@@ -100,7 +102,7 @@ export class FileReading {
   async *#read(file: FollowedFile, size: number): AsyncGenerator<SourceBatch, void, undefined> {
     const { signal, clock } = this.#context;
     const { hasHeader, recordsMax } = this.#options;
-    const isStill = clock.monotonicMs() - this.#unchangedSinceMs >= unfinishedMs;
+    const isStill = !this.#options.waitsForLineEnd && clock.monotonicMs() - this.#unchangedSinceMs >= unfinishedMs;
     const head = this.#format === "csv" ? await file.text(0) : undefined;
     const layout =
       head && layoutOf(head.text, { isWhole: isStill && head.isAtEnd, delimiter: this.#delimiter, hasHeader });

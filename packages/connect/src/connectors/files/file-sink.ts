@@ -8,7 +8,7 @@ import { textOf } from "../../converters/simple-converters.ts";
 import { layoutOf } from "./csv-layout.ts";
 import { delimiterIn, type FileFormat, fileFormats, formatOf, wrongDelimiter } from "./file-formats.ts";
 import { FollowedFile } from "./followed-file.ts";
-import { safeCell } from "./safe-cell.ts";
+import { originalCell, safeCell } from "./safe-cell.ts";
 
 export const fileSink: SinkConnector = fileSinkFor("auto");
 /** Kafka's FileStreamSink, which knows only lines. */
@@ -105,7 +105,7 @@ async function openCsv(
   const layout = layoutOf(head, { isWhole: true, delimiter, hasHeader: true });
   const file = new AppendedFile(await files.open(path, "write"));
   const used = layout?.delimiter ?? delimiter ?? ",";
-  let columns = layout?.columns ?? wanted;
+  let columns = layout?.columns.map(originalCell) ?? wanted;
   let isHeaderWritten = layout !== undefined;
   return {
     write(records) {

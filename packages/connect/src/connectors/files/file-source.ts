@@ -77,10 +77,16 @@ function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
     },
     tasks: ({ config }, tasksMax) => (isPattern(config.file) ? partsOf(tasksMax) : [{}]),
     async *read({ config, task, offsetOf, signal, sleep, report, allowedPath, ...context }) {
-      const options = { ...config, hasHeader: config.header, recordsMax: config["batch.size"] };
+      const waitsForLineEnd = usualFormat === "lines" && config.format.toLowerCase() === "lines";
+      const options = { ...config, waitsForLineEnd, hasHeader: config.header, recordsMax: config["batch.size"] };
       const readings = new Map<string, FileReading>();
       while (!signal.aborted) {
         const found = await filesOf(config.file, allowedPath, context.files);
+        const problem =
+          found.length > 0
+            ? null
+            : `No file matches ${config.file} yet, which is ${await allowedPath(config.file)} on the worker.`;
+        report({ problem });
         const own = found.filter(({ filename }) => isOwn(filename, task));
         for (const filename of readings.keys())
           if (!own.some((each) => each.filename === filename)) readings.delete(filename);

@@ -9,7 +9,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { readSettings } from "../../configuration/read-settings.ts";
 import type { OpenSink, SinkRecord, SourceContext, SourceOffset, TaskSettings } from "../../connector/index.ts";
 import { fileSink } from "./file-sink.ts";
-import { fileSource } from "./file-source.ts";
+import { fileSource, fileStreamSource } from "./file-source.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "samsa-files-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -39,6 +39,7 @@ interface Read {
   readonly values: unknown[];
   readonly keys: unknown[];
   readonly refused: string[];
+  readonly problems: string[];
   readonly offset: SourceOffset | undefined;
 }
 
@@ -47,13 +48,14 @@ async function read(
   texts: Readonly<Record<string, string>>,
   offset?: SourceOffset,
   task: TaskSettings = {},
+  connector = fileSource,
 ): Promise<Read> {
   const stopping = new AbortController();
-  const found: Read = { values: [], keys: [], refused: [], offset };
+  const found: Read = { values: [], keys: [], refused: [], problems: [], offset };
   let pauses = 0;
   let nowMs = 0;
   const context = {
-    ...contextOf(fileSource.config, texts),
+    ...contextOf(connector.config, texts),
     // Each look at the clock is some seconds after the last one, so that an unfinished last line counts.
     clock: { ...world.clock, monotonicMs: () => (nowMs += 10_000) },
     signal: stopping.signal,
@@ -61,14 +63,14 @@ async function read(
     offset,
     offsetOf: () => offset,
     onCommitted: () => {},
-    report: () => {},
+    report: ({ problem }) => void (problem && found.problems.push(problem)),
     async sleep() {
       if (++pauses > 2) stopping.abort();
     },
   } satisfies SourceContext<typeof fileSource.config>;
   assert.ok(fileSource.type === "source");
   let last = offset;
-  for await (const batch of fileSource.read(context)) {
+  for await (const batch of connector.read(context)) {
     last = batch.offset;
     for (const { key, value, refused } of batch.records) {
       if (refused !== undefined) found.refused.push(refused);
@@ -190,4 +192,27 @@ test("several files are shared out among tasks, and one that cannot be read leav
   assert(reads.filter(({ values }) => values.length > 0).length > 1, "several tasks have files");
   assert.match(reads.flatMap(({ refused }) => refused).join(), /^[^,]*part-old\.csv is not in utf-8.*$/);
   assert.equal((await fileSource.tasks?.({ config: { ...config, file: "one.csv" } } as never, 3))?.length, 1);
+});
+
+test("FileStreamSource waits for the end of a line", async () => {
+  save("buffered.log", "first\nprice=12");
+  assert.deepEqual((await read({ file: "buffered.log" }, undefined, {}, fileStreamSource)).values, ["first"]);
+});
+
+test("a pattern that matches no file is reported", async () => {
+  assert.match((await read({ file: "missing/*.csv" })).problems.join(), /No file matches .*missing/);
+});
+
+test("the header of pandas' CSV file with one column is its first row", async () => {
+  save("pandas.csv", ",price\n0,12.3\n");
+  assert.deepEqual((await read({ file: "pandas.csv" })).values, [{ column_1: "0", price: "12.3" }]);
+});
+
+test("a CSV sink continues a file whose header it has escaped", async () => {
+  for (const time of [1, 2]) {
+    const sink = await openSink({ file: "escaped.csv" });
+    await sink.write([recordOf({ "@timestamp": time })]);
+    await sink.close?.();
+  }
+  assert.equal(readFileSync(join(folder, "escaped.csv"), "utf8"), "'@timestamp\n1\n2\n");
 });
