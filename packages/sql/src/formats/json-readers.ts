@@ -13,9 +13,9 @@ export type JsonReader = (json: unknown) => SqlValue;
 /** Never called with null. */
 type Reader = (json: NonNullable<unknown>) => SqlValue;
 
-/** `place` names the value in errors. */
-export function valueReader(type: SqlType, place: string): JsonReader {
-  const read = readerOf(type, place);
+/** `place` names the value in errors. Only in an inserted row may a text stand for a BOOLEAN. */
+export function valueReader(type: SqlType, place: string, isInserted = false): JsonReader {
+  const read = readerOf(type, place, isInserted);
   return (json) => (json === null || json === undefined ? null : read(json));
 }
 
@@ -32,8 +32,11 @@ const spellingsMax = 1_000;
 export function fieldsReader(
   fields: readonly StructField[],
   place: string,
+  isInserted = false,
 ): (json: unknown, row: SqlValue[], from: number) => void {
-  const readers = fields.map(({ name, type }) => valueReader(type, `${place === "" ? "" : `${place}->`}\`${name}\``));
+  const readers = fields.map(({ name, type }) =>
+    valueReader(type, `${place === "" ? "" : `${place}->`}\`${name}\``, isInserted),
+  );
   const indexes = Map.groupBy(fields.keys(), (index) => fields[index]?.name.toUpperCase());
   const spellings = new Map<string, readonly number[]>();
   const indexesOf = (name: string): readonly number[] => {
@@ -55,7 +58,7 @@ export function fieldsReader(
   };
 }
 
-function readerOf(type: SqlType, place: string): Reader {
+function readerOf(type: SqlType, place: string, isInserted: boolean): Reader {
   switch (type.kind) {
     case "INT": {
       const readOther = otherReader(type, place);
@@ -91,21 +94,25 @@ function readerOf(type: SqlType, place: string): Reader {
     }
     case "BOOLEAN": {
       const readOther = otherReader(type, place);
-      return (json) => (typeof json === "boolean" ? json : readOther(json));
+      return (json) => {
+        if (typeof json === "boolean") return json;
+        if (!isInserted) throw wrong(place, type, json);
+        return readOther(json);
+      };
     }
     case "VARCHAR":
       return (json) => (typeof json === "string" ? json : textOf(json));
     case "BYTES":
       return otherReader(type, place);
     case "ARRAY": {
-      const readItem = valueReader(type.items, `${place}[]`);
+      const readItem = valueReader(type.items, `${place}[]`, isInserted);
       return (json) => {
         if (!Array.isArray(json)) throw wrong(place, type, json);
         return json.map(readItem);
       };
     }
     case "MAP": {
-      const readValue = valueReader(type.values, `${place}[]`);
+      const readValue = valueReader(type.values, `${place}[]`, isInserted);
       return (json) => {
         if (!isObject(json)) throw wrong(place, type, json);
         const map = new Map<SqlValue, SqlValue>();
@@ -114,7 +121,7 @@ function readerOf(type: SqlType, place: string): Reader {
       };
     }
     case "STRUCT": {
-      const readFields = fieldsReader(type.fields, place);
+      const readFields = fieldsReader(type.fields, place, isInserted);
       return (json) => {
         const values: SqlValue[] = [];
         readFields(json, values, 0);

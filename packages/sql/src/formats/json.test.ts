@@ -32,7 +32,7 @@ test("JSON is read into the types of the columns", () => {
     ["d DECIMAL(4, 2)", '{"d":1.1}', [110n]],
     ["d DECIMAL(4, 2)", '{"d":"1.10"}', [110n]],
     ["d DECIMAL(30, 20)", '{"d":1234567890.12345678901234567890}', [123456789012345678901234567890n]],
-    ["b BOOLEAN", '{"b":"TRUE"}', [true]],
+    ["b BOOLEAN", '{"b":true}', [true]],
     [
       "a STRING, b STRING, c STRING",
       '{"a":1.10,"b":true,"c":{"x": [9007199254740993]}}',
@@ -69,6 +69,7 @@ test("a single column may stand alone", () => {
 test("what has the wrong type is an error with column and type", () => {
   const cases: [columns: string, json: string, message: string][] = [
     ["id INT", '{"id":"x"}', '`ID` is INTEGER, but the JSON has "x".'],
+    ["b BOOLEAN", '{"b":"true"}', '`B` is BOOLEAN, but the JSON has "true".'],
     ["id INT", '{"id":2147483648}', "`ID` is INTEGER, but the JSON has 2147483648."],
     ["id BIGINT", '{"id":9223372036854775808}', "`ID` is BIGINT, but the JSON has 9223372036854775808."],
     ["d DECIMAL(4, 2)", '{"d":123.4}', "`D` is DECIMAL(4, 2), but the JSON has 123.4."],

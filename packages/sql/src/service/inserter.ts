@@ -37,7 +37,7 @@ export function inserterOf(
 function rowReader({ name, columns }: Source): (row: Readonly<Record<string, unknown>>) => Map<string, SqlValue> {
   const own = [timeColumn, ...columns.filter(({ role }) => role === "key" || role === "value")];
   const readers = new Map(
-    own.map((column): [string, JsonReader] => [column.name, valueReader(column.type, column.name)]),
+    own.map((column): [string, JsonReader] => [column.name, valueReader(column.type, column.name, true)]),
   );
   return (row) => {
     const values = new Map<string, SqlValue>();

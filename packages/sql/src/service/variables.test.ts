@@ -12,3 +12,10 @@ test("a text that its variables would make too long is refused before it is made
   assert.equal(withVariables(text, variables).length, textLengthMax / 4 + variable.length);
   assert.throws(() => withVariables(variable.repeat(1_000_000), variables), SqlError);
 });
+
+test("two dollar signs escape a variable, whether it is defined or not", () => {
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: that is how variables are written
+  const [text, replaced, plain] = ["$${topic} ${topic} $$ $${b}", "${topic} w $$ ${b}", "${topic} ${topic} $$ ${b}"];
+  assert.equal(withVariables(text, new Map([["TOPIC", "w"]])), replaced);
+  assert.equal(withVariables(text, new Map()), plain);
+});

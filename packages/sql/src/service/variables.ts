@@ -1,13 +1,12 @@
-/** Replaces `${name}` by the value of the variable. Undefined variables stay as they are. */
+/** Replaces `${name}` by the value of the variable. Undefined variables stay as they are. `$${name}` is the text `${name}`. */
 import { textLengthMax } from "../parser/limits.ts";
 import { SqlError } from "../parser/sql-error.ts";
 
 /** Throws an SqlError if the text would become too long. */
 export function withVariables(text: string, variables: ReadonlyMap<string, string>): string {
-  if (variables.size === 0) return text;
   let { length } = text;
-  return text.replaceAll(/\$\{([^}\s]+)\}/g, (written, name: string, offset: number) => {
-    const value = variables.get(name.toUpperCase()) ?? written;
+  return text.replaceAll(/\$\$\{|\$\{([^}\s]+)\}/g, (written, name: string | undefined, offset: number) => {
+    const value = name === undefined ? written.slice(1) : (variables.get(name.toUpperCase()) ?? written);
     length += value.length - written.length;
     if (length > textLengthMax)
       throw new SqlError(
