@@ -163,6 +163,14 @@ export class Producer<Key, Value> {
   }
 
   /**
+   * Lets any number of records wait for memory, for callers that limit them by themselves.
+   * @internal
+   */
+  liftWaitingLimit(): void {
+    this.#accumulator.limitsWaiting = false;
+  }
+
+  /**
    * Resolves when every record that was sent before is acknowledged or has failed. Rejects if one has failed and nobody
    * has awaited its promise.
    */

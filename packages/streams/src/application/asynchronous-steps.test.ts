@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { int64, text } from "@samsa/client";
+import { silentLogger } from "@samsa/env";
 import { startApplicationBed } from "../../tools/application-bed.ts";
 import { type Application, Builder, run } from "../index.ts";
 
@@ -50,3 +51,52 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
       );
   });
 }
+
+for (const guarantee of ["at-least-once", "exactly-once"] as const) {
+  test(`a record is committed only after its asynchronous forEach has ended (${guarantee})`, async () => {
+    const name = `each-${guarantee}`;
+    await makeTopics({ [name]: 1 });
+    await kafka.producer().send(name, [{ value: "a" }, { value: "b" }, { value: "c" }]);
+    const seen: string[] = [];
+    const start = (failing: string | undefined): Promise<Application> => {
+      const builder = new Builder({ key: text, value: text });
+      builder.stream<string, string>(name).forEach(async (value) => {
+        await setImmediate();
+        seen.push(value);
+        if (value === failing) throw new Error("the service is down");
+      });
+      return run(builder, {
+        brokers: node.bootstrapServers,
+        applicationId: name,
+        stateDirectory: directory,
+        guarantee,
+        logger: silentLogger,
+      });
+    };
+    // The failure may come before the start has ended.
+    const first = await start("b").catch(() => undefined);
+    while (!seen.includes("b")) await setImmediate();
+    await first?.close().catch(() => {});
+    assert.deepEqual(seen.splice(0), ["a", "b"]);
+    await using _second = await start(undefined);
+    while (!seen.includes("c")) await setImmediate();
+    assert.deepEqual(seen.slice(-2), ["b", "c"]);
+  });
+}
+
+test("a header that a processor adds to one record is not on the next", async () => {
+  await makeTopics({ marked: 1 });
+  await kafka.producer().send("marked", [{ value: "a" }, { value: "b" }]);
+  const counts: number[] = [];
+  const builder = new Builder({ key: text, value: text });
+  builder.stream("marked").process(() => ({
+    process: ({ headers }) => counts.push((headers as unknown[]).push({ key: "seen", value: "yes" })),
+  }));
+  await using _application = await run(builder, {
+    brokers: node.bootstrapServers,
+    applicationId: "marked",
+    stateDirectory: directory,
+  });
+  while (counts.length < 2) await setImmediate();
+  assert.deepEqual(counts, [1, 1]);
+});

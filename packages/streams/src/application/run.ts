@@ -7,6 +7,7 @@ import { functions } from "../generated/calls.ts";
 import { checkCoPartitioning } from "../graph/co-partitioning.ts";
 import { missingTopics } from "../graph/missing-topics.ts";
 import { checkMovedStores } from "../graph/moved-stores.ts";
+import { subTopologiesOf } from "../graph/sub-topologies.ts";
 import type { Topology } from "../graph/topology.ts";
 import { adoptGraph } from "../group/changed-graph.ts";
 import { groupGraph } from "../group/group-graph.ts";
@@ -48,7 +49,10 @@ export async function runOn(builder: Builder, options: RunOptions, kept?: StateS
     await adoptGraph(kafka, applicationId, graph, { logger, deadline, movedStores: settings.movedStores });
     const hasDirectory = kept === undefined && hasDiskStores(topology);
     const processId = hasDirectory ? await processIdIn(directory, world) : newProcessId(world.random);
-    const storage = hasDirectory ? await diskStorage({ ...world, logger, directory }) : (kept ?? memoryStorage());
+    const storesWithoutChangelog = (task: string): string[] => storesWithoutChangelogOf(topology, task);
+    const storage = hasDirectory
+      ? await diskStorage({ ...world, logger, directory, storesWithoutChangelog })
+      : (kept ?? memoryStorage());
     const application = new Application({ kafka, logger, topology, graph, settings, storage, processId });
     try {
       await application.start();
@@ -94,4 +98,12 @@ async function checkTopics(
       throw new KafkaError("UNKNOWN_TOPIC_OR_PARTITION", `the application reads ${are} missing: ${missing.join(", ")}`);
     await deadline.sleep(lookAgainMs);
   }
+}
+
+/** The name of a task begins with the number of its sub-topology. */
+function storesWithoutChangelogOf({ steps, stores }: Topology, task: string): string[] {
+  const own = subTopologiesOf(steps)[Number.parseInt(task, 10)] ?? [];
+  return own
+    .flatMap((step) => (step.kind === "processor" ? step.stores : []))
+    .filter((name) => stores.get(name)?.changelog === false);
 }

@@ -15,14 +15,13 @@ type IsPromise<Result> = [0] extends [1 & Result]
 export type Synchronous<Result> =
   IsPromise<Result> extends true ? "promises are not awaited here: use mapAsync" : Result;
 
-/** For functions whose results are ignored, unless they are promises. */
-// biome-ignore lint/suspicious/noConfusingVoidType: most of them have none
-export type Ignored = void | null | string | number | bigint | boolean | symbol | (object & { readonly then?: never });
+export function isPromise(result: unknown): result is PromiseLike<unknown> {
+  return typeof result === "object" && result !== null && "then" in result && typeof result.then === "function";
+}
 
 /** Returns the result unchanged. Throws KafkaError BAD_VALUE if it is a promise. */
 export function synchronous<Result>(result: Result): Result {
-  if (typeof result !== "object" || result === null || !("then" in result) || typeof result.then !== "function")
-    return result;
+  if (!isPromise(result)) return result;
   // The promise's own error no longer matters.
   if (result instanceof Promise) result.catch(() => {});
   throw refusal("a promise");

@@ -32,8 +32,6 @@ const steps: Record<string, Steps> = {
   "flatMap, asynchronous generator": (stream) => stream.flatMap(laterItems),
   rekey: (stream) => stream.rekey(later),
   groupBy: (stream) => stream.groupBy(later).count(),
-  peek: (stream) => stream.peek(later),
-  forEach: (stream) => stream.forEach(later),
   split: (stream) => stream.split({ one: later }),
   "to, topic": (stream) => stream.to(later),
   "to, partitioner": (stream) => stream.to("out", { partitioner: later }),
@@ -45,11 +43,6 @@ const steps: Record<string, Steps> = {
   "join with a global table, on": (stream, _table, builder) =>
     stream.join(builder.globalTable<string, string>("global"), concat, { on: later }),
   "process, create": (stream) => stream.process(later),
-  "process, init": (stream) => stream.process(() => ({ init: later, process() {} })),
-  process: (stream) => stream.process(() => ({ process: later })),
-  processValues: (stream) => stream.processValues(() => ({ process: later })),
-  "process, timer": (stream) =>
-    stream.process(() => ({ init: ({ every }) => void every(1, "stream-time", later), process() {} })),
   "process, store": (stream, _table, builder) => {
     const kept = builder.store("kept", keyValueStore({ key: text, value: laterType }));
     const process = ({ key }: { readonly key: string }, context: { store(of: typeof kept): unknown }): void =>
@@ -105,7 +98,7 @@ test("a decider that is asynchronous refuses no command, but is an error", () =>
   }
 });
 
-test("what a processor passes on later is refused: another record is in hand then", () => {
+test("a result without a key is refused after its record is done", () => {
   const builder = new Builder(texts);
   const late: (() => void)[] = [];
   const stream = builder.stream<string, string>("in");
@@ -123,11 +116,7 @@ export function refusedByTypes(stream: Stream<string, string>, table: Table<stri
   // @ts-expect-error: asynchronous
   stream.mapValues(async (value) => value);
   // @ts-expect-error: asynchronous
-  stream.peek(async () => {});
-  // @ts-expect-error: asynchronous
   stream.rekey(async (value) => value);
-  // @ts-expect-error: asynchronous
-  stream.process(() => ({ async process() {} }));
   // @ts-expect-error: asynchronous
   stream.join(table, async (value) => value);
   // @ts-expect-error: asynchronous

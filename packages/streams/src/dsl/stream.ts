@@ -1,16 +1,29 @@
 /** A stream of records, and the steps that process it. */
 
-import { type Synchronous, synchronous, synchronousItems } from "../checks/synchronous.ts";
+import type { Synchronous } from "../checks/synchronous.ts";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { JoinSide } from "../formats/index.ts";
 import type { StepPrefix } from "../graph/names.ts";
 import type { PartitionOf, TopicOf } from "../graph/topology.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
+import { callTimeoutMs } from "../operators/blocking-calls.ts";
+import { flatMap } from "../operators/flat-map.ts";
 import { streamTableJoin } from "../operators/joins/stream-table-join.ts";
 import { type AsyncMapping, mapAsync } from "../operators/map-async.ts";
 import type { CreateOperator } from "../operators/operator.ts";
 import { type Processor, type RecordContext, runProcessor, type ValueContext } from "../operators/process.ts";
-import { branch, filter, flatMap, forEach, mapValues, passOn, peek, print, rekey } from "../operators/stateless.ts";
+import {
+  branch,
+  filter,
+  mapEntries,
+  mapValues,
+  passOn,
+  peek,
+  print,
+  rekey,
+  withEntry,
+  withValue,
+} from "../operators/stateless.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import { GlobalTable, type LookupOptions } from "./global-table.ts";
 import { addStreamJoin, type JoinedStream, type Within } from "./joins/stream-join.ts";
@@ -56,9 +69,6 @@ type JoinOptions<Key, Value, RowKey, Result> =
   | TableJoinOptions<Key, Result>
   | Within<Key, Result>
   | LookupOptions<Key, Value, RowKey, Result>;
-
-/** The default of Kafka's `max.poll.interval.ms`. */
-const callTimeoutMs = 300_000;
 
 /** A stream of records. `builder.stream()` creates it. */
 export class Stream<Key, Value> {
@@ -136,10 +146,7 @@ export class Stream<Key, Value> {
     map: (value: Value, key: Key) => Iterable<Synchronous<Result>>,
     options: Typed<Key, Result> = {},
   ): Stream<Key, Result> {
-    const operator = flatMap((value: Value, key: Key) =>
-      Array.from(synchronousItems(map(value, key)), (result) => [key, result]),
-    );
-    const name = this.#add("KSTREAM-FLATMAPVALUES-", options, operator);
+    const name = this.#add("KSTREAM-FLATMAPVALUES-", options, flatMap(map, withValue));
     return this.#next({ ...this.#step, name, key: options.key ?? this.#step.key, value: options.value });
   }
 
@@ -147,8 +154,7 @@ export class Stream<Key, Value> {
     map: (value: Value, key: Key) => readonly [Synchronous<NewKey>, Synchronous<Result>],
     options: Typed<NewKey, Result> = {},
   ): Stream<NewKey, Result> {
-    const operator = flatMap((value: Value, key: Key) => [synchronous(map(value, key))]);
-    const name = this.#add("KSTREAM-MAP-", options, operator);
+    const name = this.#add("KSTREAM-MAP-", options, mapEntries(map));
     return this.#next({ name, key: options.key, value: options.value, hasNewKey: true });
   }
 
@@ -156,7 +162,7 @@ export class Stream<Key, Value> {
     map: (value: Value, key: Key) => Iterable<readonly [Synchronous<NewKey>, Synchronous<Result>]>,
     options: Typed<NewKey, Result> = {},
   ): Stream<NewKey, Result> {
-    const name = this.#add("KSTREAM-FLATMAP-", options, flatMap(map));
+    const name = this.#add("KSTREAM-FLATMAP-", options, flatMap(map, withEntry));
     return this.#next({ name, key: options.key, value: options.value, hasNewKey: true });
   }
 
@@ -169,15 +175,15 @@ export class Stream<Key, Value> {
     return this.#next({ name, key: options.key, value: options.value ?? this.#step.value, hasNewKey: true });
   }
 
-  /** Calls `look` for each record and passes the record on unchanged. */
-  peek<Seen>(look: (value: Value, key: Key) => Synchronous<Seen>, options: Named = {}): Stream<Key, Value> {
+  /** Calls `look` for each record and passes the record on unchanged. A promise is awaited first. */
+  peek<Seen>(look: (value: Value, key: Key) => Seen, options: Named = {}): Stream<Key, Value> {
     const name = this.#add("KSTREAM-PEEK-", options, peek(look));
     return this.#next({ ...this.#step, name });
   }
 
-  /** Calls `look` for each record. Nothing is passed on. */
-  forEach<Seen>(look: (value: Value, key: Key) => Synchronous<Seen>, options: Named = {}): void {
-    this.#add("KSTREAM-FOREACH-", options, forEach(look));
+  /** Calls `look` for each record. Nothing is passed on. A promise is awaited before the next record. */
+  forEach<Seen>(look: (value: Value, key: Key) => Seen, options: Named = {}): void {
+    this.#add("KSTREAM-FOREACH-", options, peek(look));
   }
 
   /** Logs each record, prefixed with `label` or the name of the step. */

@@ -63,10 +63,22 @@ export interface OperatorContext {
    * `goOn` later, with the same current record.
    */
   hold(): (goOn: () => void) => void;
+  /** Like `hold`, for work that belongs to no record. */
+  defer(work: () => void): void;
+  /**
+   * Returns a function that runs work as a part of the current record, which must still be held by then. It throws if
+   * the task is closed.
+   */
+  bindRecord(): (work: () => void) => void;
+  /** Returns undefined if there is memory for more results, and otherwise a promise that resolves when there is. */
+  outputRoom(): Promise<void> | undefined;
   requestCommit(): void;
   /** Times that a step needs after a restart, by the name of its store. They are committed with the offsets. */
   readonly processorTimesMs: Map<string, number>;
 }
+
+/** The error of a start that ended asynchronously. Like an error of `start`, it cannot be skipped. */
+export class StartFailure extends Error {}
 
 /** Creates the operator of a step. Each task has its own operators. */
 export type CreateOperator<Key = unknown, Value = unknown> = (context: OperatorContext) => Operator<Key, Value>;

@@ -2,16 +2,20 @@
 import { KafkaError } from "@samsa/client";
 import type { Timer } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
-import { type Ignored, synchronous } from "../checks/synchronous.ts";
+import { synchronous } from "../checks/synchronous.ts";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
-import type { CreateOperator, OperatorContext, Origin, TimerToSet } from "./operator.ts";
+import { type CreateOperator, type OperatorContext, type Origin, StartFailure, type TimerToSet } from "./operator.ts";
+import { type Forwarded, ProcessorCalls } from "./processor-calls.ts";
 
-/** Processes the records of one task. Each task has its own processor, so it may keep state in its fields. */
+/**
+ * Processes the records of one task. Each task has its own processor, so it may keep state in its fields. If `init`,
+ * `process` or a timer returns a promise, it is awaited before the next call.
+ */
 export interface Processor<Key, Value, Context> {
   /** Called before the first record. */
-  init?(context: Context): Ignored;
-  process(record: StreamRecord<Key, Value>, context: Context): Ignored;
+  init?(context: Context): unknown;
+  process(record: StreamRecord<Key, Value>, context: Context): unknown;
   /** Called when the task ends. */
   close?(): void | Promise<void>;
 }
@@ -50,7 +54,7 @@ export interface ProcessorContext<Out> {
    * Calls `run` periodically. By `stream-time`, timers advance only with the records, and the first call follows the
    * next record. By `clock`, the first call is after one interval. `firstMs` sets another time for the first call.
    */
-  every(everyMs: number, by: TimerToSet["by"], run: (timeMs: number) => Ignored, firstMs?: number): Timer;
+  every(everyMs: number, by: TimerToSet["by"], run: (timeMs: number) => unknown, firstMs?: number): Timer;
   /** Returns one of the stores in the step's `stores` option. Throws KafkaError BAD_OPTION for any other. */
   store<Store>(store: StoreHandle<Store>): Store;
   /** Requests a commit soon, instead of after the commit interval. */
@@ -59,39 +63,6 @@ export interface ProcessorContext<Out> {
 
 export type RecordContext<Key, Value> = ProcessorContext<RecordToForward<Key, Value>>;
 export type ValueContext<Value> = ProcessorContext<ValueToForward<Value>>;
-
-/** The defaults for the fields of a forwarded record. */
-type Given = Pick<StreamRecord, "timestamp" | "headers"> & { readonly key?: unknown };
-type Forwarded = ValueToForward<unknown> & { readonly key?: unknown };
-
-/**
- * The record that the processor currently handles. Afterwards it cannot forward anything, because the result would be
- * attributed to another record.
- */
-class Hand {
-  #record: Given | undefined;
-
-  get record(): Given {
-    if (this.#record !== undefined) return this.#record;
-    throw new KafkaError(
-      "BAD_VALUE",
-      "forward was called while its step was not processing a record: use mapAsync for asynchronous work",
-    );
-  }
-
-  take(record: Given): void {
-    this.#record = record;
-  }
-
-  during(record: Given, work: () => unknown): void {
-    this.take(record);
-    try {
-      synchronous(work());
-    } finally {
-      this.#record = undefined;
-    }
-  }
-}
 
 export function runProcessor<Key, Value, Out extends Forwarded>(
   create: () => Processor<Key, Value, ProcessorContext<Out>>,
@@ -104,54 +75,60 @@ export function runProcessor<Key, Value, Out extends Forwarded>(
       "each task needs its own processor, but the function returned the same one again",
     );
   return (context) => {
-    const hand = new Hand();
+    const calls = new ProcessorCalls(context);
     const processor = synchronous(create());
-    const own = processorContext<Out>(context, stores, hand);
+    const own = processorContext<Out>(context, stores, calls);
     return {
+      get isFull() {
+        return calls.isBlocked;
+      },
       start() {
-        hand.during({ timestamp: context.nowMs, headers: [] }, () => processor.init?.(own));
+        calls.run({ timestamp: context.nowMs, headers: [] }, () => processor.init?.(own), failStart);
       },
       process(record) {
-        hand.during(record, () => processor.process(record, own));
+        calls.run(record, () => processor.process(record, own));
       },
       close() {
-        hand.take({ timestamp: context.nowMs, headers: [] });
+        calls.close();
         return processor.close?.();
       },
     };
   };
 }
 
+function failStart(cause: unknown): never {
+  throw new StartFailure("init failed", { cause });
+}
+
 function processorContext<Out extends Forwarded>(
   context: OperatorContext,
   stores: readonly StoreHandle<unknown>[],
-  hand: Hand,
+  calls: ProcessorCalls,
 ): ProcessorContext<Out> {
   return {
     partition: context.partition,
     get origin() {
-      return context.origin;
+      return calls.origin;
     },
     get streamTimeMs() {
       return context.streamTimeMs;
     },
     now: () => context.nowMs,
-    forward(result, to) {
-      const { record: given } = hand;
-      const { key = given.key, value, timestamp = given.timestamp, headers = given.headers } = result;
-      if (key === undefined)
-        throw new KafkaError("BAD_VALUE", "the result has no key, because no record is being processed");
-      const record = { key, value, timestamp, headers };
-      if (to === undefined) context.forward(record);
-      else context.forwardTo(to, record);
-    },
+    forward: (result, to) => calls.forward(result, to),
     every(everyMs, by, run, firstMs) {
       checkWholeNumbers({ everyMs }, 1);
+      let isQueued = false;
       const timer: TimerToSet = {
         everyMs,
         by,
         run(timeMs) {
-          hand.during({ timestamp: timeMs, headers: [] }, () => run(timeMs));
+          // Calls that are missed while the processor waits run once.
+          if (isQueued) return;
+          isQueued = true;
+          calls.run({ timestamp: timeMs, headers: [] }, () => {
+            isQueued = false;
+            return run(timeMs);
+          });
         },
       };
       return context.every(firstMs === undefined ? timer : { ...timer, firstMs });

@@ -1,5 +1,7 @@
 /** Steps of a stream without state. */
-import { synchronous, synchronousItems } from "../checks/synchronous.ts";
+import { isPromise, synchronous } from "../checks/synchronous.ts";
+import type { StreamRecord } from "../records/stream-record.ts";
+import { BlockingCalls } from "./blocking-calls.ts";
 import type { CreateOperator } from "./operator.ts";
 
 export function filter<Key, Value>(test: (value: Value, key: Key) => boolean): CreateOperator<Key, Value> {
@@ -26,32 +28,41 @@ export function rekey<Key, Value>(by: (value: Value, key: Key) => unknown): Crea
   });
 }
 
-export function flatMap<Key, Value>(
-  map: (value: Value, key: Key) => Iterable<readonly [unknown, unknown]>,
+export function mapEntries<Key, Value>(
+  map: (value: Value, key: Key) => readonly [unknown, unknown],
 ): CreateOperator<Key, Value> {
   return ({ forward }) => ({
     process(record) {
-      for (const [key, value] of synchronousItems(map(record.value, record.key)))
-        forward({ ...record, key: synchronous(key), value: synchronous(value) });
+      forward(withEntry(record, synchronous(map(record.value, record.key))));
     },
   });
 }
 
+export function withEntry(record: StreamRecord, [key, value]: readonly [unknown, unknown]): StreamRecord {
+  return { ...record, key: synchronous(key), value: synchronous(value) };
+}
+
+export function withValue(record: StreamRecord, value: unknown): StreamRecord {
+  return { ...record, value: synchronous(value) };
+}
+
+/** Forwards the record when `look` has ended. `forEach` is the same step without children. */
 export function peek<Key, Value>(look: (value: Value, key: Key) => unknown): CreateOperator<Key, Value> {
-  return ({ forward }) => ({
-    process(record) {
-      synchronous(look(record.value, record.key));
-      forward(record);
-    },
-  });
-}
-
-export function forEach<Key, Value>(look: (value: Value, key: Key) => unknown): CreateOperator<Key, Value> {
-  return () => ({
-    process(record) {
-      synchronous(look(record.value, record.key));
-    },
-  });
+  return (context) => {
+    const calls = new BlockingCalls(context);
+    const process = (record: StreamRecord<Key, Value>): void => {
+      const result = look(record.value, record.key);
+      if (isPromise(result)) calls.wait(calls.limited(result), () => context.forward(record));
+      else context.forward(record);
+    };
+    return {
+      get isFull() {
+        return calls.isBlocked;
+      },
+      process: (record) => calls.run(process, record),
+      close: () => calls.close(),
+    };
+  };
 }
 
 export function print(label: string | undefined): CreateOperator {

@@ -3,8 +3,9 @@
  *
  * An error is kept until the record is processed, so that it can be skipped like any other.
  */
-
+import { originOf } from "@samsa/client/internals";
 import { synchronous } from "../checks/synchronous.ts";
+import { wholeTimestamp } from "../checks/timestamps.ts";
 import type { TimeOf } from "../graph/topology.ts";
 import { fromBytes } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
@@ -30,13 +31,17 @@ export class RecordTimes {
     const { topic, key, value, headers } = record;
     const types = this.#types;
     try {
+      const ofKey = originOf(types.key as never, "key", record);
+      const ofValue = originOf(types.value as never, "value", record);
       const content = {
-        key: key === null ? null : fromBytes(types.key, key, () => `a key of the topic ${topic}`),
-        value: value === null ? null : fromBytes(types.value, value, () => `a value of the topic ${topic}`),
+        key: key === null ? null : fromBytes(types.key, key, () => `a key of the topic ${topic}`, ofKey),
+        value: value === null ? null : fromBytes(types.value, value, () => `a value of the topic ${topic}`, ofValue),
         timestamp: record.timestamp,
         headers,
       };
-      const timestamp = synchronous(this.#timeOf(content, this.#partitionTimeMs));
+      const given = synchronous(this.#timeOf(content, this.#partitionTimeMs));
+      // The task skips records with a negative time or without any. Null keeps the record's own.
+      const timestamp = given >= 0 ? wholeTimestamp(given ?? record.timestamp) : given;
       if (timestamp > this.#partitionTimeMs) this.#partitionTimeMs = timestamp;
       return { ...record, timestamp };
     } catch (error) {

@@ -5,7 +5,7 @@ import type { Clock, Logger } from "@samsa/env";
 import { synchronous } from "../checks/synchronous.ts";
 import { topicFor } from "../graph/internal-topics.ts";
 import { parentsOf, type Step, type TopicOf, type Topology } from "../graph/topology.ts";
-import type { Operator, OperatorContext, Origin } from "../operators/operator.ts";
+import { type Operator, type OperatorContext, type Origin, StartFailure } from "../operators/operator.ts";
 import { fromBytes, toBytes } from "../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
@@ -21,6 +21,8 @@ export interface StepsContext extends TaskStoresContext {
   readonly emitIntervalMs?: number;
   /** Called when a processor requests an early commit. */
   readonly requestCommit: () => void;
+  /** Undefined if results need no limit. */
+  readonly outputRoom?: OperatorContext["outputRoom"];
 }
 
 /** The parts of the task that its steps can see. */
@@ -30,6 +32,8 @@ export interface TaskView {
   readonly streamTimeMs: number;
   readonly every: OperatorContext["every"];
   readonly hold: (step: string) => ReturnType<OperatorContext["hold"]>;
+  readonly defer: (step: string, work: () => void) => void;
+  readonly bindRecord: OperatorContext["bindRecord"];
   readonly processorTimesMs: OperatorContext["processorTimesMs"];
 }
 
@@ -104,7 +108,9 @@ export class TaskSteps {
         throw failure(name, "close", error);
       }
     });
-    for (const closing of await Promise.allSettled(closings)) if (closing.status === "rejected") throw closing.reason;
+    const outcomes = await Promise.allSettled(closings);
+    this.#stores.close();
+    for (const closing of outcomes) if (closing.status === "rejected") throw closing.reason;
   }
 
   /** Returns the function that processes the records of a source's topics. */
@@ -165,7 +171,7 @@ export class TaskSteps {
 
   #operatorContext(step: string, children: ReadonlyMap<string, Process>): OperatorContext {
     const { partition, clock, callMsMax = Number.POSITIVE_INFINITY, emitIntervalMs = 1000 } = this.#context;
-    const { logger, requestCommit } = this.#context;
+    const { logger, requestCommit, outputRoom = () => undefined } = this.#context;
     const task = this.#task;
     const steps = this;
     const forward = toAll(children);
@@ -195,6 +201,9 @@ export class TaskSteps {
       skip: (reason) => logger.warn(`${step} skips a record: ${reason}`),
       every: (timer) => task.every({ ...timer, run: (timeMs) => this.inStep(step, () => timer.run(timeMs)) }),
       hold: () => task.hold(step),
+      defer: (work) => task.defer(step, work),
+      bindRecord: task.bindRecord,
+      outputRoom,
       requestCommit,
       processorTimesMs: task.processorTimesMs,
     };
@@ -236,7 +245,8 @@ export class TaskSteps {
   }
 
   /** An error from a child step is already a `StepError` and is not changed. */
-  #errorIn(step: string, error: unknown): StepError {
+  #errorIn(step: string, error: unknown): Error {
+    if (error instanceof StartFailure) return failure(step, "start", error.cause);
     return error instanceof StepError ? error : new StepError(step, this.#task.record, error);
   }
 

@@ -1,4 +1,5 @@
 /** The stores of one task, each opened when a step first asks for it. */
+import { KafkaError } from "@samsa/client";
 import { changelogTopic } from "../graph/internal-topics.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { OutgoingRecord, TopicRecord } from "../records/topic-record.ts";
@@ -21,6 +22,7 @@ export class TaskStores {
   readonly #context: TaskStoresContext;
   readonly #task: { readonly record: TopicRecord | undefined };
   readonly #open = new Map<string, unknown>();
+  #isClosed = false;
 
   constructor(topology: Topology, context: TaskStoresContext, task: { readonly record: TopicRecord | undefined }) {
     this.#topology = topology;
@@ -33,6 +35,11 @@ export class TaskStores {
     return this.#open.get(name) as Store;
   }
 
+  /** A call that outlives its task must not change the rows, because the next task may continue with them. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
   #opened(name: string): unknown {
     const global = this.#context.globalTables?.store(name);
     if (global !== undefined) return global;
@@ -41,6 +48,7 @@ export class TaskStores {
     const { applicationId, partition, send, openRows } = this.#context;
     const topic = changelogTopic(applicationId, name);
     const writeChange: WriteChange = (key, value, timestamp, headers = []) => {
+      if (this.#isClosed) throw new KafkaError("CLOSED", `the task of the store ${name} is closed`);
       if (definition.changelog === false) return;
       send({ topic, partition, key, value, timestamp, headers }, `the store ${name}`, this.#task.record);
     };

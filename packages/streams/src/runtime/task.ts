@@ -6,6 +6,7 @@
  * returns, all results of its record were sent, except for those of asynchronous steps; every error of a step leaves
  * the task as a StepError.
  */
+import { KafkaError } from "@samsa/client";
 import { prepareRecord } from "@samsa/client/internals";
 import type { Timer } from "@samsa/env";
 import { topicFor } from "../graph/internal-topics.ts";
@@ -65,7 +66,9 @@ export class Task {
         return task.#streamTimeMs;
       },
       every: (timer) => this.#setTimer(timer),
-      hold: (step) => this.#hold(step),
+      hold: (step) => this.#hold(step, this.#record),
+      defer: (step, work) => this.#hold(step, undefined)(work),
+      bindRecord: () => this.#bindRecord(),
       processorTimesMs: this.processorTimesMs,
     });
     for (const step of steps) {
@@ -259,8 +262,22 @@ export class Task {
     return true;
   }
 
-  #hold(step: string): (goOn: () => void) => void {
+  #bindRecord(): (work: () => void) => void {
     const record = this.#record;
+    return (work) => {
+      if (this.#state === "closed") throw new KafkaError("CLOSED", "the task is closed");
+      const current = this.#record;
+      this.#record = record;
+      try {
+        work();
+      } finally {
+        this.#record = current;
+      }
+    };
+  }
+
+  #hold(step: string, record: TopicRecord | undefined): (goOn: () => void) => void {
+    if (this.#state === "closed") return () => {};
     if (record !== undefined) this.#progress.hold(record);
     this.#heldWork.begin();
     return (goOn) => {

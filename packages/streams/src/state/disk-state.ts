@@ -67,8 +67,7 @@ export class DiskState implements TaskState {
     if (definition.kind === "memory") return this.#memory.openRows(store, definition);
     const open = this.#stores.get(store);
     if (open !== undefined) return open;
-    const table = new DiskTable(this.#options.environment, `rows of ${store}`);
-    const rows = new DiskRows(table, definition.groupBytes, this.#options);
+    const rows = new DiskRows(this.#tableOf(store), definition.groupBytes, this.#options);
     this.#stores.set(store, rows);
     return rows;
   }
@@ -109,6 +108,22 @@ export class DiskState implements TaskState {
     this.#memory.clear(store);
     this.#stores.get(store)?.clear();
     this.#positions.delete(store);
+  }
+
+  /** Drops the rows of all other stores from the disk at once. Must be called before a store is opened. */
+  async clearExcept(kept: readonly string[]): Promise<void> {
+    const { environment } = this.#options;
+    const cleared = [...this.#positions.keys()].filter((store) => !kept.includes(store));
+    const tables = cleared.map((store) => this.#tableOf(store));
+    for (const store of cleared) this.#positions.delete(store);
+    await environment.childTransaction(() => {
+      for (const table of tables) table.clear();
+      this.#about.putSync(positionsKey, Buffer.from(JSON.stringify([...this.#positions])));
+    });
+  }
+
+  #tableOf(store: string): DiskTable {
+    return new DiskTable(this.#options.environment, `rows of ${store}`);
   }
 
   close(): Promise<void> {

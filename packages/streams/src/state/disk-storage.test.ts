@@ -164,6 +164,28 @@ test("state that nobody has used for a day is deleted, at the start and when its
   await storage.close();
 });
 
+test("a store without a changelog survives a day without use, and the task's other stores are cleared", async (t) => {
+  const directory = newDirectory(t);
+  const key = Buffer.from("key");
+  const options = { storesWithoutChangelog: () => ["only here"] };
+  const stores = ["only here", "logged"];
+  let storage = await open(directory, options);
+  let state = await storage.openTask("0_0");
+  for (const store of stores) state.openRows(store, definition).set(key, { value: key, timestamp: 0 });
+  state.commit(new Map([["logged", 7]]));
+  await storage.close();
+  const longAgo = new Date(Date.now() - 72 * 60 * 60 * 1000);
+  utimesSync(join(directory, "0_0", "data.mdb"), longAgo, longAgo);
+  // The second start finds what the first has left.
+  for (let start = 0; start < 2; start++) {
+    storage = await open(directory, options);
+    state = await storage.openTask("0_0");
+    const rows = stores.map((store) => state.openRows(store, definition).get(key)?.value);
+    assert.deepEqual([rows, state.positionOf("logged")], [[key, undefined], undefined]);
+    await storage.close();
+  }
+});
+
 test("whoever writes faster than the disk takes it waits for room", async (t) => {
   const directory = newDirectory(t);
   const changedBytesMax = 1024 * 1024;

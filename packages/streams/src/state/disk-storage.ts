@@ -1,7 +1,7 @@
 /**
  * Stores the state in a directory, with a subdirectory for each task. Only one process can use it at a time.
  *
- * The state can always be restored from the changelogs. So damaged state is moved aside, and the task starts without
+ * The state can be restored from the changelogs. So damaged state is moved aside, and the task starts without
  * any.
  */
 import { KafkaError } from "@samsa/client";
@@ -19,6 +19,8 @@ export interface DiskStorageOptions {
   readonly clock: Clock;
   readonly files: FileSystem;
   readonly random: Random;
+  /** Returns the task's stores that have no changelog. Their rows exist only here, so they never expire. */
+  readonly storesWithoutChangelog?: (task: string) => readonly string[];
   /** The maximum age of changes that are not on disk yet; 10 seconds by default. */
   readonly mergeIntervalMs?: number;
   /**
@@ -66,7 +68,7 @@ export async function diskStorage(options: DiskStorageOptions): Promise<StateSto
     );
   try {
     await checkFormat(directory, files);
-    for (const name of await files.listDirectories(directory)) await removeUnused(`${directory}/${name}`, options);
+    for (const name of await files.listDirectories(directory)) await removeUnused(name, options);
     const { open } = await importLmdb();
     const openAt = (path: string): RootDatabase<Buffer, Buffer> => open<Buffer, Buffer>({ path, ...lmdbSettings });
     return new DiskStorage(options, lock, openAt);
@@ -107,11 +109,20 @@ function isOfMachine(error: unknown): boolean {
   return Error.isError(error) && "code" in error && Number(error.code) > 0;
 }
 
-async function removeUnused(path: string, { files, clock, logger }: DiskStorageOptions): Promise<void> {
+/**
+ * Deletes the task's state if it is too old. If it has stores without a changelog, their names are returned instead,
+ * and the caller must clear the others before it uses them.
+ */
+async function removeUnused(task: string, options: DiskStorageOptions): Promise<readonly string[] | undefined> {
+  const { directory, files, clock, logger, storesWithoutChangelog } = options;
+  const path = `${directory}/${task}`;
   const modifiedMs = (await files.status(`${path}/data.mdb`))?.modifiedMs;
-  if (modifiedMs === undefined || modifiedMs > clock.nowMs() - unusedMsMax) return;
+  if (modifiedMs === undefined || modifiedMs > clock.nowMs() - unusedMsMax) return undefined;
+  const kept = storesWithoutChangelog?.(task) ?? [];
+  if (kept.length > 0) return kept;
   logger.info(`The state in ${path} has not been used for a day: deleting it`);
   await files.removeTree(path);
+  return undefined;
 }
 
 class DiskStorage implements StateStorage {
@@ -133,11 +144,11 @@ class DiskStorage implements StateStorage {
     const path = `${this.#options.directory}/${name}`;
     // The task may be assigned again before its old state is closed.
     await this.#open.get(path)?.close();
-    await removeUnused(path, this.#options);
+    const kept = await removeUnused(name, this.#options);
     const reason = await this.#damageOf(path);
     if (reason === undefined) {
       try {
-        return await this.#opened(path);
+        return await this.#opened(path, kept);
       } catch (error) {
         if (isOfMachine(error))
           throw new KafkaError("KAFKA_STORAGE_ERROR", `${path} cannot be opened`, { cause: error });
@@ -177,7 +188,8 @@ class DiskStorage implements StateStorage {
     await files.rename(path, aside);
   }
 
-  async #opened(path: string): Promise<DiskState> {
+  /** With `kept`, all other stores are cleared. */
+  async #opened(path: string, kept?: readonly string[]): Promise<DiskState> {
     const { mergeIntervalMs = 10_000, changedBytesMax = 64 * 1024 * 1024 } = this.#options;
     const environment = this.#openAt(path);
     const options: DiskStateOptions = {
@@ -192,6 +204,7 @@ class DiskStorage implements StateStorage {
     };
     try {
       const state = new DiskState(options);
+      if (kept !== undefined) await state.clearExcept(kept);
       this.#open.set(path, state);
       return state;
     } catch (error) {

@@ -65,8 +65,8 @@ export class KeyValueStore<Key, Value> {
     const keyBytes = this.#keyBytes(key);
     const bytes = value === null ? null : this.#bytes.ofValue(value);
     const notify = this.watchers.beforeWrite(key, this);
-    this.#context.rows.set(keyBytes, bytes === null ? null : { value: bytes, timestamp });
     this.#context.writeChange(keyBytes, bytes, timestamp);
+    this.#context.rows.set(keyBytes, bytes === null ? null : { value: bytes, timestamp });
     notify?.();
   }
 

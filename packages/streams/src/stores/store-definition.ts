@@ -3,7 +3,7 @@ import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { GroupBytes, Rows } from "./rows.ts";
 
-/** Writes a change to the changelog, from which the store is restored. */
+/** Writes a change to the changelog, from which the store is restored. It throws if the task is closed, so it comes first. */
 export type WriteChange = (
   key: Buffer,
   value: Buffer | null,

@@ -62,8 +62,8 @@ export class VersionedStore<Key, Value> {
     const keyBytes = this.#keyBytes(key);
     const bytes = value === null ? null : this.#bytes.ofValue(value);
     const notify = this.watchers.beforeWrite(key, this);
-    const placement = this.#rows.put(keyBytes, bytes, timestamp);
     this.#context.writeChange(keyBytes, bytes, timestamp);
+    const placement = this.#rows.put(keyBytes, bytes, timestamp);
     if (placement === "latest") notify?.();
     this.#sweep(timestamp);
     return placement;

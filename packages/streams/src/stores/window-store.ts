@@ -111,10 +111,10 @@ export class WindowStore<Key, Value> {
     const key = this.keyBytes(window);
     const bytes = value === null ? null : this.#bytes.ofValue(value);
     const notify = this.watchers.beforeWrite(window, this);
+    writeChange(key, bytes, timestamp);
     this.#latestEndMs = Math.max(this.#latestEndMs, endMs);
     this.#sweep();
     if (!this.#isExpired(endMs)) rows.set(key, bytes === null ? null : { value: bytes, timestamp });
-    writeChange(key, bytes, timestamp);
     notify?.();
   }
 

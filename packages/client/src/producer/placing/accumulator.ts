@@ -56,6 +56,8 @@ export class Accumulator {
   #waiting = 0;
   #copiedBytes = 0;
   #bytes = 0;
+  /** Whether a record fails if too many are waiting already. */
+  limitsWaiting = true;
 
   constructor(options: AccumulatorOptions) {
     this.#options = options;
@@ -188,7 +190,8 @@ export class Accumulator {
   ): void {
     const bytes = ownedBytes(record);
     const copiedBytesMax = copiedShareMax * this.#options.settings.bufferBytes;
-    if (this.#waiting >= waitingMax || (this.#waiting > 0 && this.#copiedBytes + bytes > copiedBytesMax)) {
+    const isFull = this.#waiting >= waitingMax || (this.#waiting > 0 && this.#copiedBytes + bytes > copiedBytesMax);
+    if (isFull && this.limitsWaiting) {
       const message = `${this.#waiting} records are already waiting for memory (bufferBytes); await the results of send to limit them`;
       this.#fail(delivery, new KafkaError("BAD_OPTION", message, { retriable: true }));
       return;

@@ -1,5 +1,12 @@
 /** Writes the records of an application and commits the offsets. All tasks of an instance share one producer. */
-import { type Kafka, KafkaError, type Producer, type SentRecord, type Transaction } from "@samsa/client";
+import {
+  type Kafka,
+  KafkaError,
+  type Producer,
+  type ProducerOptions,
+  type SentRecord,
+  type Transaction,
+} from "@samsa/client";
 import { type Commit, commitOffsets, Deadline } from "@samsa/client/internals";
 import type { OutgoingRecord } from "../../records/topic-record.ts";
 
@@ -19,6 +26,8 @@ export interface Output {
    * without a commit.
    */
   arrived(): Promise<boolean>;
+  /** Resolves when all sent records are acknowledged or lost. The next commit reports a loss. */
+  flush(): Promise<void>;
   /** True if a record since the last commit was lost. No commit can succeed then before `abort`. */
   readonly hasLost: boolean;
   /** Discards what was sent since the last commit, if the guarantee allows it. The tasks restart from that commit. */
@@ -66,7 +75,7 @@ class PlainOutput implements Output {
 
   constructor(kafka: Kafka) {
     this.#kafka = kafka;
-    this.#producer = kafka.producer();
+    this.#producer = unlimitedProducer(kafka, {});
   }
 
   get hasLost(): boolean {
@@ -88,33 +97,33 @@ class PlainOutput implements Output {
   }
 
   async commit(now: () => Commit): Promise<void> {
-    await this.#flush();
+    await this.flush();
     if (this.#lost !== undefined) throw this.#lost.error;
     const { cluster } = this.#kafka;
     await commitOffsets(cluster, now, new Deadline(cluster.world.clock, commitMsMax));
   }
 
   async arrived(): Promise<boolean> {
-    await this.#flush();
+    await this.flush();
     return !this.hasLost;
   }
 
   async abort(): Promise<void> {
-    await this.#flush();
+    await this.flush();
     this.#lost = undefined;
   }
 
   sendAlone(isAlone: boolean): void {
     this.#isAlone = isAlone;
     this.#producer.close().catch(() => {});
-    this.#producer = this.#kafka.producer(isAlone ? { batchBytes: aloneBatchBytes } : {});
+    this.#producer = unlimitedProducer(this.#kafka, isAlone ? { batchBytes: aloneBatchBytes } : {});
   }
 
   close(): Promise<void> {
     return this.#producer.close();
   }
 
-  async #flush(): Promise<void> {
+  async flush(): Promise<void> {
     try {
       await this.#producer.flush();
     } catch (error) {
@@ -195,6 +204,11 @@ class TransactionalOutput implements Output {
     await open.over;
   }
 
+  flush(): Promise<void> {
+    // The transaction keeps the failure.
+    return this.#producer.flush().catch(() => {});
+  }
+
   arrived(): Promise<boolean> {
     return Promise.resolve(false);
   }
@@ -218,7 +232,10 @@ class TransactionalOutput implements Output {
   }
 
   #newProducer(): Producer<Bytes, Bytes> {
-    return this.#kafka.producer({ ...this.#settings, ...(this.#isAlone ? { batchBytes: aloneBatchBytes } : {}) });
+    return unlimitedProducer(this.#kafka, {
+      ...this.#settings,
+      ...(this.#isAlone ? { batchBytes: aloneBatchBytes } : {}),
+    });
   }
 
   /**
@@ -229,6 +246,13 @@ class TransactionalOutput implements Output {
     this.#producer.close().catch(() => {});
     this.#producer = this.#newProducer();
   }
+}
+
+/** A step cannot be stopped in the middle of a call, so its results are never refused. `TaskOutput` limits them. */
+function unlimitedProducer(kafka: Kafka, options: ProducerOptions<Bytes, Bytes>): Producer<Bytes, Bytes> {
+  const producer = kafka.producer(options);
+  producer.liftWaitingLimit();
+  return producer;
 }
 
 function sendTo(

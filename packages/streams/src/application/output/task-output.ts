@@ -8,6 +8,10 @@ import type { RefusedResults } from "./refused-results.ts";
 
 /** After this many bytes a commit is requested early, because records stay in memory until they are acknowledged. */
 const writtenBytesMax = 16 * 1024 * 1024;
+/** A step with many results for one record waits for the brokers after this many bytes. */
+const unflushedBytesMax = 2 * writtenBytesMax;
+/** The approximate memory of a waiting record without its key, value and headers. */
+const recordOverheadBytes = 100;
 
 export interface TaskOutputOptions {
   readonly refused: RefusedResults;
@@ -24,6 +28,8 @@ export class TaskOutput {
   readonly #last = new Map<string, Promise<SentRecord>>();
   readonly #options: TaskOutputOptions;
   #writtenBytes = 0;
+  #unflushedBytes = 0;
+  #flushing: Promise<void> | undefined;
 
   constructor(output: Output, stores: readonly CopiedStore[], options: TaskOutputOptions) {
     this.#output = output;
@@ -47,8 +53,20 @@ export class TaskOutput {
       requestCommit();
     }
     if (this.#changelogs.has(record.topic)) this.#last.set(record.topic, sent);
-    this.#writtenBytes += (record.key?.length ?? 0) + (record.value?.length ?? 0);
+    const bytes = bytesOf(record);
+    this.#writtenBytes += bytes;
+    this.#unflushedBytes += bytes + recordOverheadBytes;
     if (this.#writtenBytes > writtenBytesMax) requestCommit();
+  };
+
+  /** Returns undefined if there is memory for more results, and otherwise a promise that resolves when there is. */
+  readonly room = (): Promise<void> | undefined => {
+    if (this.#unflushedBytes <= unflushedBytesMax) return undefined;
+    this.#flushing ??= this.#output.flush().then(() => {
+      this.#unflushedBytes = 0;
+      this.#flushing = undefined;
+    });
+    return this.#flushing;
   };
 
   /**
@@ -63,6 +81,13 @@ export class TaskOutput {
     }
     this.#last.clear();
     this.#writtenBytes = 0;
+    this.#unflushedBytes = 0;
     return positions;
   }
+}
+
+function bytesOf({ key, value, headers }: OutgoingRecord): number {
+  let bytes = (key?.length ?? 0) + (value?.length ?? 0);
+  for (const header of headers) bytes += header.value?.length ?? 0;
+  return bytes;
 }

@@ -18,8 +18,6 @@ import type { DoneWork, StartingPoint } from "../starting-points.ts";
 const queuedMax = 1000;
 const queuedBytesMax = 1024 * 1024;
 
-const noHeaders: TopicRecord["headers"] = [];
-
 export interface ActiveTaskParts {
   readonly name: string;
   readonly partition: number;
@@ -130,7 +128,7 @@ export class ActiveTask {
         continue;
       }
       const { offset, timestamp, key, value, headers } = raw;
-      const record = { topic, partition, offset, timestamp, key, value, headers: headers?.headers ?? noHeaders };
+      const record = { topic, partition, offset, timestamp, key, value, headers: headers?.headers ?? [] };
       const preparing = task.prepare(record);
       if (preparing !== undefined) {
         this.#addWhenPrepared(input, record, preparing);

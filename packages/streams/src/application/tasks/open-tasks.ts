@@ -127,6 +127,7 @@ export class TaskOpener {
       partition,
       logger,
       send: output.send,
+      outputRoom: output.room,
       clock: kafka.cluster.world.clock,
       callMsMax,
       aheadMsMax,
