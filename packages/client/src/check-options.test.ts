@@ -48,3 +48,7 @@ test("a call refuses a time and a signal that are none, and waits for ever at mo
   assert.throws(() => new Deadline(clock, 1, {} as never), { code: "BAD_OPTION", message: /signal/ });
   assert(new Deadline(clock, Number.POSITIVE_INFINITY).leftMs < 2 ** 31);
 });
+
+test("ssl without tls is refused, because the connection would not be encrypted", () => {
+  assert.throws(() => new Kafka({ brokers, ssl: true } as never), { code: "BAD_OPTION", message: /use tls/ });
+});

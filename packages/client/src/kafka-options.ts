@@ -7,6 +7,7 @@ import {
   either,
   flag,
   int32Max,
+  isObject,
   listOf,
   type OptionRules,
   object,
@@ -17,6 +18,7 @@ import {
   text,
 } from "./check-options.ts";
 import type { PasswordLogin, RenewedLogin, SaslOptions, TokenLogin } from "./connections/sasl/authenticator.ts";
+import { KafkaError } from "./kafka-error.ts";
 
 export interface KafkaOptions {
   /**
@@ -117,6 +119,9 @@ export interface KafkaSettings {
 
 /** Throws KafkaError BAD_OPTION. */
 export function kafkaSettings(options: KafkaOptions, logger: Logger): KafkaSettings {
+  // Other clients have this name. Ignoring it would send passwords without encryption.
+  if (isObject(options) && "ssl" in options && options.ssl && options.tls === undefined)
+    throw new KafkaError("BAD_OPTION", "new Kafka has no option ssl; use tls");
   checkOptions("new Kafka", options, rules, logger);
   const { tls, sasl } = options;
   const isEncrypted = tls !== undefined && tls !== null && tls !== false;

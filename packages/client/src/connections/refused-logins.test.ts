@@ -90,3 +90,13 @@ test("credentials that expire are requested for each login", async () => {
     /has returned no { username, password }/,
   );
 });
+
+test("a token that is no string is not sent", async () => {
+  const simulation = createSimulation({ seed: 1 });
+  await startBroker(simulation, "broker", () => false);
+  for (const token of [{ value: "a.b.c" }, undefined, 5]) {
+    const login = { mechanism: "OAUTHBEARER", token: () => token as never } as const;
+    const kafka = new Kafka({ brokers: "broker", sasl: login, world: simulation.world("client") });
+    await assert.rejects(simulation.settle(kafka.connect(), { eventsMax: 10_000 }), /`token` must return a string/);
+  }
+});

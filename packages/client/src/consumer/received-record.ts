@@ -3,8 +3,6 @@ import type { RecordView } from "@samsa/protocol/records";
 
 export type RecordHeaders = Readonly<Record<string, Buffer | null>>;
 
-const noHeaders: RecordHeaders = {};
-
 export type ReceivedFields<Key, Value> = Omit<ReceivedRecord<Key, Value>, "headers" | "headerList">;
 
 export class ReceivedRecord<Key, Value> {
@@ -16,6 +14,8 @@ export class ReceivedRecord<Key, Value> {
   readonly key: Key;
   readonly value: Value;
   readonly leaderEpoch: number;
+  /** The headers by name. When a name occurs several times, this has the last one; `headerList` has them all. */
+  readonly headers: RecordHeaders;
   readonly #headers: RecordView | undefined;
 
   /** @internal */
@@ -28,12 +28,8 @@ export class ReceivedRecord<Key, Value> {
     this.value = fields.value;
     this.leaderEpoch = fields.leaderEpoch;
     this.#headers = headers;
-  }
-
-  /** The headers by name. When a name occurs several times, this has the last one; `headerList` has them all. */
-  get headers(): RecordHeaders {
-    if (this.#headers === undefined) return noHeaders;
-    return Object.fromEntries(this.headerList.map(({ key, value }) => [key, value]));
+    this.headers =
+      headers === undefined ? {} : Object.fromEntries(headers.headers.map(({ key, value }) => [key, value]));
   }
 
   get headerList(): readonly { readonly key: string; readonly value: Buffer | null }[] {

@@ -74,6 +74,8 @@ export interface ProducerSettings {
   readonly lingerMs: number;
   readonly batchBytes: number;
   readonly requestBytesMax: number;
+  /** The limit for a request of several batches. Azure Event Hubs closes the connection just below 1 MiB. */
+  readonly combinedBytesMax: number;
   readonly bufferBytes: number;
   readonly deliveryTimeoutMs: number;
   /** How exactly the ages of the records within one batch are known. */
@@ -131,6 +133,7 @@ export function producerSettings(options: ProducerOptions<never, never>, logger:
     lingerMs: Math.min(options.lingerMs ?? 5, longestMs),
     batchBytes: options.batchBytes ?? 524_288,
     requestBytesMax: options.requestBytesMax ?? 1_048_576,
+    combinedBytesMax: options.requestBytesMax ?? 1_000_000,
     bufferBytes: options.bufferBytes ?? 33_554_432,
     deliveryTimeoutMs,
     ageStepMs: deliveryTimeoutMs * ageStepShare,

@@ -12,7 +12,11 @@ export function oauthBearer({ token, extensions = {} }: TokenLogin): SaslConvers
       throw new KafkaError("SASL_AUTHENTICATION_FAILED", `the token was rejected: ${received.toString("utf8")}`);
     if (isSent) return undefined;
     isSent = true;
+    const given: unknown = await token();
+    // A token that was read from a file may be a Buffer.
+    if (typeof given !== "string" && !Buffer.isBuffer(given))
+      throw new KafkaError("BAD_OPTION", "`token` must return a string");
     const pairs = Object.entries(extensions).map(([name, value]) => `${name}=${value}${separator}`);
-    return Buffer.from(`n,,${separator}auth=Bearer ${await token()}${separator}${pairs.join("")}${separator}`);
+    return Buffer.from(`n,,${separator}auth=Bearer ${given}${separator}${pairs.join("")}${separator}`);
   };
 }

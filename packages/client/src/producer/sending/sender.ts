@@ -185,7 +185,7 @@ export class Sender {
 
   /** Sends as many requests as the broker may have at a time, each as full as possible. */
   #sendTo(leader: number, queues: readonly PartitionQueue[]): void {
-    const { requestBytesMax } = this.#options.settings;
+    const { combinedBytesMax } = this.#options.settings;
     let sent: SentBatch[] = [];
     let bytes = 0;
     for (const queue of queues) {
@@ -199,7 +199,7 @@ export class Sender {
       this.#listed.add(queue);
       const records = this.#recordsOf(queue, batch);
       if (records === undefined) continue;
-      if (sent.length > 0 && bytes + records.length > requestBytesMax) {
+      if (sent.length > 0 && bytes + records.length > combinedBytesMax) {
         void this.#request(leader, sent);
         sent = [];
         bytes = 0;
