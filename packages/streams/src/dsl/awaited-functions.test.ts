@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { int64, text } from "@samsa/client";
-import { Builder, keyValueStore, type StepError, test as testDriver } from "../index.ts";
+import { Builder, keyValueStore, test as testDriver } from "../index.ts";
 import type { TestDriver } from "../testing/test-driver.ts";
 
 const texts = { key: text, value: text };
@@ -101,7 +101,7 @@ test("a rejected init is no StepError, so it cannot be skipped", async () => {
   builder.stream("in").process(() => ({ init: () => work("no!"), process() {} }));
   await assert.rejects(
     testDriver(builder).drained(),
-    ({ name, message }: StepError) => name === "Error" && message.endsWith("cannot start: no! is refused"),
+    ({ name, message }: Error) => name === "Error" && message.endsWith("cannot start: no! is refused"),
   );
 });
 
