@@ -73,10 +73,7 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
         logger: silentLogger,
       });
     };
-    // The failure may come before the start has ended.
-    const first = await start("b").catch(() => undefined);
-    while (!seen.includes("b")) await setImmediate();
-    await first?.close().catch(() => {});
+    await assert.rejects(async () => (await start("b")).ended, /the service is down/);
     assert.deepEqual(seen.splice(0), ["a", "b"]);
     await using _second = await start(undefined);
     while (!seen.includes("c")) await setImmediate();
