@@ -116,3 +116,15 @@ test("an error where there is nothing to open goes to who hands the image over, 
   assert.deepStrictEqual(failures, []);
   await settle(store.close());
 });
+
+test("retention of an opened log is held until its image is visible and tables have set their holds", async () => {
+  const heldFrom = (): number | undefined => partitions.get("a", 0)?.log.heldFrom;
+  const whenVisible: (number | undefined)[] = [];
+  const { settle, store, partitions } = await setUp((): void => void whenVisible.push(heldFrom()));
+  const { delta, image } = withTopic(emptyImage, "a");
+  partitions.onMetadataUpdate(delta, image);
+  await settle(partitions.settled());
+  assert.deepStrictEqual(whenVisible, [0]);
+  assert.strictEqual(heldFrom(), Number.POSITIVE_INFINITY);
+  await settle(store.close());
+});

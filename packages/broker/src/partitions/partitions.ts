@@ -9,6 +9,7 @@
  *   not be opened. For these an error is logged, another in-sync replica takes over, and clients get
  *   KAFKA_STORAGE_ERROR, or INVALID_CONFIG for a topic that cannot be served here.
  * - If another error keeps an image from becoming visible, no later image becomes visible either.
+ * - Retention and compaction wait until the image with their settings is visible, because tables set their holds then.
  */
 import type { Logger } from "@samsa/env";
 import { type LogConfig, type LogDirectory, type LogStore, type PartitionLog, someAtOnce } from "@samsa/log";
@@ -32,6 +33,7 @@ import { Partition, type PartitionSurroundings } from "./partition.ts";
  * work.
  */
 const openedAtOnceMax = 16;
+const pendingImageHolder = "pending image";
 
 export interface PartitionsOptions {
   readonly nodeId: number;
@@ -64,6 +66,8 @@ export class Partitions {
   readonly #refused = new Set<string>();
   /** Names of topics whose partitions are gone while the image that has them is still visible. */
   readonly #deleted = new Set<string>();
+  /** The logs with settings from the image that is not visible yet. */
+  readonly #held = new Set<PartitionLog>();
   #image: MetadataImage = emptyImage;
   #queue: { delta: MetadataDelta; image: MetadataImage }[] = [];
   #isOpening = false;
@@ -256,12 +260,19 @@ export class Partitions {
     this.#image = image;
     this.#deleted.clear();
     this.#options.onVisible(image);
+    for (const log of this.#held) log.holdRetention(pendingImageHolder, undefined);
+    this.#held.clear();
     this.#imagesVisible++;
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
       if (first.imagesVisible > this.#imagesVisible) return;
       this.#waiting.shift();
       first.resolve();
     }
+  }
+
+  #holdUntilVisible(log: PartitionLog): void {
+    log.holdRetention(pendingImageHolder, 0);
+    this.#held.add(log);
   }
 
   #fail(error: unknown): void {
@@ -379,6 +390,7 @@ export class Partitions {
           config,
           ...(known && directoryId !== undefined ? { directoryId } : {}),
         }));
+      this.#holdUntilVisible(log);
       log.updateConfig(config);
       const opened = new Partition({ log, surroundings, image: partition });
       this.#offline.delete(`${topic.name}-${index}`);
@@ -463,7 +475,10 @@ export class Partitions {
     }
     for (const topic of isForAll ? this.#byTopic.keys() : changed) {
       const config = logConfigFor(topic, image);
-      for (const partition of this.ofTopic(topic)) partition.updateConfig(config);
+      for (const partition of this.ofTopic(topic)) {
+        this.#holdUntilVisible(partition.log);
+        partition.updateConfig(config);
+      }
     }
   }
 }
