@@ -20,6 +20,7 @@ export { openPartitionLog, type PartitionLogOptions } from "./open-partition-log
 export { type PartitionLog, remoteStorageHolder } from "./partition-log.ts";
 export type * from "./partition-log-api.ts";
 export { emptyRead, refusedAppend } from "./partition-log-api.ts";
+export { withOnlyOpenTransactions } from "./producers/open-transactions.ts";
 export type { ClosedSegment } from "./segments/closed-segment.ts";
 export type { LogDirectory } from "./store/log-directory.ts";
 export {

@@ -12,7 +12,7 @@ export { PacedStore, type StoreQuotas } from "./objects/paced-store.ts";
 export { ObjectCache } from "./reading/object-cache.ts";
 export { type RemoteRead, RemoteReader } from "./reading/remote-reader.ts";
 export type { Decryption } from "./reading/stored-segment.ts";
-export { logBehindCopies } from "./recovery/lost-log.ts";
+export { logBehindCopies, type OpenTransactions, replacementMarkers } from "./recovery/lost-log.ts";
 export { Recoveries, type RecoveryAnswer, type RecoveryState } from "./recovery/recoveries.ts";
 export { StoreClaims } from "./recovery/store-claims.ts";
 export type { TopicToCreate } from "./recovery/topic-recovery.ts";

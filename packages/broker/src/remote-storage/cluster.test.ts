@@ -300,3 +300,26 @@ test("a topic comes back on other brokers when all disks are lost", async () => 
     await t.readAll();
   });
 });
+
+test("a follower of a recovered topic does not take new producers for the old ones with the same ids", async () => {
+  const t = new TieredCluster({}, { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] });
+  await t.run(async () => {
+    // The only batch of each producer has the sequence number 0.
+    for (let count = 0; count < 30; count++) await t.send(1);
+    await t.until(() => [...t.bucket.objects.keys()].some((key) => key.endsWith("/samsa-topic.json")));
+    const copied = (await t.offset("latest-tiered")) + 1;
+    for (const id of t.cluster.ids) t.cluster.kill(id);
+    for (const id of t.cluster.ids) t.cluster.loseDisk(id);
+    await t.cluster.start();
+    await t.until(() => t.cluster.isWhole);
+    const deadline = new Deadline(t.kafka.cluster.world.clock, 30_000);
+    const recover = () => t.kafka.cluster.ask({ broker: 2 }, recoverApi, () => ({ topics: ["orders"] }), { deadline });
+    await t.until(async () => (await recover()).topics[0]?.state === 3);
+    await t.kafka.admin().partitions.reassign([{ topic: "orders", partition: 0, replicas: [1, 2, 3] }]);
+    await t.until(() => t.cluster.isWhole && [1, 2, 3].every((id) => t.replica(id)?.localStartOffset === copied));
+    const { leader } = t;
+    t.cluster.kill(leader);
+    await t.until(() => t.leader !== leader && t.leader >= 0);
+    assert.equal((await t.kafka.producer().send("orders", { value: "next" })).offset, copied);
+  });
+});

@@ -5,7 +5,16 @@
  * Invariant: an elected leader of an empty tiered log leads when it knows all copies that were made before its election.
  */
 import type { Clock, Logger } from "@samsa/env";
-import { logBehindCopies, type RemoteLog, type TieredPartition } from "@samsa/tiered";
+import type { PartitionLog } from "@samsa/log";
+import { errorByCode, errorCode } from "@samsa/protocol";
+import {
+  logBehindCopies,
+  type OpenTransactions,
+  type RemoteLog,
+  type RemoteReader,
+  replacementMarkers,
+  type TieredPartition,
+} from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
 
 export interface LostLogsOptions {
@@ -14,6 +23,7 @@ export interface LostLogsOptions {
   readonly logger: Logger;
   /** Resolves to what remote storage has of the partition now. Rejects if that cannot be read. */
   readonly remoteLogOf: (partition: TieredPartition) => Promise<RemoteLog>;
+  readonly reader: Pick<RemoteReader, "openTransactions">;
 }
 
 const retryMs = 200;
@@ -72,17 +82,39 @@ export class LostLogs {
 
   /** Resolves to false if the leadership is changing. */
   async #continueBehindCopies(partition: Partition): Promise<boolean> {
-    const { topic, topicId, index, log } = partition;
-    const behind = logBehindCopies(await this.#options.remoteLogOf({ topic, topicId, partition: index }));
-    if (behind === undefined || behind.offset <= log.logEndOffset) return true;
-    const change = partition.follow(partition.leaderEpoch, () => log.startBehindRemote(behind));
-    if (change === undefined) return false;
-    await change;
+    const { remoteLogOf, reader, logger } = this.#options;
+    const { topic, topicId, index, log, leaderEpoch } = partition;
+    const identity = { topic, topicId, partition: index };
+    const remote = await remoteLogOf(identity);
+    const behind = logBehindCopies(remote);
+    if (behind === undefined || behind.offset < log.logEndOffset) return true;
     const { offset, logStartOffset } = behind;
-    this.#options.logger.warn(`${log.name} was empty and continues behind its copies in remote storage`, {
-      logStartOffset,
-      offset,
+    const isLost = offset > log.logEndOffset;
+    // A segment is copied after its transactions have ended, so the markers of open ones are lost.
+    if (!isLost && log.activeProducers.every(({ currentTxnStartOffset }) => currentTxnStartOffset < 0)) return true;
+    const last = remote.at(offset - 1, behind);
+    const open = last && (await reader.openTransactions(identity, last));
+    const change = partition.follow(leaderEpoch, async () => {
+      if (isLost) await log.startBehindRemote({ ...behind, ...(open && { producerSnapshot: open.producerSnapshot }) });
+      return this.#endTransactions(log, leaderEpoch, open);
     });
+    if (change === undefined) return false;
+    const fields = { logStartOffset, offset, transactionsEnded: await change };
+    logger.warn(`${log.name} was empty and continues behind its copies in remote storage`, fields);
     return true;
+  }
+
+  /** Resolves to the number of markers when they are durable. */
+  async #endTransactions(log: PartitionLog, leaderEpoch: number, open: OpenTransactions | undefined): Promise<number> {
+    const committedLater = open?.committedLater ?? [];
+    const markers = replacementMarkers(log, { committedLater, leaderEpoch, nowMs: this.#options.clock.nowMs() });
+    if (markers.length === 0) return 0;
+    await new Promise<void>((resolve, reject) => {
+      log.appendAtOffsets({ records: Buffer.concat(markers), owner: undefined }, ({ error }) => {
+        if (error !== errorCode.NONE) reject(new Error(`markers cannot be written: ${errorByCode(error).name}`));
+        else log.flush((failure) => (failure === undefined ? resolve() : reject(failure)));
+      });
+    });
+    return markers.length;
   }
 }

@@ -111,6 +111,22 @@ export class MetadataTopic {
     await progress.reached(await this.#append(index, records));
   }
 
+  /**
+   * Like `write`, and retries until the request timeout: a leader may not know yet of a topic that has just been created. A
+   * repeated record is ignored when it is replayed.
+   */
+  async writeWithRetries(partition: TieredPartition, record: RemoteLogRecord): Promise<void> {
+    const { clock, requestTimeoutMs } = this.#options;
+    for (const dueMs = clock.monotonicMs() + requestTimeoutMs; ; ) {
+      try {
+        return await this.write(partition, record);
+      } catch (error) {
+        if (this.#isClosed || this.#topicId === undefined || clock.monotonicMs() >= dueMs) throw error;
+      }
+      await new Promise<void>((resolve) => clock.setTimer(retryMs, resolve, { background: true }));
+    }
+  }
+
   #append(index: number, records: Buffer): Promise<number> {
     const { partitions, leaders, requestTimeoutMs } = this.#options;
     const here = partitions.get(remoteLogMetadataTopic, index);

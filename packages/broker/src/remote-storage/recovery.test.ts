@@ -208,3 +208,44 @@ test("topics that Apache Kafka has copied are recovered without their settings",
       assert((await readAll(kafka, "packed", 1000)).length === 1000);
     });
   }));
+
+/** Leaves two transactions open at the end of the last copy. Their markers are only in the active segment. */
+async function writeTransactions(simulation: Simulation, kafka: Kafka): Promise<void> {
+  await kafka.admin().topics.create([{ name: "orders", partitions: 1, configs: settings }]);
+  const abort = new Error("aborted");
+  await kafka.producer({ transactionalId: "commits" }).transaction(async (committed) => {
+    await committed.send("orders", { value: "committed" });
+    const aborted = kafka.producer({ transactionalId: "aborts" }).transaction(async (transaction) => {
+      await transaction.send("orders", { value: "aborted" });
+      for (const value of ["a", "b"]) await transaction.send("orders", { value: value.repeat(2500) });
+      throw abort;
+    });
+    await assert.rejects(aborted, abort);
+  });
+  const copied = () => kafka.admin().records.offsets([{ topic: "orders", partition: 0 }], "latest-tiered");
+  while ((await copied())[0]?.offset !== 2) await passed(simulation, 100);
+}
+
+for (const lost of ["cluster", "directory"])
+  test(`transactions whose markers were not copied keep their outcome after the loss of the ${lost}`, () =>
+    run(async (simulation) => {
+      await withCluster(simulation, "first", ({ kafka }) => writeTransactions(simulation, kafka));
+      await simulation.world("first").files.removeTree("/data/orders-0");
+      const host = lost === "cluster" ? "second" : "first";
+      const expected = [
+        [0, "committed"],
+        [5, "next"],
+        [7, "last"],
+      ];
+      await withCluster(simulation, host, async ({ kafka }) => {
+        if (lost === "cluster") assert.equal((await recover(kafka, ["orders"])).topics[0]?.errorMessage, null);
+        // These producers have the ids of the old ones.
+        const producer = kafka.producer({ transactionalId: "commits" });
+        await producer.transaction((transaction) => transaction.send("orders", { value: "next" }));
+        assert.deepEqual(await readAll(kafka, "orders", 2), expected.slice(0, 2));
+        await kafka.producer().send("orders", { value: "last" });
+      });
+      await withCluster(simulation, host, async ({ kafka }) => {
+        assert.deepEqual(await readAll(kafka, "orders", 3), expected);
+      });
+    }));

@@ -97,7 +97,7 @@ export class RemoteStorage implements RemoteRecords {
       write: (...record) => this.#record(...record),
     });
     this.#lostLogs = new LostLogs({
-      ...{ nodeId, clock: world.clock, logger: options.logger },
+      ...{ nodeId, clock: world.clock, logger: options.logger, reader: this.#reader },
       remoteLogOf: async (partition) => {
         await this.#topic.caughtUp(partition);
         return this.#known.of(partition).remote;
@@ -181,7 +181,10 @@ export class RemoteStorage implements RemoteRecords {
     { offset, epoch }: RecordPlace,
   ): Promise<Omit<RemoteBeginning, "logStartOffset">> {
     const identity = identityOf(partition);
-    const segment = (await this.#whenLoaded(identity))?.copyWith(offset, epoch);
+    const remote = await this.#whenLoaded(identity);
+    // The leader may have replayed the record of the copy first.
+    if (remote?.copyWith(offset, epoch) === undefined) await this.#topic.caughtUp(identity);
+    const segment = remote?.copyWith(offset, epoch);
     if (segment === undefined) throw new Error(`no segment in remote storage has offset ${offset} of epoch ${epoch}`);
     return this.#reader.stateBehind(identity, segment);
   }
@@ -282,7 +285,7 @@ export class RemoteStorage implements RemoteRecords {
       await this.#upkeep.createTopic();
       await this.#options.metadataCaughtUp();
     }
-    await this.#topic.write(partition, record);
+    await this.#topic.writeWithRetries(partition, record);
   }
 }
 

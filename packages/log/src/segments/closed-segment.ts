@@ -9,7 +9,9 @@ import { type EpochEntry, formatEpochEntries } from "../files/checkpoint-file.ts
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
 import { errorOf } from "../files/storage-error.ts";
 import type { PartitionState } from "../partition-state.ts";
+import { openTransactionsOf } from "../producers/open-transactions.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
+import { collectAbortedBetween } from "../reading/aborted-transactions.ts";
 import type { IndexFile } from "./index-file.ts";
 import type { Segment } from "./segment.ts";
 
@@ -28,6 +30,8 @@ export interface ClosedSegment {
   readonly transactionIndex: Buffer;
   /** The producers at the end of the segment. */
   readonly producerSnapshot: Buffer;
+  /** The first offsets of the transactions that are open at the end of the segment, and committed in a later one. */
+  readonly committedLater: readonly number[];
   /** All leader epochs up to the end of the segment, as in a checkpoint file. */
   readonly epochCheckpoint: Buffer;
   /** Fills `target` from `position` on. Rejects with `FileSystemError`. */
@@ -53,6 +57,10 @@ export async function openClosedSegment(
   const file = segment.log.pin();
   try {
     const epochs = state.epochs.entries.filter(({ startOffset }) => startOffset < endOffset);
+    // Later segments and their indexes may be removed while the snapshot is read.
+    const uncommitted = uncommittedAt(state, endOffset);
+    const producerSnapshot = await readSnapshot(state, endOffset);
+    const open = openTransactionsOf(producerSnapshot).map(({ transactionFirstOffset }) => transactionFirstOffset);
     return {
       baseOffset: segment.baseOffset,
       endOffset,
@@ -62,7 +70,8 @@ export async function openClosedSegment(
       offsetIndex: await contentOf(segment.offsetIndex),
       timeIndex: await contentOf(segment.timeIndex),
       transactionIndex: await contentOf(segment.transactionIndex),
-      producerSnapshot: await readSnapshot(state, endOffset),
+      producerSnapshot,
+      committedLater: open.filter((firstOffset) => !uncommitted.has(firstOffset)),
       epochCheckpoint: Buffer.from(formatEpochEntries(epochs)),
       read: (target, position) =>
         new Promise((resolve, reject) => {
@@ -78,6 +87,13 @@ export async function openClosedSegment(
     segment.log.unpin();
     throw errorOf(error);
   }
+}
+
+/** Returns the first offsets of the transactions that span `offset` and were aborted, and of those that are still open. */
+function uncommittedAt(state: PartitionState, offset: number): ReadonlySet<number> {
+  const aborted = collectAbortedBetween(state, offset, offset).map(({ firstOffset }) => firstOffset);
+  const open = Array.from(state.producers.entries, ({ transactionFirstOffset }) => transactionFirstOffset);
+  return new Set([...aborted, ...open]);
 }
 
 /** Whether the segment is old enough, or has enough newer data behind it (`remote.copy.lag.*`). */

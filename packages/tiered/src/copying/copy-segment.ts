@@ -29,5 +29,5 @@ export async function copySegment(
   if (segment.transactionIndex.length > 0) indexes.set("transaction", segment.transactionIndex);
   await store.put(objects.log, segment);
   await store.put(objects.indexes, contentOf(Buffer.concat([...indexes.values()])));
-  await store.put(objects.manifest, contentOf(Buffer.from(formatManifest(described, indexes))));
+  await store.put(objects.manifest, contentOf(Buffer.from(formatManifest(described, indexes, segment.committedLater))));
 }

@@ -19,6 +19,8 @@ export interface SegmentManifest {
   readonly isCompressed: boolean;
   /** Undefined if the segment is not encrypted. */
   readonly encryption: SegmentEncryption | undefined;
+  /** See `ClosedSegment.committedLater`. Empty if Apache Kafka has copied the segment. */
+  readonly committedLater: readonly number[];
 }
 
 export interface SegmentEncryption {
@@ -48,7 +50,14 @@ export interface DescribedSegment {
  */
 const chunkBytes = 4 * 1024 * 1024;
 
-export function formatManifest(segment: DescribedSegment, indexes: ReadonlyMap<IndexName, Buffer>): string {
+/** A field of Samsa alone. It is in `remoteLogSegmentMetadata`, which the plug-in does not read. */
+const committedLaterField = "samsaCommittedLater";
+
+export function formatManifest(
+  segment: DescribedSegment,
+  indexes: ReadonlyMap<IndexName, Buffer>,
+  committedLater: readonly number[] = [],
+): string {
   const { sizeInBytes, partition } = segment;
   let position = 0;
   const places = indexNames.map((name) => {
@@ -83,6 +92,7 @@ export function formatManifest(segment: DescribedSegment, indexes: ReadonlyMap<I
       eventTimestampMs: segment.createdMs,
       segmentLeaderEpochs: Object.fromEntries(segment.epochs.map(({ epoch, startOffset }) => [epoch, startOffset])),
       txnIdxEmpty: !segment.hasAbortedTransactions,
+      ...(committedLater.length > 0 && { [committedLaterField]: committedLater }),
     },
   });
 }
@@ -106,7 +116,15 @@ export function parseManifest(text: string): SegmentManifest {
     indexes,
     isCompressed: manifest.get("compression") === true,
     encryption: encryptionOf(manifest),
+    committedLater: committedLaterOf(manifest),
   };
+}
+
+function committedLaterOf(manifest: Fields): readonly number[] {
+  if ((manifest.get("remoteLogSegmentMetadata") ?? undefined) === undefined) return [];
+  const offsets = manifest.fields("remoteLogSegmentMetadata").get(committedLaterField) ?? [];
+  if (Array.isArray(offsets) && offsets.every(Number.isSafeInteger)) return offsets;
+  throw new ProtocolError(`manifest.remoteLogSegmentMetadata.${committedLaterField}`, "is not a list of offsets");
 }
 
 function encryptionOf(manifest: Fields): SegmentEncryption | undefined {

@@ -4,6 +4,9 @@ import type { Int64 } from "@samsa/protocol";
 /** The states of a segment, with their numbers in the records. */
 export const segmentState = { copying: 0, copied: 1, deleting: 2, deleted: 3 } as const;
 
+/** The `brokerId` of a recovered segment. Its producers belong to another cluster. */
+export const brokerOfLostCluster = -1;
+
 export interface SegmentEpoch {
   readonly epoch: number;
   /** The first offset of the epoch in the segment. */

@@ -10,11 +10,13 @@ import {
   type ReadRequest,
   type ReadResult,
   type RemoteBeginning,
+  withOnlyOpenTransactions,
 } from "@samsa/log";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { TieredPartition } from "../layout/object-names.ts";
 import { collectAborted } from "../layout/segment-indexes.ts";
-import type { RemoteSegment } from "../metadata/remote-segment.ts";
+import { brokerOfLostCluster, type RemoteSegment } from "../metadata/remote-segment.ts";
+import type { OpenTransactions } from "../recovery/lost-log.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 import { RecentReads } from "./recent-reads.ts";
 import { collectBatches, loaded } from "./segment-batches.ts";
@@ -93,10 +95,26 @@ export class RemoteReader {
     segment: RemoteSegment,
   ): Promise<Omit<RemoteBeginning, "logStartOffset">> {
     const stored = new StoredSegment(this.#options, partition, segment);
-    const { epochCheckpoint, producerSnapshot } = await loaded(() => stored.head());
+    const { epochCheckpoint, producerSnapshot: all } = await loaded(() => stored.head());
     const epochs = parseEpochEntries(epochCheckpoint.toString("utf8"));
     const leaderEpochs = epochs.filter(({ startOffset }) => startOffset <= segment.endOffset);
+    // A new producer with the id of an old one would be fenced, or its first batch dropped as a duplicate.
+    const producerSnapshot = segment.brokerId === brokerOfLostCluster ? withOnlyOpenTransactions(all) : all;
     return { offset: segment.endOffset + 1, leaderEpochs, producerSnapshot };
+  }
+
+  /** Resolves to undefined if the segment is damaged or cannot be decrypted. Rejects with `ObjectStoreError`. */
+  async openTransactions(partition: TieredPartition, segment: RemoteSegment): Promise<OpenTransactions | undefined> {
+    const stored = new StoredSegment(this.#options, partition, segment);
+    try {
+      const { manifest, producerSnapshot } = await loaded(() => stored.head());
+      return { producerSnapshot: withOnlyOpenTransactions(producerSnapshot), committedLater: manifest.committedLater };
+    } catch (error) {
+      if (!(error instanceof UnreadableObjectError)) throw error;
+      const sentence = `The open transactions of ${nameOf(partition)} are unknown, so aborted records may be read as committed`;
+      this.#logger.error(`${sentence}: ${error.message}`);
+      return undefined;
+    }
   }
 
   #load(
@@ -217,6 +235,6 @@ function keyOf({ topicId, partition }: RemotePartition, { offset }: ReadRequest)
   return `${topicId}/${partition}/${offset}`;
 }
 
-function nameOf({ topic, partition }: RemotePartition): string {
+function nameOf({ topic, partition }: TieredPartition): string {
   return `${topic}-${partition}`;
 }

@@ -3,7 +3,10 @@
  *
  * Its producers are forgotten, as after their expiration. Those of a lost cluster would block the new ones, whose ids begin
  * at 0 again, and running ones may have written more than was copied.
+ * Only their open transactions are kept, and get new markers: without one, aborted records would be read as committed.
  */
+import type { PartitionLog } from "@samsa/log";
+import { buildControlBatch } from "@samsa/protocol/records";
 import type { RemoteLog } from "../metadata/remote-log.ts";
 import { type RemoteSegment, type SegmentEpoch, segmentState } from "../metadata/remote-segment.ts";
 
@@ -12,6 +15,13 @@ export interface LogBehindCopies {
   readonly offset: number;
   readonly logStartOffset: number;
   readonly leaderEpochs: readonly SegmentEpoch[];
+}
+
+/** The transactions that are open at the end of a segment. */
+export interface OpenTransactions {
+  readonly producerSnapshot: Buffer;
+  /** The first offsets of those that are known to be committed. */
+  readonly committedLater: readonly number[];
 }
 
 /** Returns undefined if nothing was copied. */
@@ -36,4 +46,22 @@ function historyOf(copied: readonly RemoteSegment[]): SegmentEpoch[] {
     if (!isDropped) starts.set(epoch, Math.min(startOffset, starts.get(epoch) ?? Number.POSITIVE_INFINITY));
   }
   return Array.from(starts, ([epoch, startOffset]) => ({ epoch, startOffset })).reverse();
+}
+
+export interface MarkerOptions extends Pick<OpenTransactions, "committedLater"> {
+  readonly leaderEpoch: number;
+  readonly nowMs: number;
+}
+
+/** Returns the batches that end all open transactions of the log. Their epochs are 0, so that they fence nobody. */
+export function replacementMarkers(log: PartitionLog, { committedLater, leaderEpoch, nowMs }: MarkerOptions): Buffer[] {
+  const open = log.activeProducers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
+  return open.map(({ producerId, currentTxnStartOffset }, index) => {
+    const type = committedLater.includes(currentTxnStartOffset) ? "COMMIT" : "ABORT";
+    return buildControlBatch({
+      records: [{ type, message: { coordinatorEpoch: 0 } }],
+      ...{ baseOffset: log.logEndOffset + index, partitionLeaderEpoch: leaderEpoch, timestamp: nowMs },
+      ...{ producerId, producerEpoch: 0, isTransactional: true },
+    });
+  });
 }

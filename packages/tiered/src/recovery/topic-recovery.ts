@@ -12,7 +12,7 @@ import { recordOf } from "../copying/partition-upkeep.ts";
 import type { DescribedSegment } from "../layout/manifest.ts";
 import { segmentObjects, type TieredPartition } from "../layout/object-names.ts";
 import type { RemoteLogRecord } from "../metadata/remote-log-record.ts";
-import { segmentState } from "../metadata/remote-segment.ts";
+import { brokerOfLostCluster, segmentState } from "../metadata/remote-segment.ts";
 import { readDescribed, readsAtOnce, type StoredTopicState, type StorePlace } from "./stored-topic-state.ts";
 import type { StoredPartition } from "./stored-topics.ts";
 import { writeTopicNote } from "./topic-note.ts";
@@ -65,7 +65,7 @@ export async function recoverTopic(
     const segments = await readSegments(tools, partition, progress);
     for (const segment of segments) {
       latestEpoch = Math.max(latestEpoch, ...segment.epochs.map(({ epoch }) => epoch));
-      await tools.write(segment.partition, recordOf(segment));
+      await tools.write(segment.partition, recordOf({ ...segment, brokerId: brokerOfLostCluster }));
       await tools.write(segment.partition, copiedRecord(segment));
     }
   }
@@ -107,13 +107,14 @@ async function readSegments(
   return segments.sort((one, other) => one.createdMs - other.createdMs || one.startOffset - other.startOffset);
 }
 
-function copiedRecord({ partition, id, brokerId, createdMs }: DescribedSegment): RemoteLogRecord {
+function copiedRecord({ partition, id, createdMs }: DescribedSegment): RemoteLogRecord {
   const { topic: name, topicId, partition: index } = partition;
   return {
     type: "update",
     message: {
       remoteLogSegmentId: { topicIdPartition: { name, id: topicId, partition: index }, id },
-      ...{ brokerId, eventTimestampMs: createdMs, customMetadata: null, remoteLogSegmentState: segmentState.copied },
+      brokerId: brokerOfLostCluster,
+      ...{ eventTimestampMs: createdMs, customMetadata: null, remoteLogSegmentState: segmentState.copied },
     },
   };
 }
