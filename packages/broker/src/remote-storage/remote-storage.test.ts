@@ -149,22 +149,21 @@ test("retention.bytes counts both parts", () =>
   }));
 
 test("retention keeps the remote segments whose records are not in the topic's table yet", () =>
-  withOldRecords(
-    async (kafka, simulation, node) => {
-      let topicId = "";
-      node.tables.follow(([table]) => {
-        topicId = table?.topicId ?? "";
-      });
-      node.tables.written(topicId, new Map([[0, 150]]));
-      await kafka.admin().configs.alter([{ type: "topic", name: "orders", set: { "retention.bytes": "1000" } }]);
-      await until(simulation, async () => (await offset(kafka, "earliest")) > 0);
-      const start = await offset(kafka, "earliest");
-      assert(start > 100 && start <= 150, String(start));
-      node.tables.written(topicId, new Map([[0, 400]]));
-      await until(simulation, async () => (await offset(kafka, "earliest")) > 300);
-    },
-    { "samsa.table.name": "orders" },
-  ));
+  withOldRecords(async (kafka, simulation, node) => {
+    await kafka.admin().configs.alter([{ type: "topic", name: "orders", set: { "samsa.table.name": "orders" } }]);
+    let topicId = "";
+    node.tables.follow(([table]) => {
+      topicId = table?.topicId ?? "";
+    });
+    await until(simulation, () => topicId !== "");
+    node.tables.written(topicId, new Map([[0, 150]]));
+    await kafka.admin().configs.alter([{ type: "topic", name: "orders", set: { "retention.bytes": "1000" } }]);
+    await until(simulation, async () => (await offset(kafka, "earliest")) > 0);
+    const start = await offset(kafka, "earliest");
+    assert(start > 100 && start <= 150, String(start));
+    node.tables.written(topicId, new Map([[0, 400]]));
+    await until(simulation, async () => (await offset(kafka, "earliest")) > 300);
+  }));
 
 test("with an empty cleanup policy all records are kept, and local retention applies", () =>
   withOldRecords(async (kafka) => assert.deepEqual(await readAll(kafka, "orders", 400), values), {
