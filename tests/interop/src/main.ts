@@ -76,6 +76,7 @@ const suites: readonly Suite[] = [
     soak: true,
   },
   { name: "database-setups", needs: ["postgres-server"], brokers: ["samsa"], core: true },
+  { name: "database-events", needs: ["postgres-server"], brokers: ["samsa"], core: true },
   {
     name: "long-database-setups",
     needs: ["postgres-server"],

@@ -1,5 +1,6 @@
 /** Debezium's ExtractNewRecordState: the row instead of the event about it. */
 import type { Data, Header } from "../connector/index.ts";
+import { truncateHeader } from "../connectors/row-changes/truncate-header.ts";
 import { ChangedSchemas, type Field, fieldAt, isStruct, withFields } from "./structs.ts";
 import { type ConnectRecord, transformPlugin } from "./transform.ts";
 
@@ -29,6 +30,13 @@ function addedOf(text: string, prefix: string): Added {
 
 export function isChangeEvent({ value }: Data): boolean {
   return isStruct(value) && typeof value.op === "string" && isStruct(value.source) && "after" in value;
+}
+
+/** Debezium has no such record. Without it, sinks would keep the rows of the earlier snapshot. */
+function isSnapshotRestart(event: Data): boolean {
+  return (
+    fieldAt(event, ["op"])?.value === "t" && String(fieldAt(event, ["source", "snapshot"])?.value ?? false) !== "false"
+  );
 }
 
 const deleteModes = ["drop", "tombstone", "rewrite", "rewrite-with-tombstone"] as const;
@@ -85,6 +93,13 @@ export const unwrap = transformPlugin({
         return found === undefined ? [] : [{ key: name, ...found }];
       });
       const record = more.length === 0 ? given : { ...given, headers: [...given.headers, ...more] };
+      // Rows that are routed by a field are in other topics.
+      if (route === "" && isSnapshotRestart(record.value))
+        return {
+          ...record,
+          value: { value: null },
+          headers: [...record.headers, { key: truncateHeader, value: true }],
+        };
       const after = fieldAt(record.value, ["after"]);
       if (after?.value !== null && after !== undefined) return unwrapped(record, after, false);
       if (fieldAt(record.value, ["op"])?.value !== "d" || mode === "drop") return undefined;

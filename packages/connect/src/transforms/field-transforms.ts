@@ -1,5 +1,6 @@
 /** Kafka's transforms of fields. */
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
+import { truncateHeader } from "../connectors/row-changes/truncate-header.ts";
 import { ChangedSchemas, type Field, fieldAt, fieldsOf, schemaOfField, withFields } from "./structs.ts";
 import { type ConnectRecord, kafkaTransforms, transformPlugin } from "./transform.ts";
 
@@ -181,7 +182,8 @@ const valueToKey = transformPlugin({
     const schemas = new ChangedSchemas();
     return (record) => {
       const { schema, value } = record.value;
-      if (value === null) return record;
+      // Rows with a key replace those of an earlier snapshot, and a compacted topic would refuse this record.
+      if (value === null) return record.headers.some(({ key }) => key === truncateHeader) ? undefined : record;
       const values = fieldsOf(record.value, "ValueToKey");
       const keySchema =
         schema &&

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { recordChain } from "../configuration/record-chain.ts";
-import type { Schema } from "../connector/index.ts";
+import type { Schema, SinkRecord } from "../connector/index.ts";
+import { rowChangeOf } from "../connectors/row-changes/row-change.ts";
 import type { ConnectRecord } from "./transform.ts";
 
 const text: Schema = { type: "string", optional: true };
@@ -79,4 +80,13 @@ test("an empty cell becomes no number and no time, and other texts are refused",
   const since = chainOf({ type: "TimestampConverter", field: "since", "target.type": "Date", format: "dd.MM.yyyy" });
   assert.deepEqual(since(recordOf({ since: "02.01.1970" }))?.value.value, { since: 1 });
   assert.deepEqual(since(recordOf({ since: "" }))?.value.value, { since: null });
+});
+
+test("unwrap keeps the truncate record of a restarted snapshot for sinks, unless the rows get a key", () => {
+  const truncate = (snapshot: string) => recordOf({ op: "t", before: null, after: null, source: { snapshot } });
+  const unwrapped = chainOf({ type: "unwrap" })(truncate("true"));
+  assert(unwrapped !== undefined);
+  assert.equal(rowChangeOf(unwrapped as SinkRecord)?.isTruncate, true);
+  assert.equal(chainOf({ type: "ValueToKey", fields: "id" })(unwrapped), undefined);
+  assert.equal(chainOf({ type: "unwrap" })(truncate("false")), undefined);
 });

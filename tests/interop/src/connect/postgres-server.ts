@@ -1,6 +1,6 @@
 /** A PostgreSQL server of the test, which can be killed and started again. */
 import { spawnSync } from "node:child_process";
-import { chownSync, mkdtempSync, rmSync } from "node:fs";
+import { chownSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -14,7 +14,9 @@ const nobody = 65_534;
 const settings = {
   wal_level: "logical",
   listen_addresses: "127.0.0.1",
-  max_connections: "50",
+  max_connections: "100",
+  max_replication_slots: "20",
+  max_wal_senders: "20",
   // A killed server keeps what the page cache has.
   fsync: "off",
   wal_keep_size: "64MB",
@@ -52,6 +54,18 @@ export class PostgresServer {
   /** The connection ends with the test's own handle. */
   connect(database: string): Sql {
     return postgres(this.url(database), { onnotice: false, max: 8 });
+  }
+
+  /** New connections can use TLS a moment later. `cert` and `key` are PEM. */
+  async enableTls({ cert, key }: { readonly cert: string; readonly key: string }): Promise<void> {
+    for (const [name, text] of Object.entries({ "server.crt": cert, "server.key": key })) {
+      const file = join(this.#directory, "data", name);
+      writeFileSync(file, text, { mode: 0o600 });
+      if (process.getuid?.() === 0) chownSync(file, nobody, nobody);
+    }
+    const sql = this.connect("postgres");
+    for (const statement of ["ALTER SYSTEM SET ssl = on", "SELECT pg_reload_conf()"]) await sql.unsafe(statement);
+    await sql.end();
   }
 
   async kill(): Promise<void> {

@@ -109,12 +109,16 @@ export class TargetTable {
     }
   }
 
-  #keyValues({ record }: RowChange, key: readonly string[], candidates: readonly (Row | undefined)[]): Row {
+  #keyValues({ record, before }: RowChange, key: readonly string[], candidates: readonly (Row | undefined)[]): Row {
     return new Map(
       key.map((name) => {
         const value = candidates.find((row) => row?.has(name))?.get(name);
-        if (value !== undefined) return [name, value];
-        const hint = "If the source has renamed the column or changed its key, do the same in the target";
+        if (value !== undefined && (value.value !== null || before === undefined || key !== this.#primaryKey))
+          return [name, value];
+        const hint =
+          value === undefined
+            ? "If the source has renamed the column or changed its key, do the same in the target"
+            : "The replica identity of the source table must contain it";
         throw new RecordRefused(
           record,
           `the record has no value for the key ${name} of ${tableText(this.name)}. ${hint}`,

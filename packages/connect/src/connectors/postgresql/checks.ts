@@ -1,12 +1,11 @@
 /** Looks for what would make the connector fail or lose changes, and names the statement that cures it. */
 import type { SettingMistake } from "../../connector/index.ts";
-import { keyColumns } from "../debezium/table-names.ts";
-import { listTables, quotedName, type TableState, tableText } from "./catalog/table-catalog.ts";
+import { listTables, quotedName, type TableState } from "./catalog/table-catalog.ts";
 import type { Database } from "./connections/database.ts";
 import { Publication } from "./replication/publication.ts";
 import { Slot } from "./replication/slot.ts";
 import { isTableRead, type PostgresSettings } from "./settings.ts";
-import { identityProblem, type Publisher, publishProblem, readProblem, unsentKey } from "./table-problems.ts";
+import { identityProblem, type Publisher, publishProblem, readProblem } from "./table-problems.ts";
 
 /** More mistakes of one kind are counted, not listed. */
 const listedMax = 10;
@@ -119,7 +118,6 @@ function mistakesOfTables(tables: readonly TableState[], publisher: Publisher): 
     const more = found.length > listedMax ? [`${found.length - listedMax} more tables have the same mistake`] : [];
     return [...found.slice(0, listedMax), ...more].map((message) => ({ setting: tablesSetting, message }));
   };
-  const customKeyOf = keyColumns(settings["message.key.columns"]);
   const mode = settings["snapshot.mode"];
   // Without a list, the publication may be meant as the list. The status names the other tables.
   const isListed = settings["table.include.list"].length > 0 && mode !== "initial_only";
@@ -129,7 +127,6 @@ function mistakesOfTables(tables: readonly TableState[], publisher: Publisher): 
     ...(tables.length > 0 ? [] : [{ setting: tablesSetting, message: "no table matches" }]),
     ...mistakes((table) => (table.isReadable && !mode.startsWith("initial") ? undefined : readProblem(table, user))),
     ...mistakes((table) => (needsPublishing(table) ? publishProblem(table, publisher) : undefined)),
-    ...mistakes(identityProblem),
-    ...mistakes((table) => (table.isKeyReplicated || customKeyOf(tableText(table)) ? undefined : unsentKey(table))),
+    ...mistakes((table) => (publication?.of(table) === undefined ? identityProblem(table) : undefined)),
   ];
 }

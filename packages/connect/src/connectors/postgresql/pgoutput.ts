@@ -57,7 +57,7 @@ const [begin, commit, relation, insert, update, remove, truncate] = [..."BCRIUDT
 const harmless: ReadonlySet<number> = new Set([..."YOM"].map(letter));
 const [keyTuple, oldTuple, newTuple] = [..."KON"].map(letter);
 const [nullValue, unchangedValue, textValue] = [..."nut"].map(letter);
-const identities: Readonly<Record<string, Relation["identity"]>> = { d: "key", i: "index", f: "full" };
+const identities: Readonly<Record<string, Relation["identity"]>> = { d: "key", i: "index", f: "full", n: "nothing" };
 
 /** Throws if the message is truncated or has an unknown form. */
 export function readLogicalMessage(bytes: Buffer): LogicalMessage {
@@ -84,14 +84,14 @@ export function readLogicalMessage(bytes: Buffer): LogicalMessage {
     }
     case update: {
       const relationId = reader.int();
-      const kind = reader.byte();
-      const before = kind === keyTuple || kind === oldTuple ? reader.tuple() : undefined;
+      const kind = reader.expect(keyTuple, oldTuple, newTuple);
+      const before = kind === newTuple ? undefined : reader.tuple();
       if (before !== undefined) reader.expect(newTuple);
       return { type: "update", relationId, before, after: reader.tuple() };
     }
     case remove: {
       const relationId = reader.int();
-      reader.byte();
+      reader.expect(keyTuple, oldTuple);
       return { type: "delete", relationId, before: reader.tuple() };
     }
     case truncate: {
@@ -109,7 +109,9 @@ function readRelation(reader: Reader): Relation {
   const id = reader.int();
   const schema = reader.text() || "pg_catalog";
   const table = reader.text();
-  const identity = identities[String.fromCharCode(reader.byte())] ?? "nothing";
+  const kind = String.fromCharCode(reader.byte());
+  const identity = identities[kind];
+  if (identity === undefined) throw new Error(`pgoutput sent an unknown replica identity: ${kind}`);
   const columns = Array.from({ length: reader.short() }, () => ({
     isKey: reader.byte() === 1,
     name: reader.text(),
@@ -131,9 +133,10 @@ class Reader {
     return this.#bytes.readUInt8(this.#at++);
   }
 
-  expect(value: number | undefined): void {
+  expect(...kinds: readonly (number | undefined)[]): number {
     const found = this.byte();
-    if (found !== value) throw new Error(`pgoutput sent an unknown kind of row: ${found}`);
+    if (!kinds.includes(found)) throw new Error(`pgoutput sent an unknown kind of row: ${found}`);
+    return found;
   }
 
   short(): number {

@@ -39,6 +39,8 @@ export type PostgresOffset = {
   readonly samsa_unfinished?: string;
   /** The slot that the position belongs to. Earlier versions did not store it. */
   readonly samsa_slot?: string;
+  /** The system identifier and the database's id. Missing in earlier versions, and if the user may not read them. */
+  readonly samsa_database?: string;
 };
 
 export const isOwnOffset = ({ samsa_unfinished }: PostgresOffset): boolean => samsa_unfinished !== undefined;

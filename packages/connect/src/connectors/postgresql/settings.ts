@@ -204,6 +204,13 @@ export const definitions = {
     group: "Values",
     doc: "How hstore columns are written.",
   },
+  "varbit.handling.mode": {
+    type: "string",
+    default: "bytes",
+    values: ["bytes", "string"],
+    group: "Values",
+    doc: "How varbit columns are written. Debezium's bytes lose leading zeros; string writes the digits.",
+  },
   "unavailable.value.placeholder": {
     type: "string",
     default: "__debezium_unavailable_value",

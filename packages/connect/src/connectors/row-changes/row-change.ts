@@ -5,6 +5,7 @@
  * the row of its key.
  */
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
+import { truncateHeader } from "./truncate-header.ts";
 
 export interface Value {
   readonly value: unknown;
@@ -46,6 +47,8 @@ export function rowChangeOf(record: SinkRecord): RowChange | undefined {
   const key = keyOf(record.key);
   const common = { topic, key, record, source: undefined, before: undefined, isTruncate: false, isEnvelope: false };
   if (value.value === null || value.value === undefined) {
+    if (key === undefined && record.headers.some((header) => header.key === truncateHeader))
+      return { ...common, row: undefined, isTruncate: true };
     // Behind a delete, or for compaction alone.
     return key === undefined ? undefined : { ...common, row: undefined };
   }

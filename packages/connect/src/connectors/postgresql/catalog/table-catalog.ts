@@ -10,6 +10,8 @@ export interface Partition extends TableName {
   readonly id: number;
   /** Its own id, and those of the tables above it. */
   readonly ancestors: readonly number[];
+  /** Changes when it is rewritten. */
+  readonly fileId: number;
   /** It was a table of its own before, so it may have brought rows. */
   readonly isAttached: boolean;
 }
@@ -24,8 +26,6 @@ export interface TableState extends TableName {
   readonly partitions: readonly Partition[];
   /** The table or a partition whose old rows PostgreSQL cannot identify. Its updates fail once it is published. */
   readonly withoutIdentity: TableName | undefined;
-  /** False if the replica identity is an index that lacks columns of the primary key. */
-  readonly isKeyReplicated: boolean;
   readonly isReadable: boolean;
   /** Row-level security may hide rows from the user. */
   readonly hidesRows: boolean;
@@ -46,9 +46,12 @@ export interface CatalogColumn {
   readonly isGenerated: boolean;
   /** The expression, such as `'new'::text`. */
   readonly defaultText: string | null;
-  /** Rows that existed when the column was added may have a value. */
+  /** Rows that existed when the column was added have got a value without a rewrite. */
   readonly isFilled: boolean;
+  /** The transaction that has last changed its definition. */
+  readonly version: string;
   readonly isPrimaryKey: boolean;
+  readonly isInDeferrableKey: boolean;
   /** It is part of the index of `REPLICA IDENTITY USING INDEX`. */
   readonly isInIdentityIndex: boolean;
 }
@@ -62,7 +65,7 @@ const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 export const quotedTable = ({ schema, table }: TableName): string => `${quoted(schema)}.${quoted(table)}`;
 export const quotedName = quoted;
 
-// No query of this file locks a table, so none waits for an ALTER TABLE that itself waits for a snapshot.
+// No query of this file but `isEmpty` locks a table, so none waits for an ALTER TABLE that itself waits for a snapshot.
 
 /** The columns of an index `i`, without those of INCLUDE. */
 const indexKey = "(i.indkey::int2[])[0:i.indnkeyatts - 1]";
@@ -77,7 +80,11 @@ const hidesRows = `row_security_active(c.oid) AND NOT COALESCE((
 interface RelationRow extends Omit<TableState, "partitions" | "withoutIdentity">, Partition {
   readonly rootId: number | null;
   readonly isFull: boolean;
+  /** Whether an index is its replica identity. A deferrable primary key is none. */
   readonly hasKey: boolean;
+  readonly hasPrimaryKey: boolean;
+  /** According to PostgreSQL's statistics. */
+  readonly isInsertOnly: boolean;
 }
 
 /** All tables of applications. The rows of partitions come under the name of the partitioned table. */
@@ -92,8 +99,8 @@ export async function listTables(database: Database): Promise<TableState[]> {
             c.relreplident = 'f' AS "isFull",
             EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND CASE c.relreplident WHEN 'i' THEN indisreplident
                       WHEN 'n' THEN false WHEN 'f' THEN indisprimary ELSE indisprimary AND indimmediate END) AS "hasKey",
-            COALESCE((SELECT ${indexKey} FROM pg_index i WHERE indrelid = c.oid AND indisprimary)
-                  <@ (SELECT ${indexKey} FROM pg_index i WHERE indrelid = c.oid AND indisreplident), true) AS "isKeyReplicated",
+            EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary) AND c.relreplident = 'd' AS "hasPrimaryKey",
+            pg_stat_get_tuples_updated(c.oid) + pg_stat_get_tuples_deleted(c.oid) = 0 AS "isInsertOnly",
             has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(n.oid, 'USAGE') AS "isReadable",
             ${hidesRows} AS "hidesRows",
             pg_has_role(c.relowner, 'USAGE') AS "isOwned"
@@ -107,9 +114,11 @@ export async function listTables(database: Database): Promise<TableState[]> {
     const partitions = (byRoot.get(table.id) ?? []).filter(({ isPartitioned }) => !isPartitioned);
     const withRows = table.isPartitioned ? partitions : [table];
     // The key of one partition does not identify a row of the whole table.
-    const withoutIdentity = withRows.find(({ isFull, hasKey }) => !isFull && !(hasKey && table.hasKey));
-    const isKeyReplicated = withRows.every((each) => each.isKeyReplicated);
-    return { ...table, partitions, withoutIdentity, isKeyReplicated };
+    const unidentified = withRows.filter(({ isFull, hasKey }) => !isFull && !(hasKey && table.hasKey));
+    // Inserts need no identity. A table that declares one is only refused if it is known to get other changes.
+    const isDeclared = table.isFull || table.hasKey || table.hasPrimaryKey;
+    const withoutIdentity = unidentified.find(({ isInsertOnly }) => !(isDeclared && isInsertOnly));
+    return { ...table, partitions, withoutIdentity };
   });
 }
 
@@ -139,11 +148,28 @@ export function listColumns(database: Database, tableIds: readonly number[]): Pr
             a.atttypid::int8::float8 AS "typeId", a.atttypmod AS "typeModifier", format_type(a.atttypid, -1) AS "typeName",
             a.attnotnull AS "isNotNull", a.attgenerated <> '' AS "isGenerated",
             CASE WHEN a.attgenerated = '' THEN pg_get_expr(d.adbin, 0) END AS "defaultText",
-            a.atthasdef OR a.atthasmissing OR a.attnotnull AS "isFilled",
+            a.atthasmissing OR a.attgenerated = 'v' OR CASE WHEN pg_partition_root(a.attrelid) IS NULL THEN false
+              ELSE (a.attrelid, a.attname) IN (SELECT COALESCE(pg_partition_root(attrelid)::oid, 0), attname
+                                                 FROM pg_attribute WHERE atthasmissing) END AS "isFilled",
+            a.xmin::text AS version, ${isIn("indisprimary AND NOT indimmediate")} AS "isInDeferrableKey",
             ${isIn("indisprimary")} AS "isPrimaryKey", ${isIn("indisreplident")} AS "isInIdentityIndex"
        FROM pg_attribute a LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
       WHERE a.attrelid = ANY(string_to_array($1, ',')::oid[]) AND a.attnum > 0 AND NOT a.attisdropped
       ORDER BY a.attrelid, a.attnum`,
     [tableIds.join()],
   );
+}
+
+const emptyLockTimeoutMs = 1000;
+const lockNotAvailable = "55P03";
+
+/** False if the table may have rows, or is locked. It needs no privilege. */
+export async function isEmpty(database: Database, id: number): Promise<boolean> {
+  try {
+    const [row] = await database.textRows("SELECT pg_relation_size($1::text::oid)", [String(id)], emptyLockTimeoutMs);
+    return row?.[0] === "0";
+  } catch (error) {
+    if ((error as { readonly code?: unknown }).code === lockNotAvailable) return false;
+    throw error;
+  }
 }

@@ -47,6 +47,14 @@ export class Database {
     return [...(await this.#connection.unsafe<Row[]>(text, [...parameters]))];
   }
 
+  /** All queries of `read` see the same state. */
+  async atOneMoment<Result>(read: (database: Database) => Promise<Result>): Promise<Result> {
+    const { result } = await this.#sql.begin("ISOLATION LEVEL REPEATABLE READ READ ONLY", async (transaction) => ({
+      result: await read(new Database(this.#sql, transaction)),
+    }));
+    return result;
+  }
+
   /** The values as PostgreSQL writes them. `lockTimeoutMs`: 0 waits without a limit. */
   async textRows(text: string, parameters: readonly string[], lockTimeoutMs: number): Promise<TextRow[]> {
     const rows = await this.#sql.begin(async (transaction) => {

@@ -66,6 +66,8 @@ export class ReplicationStream {
     this.#confirmedLsn = confirmedLsn;
     this.serverLsn = confirmedLsn;
     stream.on("data", (bytes: Buffer) => {
+      // Later messages would move the position past the one that has failed.
+      if (this.#failure !== undefined) return;
       try {
         this.#receive(bytes);
       } catch (error) {
@@ -152,6 +154,8 @@ export class ReplicationStream {
       this.#held.push({ message: undefined, lsn: this.serverLsn });
       const wantsStatus = bytes[17] === 1;
       if (wantsStatus) this.#sendStatus();
+    } else {
+      throw new Error(`PostgreSQL sent an unknown replication message: ${bytes.toString("latin1", 0, 1)}`);
     }
     if (this.#held.length >= heldMessagesMax || this.#heldBytes >= heldBytesMax) this.#stream.pause();
     const wake = this.#wake;

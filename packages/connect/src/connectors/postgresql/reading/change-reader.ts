@@ -19,7 +19,7 @@ export interface ChangeReaderOptions {
   readonly writesTruncates: boolean;
   unfinished(): readonly string[];
   untilVisible(transactionId: number): Promise<void>;
-  warn(text: string): void;
+  addDifference(text: string): void;
 }
 
 interface Transaction {
@@ -122,13 +122,15 @@ export class ChangeReader {
     const transaction = this.#current();
     transaction.changes++;
     const shape = this.#options.shapes.ofRelation(change.relationId);
-    if (this.#isResumed(transaction, lsn) || shape === undefined) return;
-    this.#options.pending.add(shape, change, this.#origin(transaction, lsn));
+    const isWritten = this.#isResumed(transaction, lsn);
+    if (shape === undefined) return;
+    if (isWritten) this.#options.pending.skip(shape, change, transaction.transactionId);
+    else this.#options.pending.add(shape, change, this.#origin(transaction, lsn));
   }
 
   /** Positions do not count it. It is written again unless a later change was written, which does no harm. */
   #truncate(relationId: number, lsn: bigint): void {
-    const { shapes, pending, writesTruncates, warn } = this.#options;
+    const { shapes, pending, writesTruncates, addDifference } = this.#options;
     const transaction = this.#current();
     const shape = shapes.ofRelation(relationId);
     const resumed = this.#resumed;
@@ -140,8 +142,9 @@ export class ChangeReader {
     if (shape === undefined || isWritten) return;
     const name = tableText(shape);
     if (!writesTruncates)
-      warn(`${name} was truncated, and sinks keep its rows. skipped.operations=none writes a record.`);
-    else if (shape.tableId !== relationId) warn(`A partition of ${name} was truncated, and sinks keep its rows.`);
+      addDifference(`${name} was truncated, and sinks keep its rows. With skipped.operations=none they delete them.`);
+    else if (shape.tableId !== relationId)
+      addDifference(`A partition of ${name} was truncated, and sinks keep its rows.`);
     else pending.add(shape, { type: "truncate" }, this.#origin(transaction, lsn));
   }
 

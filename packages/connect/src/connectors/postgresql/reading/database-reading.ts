@@ -15,7 +15,7 @@ import { type Received, ReplicationStream } from "../connections/replication-str
 import { offsetOf, type Position, positionOf } from "../position.ts";
 import { olderTransactions, Publication } from "../replication/publication.ts";
 import { Slot } from "../replication/slot.ts";
-import { firstPosition, type Replication, storedPosition } from "../replication/start-position.ts";
+import { databaseIdentity, firstPosition, type Replication, storedPosition } from "../replication/start-position.ts";
 import { type definitions, topicPrefix } from "../settings.ts";
 import { type ReadingParts, readingParts } from "./reading-parts.ts";
 import { type SnapshotEntry, TableSnapshot } from "./table-snapshot.ts";
@@ -54,6 +54,7 @@ export class DatabaseReading {
   readonly #replication: Replication;
   readonly #partition: { readonly server: string };
   #committedUnfinished: ReadonlySet<string> = new Set();
+  #identity: string | undefined;
   #stream: ReplicationStream | undefined;
   #snapshotConnection: Database | undefined;
   #yieldedMs: number;
@@ -77,12 +78,14 @@ export class DatabaseReading {
       this.#committedUnfinished = new Set(position.unfinished);
       this.#stream?.confirm(position.lsn);
     });
-    const stored = await storedPosition(context, this.#replication, context.offsetOf(this.#partition));
+    this.#identity = await databaseIdentity(this.#options.database);
+    const stored = await storedPosition(context, this.#replication, context.offsetOf(this.#partition), this.#identity);
     const position = stored ?? (await firstPosition(context, this.#replication));
     this.#committedUnfinished = new Set(position.unfinished);
     try {
-      const parts = readingParts(context, this.#replication, { ...this.#options, position });
-      yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst: stored === undefined });
+      const isFirst = stored === undefined;
+      const parts = readingParts(context, this.#replication, { ...this.#options, position, isFirst });
+      yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
       yield* this.#follow(parts);
     } finally {
       if (context.signal.aborted && context.config["slot.drop.on.stop"]) {
@@ -117,19 +120,21 @@ export class DatabaseReading {
   }
 
   async *#take(item: Item, running: Running): AsyncGenerator<SourceBatch> {
-    const { stream, changes, survey } = running;
+    const { stream, changes, survey, status } = running;
     const hasNewTable =
       item.type === "changes" &&
       item.received.some(({ message }) => message?.type === "relation" && survey.isNew(message.relation));
     if (item.type === "survey" || hasNewTable) yield* survey.run(() => this.#batch([], changes.position));
     if (item.type === "rows") {
       const records = item.entries.flatMap((entry) => recordsOf(entry, running));
+      yield* status.store();
       yield this.#batch(records, changes.position);
     }
     if (item.type !== "changes") return;
     for await (const { records, position, newestChangeMs } of changes.read(item.received)) {
       const behindBytes = Number(stream.serverLsn - position.lsn);
       this.#context.report({ behindBytes, ...(newestChangeMs === undefined ? {} : { newestChangeMs }) });
+      yield* status.store();
       if (records.length > 0 || this.#isIdle()) yield this.#batch(records, position);
     }
   }
@@ -140,7 +145,8 @@ export class DatabaseReading {
 
   #batch(records: readonly SourceRecord[], position: Position): SourceBatch {
     this.#yieldedMs = this.#context.clock.monotonicMs();
-    const offset = { ...offsetOf(position), samsa_slot: this.#replication.slot.name };
+    const identity = this.#identity === undefined ? {} : { samsa_database: this.#identity };
+    const offset = { ...offsetOf(position), samsa_slot: this.#replication.slot.name, ...identity };
     return { records, offset, partition: this.#partition };
   }
 

@@ -5,6 +5,7 @@ import { type ChangeRecords, isKeyChanged, type Origin } from "../records/change
 import type { TableShape } from "../records/table-shape.ts";
 import type { LoadingTables, TableChange } from "./loading-tables.ts";
 import type { IncompleteRows } from "./reselect.ts";
+import { SharedKeys } from "./shared-keys.ts";
 
 /** The size of such values is unknown until they are read, so a batch has few of them. */
 const largeValuesMax = 16;
@@ -18,7 +19,7 @@ export interface PendingOptions {
   /** The letters of `skipped.operations`. */
   readonly skipped: ReadonlySet<string>;
   /** `transactionIds`: the query must see them. */
-  reselect(rows: IncompleteRows, transactionIds: readonly number[]): Promise<readonly Tuple[]>;
+  reselect(rows: IncompleteRows, transactionIds: readonly number[]): Promise<readonly (Tuple | undefined)[]>;
 }
 
 interface Pending {
@@ -26,10 +27,14 @@ interface Pending {
   change: TableChange["change"];
   readonly origin: Origin;
   readonly missing: readonly number[];
+  /** No change of the stream, but the row that has a key now. It is dropped if there is none. */
+  readonly isKeyHolder?: true;
+  isFound?: boolean;
 }
 
 export class PendingChanges {
   readonly #options: PendingOptions;
+  readonly #sharedKeys = new SharedKeys();
   #pending: Pending[] = [];
   #largeValues = 0;
 
@@ -47,6 +52,22 @@ export class PendingChanges {
     const missing = change.type === "insert" || change.type === "update" ? this.#missingIn(shape, change) : [];
     this.#largeValues += missing.filter((index) => !shape.columns[index]?.isReselected).length;
     this.#pending.push({ shape, change, origin, missing });
+    const left = change.type === "truncate" ? undefined : this.#sharedKeys.note(shape, change, origin.transactionId);
+    if (left !== undefined) this.#addKeyHolder(shape, left, origin);
+  }
+
+  /** The change was written before the start. */
+  skip(shape: TableShape, change: Change, transactionId: number): void {
+    this.#sharedKeys.note(shape, change, transactionId);
+  }
+
+  /** Writes the row that has the key of `left` again, after the deletion of that key. */
+  #addKeyHolder(shape: TableShape, left: Tuple, origin: Origin): void {
+    const after = shape.columns.map(({ isKey }, index) => (isKey ? left[index] : null));
+    const missing = shape.columns.flatMap(({ codec }, index) => (codec === undefined ? [] : [index]));
+    const change = { type: "insert", relationId: shape.tableId, after } as const;
+    this.#largeValues++;
+    this.#pending.push({ shape, change, origin, missing, isKeyHolder: true });
   }
 
   /** A sink takes an unchanged large value from the row with the same key. It is queried if there may be no such row. */
@@ -67,10 +88,11 @@ export class PendingChanges {
     this.#largeValues = 0;
     const incomplete = pending.filter(({ missing }) => missing.length > 0);
     for (const [shape, ofShape] of Map.groupBy(incomplete, (each) => each.shape)) {
-      for (const group of Map.groupBy(ofShape, ({ missing }) => missing.join()).values())
+      for (const group of Map.groupBy(ofShape, ({ missing, isKeyHolder }) => `${isKeyHolder} ${missing}`).values())
         await this.#complete(shape, group);
     }
-    return pending.flatMap(({ shape, change, origin }) => {
+    return pending.flatMap(({ shape, change, origin, isKeyHolder, isFound }) => {
+      if (isKeyHolder && !isFound) return [];
       const made =
         change.type === "truncate" ? [records.ofTruncate(shape, origin)] : records.ofChange(shape, change, origin);
       return loading.admit({ shape, change, transactionId: origin.transactionId }, made);
@@ -80,8 +102,10 @@ export class PendingChanges {
   async #complete(shape: TableShape, group: readonly Pending[]): Promise<void> {
     const tuples = group.map(({ change }) => ("after" in change ? change.after : []));
     const transactionIds = group.map(({ origin }) => origin.transactionId);
-    const completed = await this.#options.reselect({ shape, missing: group[0]?.missing ?? [], tuples }, transactionIds);
+    const rows = { shape, tuples, missing: group[0]?.missing ?? [], isByKey: group[0]?.isKeyHolder === true };
+    const completed = await this.#options.reselect(rows, transactionIds);
     for (const [at, each] of group.entries()) {
+      each.isFound = completed[at] !== undefined;
       if ("after" in each.change) each.change = { ...each.change, after: completed[at] ?? each.change.after };
     }
   }

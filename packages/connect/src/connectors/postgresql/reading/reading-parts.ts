@@ -5,6 +5,7 @@ import type { Address } from "../connections/address.ts";
 import type { Position } from "../position.ts";
 import { ChangeRecords } from "../records/change-records.ts";
 import type { ShapeSettings } from "../records/table-shape.ts";
+import { rowFilter } from "../replication/publication.ts";
 import type { Replication } from "../replication/start-position.ts";
 import { type definitions, isTableRead, type PostgresSettings, topicPrefix } from "../settings.ts";
 import { untilVisible } from "../snapshot-visibility.ts";
@@ -15,6 +16,7 @@ import { LoadingTables } from "./loading-tables.ts";
 import { PendingChanges } from "./pending-changes.ts";
 import { reselect } from "./reselect.ts";
 import { Shapes } from "./shapes.ts";
+import { SourceStatus } from "./source-status.ts";
 import { TableSurvey } from "./table-survey.ts";
 
 /** An ALTER TABLE that waits for the snapshot blocks queries of its table, and the snapshot waits for those queries. */
@@ -23,21 +25,32 @@ const lockTimeoutInSnapshotMs = 10_000;
 export interface ReadingParts {
   readonly loading: LoadingTables;
   readonly survey: TableSurvey;
+  readonly status: SourceStatus;
   readonly shapes: Shapes;
   readonly records: ChangeRecords;
   readonly changes: ChangeReader;
 }
 
+interface PartsOptions {
+  readonly position: Position;
+  /** There was no position before. */
+  readonly isFirst: boolean;
+  readonly address: Address;
+  readonly version: string;
+}
+
 export function readingParts(
   context: SourceContext<typeof definitions>,
   { database, publication, user }: Replication,
-  { position, address, version }: { readonly position: Position; readonly address: Address; readonly version: string },
+  { position, isFirst, address, version }: PartsOptions,
 ): ReadingParts {
   const { config, name, clock, logger, sleep } = context;
   const prefix = topicPrefix(config, name);
   const warn = warnOnce(logger);
   const loading = new LoadingTables(position.unfinished);
-  const survey = new TableSurvey(context, { database, publication, loading, user, warn });
+  const status = new SourceStatus(context, { server: prefix, warn, isFirst });
+  const addDifference = (text: string): void => status.addDifference(text);
+  const survey = new TableSurvey(context, { database, publication, loading, status, user, warn });
   const shapes = new Shapes({
     database,
     settings: shapeSettings(config, prefix),
@@ -53,6 +66,7 @@ export function readingParts(
       hasTombstones: config["tombstones.on.delete"],
       placeholder: config["unavailable.value.placeholder"],
       onNulled: (column) => warn(`NaN or Infinity in ${column} is written as null: set decimal.handling.mode=string`),
+      addDifference,
     },
     () => clock.nowMs(),
   );
@@ -65,18 +79,21 @@ export function readingParts(
     async reselect(rows, transactionIds) {
       await untilVisible(database, transactionIds, sleep);
       const lockTimeoutMs = loading.has(rows.shape) ? lockTimeoutInSnapshotMs : 0;
-      return reselect(database, rows, { user, lockTimeoutMs });
+      // Unlike the row of a change, the row that has a key now may be one that the publication hides.
+      const table = rows.isByKey ? survey.readable.find(({ id }) => id === rows.shape.tableId) : undefined;
+      const filter = table === undefined ? "true" : await rowFilter(database, table, table.published);
+      return reselect(database, rows, { user, lockTimeoutMs, filter });
     },
   });
   const changes = new ChangeReader(position, {
     shapes,
     pending,
-    warn,
+    addDifference,
     writesTruncates: !skipped.has("t"),
     unfinished: () => loading.unfinished,
     untilVisible: (transactionId) => untilVisible(database, [transactionId], sleep),
   });
-  return { loading, survey, shapes, records, changes };
+  return { loading, survey, status, shapes, records, changes };
 }
 
 function shapeSettings(config: PostgresSettings, prefix: string): ShapeSettings {

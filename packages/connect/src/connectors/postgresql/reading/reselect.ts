@@ -15,43 +15,47 @@ export interface IncompleteRows {
   /** The indexes of the columns to query. */
   readonly missing: readonly number[];
   readonly tuples: readonly Tuple[];
+  /** Whether rows are found by the record's key instead of the replica identity. */
+  readonly isByKey: boolean;
 }
 
-/** Returns the tuples in their order, with the values that were found. */
+/** Returns the completed tuples in their order, and undefined for rows that were not found. `filter`: an SQL condition. */
 export async function reselect(
   database: Database,
-  { shape, missing, tuples }: IncompleteRows,
-  { user, lockTimeoutMs }: { readonly user: string; readonly lockTimeoutMs: number },
-): Promise<readonly Tuple[]> {
+  { shape, missing, tuples, isByKey }: IncompleteRows,
+  { user, lockTimeoutMs, filter }: { readonly user: string; readonly lockTimeoutMs: number; readonly filter: string },
+): Promise<readonly (Tuple | undefined)[]> {
   const table = await findRoot(database, shape.tableId);
-  if (table === undefined) return tuples;
+  if (table === undefined) return [];
   if (table.hidesRows) throw new Error(hiddenRows(table, user));
   const catalog = await listColumns(database, [shape.tableId]);
   const currentOf = (index: number) =>
     catalog.find(({ position }) => position === shape.columns[index]?.current?.position);
-  const conditions: string[] = [];
-  for (const [at, index] of shape.identity.entries()) {
+  const identity = isByKey ? shape.columns.flatMap(({ isKey }, index) => (isKey ? [index] : [])) : shape.identity;
+  const conditions = [filter];
+  for (const [at, index] of identity.entries()) {
     const current = currentOf(index);
-    if (current === undefined) return tuples;
+    if (current === undefined) return [];
     const [column, given] = [`t.${quotedName(current.name)}`, `(k.key->>${at})`];
     const isSameType = current.typeId === shape.columns[index]?.typeId;
     conditions.push(isSameType ? `${column} = ${given}::${current.typeName}` : `${column}::text = ${given}`);
   }
   // The codec could not read a value of another type.
   const wanted = missing.filter((index) => currentOf(index)?.typeId === shape.columns[index]?.typeId);
-  if (wanted.length === 0) return tuples;
+  if (wanted.length === 0) return [];
   const rows = await database.textRows(
     `SELECT k.position, ${wanted.map((index) => `t.${quotedName(currentOf(index)?.name ?? "")}`).join(", ")}
        FROM jsonb_array_elements($1::text::jsonb) WITH ORDINALITY AS k (key, position),
             LATERAL (SELECT * FROM ${table.isPartitioned ? "" : "ONLY "}${quotedTable(table)} t
                       WHERE ${conditions.join(" AND ")} LIMIT 1) t`,
-    [JSON.stringify(tuples.map((tuple) => shape.identity.map((index) => tuple[index])))],
+    [JSON.stringify(tuples.map((tuple) => identity.map((index) => tuple[index])))],
     lockTimeoutMs,
   );
-  const completed = tuples.map((tuple) => [...tuple]);
+  const completed: Tuple[] = [];
   for (const [position, ...values] of rows) {
-    const tuple = completed[Number(position) - 1] ?? [];
+    const tuple = [...(tuples[Number(position) - 1] ?? [])];
     for (const [at, index] of wanted.entries()) tuple[index] = values[at];
+    completed[Number(position) - 1] = tuple;
   }
   return completed;
 }

@@ -1,7 +1,14 @@
 /** What is stored about a table, to find out later whether its topic still has all its rows. */
-import type { CatalogColumn, TableState } from "../catalog/table-catalog.ts";
+import type { CatalogColumn, Partition, TableState } from "../catalog/table-catalog.ts";
 
-type ColumnMark = readonly [position: number, name: string, typeId: number, typeModifier: number];
+/** `version` is null if a rewrite changes it by itself, as it does for a column that was added with a default. */
+type ColumnMark = readonly [
+  position: number,
+  name: string,
+  typeId: number,
+  typeModifier: number,
+  version: string | null,
+];
 
 export interface TableMark {
   readonly id: number;
@@ -12,8 +19,11 @@ export interface TableMark {
   readonly columns: readonly ColumnMark[];
   /** The positions of the key's columns. */
   readonly key: readonly number[];
-  readonly partitions: readonly number[];
+  readonly partitions: readonly (readonly [id: number, fileId: number])[];
 }
+
+/** Of a table that was read and no longer is. No table has its id, so one with that name counts as replaced. */
+export const formerMark: TableMark = { id: 0, fileId: 0, entry: "former", columns: [], key: [], partitions: [] };
 
 export interface CurrentState {
   readonly table: TableState;
@@ -30,30 +40,50 @@ export function markOf({ table, columns, entry }: CurrentState, earlier: TableMa
     id: table.id,
     fileId: table.fileId,
     entry,
-    columns: [
-      ...columns.map(({ position, name, typeId, typeModifier }): ColumnMark => [position, name, typeId, typeModifier]),
-      ...(earlier?.id === table.id ? earlier.columns.filter(isDropped) : []),
-    ],
+    columns: [...columns.map(columnMark), ...(earlier?.id === table.id ? earlier.columns.filter(isDropped) : [])],
     key: key.map(({ position }) => position),
-    partitions: table.partitions.map(({ id }) => id),
+    partitions: table.partitions.map(({ id, fileId }) => [id, fileId]),
   };
 }
 
-/** Describes an ALTER TABLE that has changed rows, for which PostgreSQL sends no changes. Undefined if there was none. */
-export function alterationOf(earlier: TableMark, current: CurrentState): string | undefined {
+function columnMark({ position, name, typeId, typeModifier, isFilled, version }: CatalogColumn): ColumnMark {
+  return [position, name, typeId, typeModifier, isFilled ? null : version];
+}
+
+export interface AlterationChecks {
+  /** Whether `message.key.columns` replaces the table's key. */
+  readonly hasCustomKey: boolean;
+  /** Whether records have the column. */
+  isWritten(column: CatalogColumn): boolean;
+  isEmpty(partition: Partition): Promise<boolean>;
+}
+
+/**
+ * Describes an ALTER TABLE that may have changed records, for which PostgreSQL sends no changes. Undefined if there was
+ * none. After a rewrite any altered column counts, since the catalogue does not show the expression of USING.
+ */
+export async function alterationOf(
+  earlier: TableMark,
+  current: CurrentState,
+  { hasCustomKey, isWritten, isEmpty }: AlterationChecks,
+): Promise<string | undefined> {
   const { table, columns } = current;
-  const attached = table.partitions.find(({ id, isAttached }) => isAttached && !earlier.partitions.includes(id));
-  if (attached !== undefined) return `the partition ${attached.table} was attached`;
-  if (markOf(current, undefined).key.join() !== earlier.key.join()) return "its key has changed";
-  const isRewritten = table.isPartitioned || table.fileId !== earlier.fileId;
-  for (const { position, name, typeId, typeModifier, isFilled } of columns) {
-    const [, oldName, oldType, oldModifier] = earlier.columns.find(([at]) => at === position) ?? [];
+  const files = new Map(earlier.partitions);
+  for (const partition of table.partitions) {
+    if (partition.isAttached && !files.has(partition.id) && !(await isEmpty(partition)))
+      return `the partition ${partition.table} was attached`;
+  }
+  if (!hasCustomKey && markOf(current, undefined).key.join() !== earlier.key.join()) return "its key has changed";
+  const isRewritten =
+    table.fileId !== earlier.fileId || table.partitions.some(({ id, fileId }) => (files.get(id) ?? fileId) !== fileId);
+  for (const { position, name, typeId, typeModifier, isFilled, version } of columns.filter(isWritten)) {
+    const [, oldName, oldType, oldModifier, oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
     if (oldName === undefined) {
       const isReplacement = earlier.columns.some(([, former]) => former === name);
-      if (isFilled || isReplacement || table.fileId !== earlier.fileId) return `the column ${name} was added`;
+      if (isFilled || isReplacement || isRewritten) return `the column ${name} was added`;
     } else if (oldName !== name) return `the column ${oldName} was renamed`;
-    else if (isRewritten && (oldType !== typeId || oldModifier !== typeModifier))
-      return `the type of ${name} has changed`;
+    else if (isRewritten && (oldType !== typeId || oldModifier !== typeModifier || (oldVersion ?? version) !== version))
+      return `the column ${name} was rewritten`;
   }
   return undefined;
 }

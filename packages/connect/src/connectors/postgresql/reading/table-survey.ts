@@ -6,7 +6,15 @@
  */
 import { ConfigurationRefused, type SourceBatch, type SourceContext } from "../../../connector/index.ts";
 import { KnownTables } from "../../debezium/known-tables.ts";
-import { listColumns, listTables, type TableName, type TableState, tableText } from "../catalog/table-catalog.ts";
+import { keyColumns, matcherOf } from "../../debezium/table-names.ts";
+import {
+  isEmpty,
+  listColumns,
+  listTables,
+  type TableName,
+  type TableState,
+  tableText,
+} from "../catalog/table-catalog.ts";
 import type { Database } from "../connections/database.ts";
 import type { Relation } from "../pgoutput.ts";
 import type { Publication, Published } from "../replication/publication.ts";
@@ -14,10 +22,18 @@ import { startAgain } from "../replication/start-position.ts";
 import { type definitions, isTableRead, topicPrefix } from "../settings.ts";
 import { identityProblem, type Publisher, publishProblem, readProblem } from "../table-problems.ts";
 import type { LoadingTables } from "./loading-tables.ts";
-import { alterationOf, type CurrentState, markOf, type TableMark } from "./table-marks.ts";
+import type { SourceStatus } from "./source-status.ts";
+import {
+  type AlterationChecks,
+  alterationOf,
+  type CurrentState,
+  formerMark,
+  markOf,
+  type TableMark,
+} from "./table-marks.ts";
 
-/** The status counts further problems. */
-const listedProblemsMax = 3;
+/** So many tables are remembered that are no longer read. */
+const formerTablesMax = 1000;
 
 export interface SurveyedTable extends TableState {
   readonly published: Published | undefined;
@@ -36,6 +52,7 @@ export interface SurveyOptions {
   readonly database: Database;
   readonly publication: Publication;
   readonly loading: LoadingTables;
+  readonly status: SourceStatus;
   readonly user: string;
   /** Logs each text once. */
   warn(text: string): void;
@@ -45,6 +62,8 @@ export class TableSurvey {
   readonly #context: SourceContext<typeof definitions>;
   readonly #options: SurveyOptions;
   readonly #isRead: (table: TableName) => boolean;
+  readonly #isColumnRead: (column: string) => boolean;
+  readonly #customKeyOf: (table: string) => readonly string[] | undefined;
   readonly #known: KnownTables<TableMark>;
   readonly #remembered = new Map<number, RememberedTable>();
   /** The names of all tables and partitions at the last survey, by their ids. */
@@ -55,6 +74,8 @@ export class TableSurvey {
     this.#context = context;
     this.#options = options;
     this.#isRead = isTableRead(context.config);
+    this.#isColumnRead = matcherOf(context.config["column.include.list"], context.config["column.exclude.list"]);
+    this.#customKeyOf = keyColumns(context.config["message.key.columns"]);
     this.#known = new KnownTables(context, topicPrefix(context.config, context.name));
     for (const [name, mark] of this.#known.tables ?? []) {
       const dot = name.indexOf(".");
@@ -77,7 +98,7 @@ export class TableSurvey {
 
   /** `position` returns a batch with the current position. `isFirst`: there was no position before. */
   async *run(position: () => SourceBatch, { isFirst } = { isFirst: false }): AsyncGenerator<SourceBatch> {
-    const { loading } = this.#options;
+    const { loading, status } = this.#options;
     const { states, publisher } = await this.#read();
     const unfinished = loading.unfinished.join();
     const marks = new Map<string, TableMark>();
@@ -94,7 +115,7 @@ export class TableSurvey {
       const earlier = isFirst ? undefined : (this.#known.tables ?? adopted(state)).get(name);
       const mark = markOf(state, earlier);
       this.#remember(table, mark, published);
-      const cause = isFirst ? this.#firstCause(table) : this.#causeOfSnapshot(table, state, earlier);
+      const cause = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier);
       if (unpublishable !== undefined) problems.push(`Changes are not read: ${unpublishable}`);
       if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
         if (unreadable !== unpublishable) problems.push(`Rows are not read: ${unreadable}`);
@@ -113,9 +134,10 @@ export class TableSurvey {
     // The changes of a table without a key are held until its rows are written, so it is read first.
     const hasKey = (table: TableName): number => Math.sign(marks.get(tableText(table))?.key.length ?? 0);
     this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
-    this.#report(problems);
+    status.setProblems(problems);
+    yield* status.store();
     if (isFirst || loading.unfinished.join() !== unfinished) yield position();
-    yield* this.#known.store(marks);
+    yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
     const gone = loading.unfinished.filter((name) => !marks.has(name));
     for (const name of gone) loading.forget(name);
     if (gone.length > 0) yield position();
@@ -124,7 +146,12 @@ export class TableSurvey {
   async #read(): Promise<{ readonly states: readonly CurrentState[]; readonly publisher: Publisher }> {
     const { database, user, warn } = this.#options;
     const settings = this.#context.config;
-    const all = await listTables(database);
+    // A rewrite is only recognized if the new file and the altered column are in the same survey.
+    const { all, catalog } = await database.atOneMoment(async (moment) => {
+      const all = await listTables(moment);
+      const ids = all.filter(this.#isRead).map(({ id }) => id);
+      return { all, catalog: await listColumns(moment, ids) };
+    });
     const publication = await this.#options.publication.state();
     if (publication === undefined) {
       throw new ConfigurationRefused(
@@ -136,17 +163,19 @@ export class TableSurvey {
       all.flatMap((table) => [table, ...table.partitions]).map((each) => [each.id, tableText(each)]),
     );
     const tables = all.filter(this.#isRead);
-    const columns = Map.groupBy(
-      await listColumns(
-        database,
-        tables.map(({ id }) => id),
-      ),
-      ({ tableId }) => tableId,
-    );
+    const columns = Map.groupBy(catalog, ({ tableId }) => tableId);
     const states = tables.map((table): CurrentState => {
       return { table, columns: columns.get(table.id) ?? [], entry: publication.of(table)?.id ?? null };
     });
     return { states, publisher: { settings, user, publication } };
+  }
+
+  /** The most recent ones first. Their deletions are lost, which the status says if they are read again. */
+  #formerTables(marks: ReadonlyMap<string, TableMark>): (readonly [string, TableMark])[] {
+    return [...(this.#known.tables ?? [])]
+      .filter(([name, { entry }]) => entry !== null && !marks.has(name))
+      .slice(0, formerTablesMax)
+      .map(([name]) => [name, formerMark]);
   }
 
   get #takesSnapshots(): boolean {
@@ -157,19 +186,27 @@ export class TableSurvey {
     return this.#takesSnapshots || isToPublish ? "the connector is new" : undefined;
   }
 
-  #causeOfSnapshot(table: SurveyedTable, state: CurrentState, earlier: TableMark | undefined): string | undefined {
-    const { warn } = this.#options;
+  async #causeOfSnapshot(
+    table: SurveyedTable,
+    state: CurrentState,
+    earlier: TableMark | undefined,
+  ): Promise<string | undefined> {
+    const { warn, status } = this.#options;
     const name = tableText(table);
     const isReplaced =
       earlier !== undefined && earlier.entry !== null && (earlier.id !== table.id || earlier.entry !== state.entry);
-    if (isReplaced) {
-      warn(`${name} was replaced, or its entry in the publication has changed. Rows that are gone get no deletion.`);
+    // A truncate record precedes the snapshot of a table without a key.
+    const hasKey = markOf(state, undefined).key.length > 0 || this.#customKeyOf(name) !== undefined;
+    if (isReplaced && (hasKey || !this.#takesSnapshots)) {
+      status.addDifference(
+        `${name} was replaced, or was not read or published for some time. Sinks keep the rows that were deleted then.`,
+      );
     }
     if (table.isToPublish) return "it is not published yet";
     if (table.published === undefined || !this.#takesSnapshots) return undefined;
     if (earlier === undefined || earlier.id !== table.id) return "it is new";
     if (earlier.entry !== state.entry) return "its entry in the publication is new";
-    const alteration = alterationOf(earlier, state);
+    const alteration = await alterationOf(earlier, state, this.#alterationChecks(table));
     if (alteration === undefined || this.#context.config["snapshot.on.alter"]) return alteration;
     warn(
       `The records of ${name} may be outdated, because ${alteration}. snapshot.on.alter=true reads such tables again.`,
@@ -177,17 +214,21 @@ export class TableSurvey {
     return undefined;
   }
 
+  #alterationChecks(table: SurveyedTable): AlterationChecks {
+    const customKey = this.#customKeyOf(tableText(table));
+    return {
+      hasCustomKey: customKey !== undefined,
+      isWritten: ({ name, isPrimaryKey, isInIdentityIndex }) =>
+        (customKey?.includes(name) ?? (isPrimaryKey || isInIdentityIndex)) ||
+        (this.#isColumnRead(`${tableText(table)}.${name}`) && (table.published?.columns?.includes(name) ?? true)),
+      isEmpty: ({ id }) => isEmpty(this.#options.database, id),
+    };
+  }
+
   #remember({ schema, table }: TableName, mark: TableMark, published: Published | undefined): void {
     const key = mark.columns.filter(([position]) => mark.key.includes(position)).map(([, name]) => name);
     const remembered = { schema, table, id: mark.id, key, publishedColumns: published?.columns };
-    for (const id of [mark.id, ...mark.partitions]) this.#remembered.set(id, remembered);
-  }
-
-  #report(problems: readonly string[]): void {
-    for (const problem of problems) this.#options.warn(problem);
-    const more =
-      problems.length > listedProblemsMax ? [`${problems.length - listedProblemsMax} more are in the log.`] : [];
-    this.#context.report({ problem: [...problems.slice(0, listedProblemsMax), ...more].join("\n") || null });
+    for (const id of [mark.id, ...mark.partitions.map(([each]) => each)]) this.#remembered.set(id, remembered);
   }
 }
 

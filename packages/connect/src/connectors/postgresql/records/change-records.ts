@@ -17,6 +17,8 @@ export interface RecordSettings {
   readonly placeholder: string;
   /** Called with "schema.table.column" when its schema has no form for a value, such as NaN for a decimal. */
   onNulled(column: string): void;
+  /** Called when copies of a table will differ from it. */
+  addDifference(text: string): void;
 }
 
 export interface Origin {
@@ -60,8 +62,9 @@ export class ChangeRecords {
     const losesKey = after === null || isKeyChanged(shape, change);
     // An update could have changed the primary key unnoticed. A key that the user has chosen need not be unique.
     if ((losesKey || !shape.hasCustomKey) && shape.columns.some(({ isKey, isInOldRow }) => isKey && !isInOldRow)) {
-      const record = this.#record(shape, after === null ? "d" : "u", { before, after }, origin);
-      return [{ ...record, key: undefined, refused: unsentKey(shape) }];
+      this.#settings.addDifference(`Sinks keep rows that are deleted or get another key: ${unsentKey(shape)}`);
+      if (before !== null && after === null) return [this.#deletionWithoutKey(shape, before, origin)];
+      return [this.#record(shape, "u", { before: null, after }, origin)];
     }
     if (before !== null && after === null) return this.#deletion(shape, before, origin);
     if (before !== null && after !== null && losesKey) return this.#keyChange(shape, before, after, origin);
@@ -73,6 +76,13 @@ export class ChangeRecords {
     // Without a key, compaction could not use a tombstone.
     if (!this.#settings.hasTombstones || deletion.key === undefined) return [deletion];
     return [deletion, { ...deletion, value: { value: null } }];
+  }
+
+  /** A key is never invented: its unknown columns are null in `before`, and the record has none. */
+  #deletionWithoutKey(shape: TableShape, before: Row, origin: Origin): SourceRecord {
+    for (const { name, isKey, isInOldRow } of shape.columns) if (isKey && !isInOldRow) setField(before, name, null);
+    const record = this.#record(shape, "d", { before, after: null }, origin);
+    return { ...record, key: undefined, value: { ...record.value, schema: shape.nullableEnvelope } };
   }
 
   #keyChange(shape: TableShape, before: Row, after: Row, origin: Origin): SourceRecord[] {
@@ -166,6 +176,8 @@ export class ChangeRecords {
     if (text === null) return null;
     const value = codec?.read(text);
     if (value === null) this.#settings.onNulled(`${tableText(shape)}.${name}`);
+    const loss = codec?.lossOf?.(text);
+    if (loss !== undefined) this.#settings.addDifference(`Values of ${tableText(shape)}.${name} ${loss}`);
     return value;
   }
 

@@ -46,6 +46,8 @@ export interface TableShape extends TableName, RowLayout {
   readonly keySchema: Schema | undefined;
   /** Whether the key is that of `message.key.columns`. */
   readonly hasCustomKey: boolean;
+  /** Two rows can have the same key until their transaction ends. */
+  readonly isKeyDeferrable: boolean;
   readonly envelope: Schema;
   /** For rows that are older than a NOT NULL constraint. */
   readonly nullableEnvelope: Schema;
@@ -109,10 +111,19 @@ export function shapeOfTable(
     columns,
     keySchema: keySchema(topic, fields, key),
     hasCustomKey: customKey.length > 0,
+    isKeyDeferrable: hasDeferrableKey(columns),
     envelope: envelopeSchema(topic, fields, origin),
     nullableEnvelope: envelopeSchema(topic, nullable, origin),
     columnTypes: settings.namesTypes ? columnTypesText(columnTypes) : undefined,
   };
+}
+
+/** Whether the record's key is the deferrable primary key, and changes have its old value. */
+function hasDeferrableKey(columns: readonly ShapedColumn[]): boolean {
+  return (
+    columns.some(({ isKey }) => isKey) &&
+    columns.every(({ isKey, isInOldRow, current }) => (isKey && isInOldRow) === (current?.isInDeferrableKey === true))
+  );
 }
 
 function fieldOf({ name, typeId, current }: RowColumn, codec: Codec, isRequired: boolean): SchemaField {

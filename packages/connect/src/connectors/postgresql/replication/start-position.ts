@@ -21,17 +21,32 @@ export interface Replication {
 
 type Context = SourceContext<typeof definitions>;
 
+/** A standby has the same identity as its primary. Undefined if the user may not read it. */
+export async function databaseIdentity(database: Database): Promise<string | undefined> {
+  const permitted = await database.query("SELECT WHERE has_function_privilege('pg_control_system()', 'EXECUTE')");
+  if (permitted.length === 0) return undefined;
+  const [found] = await database.query<{ identity: string }>(
+    `SELECT system_identifier || '/' || oid AS identity
+       FROM pg_control_system(), pg_database WHERE datname = current_database()`,
+  );
+  return found?.identity;
+}
+
 /** Returns undefined if the connector starts from the beginning. */
 export async function storedPosition(
   { config }: Context,
   { database, slot }: Replication,
   offset: PostgresOffset | undefined,
+  identity: string | undefined,
 ): Promise<Position | undefined> {
   const position = positionOf(offset);
   if (offset === undefined || position === undefined) return undefined;
   const state = await slot.state();
+  if (state === undefined && config["slot.drop.on.stop"]) return undefined;
+  if (identity !== undefined && (offset.samsa_database ?? identity) !== identity) {
+    throw new ConfigurationRefused(`the stored position belongs to another server or database. ${startAgain}`);
+  }
   if (state === undefined) {
-    if (config["slot.drop.on.stop"]) return undefined;
     throw new ConfigurationRefused(
       `the replication slot ${slot.name} was dropped, and changes were lost. ${startAgain}`,
     );

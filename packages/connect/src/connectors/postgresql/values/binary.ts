@@ -38,6 +38,14 @@ export function bitsCodec(modifier: number, isVarying: boolean): Codec {
   };
 }
 
+/** Bytes do not say how many bits there are. Sinks use the column's limit, or else drop leading zeros. */
+export function varbitCodec(modifier: number, modes: ValueModes): Codec {
+  if (modes["varbit.handling.mode"] === "string") return stringCodec;
+  const isKept = (text: string): boolean => (modifier > 0 ? text.length === modifier : !text.startsWith("0"));
+  const loss = "have lost their length or leading zeros: set varbit.handling.mode=string, and take a new snapshot";
+  return { ...bitsCodec(modifier, true), lossOf: (text) => (isKept(text) ? undefined : loss) };
+}
+
 /** Well-known binary: the byte order, the type and two doubles, all little-endian. */
 const pointType = 1;
 

@@ -1,6 +1,6 @@
 /** Finds the codec of a column's type. */
 import type { PostgresType } from "../catalog/type-catalog.ts";
-import { bitsCodec, byteaCodec, pointCodec } from "./binary.ts";
+import { bitsCodec, byteaCodec, pointCodec, varbitCodec } from "./binary.ts";
 import {
   booleanCodec,
   type Codec,
@@ -53,7 +53,7 @@ const codecs: ReadonlyMap<string, MakeCodec> = new Map<string, MakeCodec>([
   ["hstore", (_, modes) => hstoreCodec(modes)],
   ["bytea", (_, modes) => byteaCodec(modes)],
   ["bit", (modifier) => bitsCodec(modifier, false)],
-  ["varbit", (modifier) => bitsCodec(modifier, true)],
+  ["varbit", varbitCodec],
   ["point", always(pointCodec)],
 ]);
 

@@ -6,9 +6,11 @@ export interface Codec {
   readonly schema: Schema;
   /** Returns null for values that have no counterpart in the schema, such as numeric NaN. */
   read(text: string): unknown;
+  /** Continues "Values of COLUMN" if the result of `read` cannot be turned into this text again. */
+  lossOf?(text: string): string | undefined;
 }
 
-/** The settings that decide how values are written. Names and values are Debezium's. */
+/** The settings that decide how values are written. All but the last are Debezium's. */
 export interface ValueModes {
   readonly "decimal.handling.mode": "precise" | "double" | "string";
   readonly "time.precision.mode":
@@ -21,6 +23,7 @@ export interface ValueModes {
   readonly "interval.handling.mode": "numeric" | "string";
   readonly "binary.handling.mode": "bytes" | "base64" | "base64-url-safe" | "hex";
   readonly "hstore.handling.mode": "json" | "map";
+  readonly "varbit.handling.mode"?: "bytes" | "string";
 }
 
 const plain = (type: Schema["type"], read: Codec["read"]): Codec => ({ schema: { type }, read });

@@ -8,9 +8,19 @@ export function enumCodec(labels: readonly string[]): Codec {
 
 /** An array of one dimension. More dimensions come as arrays in arrays, though the schema has one. */
 export function arrayCodec(element: Codec): Codec {
-  return {
+  const codec: Codec = {
     schema: { type: "array", items: { ...element.schema, optional: true } },
     read: (text) => new ArrayReader(text, element).read(),
+  };
+  if (element.lossOf === undefined) return codec;
+  const losses = (text: string): unknown[] =>
+    new ArrayReader(text, { ...element, read: (item) => element.lossOf?.(item) }).read();
+  return {
+    ...codec,
+    lossOf: (text) =>
+      losses(text)
+        .flat(dimensionsMax)
+        .find((loss) => typeof loss === "string"),
   };
 }
 

@@ -11,6 +11,7 @@ const debezium: ValueModes = {
   "interval.handling.mode": "numeric",
   "binary.handling.mode": "bytes",
   "hstore.handling.mode": "json",
+  "varbit.handling.mode": "bytes",
 };
 const readable: ValueModes = {
   ...debezium,
@@ -105,4 +106,18 @@ test("people can read the values of samsa connect add", () => {
 test("types without a counterpart are left out", () => {
   assert.equal(codecOfType(type("polygon"), -1, debezium), undefined);
   assert.equal(codecOfType(type("polygon[]"), -1, debezium), undefined);
+});
+
+test("a varbit keeps its leading zeros as a string, and names their loss as bytes", () => {
+  assert.deepEqual(read("varbit[]", '{0011,""}', { ...debezium, "varbit.handling.mode": "string" }), ["0011", ""]);
+  const isLost = (name: string, text: string, modifier = -1): boolean =>
+    codecOfType(type(name), modifier, debezium)?.lossOf?.(text) !== undefined;
+  assert.deepEqual(
+    [isLost("varbit", "011"), isLost("varbit[]", "{1,01}"), isLost("varbit", "11", 4)],
+    [true, true, true],
+  );
+  assert.deepEqual(
+    [isLost("varbit", "11"), isLost("varbit[]", "{1,NULL}"), isLost("bit", "01", 2)],
+    [false, false, false],
+  );
 });

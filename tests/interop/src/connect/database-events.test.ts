@@ -1,0 +1,209 @@
+/** What happens to a PostgreSQL database and its connector either reaches the copy, or is named in the status. */
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { makeCertificate } from "../../../../packages/samsa/src/security/make-certificate.ts";
+import { CopiedDatabase, eventually, type Services } from "./copied-database.ts";
+import { PostgresServer } from "./postgres-server.ts";
+import { openPlace } from "./workers.ts";
+
+type Create = (ddl: string) => Promise<CopiedDatabase>;
+const cases = new Map<string, (create: Create, services: Services) => Promise<void>>();
+
+const items = "CREATE TABLE items (id int PRIMARY KEY, v varchar(10)); INSERT INTO items VALUES (1, 'a'), (2, 'b')";
+
+cases.set("rows that share a deferrable key within a transaction remain in the copy", async (create) => {
+  const shop = await create(`CREATE TABLE items (id int PRIMARY KEY DEFERRABLE INITIALLY DEFERRED, v text);
+    ALTER TABLE items REPLICA IDENTITY FULL; INSERT INTO items SELECT g, 'v' || g FROM generate_series(1, 40) g`);
+  await shop.configure();
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  for (const statement of [
+    "UPDATE items SET id = 3 - id WHERE id < 3",
+    "UPDATE items SET id = id + 1",
+    "UPDATE items SET id = 10 WHERE v = 'v3'; UPDATE items SET id = 100 WHERE v = 'v3'",
+    "INSERT INTO items VALUES (20, 'new'); DELETE FROM items WHERE id = 20 AND v <> 'new'",
+    "INSERT INTO items VALUES (200, 'gone'); DELETE FROM items WHERE id = 200; DELETE FROM items WHERE id = 21",
+  ]) {
+    await shop.sql.unsafe(statement);
+    await shop.untilCopied("items");
+  }
+});
+
+cases.set("offsets of an earlier version and ALTERs that change no value cause no snapshot", async (create) => {
+  const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v varchar(10)) PARTITION BY RANGE (id);
+    CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); INSERT INTO items VALUES (1, 'a');
+    CREATE TABLE high (LIKE items INCLUDING ALL)`);
+  await shop.configure({ "column.exclude.list": "public.items.hidden" });
+  await shop.operations("items", "r1");
+  const whileStopped = async (change: () => Promise<unknown>, id: number): Promise<void> => {
+    await shop.stop();
+    await change();
+    await shop.sql.unsafe(`INSERT INTO items VALUES (${id}, 'new')`);
+    await shop.request("PUT", "/resume");
+    await shop.operations("items", `c${id}`);
+    await eventually(async () => assert.equal((await position()).samsa_unfinished, "[]"));
+  };
+  const position = async (): Promise<Record<string, unknown>> => {
+    const { offsets } = (await shop.request("GET", "/offsets")) as { offsets: { offset: Record<string, unknown> }[] };
+    return offsets.find(({ offset }) => "lsn" in offset)?.offset ?? {};
+  };
+  await whileStopped(async () => {
+    const { samsa_slot: _, samsa_database: __, ...offset } = await position();
+    await shop.request("DELETE", "/offsets");
+    await shop.request("PATCH", "/offsets", { offsets: [{ partition: { server: shop.name }, offset }] });
+  }, 2);
+  const harmless = `ALTER TABLE items ALTER v TYPE varchar(20), ADD note text, ADD hidden int DEFAULT 1;
+    ALTER TABLE items ALTER note SET DEFAULT 'none'; ALTER TABLE high ALTER v TYPE varchar(20), ADD note text, ADD hidden int;
+    ALTER TABLE items ATTACH PARTITION high FOR VALUES FROM (100) TO (200)`;
+  await whileStopped(() => shop.sql.unsafe(harmless), 3);
+  await whileStopped(() => shop.sql.unsafe("VACUUM FULL items"), 4);
+  assert.deepEqual(await shop.operations("items", "c4"), ["r1", "c2", "c3", "c4"]);
+});
+
+cases.set("ALTERs that change values of a partitioned table reach the copy", async (create) => {
+  const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v int) PARTITION BY RANGE (id);
+    CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); INSERT INTO items VALUES (1, 1);
+    CREATE TABLE high (LIKE items INCLUDING ALL); INSERT INTO high VALUES (100, 1)`);
+  await shop.configure();
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+  for (const action of ["ATTACH PARTITION high DEFAULT", "ALTER v TYPE int USING v * 2", "ADD n int DEFAULT 7"]) {
+    await shop.sql.unsafe(`ALTER TABLE items ${action}`);
+    await shop.request("POST", "/restart?includeTasks=true");
+    await shop.untilCopied("items");
+  }
+});
+
+cases.set("a replica identity without the key permits inserts, and a deletion gets no invented key", async (create) => {
+  const shop = await create(`${items}; ALTER TABLE items ALTER v SET NOT NULL, ADD CONSTRAINT by_v UNIQUE (v);
+    ALTER TABLE items REPLICA IDENTITY USING INDEX by_v; CREATE TABLE deferred (id int PRIMARY KEY DEFERRABLE)`);
+  await shop.configure();
+  await shop.operations("items", "r2");
+  await shop.sql.unsafe("INSERT INTO items VALUES (3, 'c'); INSERT INTO deferred VALUES (1)");
+  await shop.operations("items", "c3");
+  assert.doesNotMatch(await shop.status(), /trace/);
+  await shop.sql.unsafe("UPDATE items SET v = 'd' WHERE id = 3; DELETE FROM items WHERE id = 1");
+  assert.deepEqual(await shop.operations("items", "d"), ["r1", "r2", "c3", "u3", "d"]);
+  await shop.untilStatus(/RUNNING.*replica identity of public.items lacks/);
+});
+
+cases.set(
+  "the status names a skipped TRUNCATE and lost bits, also after a restart, until it is cleared",
+  async (create) => {
+    const shop = await create(
+      `${items}; CREATE TABLE bits (id int PRIMARY KEY, b varbit); INSERT INTO bits VALUES (1, '01')`,
+    );
+    await shop.configure();
+    await shop.operations("items", "r2");
+    await shop.sql.unsafe("TRUNCATE items; INSERT INTO items VALUES (3)");
+    await shop.operations("items", "c3");
+    await shop.stop();
+    await shop.request("PUT", "/resume");
+    await shop.untilStatus(/public.items was truncated.*public.bits.b have lost/);
+    await shop.stop();
+    const partition = { server: shop.name, samsa: "differences" };
+    await shop.request("PATCH", "/offsets", { offsets: [{ partition, offset: null }] });
+    await shop.request("PUT", "/resume");
+    await shop.sql.unsafe("INSERT INTO items VALUES (4)");
+    await shop.operations("items", "c4");
+    assert.doesNotMatch(await shop.status(), /trace/);
+  },
+);
+
+cases.set(
+  "a table that joins the include list gets a snapshot, and the status names one that returns",
+  async (create) => {
+    const shop = await create(`${items}; CREATE TABLE other (id int PRIMARY KEY); INSERT INTO other VALUES (1);
+    CREATE PUBLICATION whole FOR ALL TABLES`);
+    const include = (list: string) => shop.configure({ "publication.name": "whole", "table.include.list": list });
+    await include("public.items");
+    await shop.operations("items", "r2");
+    await include("public.other");
+    assert.deepEqual(await shop.operations("other", "r1"), ["r1"]);
+    assert.doesNotMatch(await shop.status(), /trace/);
+    await include("public.other,public.items");
+    await shop.untilStatus(/public.items was replaced, or was not read/);
+  },
+);
+
+cases.set(
+  "a new snapshot of unwrapped rows without a key replaces them, and varbit strings are exact",
+  async (create) => {
+    const shop = await create(`CREATE TABLE items (b varbit(8)); ALTER TABLE items REPLICA IDENTITY FULL;
+    INSERT INTO items VALUES ('0011'), (''), ('0011')`);
+    await shop.configure({ transforms: "rows", "transforms.rows.type": "unwrap", "varbit.handling.mode": "string" });
+    await shop.addSink("items");
+    await shop.untilCopied("items");
+    await shop.sql.unsafe("ALTER TABLE items ADD n int DEFAULT 7");
+    await shop.untilCopied("items");
+  },
+);
+
+cases.set("a position of another database fails the connector", async (create) => {
+  const shop = await create(items);
+  await shop.configure();
+  await shop.operations("items", "r2");
+  await shop.stop();
+  const other = await create(items);
+  await shop.sql.unsafe(`SELECT pg_drop_replication_slot('samsa_${shop.name}')`);
+  await shop.configure({ url: other.url });
+  await shop.request("PUT", "/resume");
+  await shop.untilStatus(/FAILED.*belongs to another server or database/);
+});
+
+cases.set("slot.drop.on.stop drops the slot, and remove keeps only a publication of others", async (create) => {
+  const shop = await create(`${items}; CREATE PUBLICATION shared FOR ALL TABLES`);
+  const publications = async () =>
+    (await shop.sql.unsafe("SELECT pubname FROM pg_publication")).map(({ pubname }) => pubname);
+  await shop.configure({ "slot.drop.on.stop": "true" });
+  await shop.operations("items", "r2");
+  await shop.stop();
+  await eventually(async () => assert.deepEqual(await shop.slots(), []));
+  await shop.request("DELETE", "");
+  await eventually(async () => assert.deepEqual(await publications(), ["shared"]));
+  // The offsets of the removed connector remain, and another prefix has none.
+  await shop.configure({ "publication.name": "shared", "topic.prefix": "again" });
+  await eventually(async () => assert.deepEqual(await shop.slots(), ["active"]));
+  await shop.request("DELETE", "");
+  await eventually(async () => assert.deepEqual(await shop.slots(), []));
+  assert.deepEqual(await publications(), ["shared"]);
+});
+
+cases.set("row-level security that hides rows is refused until the user bypasses it", async (create) => {
+  const shop = await create(`${items}; CREATE ROLE tenant LOGIN REPLICATION; GRANT SELECT ON items TO tenant;
+    ALTER TABLE items ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON items USING (id = 1);
+    CREATE PUBLICATION whole FOR ALL TABLES`);
+  const settings = { url: `${shop.url}?user=tenant`, "publication.name": "whole" };
+  await assert.rejects(shop.configure(settings), /row-level security hides rows of public.items/);
+  await shop.sql.unsafe("ALTER ROLE tenant BYPASSRLS");
+  await shop.configure(settings);
+  assert.deepEqual(await shop.operations("items", "r2"), ["r1", "r2"]);
+});
+
+cases.set("verify-full accepts only the CA of the server's certificate", async (create, { server }) => {
+  const issuer = await makeCertificate({ name: "authority", days: 2, isAuthority: true });
+  const stranger = await makeCertificate({ name: "stranger", days: 2, isAuthority: true });
+  await server.enableTls(await makeCertificate({ name: "server", days: 2, hosts: ["127.0.0.1"], issuer }));
+  const shop = await create(items);
+  const trust = (ca: string) => shop.configure({ "database.sslmode": "verify-full", "database.sslrootcert": ca });
+  await assert.rejects(trust(stranger.cert), /certificate/);
+  await trust(issuer.cert);
+  assert.deepEqual(await shop.operations("items", "r2"), ["r1", "r2"]);
+});
+
+test("events of a PostgreSQL source", { concurrency: true, timeout: 300_000 }, async (context) => {
+  const [server, place] = await Promise.all([PostgresServer.start(), openPlace(context)]);
+  context.after(() => server.close());
+  const kafka = new Kafka({ brokers: place.bootstrap });
+  context.after(() => kafka.close());
+  const services = { server, kafka, worker: await place.startSamsa() };
+  let databases = 0;
+  const creating =
+    (own: TestContext): Create =>
+    (ddl) =>
+      CopiedDatabase.create(own, services, `shop${databases++}`, ddl);
+  await Promise.all(
+    [...cases].map(([title, run]) => context.test(title, { timeout: 120_000 }, (own) => run(creating(own), services))),
+  );
+});
