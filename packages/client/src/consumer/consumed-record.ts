@@ -5,11 +5,23 @@ import { type ReceivedFields, ReceivedRecord } from "./received-record.ts";
 
 export class ConsumedRecord<Key, Value> extends ReceivedRecord<Key, Value> implements Committable {
   readonly #reader: RecordReader;
+  readonly #topicId: string | undefined;
 
   /** @internal */
-  constructor(fields: ReceivedFields<Key, Value>, headers: RecordView | undefined, reader: RecordReader) {
+  constructor(
+    fields: ReceivedFields<Key, Value>,
+    headers: RecordView | undefined,
+    reader: RecordReader,
+    topicId: string | undefined,
+  ) {
     super(fields, headers);
     this.#reader = reader;
+    this.#topicId = topicId;
+  }
+
+  /** The id of the topic that the record was fetched from. Another topic may have its name by now. */
+  get topicId(): string | undefined {
+    return this.#topicId;
   }
 
   /** The consumer that read this record. A transaction commits the record through it. */

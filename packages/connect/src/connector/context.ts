@@ -60,6 +60,8 @@ export interface PartitionOffset {
   readonly partition: number;
   /** The offset of the next record to write. */
   readonly offset: number;
+  /** That of the records. The offset is not committed if their topic was deleted. */
+  readonly topicId?: string;
 }
 
 export interface SinkContext<Definitions extends SettingDefinitions> extends ConnectorContext<Definitions> {

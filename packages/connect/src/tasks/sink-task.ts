@@ -3,8 +3,15 @@
  *
  * Invariant: an offset is committed only when all records before it are written or left out on purpose.
  */
-import type { ConsumedRecord, Consumer, KafkaError, Producer } from "@samsa/client";
-import type { OpenSink, SettingDefinitions, SinkConnector, SinkContext, SinkRecord } from "../connector/index.ts";
+import type { ConsumedRecord, Consumer, KafkaError, OffsetToCommit, Producer } from "@samsa/client";
+import type {
+  OpenSink,
+  PartitionOffset,
+  SettingDefinitions,
+  SinkConnector,
+  SinkContext,
+  SinkRecord,
+} from "../connector/index.ts";
 import { RecordRefused } from "../connector/index.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { patternOf } from "../transforms/patterns.ts";
@@ -32,7 +39,7 @@ export const sinkBatchBytesMax = 4 * 1024 * 1024;
 export async function runSink(context: TaskContext, connector: SinkConnector): Promise<void> {
   const { kafka, configuration, connectorName, signal } = context;
   const { framework } = configuration;
-  const sink = await openUnlessStopped(connector, context, (offsets) => consumer.commitOffsets(offsets));
+  const sink = await openUnlessStopped(connector, context, (offsets) => commitOffsets(context, consumer, offsets));
   const subscription = new Subscription(context);
   const group = sinkGroup(connectorName, framework);
   // After a crash the task gets its partitions back at once, not when the session of its former self has expired.
@@ -82,6 +89,22 @@ export async function runSink(context: TaskContext, connector: SinkConnector): P
 /** By the metadata that the consumer reads by. All zeros if the broker is too old to have topic ids. */
 function topicIdOf({ kafka }: TaskContext, topic: string): string {
   return kafka.cluster.metadata.topics.get(topic)?.id ?? "";
+}
+
+/** Leaves out the offsets of deleted topics, which would skip records of the topics that have their names now. */
+async function commitOffsets(
+  { kafka }: TaskContext,
+  consumer: Consumer<Buffer | null, Buffer | null>,
+  offsets: readonly PartitionOffset[],
+): Promise<void> {
+  const current: OffsetToCommit[] = [];
+  for (const { topicId = "", ...offset } of offsets) {
+    // The consumer's metadata can be older than the deletion.
+    const [described] = topicId === "" ? [] : await kafka.admin().topics.describe([offset.topic]);
+    if (described?.error !== undefined && described.error.code !== "UNKNOWN_TOPIC_OR_PARTITION") throw described.error;
+    if (described === undefined || described.id === topicId) current.push(offset);
+  }
+  if (current.length > 0) await consumer.commitOffsets(current);
 }
 
 function sinkGroup(connectorName: string, framework: TaskContext["configuration"]["framework"]): string {
@@ -175,10 +198,9 @@ class SinkTask {
     try {
       for await (const batch of consumer.batches({ recordsMax, bytesMax: sinkBatchBytesMax })) {
         progress.working();
-        const topicIds = new Map(batch.map(({ topic }) => [topic, topicIdOf(this.#context, topic)]));
         const converted: Converted[] = [];
         for (const consumed of batch) {
-          const record = await this.#converted(consumed, topicIds.get(consumed.topic) ?? "");
+          const record = await this.#converted(consumed);
           if (record !== undefined) converted.push({ consumed, record });
         }
         // After a pause of the whole process, another worker may have written these records.
@@ -214,9 +236,9 @@ class SinkTask {
   }
 
   /** Returns undefined if the record is left out. */
-  async #converted(consumed: Consumed, topicId: string): Promise<SinkRecord | undefined> {
+  async #converted(consumed: Consumed): Promise<SinkRecord | undefined> {
     const { converters, transform } = this.#context.configuration;
-    const { topic, partition, offset, timestamp } = consumed;
+    const { topic, topicId = "", partition, offset, timestamp } = consumed;
     const header = (name: string) => consumed.headerList.findLast(({ key }) => key === name)?.value;
     let stage: Stage = "KEY_CONVERTER";
     try {

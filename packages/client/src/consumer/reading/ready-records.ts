@@ -19,6 +19,7 @@ export interface Taken {
    */
   readonly progress: Progress;
   readonly raw: RawRecord;
+  readonly topicId: string | undefined;
 }
 
 export interface ReadyRecordsOptions {
@@ -96,7 +97,7 @@ function takeFrom(state: PartitionState): Taken | undefined {
   const raw = state.take();
   if (raw === undefined) return undefined;
   state.progress.begin(raw.offset, raw.leaderEpoch);
-  return { state, progress: state.progress, raw };
+  return { state, progress: state.progress, raw, topicId: state.topicId };
 }
 
 /**

@@ -137,8 +137,8 @@ class HttpService {
   /** A task that is stopped during the pause continues at this request. Without the commit it only repeats more. */
   async #commitAccepted(): Promise<void> {
     if (this.#current === undefined) return;
-    const { originalTopic: topic, partition, offset } = this.#current;
-    await this.#context.commitOffsets([{ topic, partition, offset }]).catch(() => {});
+    const { originalTopic: topic, topicId, partition, offset } = this.#current;
+    await this.#context.commitOffsets([{ topic, topicId, partition, offset }]).catch(() => {});
   }
 
   #requestOf(records: readonly SinkRecord[]): RequestInit {

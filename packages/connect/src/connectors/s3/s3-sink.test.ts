@@ -1,16 +1,17 @@
 /** Records in objects: each is there once, whatever the store and the worker go through. */
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { afterEach, beforeEach, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { type ObjectStore, ObjectStoreError } from "@samsa/env";
 import { type RunningNode, startNode } from "samsa";
 import { openTestWorker, type TestWorker, until } from "../../testing/open-worker.ts";
 
 let node: RunningNode;
-before(async () => {
+// A worker would also run the connectors of earlier tests.
+beforeEach(async () => {
   node = await startNode();
 });
-after(() => node.stop());
+afterEach(() => node.stop());
 
 class MemoryStore implements ObjectStore {
   readonly place = "memory";
@@ -169,6 +170,33 @@ test("the objects of a topic that is created again do not replace the earlier on
     await worker.kafka.admin().topics.delete(["again"]);
   }
   assert.deepEqual(store.lines, ['{"life":1}', '{"life":2}', '{"life":3}']);
+});
+
+test("an object that is stored after its topic was recreated commits no offset for the new topic", async () => {
+  const store = new MemoryStore();
+  let attempts = 0;
+  store.disturb = () => {
+    attempts++;
+    throw new ObjectStoreError("unavailable", "the store is away");
+  };
+  await using worker = await opened(store);
+  const rows = [1, 2, 3, 4, 5].map((id) => ({ id }));
+  await write(worker, "late", rows.slice(0, 2));
+  await worker.worker.configure("late", { ...config, topics: "late", "rotate.schedule.interval.ms": "0" });
+  await until(worker.kafka, () => attempts > 0);
+  await worker.kafka.admin().topics.delete(["late"]);
+  await write(worker, "late", []);
+  store.disturb = () => {};
+  await until(worker.kafka, () => store.lines.length === 2);
+  await worker.worker.setTarget("late", "PAUSED");
+  await worker.reaches("late", "PAUSED", 0);
+  await write(worker, "late", rows.slice(2));
+  await worker.worker.setTarget("late", "STARTED");
+  await until(worker.kafka, () => store.lines.includes('{"id":5}'));
+  assert.deepEqual(
+    store.lines.map((line) => JSON.parse(line)),
+    rows,
+  );
 });
 
 test("settings with .. as a folder are refused", async () => {

@@ -161,13 +161,13 @@ class S3Objects {
   }
 
   async #finish(object: OpenObject): Promise<void> {
-    const { topic, partition, firstOffset, nextOffset } = object;
+    const { topic, topicId, partition, firstOffset, nextOffset } = object;
     // It was given up while it waited for its turn.
     if (this.#objects.get(`${topic}-${partition}`) !== object) return;
     // Rejects if the partition belongs to another task by now, which may have written a longer object.
-    await this.#context.commitOffsets([{ topic, partition, offset: firstOffset }]);
+    await this.#context.commitOffsets([{ topic, topicId, partition, offset: firstOffset }]);
     await this.#put(object);
-    await this.#context.commitOffsets([{ topic, partition, offset: nextOffset }]);
+    await this.#context.commitOffsets([{ topic, topicId, partition, offset: nextOffset }]);
     this.#forget(`${topic}-${partition}`);
   }
 
