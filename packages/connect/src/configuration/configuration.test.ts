@@ -48,7 +48,8 @@ test("topic.creation.default has the settings of topics, and no others", async (
 });
 
 test("a sink is refused if it would read its own dead letters, or if topics.regex is not valid", async () => {
-  const letters = { "errors.deadletterqueue.topic.name": "dead" };
+  const letters = { "errors.deadletterqueue.topic.name": "dead", "errors.tolerance": "all" };
+  assert.deepEqual(await refused({ ...letters, topics: "dead", "errors.tolerance": "none" }), []);
   assert.deepEqual(await refused(letters), []);
   assert.deepEqual(await refused({ ...letters, topics: "orders,dead" }), ["topics"]);
   assert.deepEqual(await refused({ ...letters, topics: "", "topics.regex": "d.*" }), ["topics.regex"]);
