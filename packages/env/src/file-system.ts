@@ -74,6 +74,10 @@ export interface FileStatus {
   readonly size: number;
   readonly isDirectory: boolean;
   readonly modifiedMs: number;
+  /** Stays the same when the file is renamed, and is reused after it is removed. Undefined if the volume has none. */
+  readonly inode?: string | undefined;
+  /** Undefined if the volume does not store it. */
+  readonly createdMs?: number | undefined;
 }
 
 export interface ReplaceOptions {

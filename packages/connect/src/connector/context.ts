@@ -92,6 +92,8 @@ export interface SourceContext<Definitions extends SettingDefinitions> extends C
   /** The committed offset of the partition `{}`; undefined at the first start. */
   readonly offset: SourceOffset | undefined;
   offsetOf(partition: SourcePartition): SourceOffset | undefined;
+  /** The committed offsets of all the connector's partitions when the task started. */
+  readonly offsets?: readonly { readonly partition: SourcePartition; readonly offset: SourceOffset }[];
   /**
    * `committed` is called when Kafka has committed the records that were yielded with this offset. Only then may the
    * source confirm the position to the other system. A further call replaces the function.

@@ -145,6 +145,7 @@ class SourceTask {
       task: this.#context.settings,
       offset: offsetOf({}),
       offsetOf,
+      offsets: storage.offsets.of(connectorName),
       onCommitted: (committed) => {
         this.#committed = committed;
       },

@@ -30,7 +30,7 @@ export const realFileSystem: FileSystem = {
 
   async status(path: string): Promise<FileStatus | undefined> {
     try {
-      return statusOf(await fs.promises.stat(path));
+      return statusOf(await fs.promises.stat(path, { bigint: true }));
     } catch (cause) {
       if (codeOf(cause) === "ENOENT") return undefined;
       throw fileSystemError("status", path, cause);
@@ -38,7 +38,7 @@ export const realFileSystem: FileSystem = {
   },
 
   statusNow(path: string): FileStatus | undefined {
-    const status = attemptNow("status", path, () => fs.statSync(path, { throwIfNoEntry: false }));
+    const status = attemptNow("status", path, () => fs.statSync(path, { bigint: true, throwIfNoEntry: false }));
     return status === undefined ? undefined : statusOf(status);
   },
 
@@ -111,8 +111,14 @@ export const realFileSystem: FileSystem = {
   lock: (path): Promise<FileLock | undefined> => attempt("lock", path, () => lockFile(path)),
 };
 
-function statusOf(status: fs.Stats): FileStatus {
-  return { size: status.size, isDirectory: status.isDirectory(), modifiedMs: Math.floor(status.mtimeMs) };
+function statusOf(status: fs.BigIntStats): FileStatus {
+  return {
+    size: Number(status.size),
+    isDirectory: status.isDirectory(),
+    modifiedMs: Number(status.mtimeMs),
+    inode: status.ino === 0n ? undefined : String(status.ino),
+    createdMs: status.birthtimeMs === 0n ? undefined : Number(status.birthtimeMs),
+  };
 }
 
 async function directoriesIn(path: string): Promise<string[]> {

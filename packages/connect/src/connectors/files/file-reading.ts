@@ -1,16 +1,26 @@
-/** Reads one file from a position on, and later what is appended. Notices when the file is replaced. */
-import type { FileSystem } from "@samsa/env";
-import type { SourceBatch, SourceContext, SourceOffset } from "../../connector/index.ts";
-import { layoutOf } from "./csv-layout.ts";
+/** Reads one file from a position on, and later what is appended. */
+import {
+  ConfigurationRefused,
+  type SourceBatch,
+  type SourceContext,
+  type SourceOffset,
+  type SourceRecord,
+} from "../../connector/index.ts";
+import { type CsvLayout, layoutOf } from "./csv-layout.ts";
 import { delimiterIn, type FileFormat, formatOf } from "./file-formats.ts";
-import { FollowedFile } from "./followed-file.ts";
+import type { ListedFile } from "./files-of-pattern.ts";
+import { FileChanged, type FilePosition, FollowedFile, fileStart, type ReadText } from "./followed-file.ts";
+import { seemsComplete } from "./last-line.ts";
 import { type ReadRecords, readers } from "./read-records.ts";
 import { lineEnds, rowEnds } from "./record-ends.ts";
+import { invalidText } from "./text-encoding.ts";
 
-/** A last line without a line break counts when the file has not changed for so long. */
-const unfinishedMs = 5000;
+/** After so long without a change, the writer of a file has ended or paused. */
+export const unchangedMsMin = 5000;
 /** The longest record, in chunks of the file. */
 const chunksMax = 64;
+/** When a file has grown, all that was read is compared up to this size; of larger files only the tail. */
+const comparedBytesMax = 4 * 1024 * 1024;
 
 export interface ReadingOptions {
   readonly format: string;
@@ -18,124 +28,255 @@ export interface ReadingOptions {
   readonly encoding: string;
   readonly delimiter: string;
   readonly hasHeader: boolean;
-  /** A last line without a line break is never a record, as in Kafka's FileStreamSource. */
-  readonly waitsForLineEnd: boolean;
+  /** One of `lastLineSettings`. */
+  readonly lastLine: string;
+  /** Invalid bytes make bad records and do not fail the task, so that one file does not block the others. */
+  readonly isOneOfSeveral: boolean;
   /** Records read at once. */
   readonly recordsMax: number;
 }
 
-type Context = Pick<SourceContext<never>, "signal" | "logger" | "clock"> & { readonly files: FileSystem };
+type Context = Pick<SourceContext<never>, "signal" | "clock" | "files">;
+type Batches = AsyncGenerator<SourceBatch, void, undefined>;
 
 export class FileReading {
-  /** How far the file is behind. */
-  behindBytes = 0;
-  readonly #path: string;
-  /** The source partition. */
-  readonly #partition: { readonly filename: string };
+  /** The file's name now, which is its source partition. */
+  filename: string;
+  /** The file's name when it was found. */
+  readonly origin: string;
+  id: string | undefined;
+  /** No file of the folder belongs to this reading. */
+  isMissing: boolean;
+  /** The offset has changed without records, and is not yielded yet. */
+  isOffsetDue: boolean;
   readonly #options: ReadingOptions;
   readonly #context: Context;
   readonly #format: FileFormat;
-  readonly #delimiter: string | undefined;
   readonly #recordsOf: ReadRecords;
-  #position: number;
-  #tail: string | undefined;
-  #sizeBefore = -1;
-  #isAwaited = false;
-  #unchangedSinceMs: number;
+  #at: FilePosition;
+  #hasGrown: boolean;
+  #file: FollowedFile | undefined;
+  /** The file when its content was last compared. */
+  #compared: ListedFile | undefined;
+  #size: number | undefined;
+  #unchangedSinceMs = 0;
+  #waiting: string | undefined;
+  #split: string | undefined;
 
-  /** `filename`: the file as the configuration names it. `stored`: the committed offset. */
-  constructor(
-    { path, filename }: { readonly path: string; readonly filename: string },
-    stored: SourceOffset | undefined,
-    options: ReadingOptions,
-    context: Context,
-  ) {
-    this.#path = path;
-    this.#partition = { filename };
+  /** `stored`: the committed offset. */
+  constructor(filename: string, stored: SourceOffset | undefined, options: ReadingOptions, context: Context) {
+    const { position = 0, tail, checksum, id, origin, hasGrown } = stored ?? {};
+    this.filename = filename;
+    this.origin = typeof origin === "string" ? origin : filename;
+    this.id = typeof id === "string" ? id : undefined;
+    this.isMissing = this.id === undefined && Number(position) === 0;
+    this.isOffsetDue = stored === undefined;
     this.#options = options;
     this.#context = context;
-    this.#format = formatOf(options.format, path);
-    this.#delimiter = delimiterIn(options.delimiter);
+    this.#format = formatOf(options.format, this.origin);
     this.#recordsOf = readers[this.#format](options.key);
-    this.#position = Number(stored?.position ?? 0);
-    this.#tail = typeof stored?.tail === "string" ? stored.tail : undefined;
-    this.#unchangedSinceMs = context.clock.monotonicMs();
+    this.#hasGrown = hasGrown === true;
+    this.#at = {
+      position: Number(position),
+      tail: typeof tail === "string" ? tail : undefined,
+      checksum: typeof checksum === "number" ? checksum : undefined,
+    };
+    if (this.position === 0) this.#at = fileStart;
   }
 
-  /** Yields what is in the file now. */
-  async *available(): AsyncGenerator<SourceBatch, void, undefined> {
-    const { logger, clock, files } = this.#context;
-    const file = await FollowedFile.open(files, this.#path, this.#options.encoding);
+  get position(): number {
+    return this.#at.position;
+  }
+
+  /** Whether the file can be recognized by what was read of it. */
+  get hasContent(): boolean {
+    return this.#at.tail !== undefined;
+  }
+
+  /** Whether the reading has never had a file. */
+  get isUnused(): boolean {
+    return this.isMissing && this.id === undefined && this.position === 0;
+  }
+
+  get isRotated(): boolean {
+    return this.filename !== this.origin;
+  }
+
+  get isOpen(): boolean {
+    return this.#file !== undefined;
+  }
+
+  get behindBytes(): number {
+    return this.isMissing && !this.isOpen ? 0 : Math.max(0, (this.#compared?.size ?? 0) - this.position);
+  }
+
+  get problem(): string | undefined {
+    return this.#split ?? this.#waiting;
+  }
+
+  /** Whether this is still the reading's file, with the bytes that were read. */
+  async staysIn(file: ListedFile): Promise<boolean> {
+    if (this.id !== undefined && this.id !== file.id) return false;
+    const at = await this.positionIn(file);
+    if (at !== undefined) this.moveTo(file, at);
+    return at !== undefined;
+  }
+
+  /** Returns undefined unless the file begins with the bytes that were read. */
+  async positionIn(file: ListedFile): Promise<FilePosition | undefined> {
+    if (this.position === 0) return fileStart;
+    const before = this.#compared;
+    const isSame = file.id === this.id;
+    if (isSame && file.size === before?.size && file.modifiedMs === before.modifiedMs) return this.#at;
+    const isRewritten = before !== undefined && file.size <= before.size;
+    const opened = await FollowedFile.open(this.#context.files, file);
+    const comparesAll = !isSame || isRewritten || this.position <= comparedBytesMax;
+    return opened.verified(this.#at, comparesAll).finally(() => opened.close());
+  }
+
+  /** `at`: the result of `positionIn`. */
+  moveTo(file: ListedFile, at: FilePosition): void {
+    this.isOffsetDue ||= file.id !== this.id;
+    this.filename = file.filename;
+    this.id = file.id;
+    this.isMissing = false;
+    this.#at = at;
+    this.#compared = file;
+  }
+
+  /** The file stays open, unless it was overwritten. */
+  async setMissing(): Promise<void> {
+    this.isMissing = true;
+    this.#compared = undefined;
+    this.#waiting = undefined;
+    if ((await this.#file?.verified(this.#at, this.position <= comparedBytesMax)) === undefined) await this.close();
+  }
+
+  /** Yields what is in the file now. `listed`: undefined if the file is missing. */
+  async *available(listed: ListedFile | undefined): Batches {
     try {
-      const size = (await file?.size()) ?? 0;
-      if (size !== this.#sizeBefore) this.#unchangedSinceMs = clock.monotonicMs();
-      this.#sizeBefore = size;
-      if (file === undefined && !this.#isAwaited)
-        logger.warn(`${this.#path} is missing or empty. The source waits for it`);
-      this.#isAwaited = file === undefined;
-      if (file === undefined) return;
-      if (this.#position > size || (this.#tail !== undefined && this.#tail !== (await file.tail(this.#position)))) {
-        logger.warn(`${this.#path} was replaced, and is read from the start`);
-        this.#position = 0;
-      }
-      this.behindBytes = size - this.#position;
-      yield* this.#read(file, size);
-    } finally {
-      await file?.close();
+      if (listed !== undefined) this.#file ??= await FollowedFile.open(this.#context.files, listed);
+      if (this.#file !== undefined) yield* this.#readOrRefuse(this.#file, listed?.path ?? this.filename);
+    } catch (error) {
+      if (!(error instanceof FileChanged)) throw error;
+      this.#compared = undefined;
+      if (listed === undefined) await this.close();
     }
+    if (this.isOffsetDue) yield this.batchOf([]);
   }
 
-  /** Passes over the rest of a file that cannot be read. */
-  async refuse(reason: string): Promise<SourceBatch> {
-    const file = await FollowedFile.open(this.#context.files, this.#path, this.#options.encoding);
-    this.#position = (await file?.size()) ?? 0;
-    this.#tail = await file?.tail(this.#position);
+  /** Returns the records with the current offset. */
+  batchOf(records: readonly SourceRecord[]): SourceBatch {
+    this.isOffsetDue = false;
+    const offset = {
+      ...this.#at,
+      ...(this.id === undefined ? {} : { id: this.id }),
+      ...(this.isRotated ? { origin: this.origin } : {}),
+      ...(this.#hasGrown ? { hasGrown: true } : {}),
+    };
+    return { partition: { filename: this.filename }, records, offset };
+  }
+
+  async close(): Promise<void> {
+    const file = this.#file;
+    this.#file = undefined;
     await file?.close();
-    const record = { value: { value: this.#partition.filename }, refused: reason };
-    return { partition: this.#partition, records: [record], offset: this.#offset };
   }
 
-  get #offset(): SourceOffset {
-    return { position: this.#position, tail: this.#tail };
+  async *#readOrRefuse(file: FollowedFile, path: string): Batches {
+    // A listed size belongs to the content that was compared.
+    const size = this.#compared?.size ?? (await file.size());
+    const nowMs = this.#context.clock.monotonicMs();
+    if (size !== this.#size) this.#unchangedSinceMs = nowMs;
+    this.#hasGrown ||= this.#size !== undefined && this.#size > 0 && size > this.#size;
+    this.#size = size;
+    this.#waiting = undefined;
+    const isStill = nowMs - this.#unchangedSinceMs >= unchangedMsMin;
+    try {
+      if (this.position < size) yield* this.#read(file, path, size, isStill);
+    } catch (error) {
+      if (!this.#options.isOneOfSeveral || !ConfigurationRefused.is(error)) throw error;
+      this.#at = (await file.verified({ position: size }, true)) ?? this.#at;
+      yield this.batchOf([{ value: { value: this.filename }, refused: error.message }]);
+    }
+    if (this.isMissing && isStill) await this.close();
   }
 
-  async *#read(file: FollowedFile, size: number): AsyncGenerator<SourceBatch, void, undefined> {
-    const { signal, clock } = this.#context;
-    const { hasHeader, recordsMax } = this.#options;
-    const isStill = !this.#options.waitsForLineEnd && clock.monotonicMs() - this.#unchangedSinceMs >= unfinishedMs;
-    const head = this.#format === "csv" ? await file.text(0) : undefined;
-    const layout =
-      head && layoutOf(head.text, { isWhole: isStill && head.isAtEnd, delimiter: this.#delimiter, hasHeader });
+  async *#read(file: FollowedFile, path: string, size: number, isStill: boolean): Batches {
+    const { recordsMax, lastLine } = this.#options;
+    // Nothing more is expected in a file that was rotated or deleted.
+    const isEnded = this.isRotated || this.isMissing;
+    const mayEnd = isStill && (isEnded || lastLine !== "wait");
+    if (this.#options.isOneOfSeveral && (await file.head(2)).toString("hex") === "1f8b")
+      throw new ConfigurationRefused(`${path} is compressed. Choose a pattern that leaves it out.`);
+    const layout = this.#format === "csv" ? await this.#skipHeader(file, path, mayEnd) : undefined;
     if (this.#format === "csv" && layout === undefined) return;
-    if (layout !== undefined && head !== undefined)
-      this.#position = Math.max(this.#position, file.encoding.bytesOf(head.text.slice(0, layout.start)));
-    for (let chunks = 1; this.#position < size && !signal.aborted; ) {
-      const read = await file.text(this.#position, chunks);
-      const isWhole = isStill && read.isAtEnd;
-      const ends = layout ? rowEnds(read.text, layout.delimiter, isWhole) : lineEnds(read.text, isWhole);
-      const end = lastOf(ends, recordsMax);
-      if (end === 0) {
-        if (read.isAtEnd) break;
+    for (let chunks = 1; this.position < size && !this.#context.signal.aborted; ) {
+      const read = await this.#text(file, path, this.#at, chunks);
+      const ends = endsIn(read.text, layout, recordsMax);
+      const isLast = ends.length === 0;
+      if (isLast && !read.isAtEnd) {
         chunks *= 2;
-        if (chunks > chunksMax) throw new Error(`${this.#path} has a record of more than ${chunksMax / 4} MB.`);
+        if (chunks > chunksMax) throw new Error(`${path} has a record of more than ${chunksMax / 4} MB.`);
         continue;
       }
+      if (isLast && (!mayEnd || read.text === "" || read.after(read.text.length).position > size)) return;
+      if (isLast) ends.push(read.text.length);
+      const records = this.#recordsIn(read, ends, layout, path);
+      if (isLast && !isEnded && lastLine === "auto" && this.#waitsFor(read.text, records, layout)) return;
+      if (read.isInLine && this.#format !== "json" && !/^[\r\n]/.test(read.text))
+        this.#split = `A line of ${path} is split into two records at byte ${this.position}, because it was continued after a pause. Set last.line=wait.`;
       chunks = 1;
-      const taken = read.text.slice(0, end);
-      this.#position += file.encoding.bytesOf(taken);
-      this.#tail = await file.tail(this.#position);
-      this.behindBytes = size - this.#position;
-      yield { partition: this.#partition, records: this.#recordsOf(taken, layout), offset: this.#offset };
+      this.#at = read.after(ends.at(-1) ?? 0);
+      yield this.batchOf(records);
     }
+  }
+
+  #waitsFor(text: string, records: readonly SourceRecord[], layout: CsvLayout | undefined): boolean {
+    const line = { text, records, layout, format: this.#format, filename: this.filename, hasGrown: this.#hasGrown };
+    if (text.endsWith("\r") && layout === undefined) return false;
+    if (seemsComplete(line)) return false;
+    this.#waiting = `The last line of ${this.filename} has no line break yet, and the source waits for it. With last.line=read it is read as it is.`;
+    return true;
+  }
+
+  /** Returns undefined if the header is not complete yet. */
+  async #skipHeader(file: FollowedFile, path: string, mayEnd: boolean): Promise<CsvLayout | undefined> {
+    const { hasHeader, delimiter } = this.#options;
+    const head = await this.#text(file, path, fileStart, 1);
+    const isWhole = mayEnd && head.isAtEnd;
+    const layout = layoutOf(head.text, { isWhole, delimiter: delimiterIn(delimiter), hasHeader });
+    if (layout === undefined || (layout.start === head.text.length && !/[\r\n]$/.test(head.text))) return undefined;
+    if (!head.text.slice(0, layout.start).isWellFormed()) throw new ConfigurationRefused(invalidText(path, 0, head));
+    const start = head.after(layout.start);
+    if (start.position > this.position) this.#at = start;
+    return layout;
+  }
+
+  async #text(file: FollowedFile, path: string, from: FilePosition, chunks: number): Promise<ReadText> {
+    const read = await file.text(from, this.#options.encoding, chunks);
+    if (this.#options.isOneOfSeveral || read.text.isWellFormed()) return read;
+    throw new ConfigurationRefused(invalidText(path, from.position, read));
+  }
+
+  #recordsIn(read: ReadText, ends: readonly number[], layout: CsvLayout | undefined, path: string): SourceRecord[] {
+    // The line break of a line that was read without it makes no empty record.
+    const start = read.isInLine ? (/^(?:\r\n|\r|\n)/.exec(read.text)?.[0].length ?? 0) : 0;
+    const taken = read.text.slice(start, ends.at(-1));
+    if (taken.isWellFormed()) return this.#recordsOf(taken, layout);
+    return ends.flatMap((end, index) => {
+      const from = ends[index - 1] ?? start;
+      const text = read.text.slice(from, end);
+      if (text.isWellFormed()) return this.#recordsOf(text, layout);
+      const refused = invalidText(path, read.after(from).position, { text, label: read.label });
+      return [{ value: { value: text.toWellFormed() }, refused }];
+    });
   }
 }
 
-function lastOf(ends: Iterable<number>, countMax: number): number {
-  let last = 0;
-  let count = 0;
-  for (const end of ends) {
-    last = end;
-    if (++count === countMax) break;
-  }
-  return last;
+function endsIn(text: string, layout: CsvLayout | undefined, countMax: number): number[] {
+  const ends: number[] = [];
+  for (const end of layout === undefined ? lineEnds(text) : rowEnds(text, layout.delimiter, false))
+    if (ends.push(end) === countMax) break;
+  return ends;
 }

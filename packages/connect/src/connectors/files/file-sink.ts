@@ -2,13 +2,17 @@
 import type { File, FileSystem } from "@samsa/env";
 import { stringify } from "csv-stringify/sync";
 import type { OpenSink, SinkConnector, SinkRecord } from "../../connector/index.ts";
-import { RecordRefused, sink } from "../../connector/index.ts";
+import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 import { textOf } from "../../converters/simple-converters.ts";
-import { layoutOf } from "./csv-layout.ts";
+import { type CsvLayout, layoutOf } from "./csv-layout.ts";
 import { delimiterIn, type FileFormat, fileFormats, formatOf, wrongDelimiter } from "./file-formats.ts";
-import { FollowedFile } from "./followed-file.ts";
+import { chunkBytes } from "./followed-file.ts";
 import { originalCell, safeCell } from "./safe-cell.ts";
+import { decodeText, encodingOf, invalidText } from "./text-encoding.ts";
+
+/** A CSV file that begins with the same bytes as before has the same header. */
+const comparedBytes = 4096;
 
 export const fileSink: SinkConnector = fileSinkFor("auto");
 /** Kafka's FileStreamSink, which knows only lines. */
@@ -52,10 +56,10 @@ function fileSinkFor(usualFormat: "auto" | FileFormat): SinkConnector {
     async open({ config, files, allowedPath }) {
       const path = await allowedPath(config.file);
       const format = formatOf(config.format, path);
+      await (await files.open(path, "write")).close();
       if (format === "csv") return openCsv(files, path, config.columns, delimiterIn(config.delimiter));
       const lineOf = format === "json" ? jsonLine : textLine;
-      const file = new AppendedFile(await files.open(path, "write"));
-      return { write: (records) => file.append(records.map(lineOf).join("")), close: () => file.close() };
+      return { write: (records) => withFile(files, path, (file) => append(file, records.map(lineOf).join(""))) };
     },
   });
 }
@@ -68,77 +72,77 @@ function jsonLine({ value: { schema, value } }: SinkRecord): string {
   return `${JSON.stringify(toJsonValue(schema, value, "NUMERIC") ?? null)}\n`;
 }
 
-/** A failed write leaves nothing behind, so it can be tried again. */
-class AppendedFile {
-  readonly #file: File;
-
-  constructor(file: File) {
-    this.#file = file;
-  }
-
-  append(text: string): void {
-    const size = this.#file.sizeNow();
-    const last = Buffer.alloc(1);
-    const isUnfinished = size > 0 && this.#file.readNow(last, size - 1) === 1 && last.toString() !== "\n";
-    try {
-      this.#file.writeNow([Buffer.from(isUnfinished ? `\n${text}` : text)], size);
-    } catch (error) {
-      this.#file.truncateNow(size);
-      throw error;
-    }
-  }
-
-  close(): Promise<void> {
-    return this.#file.close();
+/** The file is opened for each write, because it may have been rotated or deleted since the last one. */
+function withFile(files: FileSystem, path: string, use: (file: File) => void): void {
+  const file = files.openNow(path, "write");
+  try {
+    use(file);
+  } finally {
+    file.closeNow();
   }
 }
 
-async function openCsv(
-  files: FileSystem,
-  path: string,
-  wanted: readonly string[],
-  delimiter: string | undefined,
-): Promise<OpenSink> {
-  const existing = await FollowedFile.open(files, path, "auto");
-  const head = (await existing?.text(0))?.text ?? "";
-  await existing?.close();
-  const layout = layoutOf(head, { isWhole: true, delimiter, hasHeader: true });
-  const file = new AppendedFile(await files.open(path, "write"));
-  const used = layout?.delimiter ?? delimiter ?? ",";
-  let columns = layout?.columns.map(originalCell) ?? wanted;
-  let isHeaderWritten = layout !== undefined;
-  return {
-    write(records) {
-      let names = columns;
-      const rows = records.map((record) => {
-        const fields = record.value.value;
-        if (typeof fields !== "object" || fields === null || Array.isArray(fields))
-          throw new RecordRefused(record, "The record has no fields for the columns of a CSV file.");
-        if (names.length === 0) names = Object.keys(fields);
-        const other = Object.keys(fields).find((name) => !names.includes(name));
-        if (other !== undefined && wanted.length === 0)
-          throw new RecordRefused(
-            record,
-            `The record has the field ${other}, and ${path} has the columns ${names.join(", ")}. columns=… chooses those that are written.`,
-          );
-        const { schema } = record.value;
-        return names.map((name) => {
-          const value = (fields as Record<string, unknown>)[name] ?? null;
-          const cell =
-            value === null
-              ? ""
-              : textOf(
-                  schema?.fields?.find(({ field }) => field === name),
-                  value,
-                );
-          return typeof value === "string" ? safeCell(cell) : cell;
-        });
-      });
-      const header = isHeaderWritten ? [] : [names.map(safeCell)];
-      file.append(stringify([...header, ...rows], { delimiter: used }));
-      columns = names;
-      isHeaderWritten = true;
-    },
-    close: () => file.close(),
+/** A failed write leaves nothing behind, so it can be tried again. */
+function append(file: File, text: string): void {
+  const size = file.sizeNow();
+  const last = Buffer.alloc(1);
+  const isUnfinished = size > 0 && file.readNow(last, size - 1) === 1 && last.toString() !== "\n";
+  try {
+    file.writeNow([Buffer.from(isUnfinished ? `\n${text}` : text)], size);
+  } catch (error) {
+    file.truncateNow(size);
+    throw error;
+  }
+}
+
+function headOf(file: File, size: number): Buffer {
+  const head = Buffer.alloc(size);
+  return head.subarray(0, file.readNow(head, 0));
+}
+
+/** Returns undefined if the file has no header yet. */
+function layoutIn(file: File, delimiter: string | undefined): Header | undefined {
+  const bytes = headOf(file, chunkBytes);
+  const head = decodeText(bytes, encodingOf(bytes));
+  if (!head.text.isWellFormed()) throw new ConfigurationRefused(invalidText(file.path, 0, head));
+  const layout = layoutOf(head.text, { isWhole: true, delimiter, hasHeader: true });
+  return layout && { delimiter: layout.delimiter, columns: layout.columns.map(originalCell) };
+}
+
+type Header = Pick<CsvLayout, "delimiter" | "columns">;
+
+function openCsv(files: FileSystem, path: string, chosen: readonly string[], delimiter: string | undefined): OpenSink {
+  let written: { readonly head: Buffer; readonly header: Header } | undefined;
+  const write = (file: File, records: readonly SinkRecord[]): void => {
+    const isSame = written?.head.equals(headOf(file, written.head.length));
+    const header = isSame ? written?.header : layoutIn(file, delimiter);
+    // The file after a rotation has the layout of the one before.
+    const former = header ?? written?.header;
+    let columns = former?.columns ?? chosen;
+    const rows = records.map((record) => {
+      const fields = record.value.value;
+      if (typeof fields !== "object" || fields === null || Array.isArray(fields))
+        throw new RecordRefused(record, "The record has no fields for the columns of a CSV file.");
+      if (columns.length === 0) columns = Object.keys(fields);
+      const other = Object.keys(fields).find((name) => !columns.includes(name));
+      if (other !== undefined && chosen.length === 0)
+        throw new RecordRefused(
+          record,
+          `The record has the field ${other}, and ${path} has the columns ${columns.join(", ")}. columns=… chooses those that are written.`,
+        );
+      return columns.map((name) => cellOf(record, name));
+    });
+    const used = former?.delimiter ?? delimiter ?? ",";
+    append(file, stringify([...(header === undefined ? [columns.map(safeCell)] : []), ...rows], { delimiter: used }));
+    written = { head: headOf(file, comparedBytes), header: { delimiter: used, columns } };
   };
+  return { write: (records) => withFile(files, path, (file) => write(file, records)) };
+}
+
+function cellOf({ value: { schema, value: fields } }: SinkRecord, name: string): string {
+  const value = (fields as Record<string, unknown>)[name] ?? null;
+  if (value === null) return "";
+  const fieldSchema = schema?.fields?.find(({ field }) => field === name);
+  const cell = textOf(fieldSchema, value);
+  return typeof value === "string" ? safeCell(cell) : cell;
 }

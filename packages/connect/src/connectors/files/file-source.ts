@@ -3,11 +3,12 @@
  *
  * The position is in bytes, as that of Kafka's FileStreamSource, which can take over and be taken over.
  */
-import { ConfigurationRefused, type SourceConnector, source } from "../../connector/index.ts";
-import { isOwn, partsOf } from "../shared-work.ts";
+import { type SourceConnector, source } from "../../connector/index.ts";
+import { partsOf } from "../shared-work.ts";
 import { type FileFormat, fileFormats, wrongDelimiter } from "./file-formats.ts";
-import { FileReading } from "./file-reading.ts";
-import { filesOf, isPattern } from "./files-of-pattern.ts";
+import { isPattern } from "./files-of-pattern.ts";
+import { lastLineSettings } from "./last-line.ts";
+import { FileReadings } from "./rotation/file-readings.ts";
 import { encodingLabels } from "./text-encoding.ts";
 
 /** How often the files are looked at for more. */
@@ -58,6 +59,13 @@ function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
         importance: "low",
         doc: "Whether CSV files have a header with the names of the columns.",
       },
+      "last.line": {
+        type: "string",
+        default: "auto",
+        values: lastLineSettings,
+        importance: "low",
+        doc: "A last line without a line break: wait for the break, or read the line after 5 s. auto waits in logs and in files that grow.",
+      },
       "batch.size": {
         type: "int",
         default: 2000,
@@ -76,43 +84,30 @@ function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
       }
     },
     tasks: ({ config }, tasksMax) => (isPattern(config.file) ? partsOf(tasksMax) : [{}]),
-    async *read({ config, task, offsetOf, signal, sleep, report, allowedPath, ...context }) {
-      const waitsForLineEnd = usualFormat === "lines" && config.format.toLowerCase() === "lines";
-      const options = { ...config, waitsForLineEnd, hasHeader: config.header, recordsMax: config["batch.size"] };
-      const readings = new Map<string, FileReading>();
-      while (!signal.aborted) {
-        const found = await filesOf(config.file, allowedPath, context.files);
-        const problem =
-          found.length > 0
-            ? null
-            : `No file matches ${config.file} yet, which is ${await allowedPath(config.file)} on the worker.`;
-        report({ problem });
-        const own = found.filter(({ filename }) => isOwn(filename, task));
-        for (const filename of readings.keys())
-          if (!own.some((each) => each.filename === filename)) readings.delete(filename);
-        for (const each of own) {
-          const { filename } = each;
-          const reading =
-            readings.get(filename) ?? new FileReading(each, offsetOf({ filename }), options, { ...context, signal });
-          readings.set(filename, reading);
-          try {
-            for await (const batch of reading.available()) {
-              report({ behindBytes: behindBytes(readings) });
-              yield batch;
-            }
-          } catch (error) {
-            // One file that cannot be read does not keep the others from being read.
-            if (!isPattern(config.file) || !ConfigurationRefused.is(error)) throw error;
-            yield await reading.refuse(error.message);
+    async *read({ config, ...context }) {
+      const { signal, sleep, report } = context;
+      const lastLine = config["last.line"].toLowerCase();
+      const isLikeKafka = usualFormat === "lines" && config.format.toLowerCase() === "lines";
+      const options = {
+        ...config,
+        lastLine: lastLine === "auto" && isLikeKafka ? "wait" : lastLine,
+        isOneOfSeveral: isPattern(config.file),
+        hasHeader: config.header,
+        recordsMax: config["batch.size"],
+      };
+      const readings = new FileReadings(config.file, options, context);
+      try {
+        while (!signal.aborted) {
+          for await (const batch of readings.available()) {
+            report({ behindBytes: readings.behindBytes });
+            yield batch;
           }
+          report({ behindBytes: readings.behindBytes, problem: readings.problem });
+          if (!signal.aborted) await sleep(pollMs);
         }
-        report({ behindBytes: behindBytes(readings) });
-        if (!signal.aborted) await sleep(pollMs);
+      } finally {
+        await readings.close();
       }
     },
   });
-}
-
-function behindBytes(readings: ReadonlyMap<string, FileReading>): number {
-  return [...readings.values()].reduce((sum, reading) => sum + reading.behindBytes, 0);
 }

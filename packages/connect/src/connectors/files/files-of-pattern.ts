@@ -1,34 +1,68 @@
 /** The files that a setting names: a single one, or all of a folder whose names match, such as `inbox/orders-*.csv`. */
-import type { FileSystem } from "@samsa/env";
+import type { FileStatus, FileSystem } from "@samsa/env";
+import { ConfigurationRefused } from "../../connector/index.ts";
 
-export interface NamedFile {
+export interface ListedFile extends FileStatus {
   readonly path: string;
   /** As the setting would name this file alone. */
   readonly filename: string;
+  readonly id: string | undefined;
 }
 
 export function isPattern(setting: string): boolean {
   return setting.includes("*");
 }
 
-/** `allowedPath` rejects if connectors may not read there. Only the name can have asterisks, not its folder. */
-export async function filesOf(
-  setting: string,
-  allowedPath: (path: string) => Promise<string>,
-  files: FileSystem,
-): Promise<readonly NamedFile[]> {
-  const whole = await allowedPath(setting);
-  if (!isPattern(setting)) return [{ path: whole, filename: setting }];
-  const [, folder = "", pattern = ""] = /^(.*[/\\])?([^/\\]*)$/s.exec(setting) ?? [];
-  const place = whole.slice(0, whole.length - pattern.length);
-  const names = (await files.status(place)) === undefined ? [] : await files.list(place);
-  const found: NamedFile[] = [];
-  for (const name of names) {
-    if (!matches(name, pattern.split("*"))) continue;
-    const path = await allowedPath(folder + name);
-    if ((await files.status(path))?.isDirectory === false) found.push({ path, filename: folder + name });
+/** Stays the same when the file is renamed. Without a creation time, a later file can get the id of a deleted one. */
+export function idOf({ inode, createdMs }: FileStatus): string | undefined {
+  return inode === undefined || createdMs === undefined ? inode : `${inode}-${createdMs}`;
+}
+
+/** Only the name in the setting can have asterisks, not its folder. */
+export class FilesOfPattern {
+  readonly #setting: string;
+  readonly #folder: string;
+  readonly #allowedPath: (path: string) => Promise<string>;
+  readonly #files: FileSystem;
+
+  /** `allowedPath` rejects if connectors may not read there. */
+  constructor(setting: string, allowedPath: (path: string) => Promise<string>, files: FileSystem) {
+    this.#setting = setting;
+    this.#folder = /^.*[/\\]/s.exec(setting)?.[0] ?? "";
+    this.#allowedPath = allowedPath;
+    this.#files = files;
   }
-  return found;
+
+  includes(filename: string): boolean {
+    if (!isPattern(this.#setting)) return filename === this.#setting;
+    return !/[/\\]/.test(filename.slice(this.#folder.length)) && matches(filename, this.#setting.split("*"));
+  }
+
+  /** Returns the names that the setting includes. A single file need not exist. */
+  async names(): Promise<readonly string[]> {
+    if (!isPattern(this.#setting)) return [this.#setting];
+    return (await this.namesInFolder()).filter((filename) => this.includes(filename));
+  }
+
+  async namesInFolder(): Promise<readonly string[]> {
+    const whole = await this.#allowedPath(this.#setting);
+    const folder = whole.slice(0, whole.length - (this.#setting.length - this.#folder.length));
+    const names = (await this.#files.status(folder)) === undefined ? [] : await this.#files.list(folder);
+    return names.map((name) => this.#folder + name);
+  }
+
+  /** Returns those of the files that exist, by their names. */
+  async list(filenames: Iterable<string>): Promise<Map<string, ListedFile>> {
+    const found = new Map<string, ListedFile>();
+    for (const filename of filenames) {
+      const path = await this.#allowedPath(filename);
+      const status = await this.#files.status(path);
+      if (status?.isDirectory === false) found.set(filename, { ...status, path, filename, id: idOf(status) });
+      else if (status !== undefined && filename === this.#setting)
+        throw new ConfigurationRefused(`${path} is a folder, and must be a file.`);
+    }
+    return found;
+  }
 }
 
 /** `parts`: the texts between the asterisks. */

@@ -1,6 +1,6 @@
 /** Files as people and spreadsheets save them, read and written. */
 import assert from "node:assert/strict";
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -192,6 +192,37 @@ test("several files are shared out among tasks, and one that cannot be read leav
   assert(reads.filter(({ values }) => values.length > 0).length > 1, "several tasks have files");
   assert.match(reads.flatMap(({ refused }) => refused).join(), /^[^,]*part-old\.csv is not in utf-8.*$/);
   assert.equal((await fileSource.tasks?.({ config: { ...config, file: "one.csv" } } as never, 3))?.length, 1);
+});
+
+test("a sink writes to a new file, with a header, after its file was rotated, deleted or truncated", async () => {
+  for (const [file, expected] of [
+    ["rotated.csv", "id\n2\n"],
+    ["rotated.jsonl", '{"id":2}\n'],
+  ] as const) {
+    const path = join(folder, file);
+    const sink = await openSink({ file });
+    for (const change of [() => renameSync(path, `${path}.1`), () => rmSync(path), () => save(file, "")]) {
+      await sink.write([recordOf({ id: 1 })]);
+      change();
+      await sink.write([recordOf({ id: 2 })]);
+      assert.equal(readFileSync(path, "utf8"), expected);
+    }
+  }
+});
+
+test("in one of several files, only the lines with invalid bytes are refused", async () => {
+  const parts = ["é\n", Buffer.from([0x61, 0xff, 0xc3, 0x0a]), "two 😀\n"];
+  save("invalid-8.txt", Buffer.concat(parts.map((part) => Buffer.from(part))));
+  save("invalid-16.txt", utf16("é\na\uD800\ntwo 😀\n"));
+  for (const [file, more] of [
+    ["invalid-8*", Buffer.from("three\n")],
+    ["invalid-16*", Buffer.from("three\n", "utf16le")],
+  ] as const) {
+    const { values, refused, offset } = await read({ file });
+    assert.deepEqual([values, refused.length], [["é", "two 😀"], 1]);
+    appendFileSync(join(folder, file.replace("*", ".txt")), more);
+    assert.deepEqual((await read({ file }, offset)).values, ["three"]);
+  }
 });
 
 test("FileStreamSource waits for the end of a line", async () => {

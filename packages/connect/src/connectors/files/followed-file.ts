@@ -1,86 +1,129 @@
-/** Reads a text file from a position on, and what is appended to it later. */
+/** Reads a text file from a position on, and checks that the bytes before the position are those that were read. */
 import { createHash } from "node:crypto";
-import type { File, FileSystem } from "@samsa/env";
-import { ConfigurationRefused } from "../../connector/index.ts";
-import { encodingNamed, encodingOf, type TextEncoding } from "./text-encoding.ts";
+import { type File, type FileSystem, FileSystemError } from "@samsa/env";
+import { crc32c } from "@samsa/protocol/records";
+import { idOf, type ListedFile } from "./files-of-pattern.ts";
+import { type DecodedText, decodeText, encodingNamed, encodingOf } from "./text-encoding.ts";
 
-const chunkBytes = 256 * 1024;
-/** Bytes before the position, by which a file that was written anew is recognized. */
+export const chunkBytes = 256 * 1024;
 const tailBytes = 64;
 
-export interface ReadText {
-  readonly text: string;
+/** Offsets of Kafka's FileStreamSource have only `position`, and those of earlier releases have no `checksum`. */
+export interface FilePosition {
+  readonly position: number;
+  /** A digest of the last bytes before the position. */
+  readonly tail?: string | undefined;
+  /** The CRC-32C of all bytes before the position. */
+  readonly checksum?: number | undefined;
+}
+
+export const fileStart: FilePosition = { position: 0, checksum: 0 };
+
+export interface ReadText extends DecodedText {
   /** Whether the text reaches to the end of the file. */
   readonly isAtEnd: boolean;
+  /** Whether the text begins in the middle of a line. */
+  readonly isInLine: boolean;
+  /** Returns the position after so many characters of the text. */
+  after(characters: number): FilePosition;
+}
+
+/** The file was renamed, deleted or truncated after it was listed. The next poll finds out which. */
+export class FileChanged extends Error {
+  override readonly name = "FileChanged";
 }
 
 export class FollowedFile {
-  readonly path: string;
-  readonly encoding: TextEncoding;
   readonly #file: File;
 
-  private constructor(path: string, file: File, encoding: TextEncoding) {
-    this.path = path;
+  private constructor(file: File) {
     this.#file = file;
-    this.encoding = encoding;
   }
 
-  /** Returns undefined as long as there is no such file, or nothing in it. */
-  static async open(files: FileSystem, path: string, label: string): Promise<FollowedFile | undefined> {
-    const status = await files.status(path);
-    if (status === undefined || status.size === 0) return undefined;
-    if (status.isDirectory) throw new ConfigurationRefused(`${path} is a folder, and must be a file.`);
-    const file = await files.open(path, "read");
-    const start = await read(file, 0, 4);
-    return new FollowedFile(path, file, encodingNamed(label) ?? encodingOf(start));
+  /** Throws FileChanged if the path no longer leads to the listed file. */
+  static async open(files: FileSystem, { path, id }: ListedFile): Promise<FollowedFile> {
+    const file = await files.open(path, "read").catch((error: unknown) => {
+      throw error instanceof FileSystemError && error.code === "ENOENT" ? new FileChanged(path) : error;
+    });
+    try {
+      const status = await files.status(path);
+      if (status === undefined || idOf(status) !== id) throw new FileChanged(path);
+      return new FollowedFile(file);
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
   }
 
   size(): Promise<number> {
     return this.#file.size();
   }
 
-  /** Returns the text from the position on, `chunks` chunks of it at the most. Throws if it has another encoding. */
-  async text(position: number, chunks = 1): Promise<ReadText> {
-    const bytes = await read(this.#file, position, chunkBytes * chunks);
-    const isAtEnd = position + bytes.length >= (await this.size());
-    const whole = new TextDecoder(this.encoding.label, { fatal: true, ignoreBOM: true });
-    try {
-      // A character may be cut at the end of the chunk. Its first bytes are read again with the next one.
-      return { text: whole.decode(bytes, { stream: true }), isAtEnd };
-    } catch {
-      const { line, shown } = this.#firstWrong(bytes);
-      throw new ConfigurationRefused(
-        `${this.path} is not in ${this.encoding.label}: see line ${line} after byte ${position}, ${shown}. Set encoding, for example encoding=windows-1252 for files of older Windows programs.`,
-      );
-    }
+  /** Returns the first bytes. */
+  head(size: number): Promise<Buffer> {
+    return this.#read(0, size);
   }
 
-  /** Returns a digest of the last bytes before the position, to compare it later. */
-  async tail(position: number): Promise<string> {
-    const start = Math.max(0, position - tailBytes);
-    return createHash("sha256")
-      .update(await read(this.#file, start, position - start))
-      .digest("hex")
-      .slice(0, 16);
+  /** Returns at most `chunks` chunks of text. Throws FileChanged if the bytes before the position have changed. */
+  async text(from: FilePosition, label: string, chunks = 1): Promise<ReadText> {
+    const encoding = encodingNamed(label) ?? encodingOf(await this.head(4));
+    // One read has the tail and the text, so both are of the same content.
+    const before = Math.min(from.position, tailBytes);
+    const size = before + chunkBytes * chunks;
+    const bytes = await this.#read(from.position - before, size);
+    if (before > 0 && tailOf(bytes, before) !== from.tail) throw new FileChanged(this.#file.path);
+    const decoded = decodeText(bytes.subarray(before), encoding);
+    return {
+      ...decoded,
+      isAtEnd: bytes.length < size,
+      isInLine: before > 0 && !/[\r\n]\0?$/.test(bytes.toString("latin1", 0, before)),
+      after(characters) {
+        const end = before + encoding.bytesOf(decoded.text.slice(0, characters));
+        const checksum = end === before ? from.checksum : crc32c(bytes.subarray(before, end), from.checksum);
+        return { position: from.position + end - before, tail: tailOf(bytes, end), checksum };
+      },
+    };
+  }
+
+  /**
+   * Returns the position with its tail and checksum; undefined if the file has other bytes before it. Without
+   * `comparesAll` a known checksum is not computed again.
+   */
+  async verified(at: FilePosition, comparesAll: boolean): Promise<FilePosition | undefined> {
+    const { position } = at;
+    if (position === 0) return fileStart;
+    const before = Math.min(position, tailBytes);
+    const bytes = await this.#read(position - before, before);
+    const tail = tailOf(bytes, before);
+    if (bytes.length < before || tail !== (at.tail ?? tail)) return undefined;
+    const checksum = comparesAll || at.checksum === undefined ? await this.#checksum(position) : at.checksum;
+    return checksum === (at.checksum ?? checksum) ? { position, tail, checksum } : undefined;
   }
 
   close(): Promise<void> {
     return this.#file.close();
   }
 
-  #firstWrong(bytes: Buffer): { readonly line: number; readonly shown: string } {
-    const lenient = new TextDecoder(this.encoding.label).decode(bytes);
-    const before = lenient.slice(0, lenient.indexOf("\uFFFD"));
-    const line = before.split(/\r\n|\r|\n/);
-    return { line: line.length, shown: JSON.stringify((line.at(-1) ?? "").slice(-40)) };
+  async #checksum(end: number): Promise<number> {
+    let checksum = 0;
+    for (let position = 0; position < end; position += chunkBytes)
+      checksum = crc32c(await this.#read(position, Math.min(chunkBytes, end - position)), checksum);
+    return checksum;
+  }
+
+  #read(position: number, size: number): Promise<Buffer> {
+    const target = Buffer.allocUnsafe(size);
+    return new Promise((resolve, reject) =>
+      this.#file.read(target, position, (error, count) =>
+        error === undefined ? resolve(target.subarray(0, count)) : reject(error),
+      ),
+    );
   }
 }
 
-function read(file: File, position: number, size: number): Promise<Buffer> {
-  const target = Buffer.allocUnsafe(size);
-  return new Promise((resolve, reject) =>
-    file.read(target, position, (error, count) =>
-      error === undefined ? resolve(target.subarray(0, count)) : reject(error),
-    ),
-  );
+function tailOf(bytes: Buffer, end: number): string {
+  return createHash("sha256")
+    .update(bytes.subarray(Math.max(0, end - tailBytes), end))
+    .digest("hex")
+    .slice(0, 16);
 }

@@ -9,21 +9,21 @@ function afterBreak(text: string, at: number, isWhole: boolean): number | undefi
 
 const lineBreak = /[\r\n]/g;
 
-/** Yields the end of each line. `isWhole`: the text is the rest of its file, whose last line needs no line break. */
-export function* lineEnds(text: string, isWhole: boolean): Generator<number> {
+/** Yields the position after each line break. */
+export function* lineEnds(text: string): Generator<number> {
   lineBreak.lastIndex = 0;
-  let at = 0;
   for (let found = lineBreak.exec(text); found !== null; found = lineBreak.exec(text)) {
-    const end = afterBreak(text, found.index, isWhole);
+    const end = afterBreak(text, found.index, false);
     if (end === undefined) return;
     yield end;
-    at = end;
     lineBreak.lastIndex = end;
   }
-  if (isWhole && at < text.length) yield text.length;
 }
 
-/** The same for the rows of a CSV file. Only at the start of a cell do quotes enclose it. */
+/**
+ * The same for the rows of a CSV file. Only at the start of a cell do quotes enclose it. `isWhole`: the text is the rest
+ * of its file, whose last row needs no line break.
+ */
 export function* rowEnds(text: string, delimiter: string, isWhole: boolean): Generator<number> {
   let isQuoted = false;
   let isCellStart = true;

@@ -1,0 +1,249 @@
+/** Files that are rotated, replaced and written slowly. `SAMSA_SEEDS=500` runs that many seeds, `SAMSA_SEED=7` one. */
+import assert from "node:assert/strict";
+import { randomInt } from "node:crypto";
+import fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { gzipSync } from "node:zlib";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import { createSimulation } from "@samsa/env/simulated";
+import type { SourceOffset, SourcePartition, TaskSettings } from "../../../connector/index.ts";
+import { partsOf } from "../../shared-work.ts";
+import { isPattern } from "../files-of-pattern.ts";
+import { FileReadings } from "./file-readings.ts";
+
+const root = fs.mkdtempSync(join(tmpdir(), "samsa-rotations-"));
+after(() => fs.rmSync(root, { recursive: true }));
+const world = createRealWorld({ logger: silentLogger });
+
+/** A folder with a source, which polls when the test says so. */
+class Folder implements AsyncDisposable {
+  readonly values: unknown[] = [];
+  readonly offsets = new Map<unknown, SourceOffset>();
+  readonly #path = fs.mkdtempSync(join(root, "folder-"));
+  readonly #setting: string;
+  readonly #lastLine: string;
+  readonly #parts: readonly TaskSettings[];
+  #tasks: FileReadings[] = [];
+  #nowMs = 0;
+  #modifiedMs = Date.now();
+
+  constructor(setting: string, { lastLine = "auto", tasks = 1 } = {}) {
+    this.#setting = setting;
+    this.#lastLine = lastLine;
+    this.#parts = partsOf(tasks);
+  }
+
+  get problem(): string {
+    return this.#tasks.map(({ problem }) => problem ?? "").join("");
+  }
+
+  pathOf(name: string): string {
+    return join(this.#path, name);
+  }
+
+  /** Each write has a later time, as it has outside of tests. */
+  write(name: string, content: string | Buffer, flag: "a" | "w" = "a"): void {
+    fs.writeFileSync(this.pathOf(name), content, { flag });
+    this.#modifiedMs += 2;
+    fs.utimesSync(this.pathOf(name), new Date(this.#modifiedMs), new Date(this.#modifiedMs));
+  }
+
+  rename(from: string, to: string): void {
+    if (fs.existsSync(this.pathOf(from))) fs.renameSync(this.pathOf(from), this.pathOf(to));
+  }
+
+  replace(name: string, content: string | Buffer): void {
+    this.write("temporary", content);
+    this.rename("temporary", name);
+  }
+
+  read(name: string): Buffer {
+    return fs.readFileSync(this.pathOf(name));
+  }
+
+  /** `batchesMax`: the task is killed when it has stored so many. */
+  async poll({ afterMs = 500, batchesMax = Number.POSITIVE_INFINITY } = {}): Promise<void> {
+    this.#nowMs += afterMs;
+    if (this.#tasks.length === 0) this.#tasks = this.#parts.map((task) => this.#start(task));
+    let batches = 0;
+    for (const task of this.#tasks) {
+      for await (const { partition, offset, records } of task.available()) {
+        if (batches++ === batchesMax) return this.stop();
+        this.offsets.set(partition?.filename, JSON.parse(JSON.stringify(offset)));
+        this.values.push(...records.map(({ value, refused }) => refused ?? value.value));
+      }
+    }
+  }
+
+  /** Polls before and after a long pause of the writer. */
+  async pause(): Promise<void> {
+    await this.poll();
+    await this.poll({ afterMs: 60_000 });
+  }
+
+  async stop(): Promise<void> {
+    for (const task of this.#tasks.splice(0)) await task.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  #start(task: TaskSettings): FileReadings {
+    const options = { format: "auto", key: "", encoding: "auto", delimiter: "auto", hasHeader: true, recordsMax: 2 };
+    return new FileReadings(
+      this.#setting,
+      { ...options, lastLine: this.#lastLine, isOneOfSeveral: isPattern(this.#setting) },
+      {
+        ...world,
+        task,
+        clock: { ...world.clock, monotonicMs: () => this.#nowMs, nowMs: () => this.#modifiedMs },
+        signal: new AbortController().signal,
+        allowedPath: async (name: string) => this.pathOf(name),
+        offsetOf: ({ filename }: SourcePartition) => this.offsets.get(filename),
+        offsets: Array.from(this.offsets, ([filename, offset]) => ({ partition: { filename }, offset })),
+      },
+    );
+  }
+}
+
+const { SAMSA_SEED: one, SAMSA_SEEDS: many = 8 } = process.env;
+const seeds = one === undefined ? Array.from({ length: Number(many) }, () => randomInt(2 ** 31)) : [Number(one)];
+
+for (const seed of seeds)
+  test(`every line of a rotated log is read once and in order, with stops and kills (SAMSA_SEED=${seed})`, async () => {
+    const { random } = createSimulation({ seed }).world("rotations");
+    const setting = ["app.log", "app.log*", "*.log"][random.integer(3)] ?? "";
+    await using folder = new Folder(setting, { tasks: isPattern(setting) ? 1 + random.integer(3) : 1 });
+    const isCopied = random.integer(3) === 0;
+    const written: string[] = [];
+    const write = (): void => {
+      written.push(`line ${written.length} ${"x".repeat(70)}`);
+      folder.write("app.log", `${written.at(-1)}\n`);
+    };
+    const sometimes = async (): Promise<void> => {
+      const choice = random.integer(6);
+      if (choice === 0) await folder.stop();
+      else if (choice === 1) await folder.poll({ batchesMax: random.integer(4) });
+      else if (choice === 2) await folder.poll();
+    };
+    write();
+    await folder.poll();
+    for (let rotations = 0; rotations < 6; rotations++) {
+      for (let lines = random.integer(4); lines > 0; lines--) write();
+      // A file that is truncated before any of it is read leaves no trace.
+      if (isCopied) await folder.poll();
+      write();
+      await sometimes();
+      for (let number = rotations; number > 0; number--) {
+        folder.rename(`app.log.${number}`, `app.log.${number + 1}`);
+        await sometimes();
+      }
+      if (isCopied) folder.write("app.log.1", folder.read("app.log"));
+      else folder.rename("app.log", "app.log.1");
+      await sometimes();
+      folder.write("app.log", "", "w");
+      await sometimes();
+      write();
+    }
+    await folder.pause();
+    const numbers = (lines: readonly unknown[]): string => lines.join().replaceAll(/line | x{70}/g, "");
+    assert.equal(numbers(folder.values), numbers(written));
+  });
+
+test("a running source reads the rest of a deleted file, and what is written to a rotated one", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "one\n");
+  await folder.poll();
+  folder.write("app.log", "two\n");
+  folder.replace("app.log", "three\n");
+  await folder.poll();
+  folder.rename("app.log", "app.log.1");
+  await folder.poll();
+  folder.write("app.log.1", "four\nfive");
+  await folder.pause();
+  assert.deepEqual(folder.values, ["one", "two", "three", "four", "five"]);
+});
+
+test("a replaced file with the same last bytes is read again, and a longer copy is continued", async () => {
+  const last = "x".repeat(70);
+  for (const isStopped of [false, true]) {
+    for (const isInPlace of [false, true]) {
+      await using folder = new Folder("prices.txt");
+      for (const content of [`12\n${last}\n`, `99\n${last}\n`, `99\n${last}\nmore\n`]) {
+        if (isInPlace) folder.write("prices.txt", content, "w");
+        else folder.replace("prices.txt", content);
+        await folder.poll();
+        if (isStopped) await folder.stop();
+      }
+      assert.deepEqual(folder.values, ["12", last, "99", last, "more"]);
+    }
+  }
+});
+
+test("a file that an editor saves with a backup is continued", async () => {
+  await using folder = new Folder("notes.txt");
+  folder.write("notes.txt", "one\n");
+  await folder.poll();
+  folder.rename("notes.txt", "notes.txt~");
+  folder.write("notes.txt", "one\ntwo\n");
+  await folder.poll();
+  assert.deepEqual(folder.values, ["one", "two"]);
+});
+
+test("offsets without an id and a checksum are continued, also in a file that was rotated since", async () => {
+  // The first is Kafka's; the second is that of the last release.
+  for (const offset of [{ position: 4 }, { position: 4, tail: "2c8b08da5ce60398" }]) {
+    await using folder = new Folder("app.log");
+    folder.write("app.log", "one\ntwo\n");
+    folder.offsets.set("app.log", offset);
+    if ("tail" in offset) folder.rename("app.log", "app.log.1");
+    folder.write("app.log", "three\n");
+    await folder.poll();
+    assert.deepEqual(folder.values, ["two", "three"]);
+  }
+});
+
+test("a file that was rotated and compressed while the source was stopped is reported", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "one\n");
+  await folder.poll();
+  await folder.stop();
+  folder.write("app.log.1.gz", gzipSync("one\ntwo\n"));
+  folder.replace("app.log", "three\n");
+  await folder.poll();
+  assert.match(folder.problem, /Lines after byte 4 .* app\.log\.1\.gz/);
+});
+
+test("a line whose writer pauses stays one record in a log and in a file that grows", async () => {
+  const cases = [
+    ["app.log", "", "price=12", "99.50\n", "price=1299.50"],
+    ["out.txt", "\n", "price=12", "99.50\n", "price=1299.50"],
+    ["out.jsonl", "\n", '{"price":12', "99}\n", { price: 1299 }],
+    ["out.csv", "a,b\n", "1", "2,3\n", { a: "12", b: "3" }],
+  ] as const;
+  for (const [name, first, begun, rest, expected] of cases) {
+    await using folder = new Folder(name);
+    folder.write(name, first);
+    await folder.poll();
+    folder.write(name, begun);
+    await folder.pause();
+    assert.match(folder.problem, /waits for it/);
+    folder.write(name, rest);
+    await folder.poll();
+    assert.deepEqual([folder.values.filter((value) => value !== ""), folder.problem], [[expected], ""]);
+  }
+});
+
+test("a last line that was read without its line break is reported if it is continued", async () => {
+  await using folder = new Folder("app.log", { lastLine: "read" });
+  for (const text of ["one", "\ntw", "o\n"]) {
+    assert.equal(folder.problem, "");
+    folder.write("app.log", text);
+    await folder.pause();
+  }
+  assert.deepEqual(folder.values, ["one", "tw", "o"]);
+  assert.match(folder.problem, /split into two records at byte 6/);
+});

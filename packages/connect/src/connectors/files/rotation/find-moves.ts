@@ -1,0 +1,76 @@
+/**
+ * Finds the files that are no longer under their names.
+ *
+ * Invariant: a reading only continues in a file that begins with the bytes that it has read, and no two in the same.
+ */
+import type { FileReading } from "../file-reading.ts";
+import type { ListedFile } from "../files-of-pattern.ts";
+import type { FilePosition } from "../followed-file.ts";
+import { isRotatedName, relatedTo, unrotatedName } from "./rotated-names.ts";
+
+export interface Move {
+  readonly reading: FileReading;
+  readonly file: ListedFile;
+  readonly at: FilePosition;
+  /** Another reading has the file: the task had stopped before it had stored all offsets of a rotation. */
+  readonly isOutdated: boolean;
+}
+
+/** `taken`: the names of the files whose readings stay. `isIncluded`: whether the setting names a file. */
+export async function findMoves(
+  displaced: readonly FileReading[],
+  files: ReadonlyMap<string, ListedFile>,
+  taken: ReadonlySet<string>,
+  isIncluded: (filename: string) => boolean,
+): Promise<readonly Move[]> {
+  const byId = Map.groupBy(files.values(), ({ id }) => id);
+  const byUnrotatedName = Map.groupBy(files.values(), ({ filename }) => unrotatedName(filename));
+  const withId = ({ id }: FileReading): ListedFile[] => (id === undefined ? [] : (byId.get(id) ?? []));
+  const renamed = (reading: FileReading): ListedFile[] =>
+    withId(reading).filter(
+      ({ filename, createdMs }) =>
+        isRotatedName(filename, reading.origin) ||
+        (isIncluded(filename) && (createdMs !== undefined || reading.isOpen)),
+    );
+  // Editors and rsync replace a file by a longer copy, and some keep the original as a backup.
+  const saved = ({ filename, position }: FileReading): ListedFile[] => {
+    const file = files.get(filename);
+    return file === undefined || position === 0 ? [] : [file];
+  };
+  const setAside = (reading: FileReading): ListedFile[] =>
+    reading.hasContent && files.has(reading.filename)
+      ? withId(reading).filter(({ filename }) => relatedTo([reading.origin])(filename))
+      : [];
+  // logrotate's copytruncate, or a rotation before the offset had an id.
+  const copied = ({ filename, hasContent }: FileReading): ListedFile[] =>
+    hasContent && files.has(filename) ? (byUnrotatedName.get(unrotatedName(filename)) ?? []) : [];
+
+  const moves = new Map<FileReading, Move>();
+  const names = new Set(taken);
+  for (const candidatesOf of [renamed, saved, setAside, copied]) {
+    for (const reading of displaced.toSorted((a, b) => b.position - a.position)) {
+      for (const file of candidatesOf(reading)) {
+        const isOutdated = names.has(file.filename);
+        if (moves.has(reading) || (isOutdated && candidatesOf !== renamed)) continue;
+        const at = await reading.positionIn(file);
+        if (at === undefined) continue;
+        moves.set(reading, { reading, file, at, isOutdated });
+        names.add(file.filename);
+      }
+    }
+  }
+  return inSafeOrder([...moves.values()]);
+}
+
+/** An offset is stored under its new name before another one replaces it under its old name. */
+function inSafeOrder(moves: readonly Move[]): Move[] {
+  const byOldName = new Map(moves.map((move) => [move.reading.filename, move]));
+  const ordered: Move[] = [];
+  const add = (move: Move | undefined): void => {
+    if (move === undefined || !byOldName.delete(move.reading.filename)) return;
+    add(byOldName.get(move.file.filename));
+    ordered.push(move);
+  };
+  for (const move of moves) add(move);
+  return ordered;
+}

@@ -1,0 +1,24 @@
+/** The names that programs give to rotated files. */
+
+/** Returns `app.log` for itself, for `app.log.1` and for `app.log-20260131`. */
+export function unrotatedName(filename: string): string {
+  return /^(.*\.[a-z]+)[._-]\d[\d._T-]*$/is.exec(filename)?.[1] ?? filename;
+}
+
+/** Returns whether a name begins like an original without its extension, as `app.log.old` and `app-1.log` do. */
+export function relatedTo(originals: readonly string[]): (filename: string) => boolean {
+  const stems = new Set(originals.map((original) => unrotatedName(original).replace(/(?<=[^/\\])\.[^./\\]*$/, "")));
+  const lengths = [...new Set(Array.from(stems, ({ length }) => length))];
+  return (filename) => lengths.some((length) => stems.has(filename.slice(0, length)));
+}
+
+/** The backups of editors, such as `app.log~`, get no number. */
+export function isRotatedName(filename: string, original: string): boolean {
+  const shape = (name: string): string => name.replace(/[._-]?\d[\d_T-]*/g, "");
+  return filename !== original && relatedTo([original])(filename) && shape(filename) === shape(original);
+}
+
+export function isCompressedName(filename: string, original: string): boolean {
+  const plain = filename.replace(/\.(?:gz|bz2|xz|zst|zip)$/, "");
+  return plain !== filename && isRotatedName(plain, original);
+}
