@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { callCommand } from "@samsa/commands/testing";
 import { source } from "@samsa/connect/connector";
-import { openTestWorker } from "@samsa/connect/testing";
+import { openTestWorker, until } from "@samsa/connect/testing";
 import { silentLogger } from "@samsa/env";
 import { openService } from "@samsa/sql";
 import { allClusterCommands } from "../cluster-commands.ts";
@@ -85,6 +85,7 @@ test("four ways lead to the same connector, and a Java class keeps its defaults 
       const { name: _, ...config } = opened.worker.connector("shop").config;
       assert.deepEqual(config, { "connector.class": plugin, topic: plugin }, way);
       await opened.reaches("shop", "RUNNING", 0);
+      await until(opened.kafka, () => opened.worker.storage.offsets.of("shop").length > 0);
       await opened.worker.setTarget("shop", "STOPPED");
       await opened.reaches("shop", "STOPPED");
       await opened.worker.offsets.change(opened.worker.connector("shop"), "source", undefined);
