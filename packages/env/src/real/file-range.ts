@@ -1,8 +1,8 @@
 /**
  * A range of a real file, and how it is sent to a socket (docs/design/network.md#zero-copy).
  *
- * Invariants: the event loop only reads bytes that are in the page cache; the file's descriptor is not used after
- * `detach` or `release`; all bytes are sent in order, or `sendTo` rejects.
+ * Invariants: the event loop only reads bytes that are in the page cache, except beyond `detachingMax`; the file's
+ * descriptor is not used after `detach` or `release`; all bytes are sent in order, or `sendTo` rejects.
  */
 import assert from "node:assert";
 import { type File, type FileRange, FileSystemError } from "../file-system.ts";
@@ -12,6 +12,13 @@ import { systemCalls } from "./system-calls.ts";
 const stepBytesMax = 1024 * 1024;
 /** The bytes that wait in Node's stream while the socket is full, because only the stream can wait for room. */
 const waitingBytes = 4096;
+
+/**
+ * The most ranges of closed files that are read on the thread pool at once. Each keeps a descriptor that the owner of
+ * the file no longer counts, and one fetch can evict hundreds of files before the event loop turns.
+ */
+const detachingMax = 16;
+let detaching = 0;
 
 /** The target of all reads ahead, which only serve to fill the page cache. */
 let scratch: Buffer | undefined;
@@ -60,9 +67,20 @@ export class RealFileRange implements FileRange {
   /** Starts to read the unsent bytes into memory, because the file is about to be closed. */
   detach(): void {
     this.release();
-    this.#detached = this.#read(Buffer.allocUnsafeSlow(this.#end - this.#position));
+    this.#detached = this.#readRest();
     // `sendTo` gets the error, unless the connection has closed before.
     this.#detached.catch(() => {});
+  }
+
+  async #readRest(): Promise<Buffer> {
+    const length = this.#end - this.#position;
+    if (detaching >= detachingMax) return this.#readNow(length);
+    detaching++;
+    try {
+      return await this.#read(Buffer.allocUnsafeSlow(length));
+    } finally {
+      detaching--;
+    }
   }
 
   async sendTo(socket: RangeSocket): Promise<void> {
@@ -104,9 +122,14 @@ export class RealFileRange implements FileRange {
   }
 
   #takeNow(length: number): Buffer {
+    const bytes = this.#readNow(length);
+    this.#position += length;
+    return bytes;
+  }
+
+  #readNow(length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
     if (this.#source.file.readNow(bytes, this.#position) < length) throw this.#endedEarly();
-    this.#position += length;
     return bytes;
   }
 

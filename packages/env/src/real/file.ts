@@ -209,8 +209,9 @@ export class RealFile implements File {
 
   closeNow(): void {
     if (this.#closed !== undefined) return;
+    for (const range of this.#ranges ?? []) range.detach();
     // The owner does not know when its ranges are read, and cannot wait for that.
-    if (this.#ranges !== undefined && (this.#ranges.size > 0 || this.#calls.length > 0)) {
+    if (this.#ranges !== undefined && this.#calls.length > 0) {
       this.close().catch(() => {});
       return;
     }

@@ -126,6 +126,24 @@ test("a deleted file is closed while its reader is stalled, and the reader gets 
   assert((await readAll()).equals(Buffer.concat([content, content.subarray(5, 100_005)])));
 });
 
+test("hundreds of files that are closed with unsent ranges keep few descriptors, and their bytes arrive", async (context) => {
+  const { path } = fileOf(context);
+  const { connection, write, readAll } = await connected();
+  const descriptors = (): number => fs.readdirSync("/proc/self/fd").length;
+  const before = descriptors();
+  const ranges = Array.from({ length: 300 }, (_, index) => {
+    const file = realFileSystem.openNow(path, "write");
+    const range = file.range(index * 1000, 1000, assert.fail);
+    file.closeNow();
+    return range;
+  });
+  const kept = descriptors() - before;
+  write(...ranges);
+  connection.end();
+  assert((await readAll()).equals(content.subarray(0, 300_000)));
+  assert(kept <= 16, `${kept} descriptors`);
+});
+
 test("a range that is not in the page cache is read ahead on the thread pool", async (context) => {
   // The system's temporary directory may be in memory.
   const { path, file, range } = fileOf(context, "/var/tmp");
