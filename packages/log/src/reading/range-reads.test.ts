@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SimulatedFileRange } from "@samsa/env/simulated";
+import { errorCode } from "@samsa/protocol";
 import { buildControlBatch } from "@samsa/protocol/records";
 import fc from "fast-check";
 import type { LogConfig } from "../log-config.ts";
@@ -132,3 +133,37 @@ test("a power failure while sent batches are truncated leaves at least the batch
     assert(!(await t.files()).some((name) => name.endsWith(".cleaned")));
   }
 });
+
+test("a truncation of sent batches that fails on a full disk leaves no copy, and succeeds after a restart", async () => {
+  const t = await opened(smallConfig);
+  await appendBatches(t, Array(12).fill(1000));
+  const before = await t.values();
+  assert.notEqual((await t.read({ offset: 0, rangeBytesMin: 1 })).range, undefined);
+  const full = t.simulation.files("disk").fail({ operations: ["write"], code: "ENOSPC" });
+  await assert.rejects(t.settle(t.log.truncateTo(2)), { code: "ENOSPC" });
+  assert(!(await t.files()).some((name) => name.endsWith(".cleaned")));
+  full.remove();
+  await t.kill();
+  await t.settle(t.log.truncateTo(2));
+  assert.deepEqual([await t.values(), t.log.logEndOffset], [before.slice(0, 2), 2]);
+});
+
+for (const rangeBytesMin of [undefined, 1]) {
+  const path = rangeBytesMin === undefined ? "buffers" : "a range";
+  test(`a read_committed read of ${path} whose segment is deleted meanwhile hides no aborted transaction`, async () => {
+    const errors = new Set<number>();
+    for (let events = 0; events < 12; events++) {
+      const t = await opened(smallConfig, { isSlow: true });
+      await appendAborted(t, 1);
+      await appendBatches(t, Array(8).fill(1000));
+      const request = { offset: 0, upTo: 10, bytesMax: 10_000, minOneBatch: true, includeAborted: true, rangeBytesMin };
+      const reading = new Promise<ReadResult>((resolve) => t.log.read(request, resolve));
+      for (let event = 0; event < events; event++) await t.simulation.step();
+      await t.settle(t.log.incrementLogStartOffset(t.log.logEndOffset));
+      const { error, abortedTransactions } = await t.settle(reading);
+      if (error === errorCode.NONE) assert.deepEqual(abortedTransactions, [{ producerId: 1, firstOffset: 0 }]);
+      errors.add(error);
+    }
+    assert.deepEqual(errors, new Set([errorCode.NONE, errorCode.OFFSET_OUT_OF_RANGE]));
+  });
+}

@@ -71,6 +71,16 @@ export class SegmentReader {
     });
   }
 
+  /**
+   * Whether a read must restart. A segment that was removed meanwhile took its aborted transactions with it, so their
+   * records would count as committed.
+   */
+  #isOutdated(segment: Segment, truncationsBefore: number, { includeAborted }: ReadRequest): boolean {
+    const { segments, truncations } = this.#state;
+    if (truncations !== truncationsBefore) return true;
+    return includeAborted === true && segments.at(segments.floorIndex(segment.baseOffset)) !== segment;
+  }
+
   /** After a truncation the offset may no longer exist; after a deletion its segment may be gone. */
   #again(request: ReadRequest, done: Done): void {
     if (this.#state.isClosed) done(emptyRead(errorCode.KAFKA_STORAGE_ERROR));
@@ -184,7 +194,7 @@ export class SegmentReader {
     const end = new RangeEnd(first, upTo, positionMax);
     const lookup = (index: OffsetIndex): number => Math.max(end.position, index.lookupEnding(upTo, positionMax));
     this.#searchFromIndex(segment, lookup, end.test, request, (error, beyond) => {
-      if (truncations !== state.truncations) {
+      if (this.#isOutdated(segment, truncations, request)) {
         this.#again(request, done);
         return;
       }
@@ -217,7 +227,7 @@ export class SegmentReader {
     const { truncations } = this.#state;
     const buffer = this.#state.context.pool.take(bytesMax);
     this.#readInto(segment.log, buffer.bytes, first.position, request, (error, bytesRead) => {
-      if (error !== undefined || truncations !== this.#state.truncations) {
+      if (error !== undefined || this.#isOutdated(segment, truncations, request)) {
         buffer.release();
         // Errors in files that are no longer part of the log are irrelevant.
         if (error === undefined || truncations !== this.#state.truncations) this.#again(request, done);

@@ -8,6 +8,7 @@
 import { type File, FileSystemError } from "@samsa/env";
 import { readPiece } from "../batches/batch-scanner.ts";
 import { cleanedSuffix, logSuffix, offsetFileName } from "../files/file-names.ts";
+import { errorOf } from "../files/storage-error.ts";
 import type { PartitionState } from "../partition-state.ts";
 import { sync } from "../segments/flusher.ts";
 import type { Segment } from "../segments/segment.ts";
@@ -39,7 +40,11 @@ export async function truncateByCopy(
     truncate();
   } finally {
     old.unpin();
-    if (segment.log !== copy) await copy.close();
+    if (segment.log !== copy) {
+      await copy.close();
+      // It may have filled the disk. The error of the copy is reported, not that of its removal.
+      await world.files.remove(copy.path).catch(errorOf);
+    }
   }
   await world.files.syncDirectory(state.directory);
 }
