@@ -20,12 +20,14 @@ interface Suite {
   readonly core?: true;
   /** A long campaign, which only runs by name or with `npm run soak`. */
   readonly soak?: true;
-  /** The name of its test file in `tests/interop` or `tests/crash`, if it is not the suite's name. */
+  /** The name of its test file in one of `folders`, if it is not the suite's name. */
   readonly file?: string;
   readonly environment?: Readonly<Record<string, string>>;
 }
 
 const tests = join(import.meta.dirname, "..", "..");
+/** Some file names exist in several of these; the first folder has precedence. */
+const folders = ["interop", "crash", "simulation", "../packages/connect", "../packages/samsa"];
 const both = ["samsa", "apache-kafka"] as const;
 const everyClient: readonly Need[] = ["kafka", "kcat", "python", "franz", "java-clients"];
 const suites: readonly Suite[] = [
@@ -321,17 +323,21 @@ const runsMax: Readonly<Record<BrokerKind, number>> = { samsa: 1, "apache-kafka"
 /** Suites mostly wait, so the core ones run in pairs. Each prints its output when it has finished. */
 const atOnce = isCore ? 2 : 1;
 
+function fileOf({ name, file = name }: Suite): string {
+  for (const folder of folders) {
+    const [found, other] = globSync(join(tests, folder, `src/**/${file}.test.ts`));
+    if (other !== undefined) throw new Error(`suite ${name} has several files: ${found}, ${other}`);
+    if (found !== undefined) return found;
+  }
+  throw new Error(`suite ${name} has no file ${file}.test.ts`);
+}
+
 async function passes(suite: Suite, broker: BrokerKind): Promise<boolean> {
   const title = `\n── interop: ${suite.name} on ${broker}`;
   if (atOnce === 1) console.log(title);
-  const files = globSync(
-    join(
-      tests,
-      `{interop,crash,simulation,../packages/connect,../packages/samsa}/src/**/${suite.file ?? suite.name}.test.ts`,
-    ),
-  );
+  const file = fileOf(suite);
   // A failed test can leave a program running, which would keep its suite from ending.
-  const child = spawn(process.execPath, ["--test", "--test-reporter=spec", "--test-force-exit", ...files], {
+  const child = spawn(process.execPath, ["--test", "--test-reporter=spec", "--test-force-exit", file], {
     stdio: atOnce === 1 ? "inherit" : ["inherit", "pipe", "pipe"],
     env: { ...process.env, ...suite.environment, SAMSA_INTEROP_BROKER: broker },
   });
