@@ -91,8 +91,13 @@ test("what is missing is said before anything is written", async () => {
   assert.throws(() => readFileSync(join(place, "third/server.properties")), { code: "ENOENT" });
 });
 
-test("a node without a location for tables is refused by a cluster that has tables", async () => {
+test("a node without a location for tables is refused only if a topic is a table", async () => {
   await using kafka = new Kafka(first.clientOptions);
+  await kafka.admin().topics.create([
+    { name: "plain", replicationFactor: 1 },
+    { name: "ended", replicationFactor: 1, configs: { "samsa.table.name": "" } },
+  ]);
+  await joined("without-tables", own);
   await kafka.admin().topics.create([{ name: "orders", replicationFactor: 1, configs: { "samsa.table.name": "t" } }]);
   await assert.rejects(joined("fourth", own), /^StartError: .*topic orders.*--tables/);
   await joined("fourth", own, [["samsa.tables.place", join(place, "tables")]]);
