@@ -119,9 +119,7 @@ export interface KafkaSettings {
 
 /** Throws KafkaError BAD_OPTION. */
 export function kafkaSettings(options: KafkaOptions, logger: Logger): KafkaSettings {
-  // Other clients have this name. Ignoring it would send passwords without encryption.
-  if (isObject(options) && "ssl" in options && options.ssl && options.tls === undefined)
-    throw new KafkaError("BAD_OPTION", "new Kafka has no option ssl; use tls");
+  refuseSsl(options);
   checkOptions("new Kafka", options, rules, logger);
   const { tls, sasl } = options;
   const isEncrypted = tls !== undefined && tls !== null && tls !== false;
@@ -144,8 +142,15 @@ export function kafkaSettings(options: KafkaOptions, logger: Logger): KafkaSetti
   };
 }
 
-/** Takes the options of `new Kafka` out of an object that has others too. */
+/** Other clients have this name. Ignoring it would send passwords without encryption. */
+function refuseSsl(options: KafkaOptions): void {
+  if (isObject(options) && "ssl" in options && options.ssl && options.tls === undefined)
+    throw new KafkaError("BAD_OPTION", "there is no option ssl; use tls");
+}
+
+/** Takes the options of `new Kafka` out of an object that has others too. Throws KafkaError BAD_OPTION. */
 export function kafkaOptionsOf(options: KafkaOptions): KafkaOptions {
+  refuseSsl(options);
   const own = Object.entries(options).filter(([name]) => Object.hasOwn(rules, name));
   return Object.fromEntries(own) as unknown as KafkaOptions;
 }

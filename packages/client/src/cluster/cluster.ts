@@ -21,7 +21,7 @@ import type { BrokerConnection } from "../connections/broker-connection.ts";
 import type { ConnectionPurpose, Connections } from "../connections/connections.ts";
 import type { ClientActivity } from "../diagnostics/activity.ts";
 import { KafkaError } from "../kafka-error.ts";
-import type { ClusterMetadata, TopicInfo } from "./cluster-metadata.ts";
+import { type ClusterMetadata, noMetadata, type TopicInfo, withAnswer } from "./cluster-metadata.ts";
 import { CoordinatorSearches } from "./coordinator-searches.ts";
 import { Deadline } from "./deadline.ts";
 import { firstAnswer } from "./first-answer.ts";
@@ -177,6 +177,13 @@ export class Cluster {
       deadline.within(this.#source.findAll(), this.#noAnswer),
     );
     return this.metadata;
+  }
+
+  /** Returns a broker's response to a request that is sent now. Null in `names` stands for all topics. */
+  uncachedMetadata(names: readonly string[] | null, deadline: Deadline): Promise<ClusterMetadata> {
+    return this.persist("requesting metadata", deadline, async () =>
+      withAnswer(noMetadata, await deadline.within(this.#askMetadata(names, false), this.#noAnswer), true),
+    );
   }
 
   /**

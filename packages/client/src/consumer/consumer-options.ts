@@ -6,7 +6,8 @@ import type { ReceivedRecord, RecordHeaders } from "./received-record.ts";
 
 /**
  * Where to start if there is no committed offset: at the first record, after the last one, or at the first record that
- * is not older than a timestamp in milliseconds. `none` ends the loop with an error.
+ * is not older than a timestamp in milliseconds. `none` ends the loop with an error. With `latest`, a topic or partition
+ * that is created while the consumer runs is read from its first record.
  */
 export type StartingPoint = "earliest" | "latest" | "none" | number;
 
@@ -119,7 +120,10 @@ export interface ConsumerOptions<Key, Value> {
    * again as `from` says; through a gateway it also continues there, and logs a warning.
    */
   readonly onDeleted?: (records: DeletedRecords) => unknown;
-  /** Called when partitions are assigned, before the consumer reads from them, and awaited. It may call `seek`. */
+  /**
+   * Called when partitions are assigned, before the consumer reads from them, and awaited. It may call `seek`. With
+   * `latest`, records that are written from this call on are read.
+   */
   readonly onAssigned?: (partitions: readonly TopicPartition[]) => unknown;
   /**
    * Called when partitions are revoked, after their current records are finished and before the last commit, and

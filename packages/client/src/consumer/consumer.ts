@@ -29,12 +29,14 @@ import { AssignedPartitions } from "./group/assigned-partitions.ts";
 import { Commits } from "./group/commits.ts";
 import { createMembership } from "./group/create-membership.ts";
 import type { Membership } from "./group/membership.ts";
+import { PausedPartitions } from "./group/paused-partitions.ts";
 import { RebalanceCallbacks } from "./group/rebalance-callbacks.ts";
 import { SubscribedTopics, type Topics } from "./group/subscribed-topics.ts";
 import { HandlerLimit } from "./handler-limit.ts";
 import { KeyLanes } from "./key-lanes.ts";
 import { LoopMarks } from "./loop-marks.ts";
 import { Fetcher } from "./reading/fetcher.ts";
+import { NewPartitions } from "./reading/new-partitions.ts";
 import type { PartitionState } from "./reading/partition-state.ts";
 import { Positions } from "./reading/positions.ts";
 import { finish, ReadyRecords, type Taken, takeMore } from "./reading/ready-records.ts";
@@ -65,6 +67,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   readonly #options: ConsumerOptions<Key, Value>;
   readonly #callbacks: RebalanceCallbacks;
   readonly #assigned: AssignedPartitions;
+  readonly #paused: PausedPartitions;
+  /** Undefined unless `from` is `latest`. */
+  readonly #newPartitions: NewPartitions | undefined;
   readonly #positions: Positions;
   readonly #fetcher: Fetcher;
   readonly #commits: Commits;
@@ -76,6 +81,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   readonly #loops = new LoopMarks<Taken>();
   /** True while the membership is running. After a failure the next loop restarts it. */
   #isMember = false;
+  #isConnected = false;
   #isStarted = false;
   readonly #ending = new AbortController();
   #closing: Promise<void> | undefined;
@@ -101,8 +107,14 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       commits: this.#commits,
       callbacks: this.#callbacks,
       given: options.partitions ?? [],
+      added: (states) => this.#prepare(states),
       changed: () => this.#changed(),
     });
+    this.#paused = new PausedPartitions(byName);
+    const withoutOffset = (options.partitions ?? []).filter(({ offset }) => offset === undefined);
+    const subscription = () => this.#topics?.subscription ?? [...new Set(withoutOffset.map(({ topic }) => topic))];
+    this.#newPartitions =
+      context.settings.from === "latest" ? new NewPartitions({ ...context, subscription }) : undefined;
     const reading = {
       ...context,
       partitions: () => this.#assigned.inTurn,
@@ -110,6 +122,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     };
     this.#positions = new Positions({
       ...reading,
+      newPartitions: this.#newPartitions,
       group: () => this.#commits.group,
       found: () => this.#fetcher.wake(),
     });
@@ -145,7 +158,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   /**
    * Yields lists of records of one partition: those that have already been fetched, at most `recordsMax`. A list also
    * ends with the record that reaches `bytesMax`, after decompression. All of them are finished when the loop asks for
-   * the next list.
+   * the next list. A list ends before a bad record that stops the loop.
    */
   batches({
     recordsMax = 500,
@@ -192,22 +205,39 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
         const taken = takeMore(first, recordsMax, bytesMax);
         first.progress.join(taken.length);
         const records: ConsumedRecord<Key, Value>[] = [];
-        for (const each of taken) {
-          const prepared = this.#prepared(each);
-          if (prepared !== undefined && !(await prepared)) return;
-          const record = await this.#decoded(each);
-          if (record !== undefined) records.push(record);
+        let validCount = 0;
+        let failure: unknown;
+        try {
+          for (const each of taken) {
+            const prepared = this.#prepared(each);
+            if (prepared !== undefined && !(await prepared)) return;
+            const record = await this.#decoded(each);
+            if (record !== undefined) records.push(record);
+            validCount++;
+          }
+        } catch (error) {
+          if (validCount === 0) throw error;
+          failure = error;
         }
         if (records.length > 0) {
           this.#limit.given();
           yield records;
           this.#limit.done();
         }
-        for (const each of taken) finish(each);
+        for (const each of taken.slice(0, validCount)) finish(each);
+        if (validCount === taken.length) continue;
+        if (this.#continuesAfter(first)) throw failure;
+        this.#abandon();
       }
     } finally {
       this.#endLoop();
     }
+  }
+
+  /** False if the partition was sought, paused or revoked since the record was taken, or the consumer was closed. */
+  #continuesAfter({ state, progress }: Taken): boolean {
+    const isStopped = state.isPaused || state.isLeaving || state.isGone || this.#closing !== undefined;
+    return !isStopped && state.progress === progress;
   }
 
   /**
@@ -307,13 +337,16 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     this.#fetcher.wake();
   }
 
-  /** Pauses these partitions, or all if none are named, until `resume`. The consumer stays a member of its group. */
+  /**
+   * Pauses these partitions until `resume`, also across rebalances. If none are named it pauses all, including those
+   * that are assigned later. The consumer stays a member of its group.
+   */
   pause(partitions?: readonly TopicPartition[]): void {
-    for (const state of this.#assigned.named(partitions)) state.isPaused = true;
+    this.#paused.pause(partitions);
   }
 
   resume(partitions?: readonly TopicPartition[]): void {
-    for (const state of this.#assigned.named(partitions)) state.isPaused = false;
+    this.#paused.resume(partitions);
     this.#fetcher.wake();
     this.#ready.wake();
   }
@@ -324,6 +357,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     if (this.#topics === undefined)
       throw new KafkaError("BAD_OPTION", "a consumer with \\`partitions\\` has no topics");
     this.#topics.change(topics);
+    if (this.#isConnected) void this.#newPartitions?.takeSnapshot(this.#deadline({ signal: this.#ending.signal }));
     this.#membership.hurry();
   }
 
@@ -427,6 +461,11 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     });
   }
 
+  #prepare(added: readonly PartitionState[]): void {
+    this.#paused.apply();
+    if (this.#options.onAssigned) this.#callbacks.waitFor(this.#positions.noteEnds(added, this.#ending.signal));
+  }
+
   /**
    * Rejects if no broker is reachable at the start, because the address may be wrong. Later the consumer waits until
    * brokers are available again.
@@ -438,6 +477,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     for (const name of this.#topics?.names ?? chosen) cluster.want(name);
     try {
       await cluster.persist("connecting", deadline, () => cluster.refreshIfOld(deadline));
+      this.#isConnected = true;
+      await this.#newPartitions?.takeSnapshot(deadline);
     } catch (error) {
       if (this.#closing === undefined) throw error;
     }

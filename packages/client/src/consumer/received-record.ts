@@ -1,5 +1,6 @@
 /** The fields that every received record has, whatever kind of consumer has read it. */
 import type { RecordView } from "@samsa/protocol/records";
+import { headersByName } from "../values/repeated-headers.ts";
 
 export type RecordHeaders = Readonly<Record<string, Buffer | null>>;
 
@@ -28,8 +29,7 @@ export class ReceivedRecord<Key, Value> {
     this.value = fields.value;
     this.leaderEpoch = fields.leaderEpoch;
     this.#headers = headers;
-    this.headers =
-      headers === undefined ? {} : Object.fromEntries(headers.headers.map(({ key, value }) => [key, value]));
+    this.headers = headers === undefined ? {} : headersByName(headers.headers);
   }
 
   get headerList(): readonly { readonly key: string; readonly value: Buffer | null }[] {

@@ -21,7 +21,7 @@ export async function offsetsAt(
   partitions: readonly TopicPartition[],
   timestamp: number,
   { isReadCommitted, deadline }: ListingOptions,
-): Promise<TopicPartitionOffset[]> {
+): Promise<(TopicPartitionOffset & LogPlace)[]> {
   return cluster.persist("listing offsets", deadline, async () => {
     for (const { topic } of partitions) await cluster.topic(topic, deadline);
     // The partition may have had no leader when the metadata was last refreshed.

@@ -1,7 +1,11 @@
 /** Invalid options are refused. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { text } from "@samsa/client";
+import { createSimulation } from "@samsa/env/simulated";
+import { Builder } from "../dsl/builder.ts";
 import { type RunOptions, runSettings } from "./options.ts";
+import { run } from "./run.ts";
 
 const least = { applicationId: "a", brokers: "localhost:9092" };
 
@@ -15,6 +19,13 @@ test("what is no option, or could never work, is refused with the cure", () => {
   ];
   for (const [options, message] of refused)
     assert.throws(() => runSettings({ ...least, ...options }), { code: "BAD_OPTION", message });
+});
+
+test("run refuses ssl without tls, because the connection would not be encrypted", async () => {
+  const builder = new Builder({ key: text, value: text });
+  builder.stream("in").to("out");
+  const options = { ...least, ssl: true, world: createSimulation({ seed: 1 }).world("client") };
+  await assert.rejects(run(builder, options), { code: "BAD_OPTION", message: /use tls/ });
 });
 
 test("an option that is undefined is as good as none", () => {

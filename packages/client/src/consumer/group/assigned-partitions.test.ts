@@ -23,6 +23,7 @@ test("a partition that comes back while its last commit hangs is read on", async
     commits: { group: {}, commitDone: () => committed.promise } as unknown as Commits,
     byName: new Map<string, PartitionState>(),
     given: [],
+    added() {},
     changed() {},
   });
   const partitions = [{ topic: "orders", partition: 0 }];

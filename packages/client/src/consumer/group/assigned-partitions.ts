@@ -25,6 +25,8 @@ export interface AssignedPartitionsOptions {
   readonly byName: Map<string, PartitionState>;
   /** The offsets at which the application wants to start, even if the group has committed others. */
   readonly given: readonly (TopicPartition & { readonly offset?: number })[];
+  /** Called with new partitions, before `onAssigned`. */
+  readonly added: (states: readonly PartitionState[]) => void;
   /** Called when there may be more to read. */
   readonly changed: () => void;
 }
@@ -63,6 +65,7 @@ export class AssignedPartitions {
       state.isComing = true;
     }
     this.inTurn = [...this.#options.byName.values()];
+    this.#options.added(added);
     void callbacks.call("onAssigned", partitions).then(() => {
       for (const state of added) state.isComing = false;
       changed();

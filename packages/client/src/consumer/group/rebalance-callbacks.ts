@@ -19,6 +19,11 @@ export class RebalanceCallbacks {
     this.#failed = failed;
   }
 
+  /** Delays the functions that are called from now on. The promise must not reject. */
+  waitFor(preparing: Promise<void>): void {
+    this.#last = this.#last.then(() => preparing);
+  }
+
   /** Resolves when the function has ended. It never rejects: an error of the function ends the loop. */
   call(name: keyof RebalanceCallbackOptions, partitions: readonly TopicPartition[]): Promise<void> {
     const callback = this.#options[name] ?? (name === "onLost" ? this.#options.onRevoked : undefined);

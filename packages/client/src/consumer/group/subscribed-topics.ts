@@ -47,6 +47,11 @@ export class SubscribedTopics {
     return typeof this.#topics === "string" ? [this.#topics] : [...new Set(this.#topics)].toSorted();
   }
 
+  /** The names, or a pattern that matches only whole names. */
+  get subscription(): readonly string[] | RegExp {
+    return isPattern(this.#topics) ? wholeName(this.#topics) : this.names;
+  }
+
   /** Returns the errors of named topics that are permanent. */
   refusals({ metadata }: Cluster): KafkaError[] {
     return this.names.flatMap((name) => refusalOf(metadata, name) ?? []);

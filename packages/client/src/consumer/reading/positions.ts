@@ -2,7 +2,7 @@
  * Finds the starting position of partitions: the group's committed offset, or else the starting point of the options.
  *
  * Invariant: each partition is handled separately. One without a leader, with a slow broker or with an error does not
- * delay the others.
+ * delay the others, except in `noteEnds`.
  */
 
 import type { Logger } from "@samsa/env";
@@ -11,10 +11,11 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { GroupIdentity } from "../../offsets/group-identity.ts";
-import { askOffsets, specialTimestamp } from "../../offsets/list-offsets.ts";
+import { askOffsets, offsetsAt, specialTimestamp } from "../../offsets/list-offsets.ts";
 import { passes } from "../../offsets/passing-errors.ts";
 import { type LogPlace, partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
+import type { NewPartitions } from "./new-partitions.ts";
 import type { PartitionState } from "./partition-state.ts";
 import { leaderNow, RefusedPartitions } from "./refused-partitions.ts";
 
@@ -24,6 +25,8 @@ export interface PositionsOptions {
   readonly settings: ConsumerSettings;
   readonly timeoutMs: number;
   readonly partitions: () => Iterable<PartitionState>;
+  /** Undefined unless `from` is `latest`. */
+  readonly newPartitions: NewPartitions | undefined;
   /** The member's current identity; undefined when no group stores the offsets. */
   readonly group: () => GroupIdentity | undefined;
   /** Called when there is more to read. */
@@ -34,11 +37,16 @@ export interface PositionsOptions {
 
 type Answer = TopicPartition & (LogPlace | { readonly error: KafkaError });
 
+/** How long `onAssigned`, and so all new partitions, wait for an unavailable one. */
+const endsTimeoutMs = 5000;
+
 export class Positions {
   readonly #options: PositionsOptions;
   readonly #refused: RefusedPartitions;
   /** The partitions with a request in flight. */
   readonly #asked = new Set<PartitionState>();
+  /** The end offsets from before `onAssigned`. */
+  readonly #ends = new WeakMap<PartitionState, LogPlace>();
   #isClosed = false;
 
   constructor(options: PositionsOptions) {
@@ -48,6 +56,31 @@ export class Positions {
 
   close(): void {
     this.#isClosed = true;
+  }
+
+  /**
+   * Fixes what `latest` means for these partitions, so that every later record is read. A `seek` or a committed offset
+   * still takes precedence. Never rejects: the end of an unavailable partition is requested again when it is needed.
+   */
+  async noteEnds(states: readonly PartitionState[], signal: AbortSignal): Promise<void> {
+    const { cluster, settings, newPartitions } = this.#options;
+    const deadline = new Deadline(cluster.world.clock, endsTimeoutMs, signal);
+    const created = await newPartitions?.among(states, deadline).catch(() => undefined);
+    if (created === undefined) return;
+    const byLeader = Map.groupBy(
+      states.filter((state) => state.seeks === 0 && !created.has(state)),
+      ({ topic, partition }) => cluster.metadata.topics.get(topic)?.partitions[partition]?.leader ?? topic,
+    );
+    const options = { isReadCommitted: settings.isReadCommitted, deadline };
+    const noting = Array.from(byLeader.values(), async (led) => {
+      const ends = await offsetsAt(cluster, led, specialTimestamp.latest, options);
+      const byName = new Map(ends.map((end) => [partitionName(end), end]));
+      for (const state of led) {
+        const end = byName.get(state.name);
+        if (end !== undefined) this.#ends.set(state, end);
+      }
+    });
+    await Promise.allSettled(noting);
   }
 
   /** Called when there may be partitions without a position. */
@@ -107,13 +140,30 @@ export class Positions {
   }
 
   #askLeader(leader: number, states: readonly PartitionState[]): Promise<void> {
-    const { cluster, settings } = this.#options;
+    const { cluster, settings, newPartitions } = this.#options;
     const { from, isReadCommitted } = settings;
     const timestamp =
       typeof from === "number" ? from : from === "earliest" ? specialTimestamp.earliest : specialTimestamp.latest;
-    return this.#ask(states, (deadline) =>
-      askOffsets(cluster, leader, states, timestamp, { isReadCommitted, deadline }),
-    );
+    return this.#ask(states, async (deadline) => {
+      // A position that has left the log is reset as `from` says.
+      const starting = states.filter(({ seeks }) => seeks === 0);
+      const created = await newPartitions?.among(starting, deadline);
+      const noted: Answer[] = [];
+      const byTimestamp = new Map<number, PartitionState[]>();
+      for (const state of states) {
+        const end = state.seeks === 0 ? this.#ends.get(state) : undefined;
+        const isNew = created?.has(state) === true;
+        if (end !== undefined && !isNew) noted.push({ ...end, topic: state.topic, partition: state.partition });
+        else {
+          const start = isNew ? specialTimestamp.earliest : timestamp;
+          byTimestamp.set(start, [...(byTimestamp.get(start) ?? []), state]);
+        }
+      }
+      const requests = Array.from(byTimestamp, ([start, partitions]) =>
+        askOffsets(cluster, leader, partitions, start, { isReadCommitted, deadline }),
+      );
+      return [...noted, ...(await Promise.all(requests)).flat()];
+    });
   }
 
   /** Never rejects. */

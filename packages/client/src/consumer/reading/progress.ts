@@ -45,11 +45,16 @@ export class Progress {
     this.#begun.push({ offset, leaderEpoch, isDone: false, isLetGo: false });
   }
 
-  /** Joins the records that were started last into one unit of work. The last of them then stands for all. */
+  /**
+   * Joins the records that were started last into one unit of work. The last of them then stands for all, and for the
+   * skipped offsets between them.
+   */
   join(count: number): void {
-    const open = this.#begun.filter(({ isDone }) => !isDone);
-    const joined = new Set(open.slice(-count, -1));
-    this.#begun = this.#begun.filter((each) => !joined.has(each));
+    const joined = this.#begun.filter(({ isDone }) => !isDone).slice(-count);
+    const [first, last] = [joined[0], joined.at(-1)];
+    if (first === undefined || last === undefined) return;
+    const start = this.#begun.indexOf(first);
+    this.#begun.splice(start, this.#begun.indexOf(last) - start);
   }
 
   finish(offset: number, leaderEpoch: number): void {

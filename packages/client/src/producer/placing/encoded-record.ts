@@ -1,6 +1,7 @@
 /** A serialized record. The caller's values are validated here, so that an invalid one fails only its own record. */
 import type { HeaderToWrite, Writable } from "@samsa/protocol/records";
 import { KafkaError } from "../../kafka-error.ts";
+import { listOfHeaders } from "../../values/repeated-headers.ts";
 import type { RecordToSend } from "../producer.ts";
 
 export interface EncodedRecord {
@@ -57,7 +58,7 @@ export function checkedHeaders(headers: Headers, topic: string): readonly Header
       "BAD_VALUE",
       `the headers of a record for ${topic} are ${shownValue(headers)}; expected ${headersForm}`,
     );
-  const list = isList(headers) ? headers : Object.entries(headers).map(([key, value]) => ({ key, value }));
+  const list = isList(headers) ? headers : listOfHeaders(headers);
   for (const header of list) {
     if (typeof header?.key !== "string")
       throw new KafkaError("BAD_VALUE", `a header of a record for ${topic} has no key; expected ${headersForm}`);
