@@ -21,6 +21,7 @@ const throwing: ReadonlySet<string> = new Set([
   "resume",
   "subscribe",
   "lag",
+  "liftWaitingLimit",
 ]);
 const wrong: readonly unknown[] = [undefined, null, 5, "orders", {}, [null], [{}]];
 
