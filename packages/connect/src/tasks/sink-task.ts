@@ -121,6 +121,7 @@ async function openUnlessStopped(
     ...connectorContext(context),
     commitOffsets,
     retrying: context.progress.retrying,
+    reportProblem: context.progress.problem,
   });
   try {
     return await unlessAborted(context.signal, opening, "The task was stopped before its sink was open.");

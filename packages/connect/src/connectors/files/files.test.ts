@@ -149,6 +149,7 @@ async function openSink(texts: Readonly<Record<string, string>>): Promise<OpenSi
     sleep: async () => {},
     commitOffsets: async () => {},
     retrying: () => {},
+    reportProblem: () => {},
   });
 }
 

@@ -5,10 +5,11 @@
  * A record may be written again after a failure. Its offset is the document's version, so an old record never replaces a
  * newer one.
  */
-import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
+import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { wrongWebUrl } from "../http/web-target.ts";
 import { defaultPlaceholder } from "../row-changes/document.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
+import { Collisions, canCollide, tablesMerge } from "../row-names/collisions.ts";
 import {
   isOfOtherRow,
   type NamedChange,
@@ -18,7 +19,7 @@ import {
   readAll,
   rowWrites,
 } from "../row-names/row-writes.ts";
-import { formatted, needsOwnName, tablesMerge } from "../row-names/table-names.ts";
+import { formatted } from "../row-names/table-names.ts";
 import { trustedCertificates } from "../trusted-certificates.ts";
 import type { BulkAction } from "./bulk-items.ts";
 import { documentId, documentName, indexName, keylessId, partitionInId, splitName } from "./document-names.ts";
@@ -46,7 +47,7 @@ const definitions = {
   },
 } as const;
 
-type Context = ConnectorContext<typeof definitions>;
+type Context = SinkContext<typeof definitions>;
 
 export const opensearchSink = sink({
   config: definitions,
@@ -62,11 +63,15 @@ class SearchWriter {
   readonly #api: SearchApi;
   readonly #store: RowStore;
   readonly #indexes = new Map<string, SearchIndex>();
+  /** Undefined if topics cannot collide, or may. */
+  readonly #collisions: Collisions | undefined;
 
   constructor(context: Context) {
     const { config } = context;
     this.#context = context;
     this.#api = new SearchApi(config.url, config["ssl.truststore.certificates"], context);
+    const isChecked = canCollide(config["index.format"], config["tables.merge"]);
+    this.#collisions = isChecked ? new Collisions(context, "index.format") : undefined;
     this.#store = {
       placeholder: config["unavailable.value.placeholder"],
       keepsFields: false,
@@ -87,15 +92,20 @@ class SearchWriter {
   }
 
   async #named(change: RowChange): Promise<NamedChange> {
-    const nameOf = (text: string): string => documentName(this.#indexOf(change).name, documentId(text));
-    const generation = await this.#generationOf(change);
-    if (change.key !== undefined) return namedChange(change, change.key, nameOf);
-    return { change, name: nameOf(keylessId(change.record, generation)), escapedName: undefined };
+    const index = this.#indexOf(change);
+    const nameOf = (text: string): string => documentName(index.name, documentId(text));
+    const { key, record } = change;
+    const generation = await index.generationOf(record);
+    if (key === undefined) return { change, name: nameOf(keylessId(record, generation)), escapedName: undefined };
+    this.#collisions?.addTopic(`the index ${index.name}`, index.firstTopic ?? "", record.originalTopic);
+    return namedChange(change, key, nameOf);
   }
 
   async #writeRows(changes: readonly NamedChange[]): Promise<void> {
+    const all = await rowWrites(changes, this.#store);
+    this.#collisions?.addWrites(all);
     // Of several writes of a document in one request only the last one counts.
-    const writes = [...new Map((await rowWrites(changes, this.#store)).map((write) => [write.name, write])).values()];
+    const writes = [...new Map(all.map((write) => [write.name, write])).values()];
     for (const [index, own] of Map.groupBy(writes, ({ change }) => this.#indexOf(change))) await index.addFields(own);
     // The later version can be that of another row with the same text of its key, even of a deleted one.
     const contested = (await this.#send(writes)).filter(
@@ -115,7 +125,7 @@ class SearchWriter {
   async #send(writes: readonly RowWrite[]): Promise<RowWrite[]> {
     const actions: BulkAction[] = [];
     for (const { change, name, document } of writes) {
-      const version = versionOf(await this.#generationOf(change), change.record.offset);
+      const version = versionOf(await this.#indexOf(change).generationOf(change.record), change.record.offset);
       const action = document === undefined ? "delete" : "index";
       actions.push({ action, ...splitName(name), version, document: document && JSON.stringify(document) });
     }
@@ -129,18 +139,19 @@ class SearchWriter {
   async #truncate(change: RowChange): Promise<void> {
     const { record } = change;
     const index = this.#indexOf(change);
-    const version = versionOf(await this.#generationOf(change), record.offset);
+    const version = versionOf(await index.generationOf(record), record.offset);
     const others = (await index.topics()).filter((topic) => topic !== record.originalTopic);
     const partitions = this.#context.kafka.cluster.metadata.topics.get(record.originalTopic)?.partitions.length;
+    let hasKeyless = false;
+    let hasUnknown = false;
     for await (const page of this.#api.versions(index.name)) {
       const actions = page.flatMap(({ id, version: stored }): BulkAction[] => {
         const partition = partitionInId(id, record.topic);
         if (others.some((topic) => partitionInId(id, topic) !== undefined)) return [];
-        if (partition === undefined && (others.length > 0 || partitions !== 1))
-          throw new RecordRefused(
-            record,
-            `the table was truncated, but several topics or partitions write to the index ${index.name}, so its older documents are unknown`,
-          );
+        const isUnknown = partition === undefined && (others.length > 0 || partitions !== 1);
+        hasKeyless ||= partition !== undefined;
+        hasUnknown ||= isUnknown;
+        if (isUnknown) return [];
         // Rows without a key go to the partition of the truncation. Those of other partitions are older.
         if (stored >= version && (partition ?? record.partition) === record.partition) return [];
         return [
@@ -149,12 +160,11 @@ class SearchWriter {
       });
       await this.#api.bulk(actions);
     }
-  }
-
-  #generationOf(change: RowChange): Promise<number> {
-    const { config } = this.#context;
-    const isExclusive = change.key !== undefined && needsOwnName(config["index.format"], config["tables.merge"]);
-    return this.#indexOf(change).generationOf(change.record, isExclusive);
+    // If the table has no key, documents with a key belong to other tables.
+    if (hasKeyless || !hasUnknown) return;
+    const problem = `The table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because several topics or partitions write to it. Delete the documents of rows that no longer exist.`;
+    this.#context.logger.warn(problem);
+    this.#context.reportProblem(problem);
   }
 
   #indexOf(change: RowChange): SearchIndex {

@@ -8,7 +8,6 @@
 import type { Logger } from "@samsa/env";
 import type { SinkRecord } from "../../connector/index.ts";
 import type { Fields, RowWrite } from "../row-names/row-writes.ts";
-import { nameInUse } from "../row-names/table-names.ts";
 import { fieldType } from "./field-types.ts";
 import type { Mapping, SearchApi } from "./search-api.ts";
 
@@ -40,21 +39,23 @@ export class SearchIndex {
     this.#logger = logger;
   }
 
-  /** Creates the index if it is missing. `isExclusive`: a topic is refused if another one was first. */
-  async generationOf({ originalTopic: topic, topicId }: SinkRecord, isExclusive: boolean): Promise<number> {
+  /** Creates the index if it is missing. */
+  async generationOf({ originalTopic: topic, topicId }: SinkRecord): Promise<number> {
     const cached = this.#generations[topic];
     if (cached?.topicId === topicId) return cached.number;
     const { _meta: meta = {} } = await this.#mapping();
     const generations = generationsIn(meta);
     const known = generations[topic];
-    const [owner] = Object.keys(generations);
-    if (isExclusive && known === undefined && owner !== undefined)
-      throw nameInUse(`the index ${this.name}`, owner, topic, "index.format");
     const number = known === undefined ? 0 : known.number + (known.topicId === topicId ? 0 : 1);
     const all = { ...generations, [topic]: { topicId, number } };
     if (known?.topicId !== topicId) await this.#api.setMeta(this.name, { ...meta, [metaName]: all });
     this.#generations = all;
     return number;
+  }
+
+  /** The topic that has written to the index before any other, as of the last `generationOf`. */
+  get firstTopic(): string | undefined {
+    return Object.keys(this.#generations)[0];
   }
 
   /** All topics that have written to the index. */

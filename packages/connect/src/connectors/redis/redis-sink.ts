@@ -2,12 +2,13 @@
 /** The connector `redis`: one key for each row, which holds it as JSON or as a hash. */
 import type { Redis } from "ioredis";
 import { reasonOf } from "../../connect-error.ts";
-import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
+import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { defaultPlaceholder } from "../row-changes/document.ts";
 import { parseExactly } from "../row-changes/exact-json.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
+import { Collisions, canCollide, tablesMerge } from "../row-names/collisions.ts";
 import { type Fields, type NamedChange, namedChange, type RowWrite, rowWrites } from "../row-names/row-writes.ts";
-import { formatted, nameInUse, needsOwnName, tablesMerge } from "../row-names/table-names.ts";
+import { formatted } from "../row-names/table-names.ts";
 import { trustedCertificates } from "../trusted-certificates.ts";
 import { type Command, checkedReplies } from "./redis-replies.ts";
 
@@ -37,9 +38,9 @@ const definitions = {
   },
 } as const;
 
-type Context = ConnectorContext<typeof definitions>;
+type Context = SinkContext<typeof definitions>;
 
-/** A hash with the topic that writes the keys of each table. */
+/** A hash with the first topic that has written the keys of each table. */
 const ownersKey = "samsa:topics";
 
 export const redisSink = sink({
@@ -82,20 +83,27 @@ class RedisWriter {
   readonly #redis: Redis;
   readonly #context: Context;
   readonly #isHash: boolean;
-  /** The topic of each table's keys. */
+  /** Undefined if topics cannot collide, or may. */
+  readonly #collisions: Collisions | undefined;
+  /** The first topic of each table's keys. */
   readonly #owners = new Map<string, string>();
 
   constructor(redis: Redis, context: Context) {
     this.#redis = redis;
     this.#context = context;
     this.#isHash = context.config["value.type"] === "hash";
+    const { "key.format": format, "tables.merge": isMerged } = context.config;
+    this.#collisions = canCollide(format, isMerged) ? new Collisions(context, "key.format") : undefined;
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
-    const { config } = this.#context;
-    const changes = records.flatMap((record) => changeOf(record, config["key.format"]));
-    if (needsOwnName(config["key.format"], config["tables.merge"]))
-      for (const { change } of changes) await this.#requireOwnKeys(change);
+    const format = this.#context.config["key.format"];
+    const changes: NamedChange[] = [];
+    for (const change of records.flatMap((record) => rowChangeOf(record) ?? [])) {
+      if (change.isTruncate) this.#reportTruncation(change);
+      else changes.push(named(change, format));
+    }
+    if (this.#collisions !== undefined) for (const { change } of changes) await this.#addTopic(change);
     while (!(await this.#tryWrite(changes))) this.#context.signal.throwIfAborted();
   }
 
@@ -108,6 +116,7 @@ class RedisWriter {
       keepsFields: this.#isHash,
       read: (names) => this.#read(names),
     });
+    this.#collisions?.addWrites(writes);
     const commands = writes.flatMap((write) => commandsOf(write, this.#isHash));
     if (contested.length === 0) {
       await this.#run(commands);
@@ -126,12 +135,20 @@ class RedisWriter {
     });
   }
 
-  async #requireOwnKeys(change: RowChange): Promise<void> {
+  /** Keys that match the format can belong to other topics or programs, so they are not deleted. */
+  #reportTruncation(change: RowChange): void {
+    const { config, logger, reportProblem } = this.#context;
+    const problem = `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows. To remove those that no longer exist, delete the keys ${formatted(config["key.format"], change, "*")} and write the records after offset ${change.record.offset} again.`;
+    logger.warn(problem);
+    reportProblem(problem);
+  }
+
+  async #addTopic(change: RowChange): Promise<void> {
     const keys = formatted(this.#context.config["key.format"], change);
     const topic = change.record.originalTopic;
     const owner = this.#owners.get(keys) ?? (await this.#claim(keys, topic));
     this.#owners.set(keys, owner);
-    if (owner !== topic) throw nameInUse(`the keys ${keys}`, owner, topic, "key.format");
+    this.#collisions?.addTopic(`the keys ${keys}`, owner, topic);
   }
 
   /** Returns the topic that was first. */
@@ -157,13 +174,10 @@ class RedisWriter {
   }
 }
 
-function changeOf(record: SinkRecord, format: string): NamedChange[] {
-  const change = rowChangeOf(record);
-  if (change === undefined) return [];
-  if (change.isTruncate)
-    throw new RecordRefused(record, "the table was truncated, and the sink does not know all its keys. Delete them");
-  if (change.key === undefined) throw new RecordRefused(record, "the record has no key, and each row needs one");
-  return [namedChange(change, change.key, (key) => formatted(format, change, key))];
+function named(change: RowChange, format: string): NamedChange {
+  const { key, record } = change;
+  if (key === undefined) throw new RecordRefused(record, "the record has no key, and each row needs one");
+  return namedChange(change, key, (text) => formatted(format, change, text));
 }
 
 /** In a hash, columns that are null have no field. */

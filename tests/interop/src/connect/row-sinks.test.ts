@@ -1,0 +1,143 @@
+/** The connectors `redis` and `opensearch` with real servers: types, names, shared tables and truncate records. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { becomes, statusMatches, statusOf } from "./conditions.ts";
+import { OtherCopies } from "./other-copies.ts";
+import { type ConnectWorker, openPlace } from "./workers.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+interface Change {
+  readonly op?: string;
+  readonly key?: Fields;
+  readonly after?: Fields;
+  /** The SQL types, joined by `|`. */
+  readonly columns?: string;
+}
+
+let copies: OtherCopies;
+let worker: ConnectWorker;
+let kafka: Kafka;
+
+async function send(topic: string, changes: readonly Change[]): Promise<void> {
+  await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
+  const producer = kafka.producer();
+  for (const { op = "c", key, after = null, columns } of changes) {
+    const value = JSON.stringify({ op, before: null, after, source: { columns } });
+    await producer.send(topic, { key: key === undefined ? null : JSON.stringify(key), value });
+  }
+  await producer.close();
+}
+
+const row = (id: number): Change => ({ key: { id }, after: { id, changes: 0 } });
+
+function add(name: string, kind: "redis" | "opensearch", topics: string, settings: Fields = {}): Promise<unknown> {
+  const url = kind === "redis" ? copies.redisUrl : copies.searchUrl;
+  return worker.ask("PUT", `/connectors/${name}/config`, { "connector.class": kind, url, topics, ...settings });
+}
+
+async function search<Body>(method: string, path: string, body?: object): Promise<Body> {
+  const headers = { "content-type": "application/json" };
+  const sent = body === undefined ? {} : { headers, body: JSON.stringify(body) };
+  return (await (await fetch(`${copies.searchUrl}/${path}`, { method, ...sent })).json()) as Body;
+}
+
+/** By their ids. */
+async function documents(index: string): Promise<Fields> {
+  await search("POST", `${index}/_refresh`);
+  const { hits } = await search<{ hits?: { hits: { _id: string; _source: Fields }[] } }>("GET", `${index}/_search`);
+  return Object.fromEntries((hits?.hits ?? []).map(({ _id, _source }) => [_id, _source]));
+}
+
+async function fieldTypes(index: string): Promise<Fields> {
+  type Mappings = Record<string, { mappings: { properties: Record<string, { type: string }> } }>;
+  const properties = (await search<Mappings>("GET", `${index}/_mapping`))[index]?.mappings.properties ?? {};
+  return Object.fromEntries(Object.entries(properties).map(([field, { type }]) => [field, type]));
+}
+
+const cases: Readonly<Record<string, () => Promise<void>>> = {
+  async "new fields get the types of their columns, and long keys and reserved names are accepted"() {
+    const columns = "text|double precision|numeric(10,2)|text|date|timestamp with time zone";
+    const first = {
+      id: "a",
+      weight: 1,
+      price: "1.50",
+      title: "2024-01-01",
+      day: "2024-01-01Z",
+      at: "2024-01-01T10:00:00.123456Z",
+    };
+    const second = {
+      id: "x".repeat(600),
+      weight: "Infinity",
+      price: "NaN",
+      title: "Dune",
+      day: "-0043-03-15Z",
+      at: "infinity",
+    };
+    await send(
+      "db._typed",
+      [first, second].map((after) => ({ key: { id: after.id }, after, columns })),
+    );
+    await add("typed", "opensearch", "db._typed");
+    const titles = async () =>
+      Object.values(await documents("table_typed"))
+        .map((each) => (each as Fields).title)
+        .sort();
+    await becomes(titles, ["2024-01-01", "Dune"]);
+    const types = { id: "text", weight: "double", price: "double", title: "text", day: "date", at: "date" };
+    assert.deepEqual(await fieldTypes("table_typed"), types);
+    const filter = ["day", "at"].map((field) => ({ range: { [field]: { gte: "2024-01-01" } } }));
+    assert.equal((await search<Fields>("POST", "table_typed/_count", { query: { bool: { filter } } })).count, 1);
+  },
+
+  async "an index of the first release keeps its ids, versions and types"() {
+    const key = { a: "x:y", b: "z" };
+    const columns = "text|text|numeric(10,2)|real";
+    const change = (price: string): Change => ({ key, after: { ...key, price, weight: 1 }, columns });
+    await send("db.kept", [change("1.00"), change("2.00")]);
+    const topicId = (await kafka.admin().topics.describe(["db.kept"]))[0]?.id;
+    await search("PUT", "kept", { mappings: { _meta: { samsa_topics: { "db.kept": { topicId, number: 1 } } } } });
+    await search("PUT", `kept/_doc/x:y:z?version_type=external&version=${2 ** 42 + 1}`, { ...key, price: "1.00" });
+    await add("kept", "opensearch", "db.kept");
+    await becomes(() => documents("kept"), { "x:y:z": change("2.00").after });
+    assert.equal((await search<Fields>("GET", "kept/_doc/x:y:z"))._version, 2 ** 42 + 2);
+    assert.deepEqual(await fieldTypes("kept"), { a: "text", b: "text", price: "text", weight: "double" });
+  },
+
+  async "shards with different keys are merged, and the status names a row that two topics have"() {
+    await send("a.users", [row(1), row(3), { op: "d", key: { id: 3 } }]);
+    await send("b.users", [row(2)]);
+    const kinds = ["redis", "opensearch"] as const;
+    for (const kind of kinds) await add(kind, kind, "a.users,b.users");
+    await becomes(() => copies.rowsInRedis("users"), ["1 0", "2 0"]);
+    await becomes(async () => Object.keys(await documents("users")).sort(), ["1", "2"]);
+    for (const kind of kinds) assert.equal(await statusOf(worker, kind), "RUNNING");
+    await send("b.users", [row(3), row(1)]);
+    for (const kind of kinds) await statusMatches(worker, kind, /^RUNNING .* both have the row users[:/]1,/);
+  },
+
+  async "a truncate record deletes only its own documents, and Redis reports it"() {
+    await send("db.keyless", [{ after: { id: 1 } }, { op: "t" }, { after: { id: 2 } }]);
+    await send("db.keyed", [row(7)]);
+    await add("mixed", "opensearch", "db.keyed", { "index.format": "mixed" });
+    await becomes(async () => Object.keys(await documents("mixed")), ["7"]);
+    await add("mixed", "opensearch", "db.keyed,db.keyless", { "index.format": "mixed" });
+    await becomes(async () => Object.keys(await documents("mixed")).sort(), ["7", "db.keyless-0-2"]);
+    await send("db.emptied", [row(1), { op: "t" }, row(2)]);
+    for (const kind of ["redis", "opensearch"] as const) await add(`emptied-${kind}`, kind, "db.emptied");
+    await becomes(async () => Object.keys(await documents("emptied")), ["2"]);
+    await becomes(() => copies.rowsInRedis("emptied"), ["1 0", "2 0"]);
+    await statusMatches(worker, "emptied-redis", /^RUNNING .* delete the keys emptied:\*/);
+  },
+};
+
+test("redis and opensearch", { timeout: 600_000 }, async (context) => {
+  const [started, place] = await Promise.all([OtherCopies.start(), openPlace(context)]);
+  copies = started;
+  context.after(() => copies.close());
+  worker = await place.startSamsa();
+  kafka = new Kafka({ brokers: place.bootstrap });
+  for (const [title, check] of Object.entries(cases)) await context.test(title, check);
+  await kafka.close();
+});
