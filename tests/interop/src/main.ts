@@ -96,6 +96,16 @@ const suites: readonly Suite[] = [
     environment: { SAMSA_WORKER_KILLS: "20" },
   },
   { name: "mariadb-kills", needs: ["mariadb"], brokers: ["samsa"], core: true },
+  { name: "mariadb-setups", needs: ["mariadb"], brokers: ["samsa"], core: true },
+  { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },
+  {
+    name: "long-unknown-responses",
+    needs: [],
+    brokers: ["samsa"],
+    file: "unknown-responses",
+    environment: { SAMSA_SEEDS: "2000" },
+    soak: true,
+  },
   {
     name: "long-connect-limits",
     needs: [],

@@ -8,7 +8,17 @@ import type { Column } from "./table-shape.ts";
  * What the binlog does not say about columns, by their names. A system-versioned table has a column for the end of each
  * row's period. Unless that is declared, it and the column for the start are hidden.
  */
-export type ColumnRoles = Readonly<Record<string, "uuid" | "end" | "hidden end" | "hidden">>;
+export type ColumnRoles = Readonly<Record<string, "uuid" | "end" | "hidden end" | "hidden" | "history">>;
+
+/** The period columns count as ordinary ones, so history rows are written, and the end is part of the key. */
+export function withHistory(roles: ColumnRoles): ColumnRoles {
+  return Object.fromEntries(Object.entries(roles).map(([name, role]) => [name, role === "uuid" ? role : "history"]));
+}
+
+/** A table that is written with its history stays so, because its key would change. */
+export function currentRoles(listed: ColumnRoles, stored: ColumnRoles = {}): ColumnRoles {
+  return Object.values(stored).includes("history") ? withHistory(listed) : listed;
+}
 
 export interface CatalogTable extends TableName {
   readonly roles: ColumnRoles;

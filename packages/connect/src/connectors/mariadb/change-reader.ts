@@ -9,11 +9,13 @@ import type { CommittedTransactions, TransactionEvent } from "./binlog/committed
 import { unknownEvent } from "./binlog/event-groups.ts";
 import type { Statement, TableName } from "./binlog/statements.ts";
 import type { LoggedTable } from "./binlog/table-map.ts";
-import { fullName, readColumns, writesElsewhere } from "./catalog.ts";
+import { fullName, readColumns } from "./catalog.ts";
 import type { Origin } from "./change-records.ts";
 import { shapeOfLogged } from "./logged-shapes.ts";
+import { LoggedWrites } from "./logged-writes.ts";
 import { type BinlogPosition, isAtOrAfter, isSame, resetAdvice } from "./position.ts";
 import type { Batches, Reading } from "./reading.ts";
+import { takesSnapshots } from "./settings.ts";
 import { shapeOfTable, type TableShape } from "./table-shape.ts";
 
 /** While no table that is read changes, the position is committed so often, so that it does not become too old. */
@@ -31,6 +33,7 @@ export class ChangeReader {
   readonly #reading: Reading;
   readonly #transactions: CommittedTransactions;
   readonly #server: Server;
+  readonly #writes: LoggedWrites;
   /** Null for tables that are not read. */
   readonly #shapes = new WeakMap<LoggedTable, TableShape | null>();
   readonly #created = new Set<string>();
@@ -40,6 +43,7 @@ export class ChangeReader {
     this.#reading = reading;
     this.#transactions = transactions;
     this.#server = server;
+    this.#writes = new LoggedWrites(reading);
     this.#yieldedMs = reading.context.clock.monotonicMs();
   }
 
@@ -127,6 +131,7 @@ export class ChangeReader {
     const reading = this.#reading;
     switch (statement.type) {
       case "harmless":
+        return this.#writes.clear();
       case "commit":
       case "rollback":
       case "savepoint":
@@ -139,7 +144,7 @@ export class ChangeReader {
         for (const table of this.#readAmong([statement.table])) await this.#truncate(table, at);
         return;
       case "write":
-        return this.#requireUnread(statement.tables, at);
+        return this.#requireUnread(this.#stored(statement.tables), at);
       case "moveRows":
         for (const name of this.#readAmong(statement.tables).map(fullName)) {
           this.haveTablesChanged = true;
@@ -149,26 +154,62 @@ export class ChangeReader {
         }
         return;
       case "dropOrRename":
-        for (const name of this.#readAmong(statement.tables).map(fullName)) {
-          this.haveTablesChanged = true;
-          if (reading.tables.has(name) && !reading.position.unfinished.includes(name))
-            reading.warn(`${name} was dropped, renamed or replaced. Its topic keeps the earlier rows.`);
-        }
-        return;
+        return this.#dropOrRename(statement, at);
       case "dropDatabase":
       case "grant":
         this.haveTablesChanged = true;
         return;
       default:
-        throw wrongFormat("A statement may have changed rows", "binlog_format=ROW", at);
+        // Such as the call of a function, which names no table.
+        return this.#reportPossibleLoss("A statement", at);
     }
   }
 
-  #readAmong(tables: readonly TableName[]): TableName[] {
+  #stored(tables: readonly TableName[]): TableName[] {
     const stored = (name: string): string => (this.#server.hasLowerCaseNames ? name.toLowerCase() : name);
-    return tables
-      .map(({ database, table }) => ({ database: stored(database), table: stored(table) }))
-      .filter((table) => this.#reading.isRead(table));
+    return tables.map(({ database, table }) => ({ database: stored(database), table: stored(table) }));
+  }
+
+  #readAmong(tables: readonly TableName[]): TableName[] {
+    return this.#stored(tables).filter((table) => this.#reading.isRead(table));
+  }
+
+  async #dropOrRename(
+    { tables, targets }: Extract<Statement, { type: "dropOrRename" }>,
+    at: TransactionEvent,
+  ): Promise<void> {
+    const reading = this.#reading;
+    const replaced = new Set(this.#readAmong(targets).map(fullName));
+    this.#writes.clear();
+    for (const [name, table] of new Map(this.#readAmong(tables).map((each) => [fullName(each), each]))) {
+      this.haveTablesChanged = true;
+      if (!reading.tables.has(name) || reading.position.unfinished.includes(name)) continue;
+      if (replaced.has(name)) await this.#replace(table, at);
+      else reading.warn(`${name} was dropped or renamed. Its topic keeps the earlier rows.`);
+    }
+  }
+
+  /** The binlog does not have the rows of a table that takes the name of another one. */
+  async #replace(table: TableName, at: TransactionEvent): Promise<void> {
+    const reading = this.#reading;
+    const { config } = reading.context;
+    const name = fullName(table);
+    const fact = `RENAME has replaced ${name} by another table`;
+    if (!config["snapshot.on.alter"] || !takesSnapshots(config))
+      return reading.reportProblem(
+        `${fact}. If its rows differ, the topic is outdated. With snapshots and snapshot.on.alter=true, such tables are read again. ${resetAdvice}`,
+      );
+    reading.tables.set(name, {});
+    const { unfinished, begun } = reading.position;
+    reading.position = { ...reading.position, unfinished: [...unfinished, name], begun: [...begun, name] };
+    if (!this.#skipsTruncations) return this.#truncate(table, at);
+    reading.reportProblem(
+      `${fact}, which is read again. Keys that only the earlier table had get no deletions. With skipped.operations=none, a truncate record deletes them in sinks.`,
+    );
+  }
+
+  get #skipsTruncations(): boolean {
+    return this.#reading.context.config["skipped.operations"].some((operation) => operation.toLowerCase() === "t");
   }
 
   /** The binlog has all rows of a new table, so it needs no snapshot. */
@@ -181,20 +222,25 @@ export class ChangeReader {
 
   async #truncate(table: TableName, at: TransactionEvent): Promise<void> {
     const reading = this.#reading;
-    if (reading.context.config["skipped.operations"].some((operation) => operation.toLowerCase() === "t"))
+    if (this.#skipsTruncations)
       return reading.warn(`TRUNCATE ${fullName(table)} gets no record. With skipped.operations=none it gets one.`);
     const columns = await readColumns(reading.database, table);
     const settings = { ...reading.shapeSettings, keyColumnsOf: () => [] };
     reading.records.addTruncate(shapeOfTable(table, columns, {}, settings), this.#originOf(at, 0));
   }
 
-  /** Tools such as pt-heartbeat log statements for their own tables. */
   async #requireUnread(tables: readonly TableName[], at: TransactionEvent): Promise<void> {
-    for (const table of tables) {
-      if (this.#readAmong([table]).length > 0 || (await writesElsewhere(this.#reading.database, table)))
-        throw wrongFormat(`A change of ${fullName(table)} is logged as a statement`, "binlog_format=ROW", at);
-      this.#reading.warn(`Statements that change ${fullName(table)} are skipped, because that table is not read.`);
-    }
+    const effect = await this.#writes.effectOf(tables);
+    if (effect.type === "none") return this.#reading.warn("Statements that change only other tables are skipped.");
+    const name = fullName(effect.table);
+    if (effect.type === "possible") return this.#reportPossibleLoss(`A statement on ${name}`, at);
+    throw wrongFormat(`A change of ${name} is logged as a statement`, "binlog_format=ROW", at);
+  }
+
+  #reportPossibleLoss(subject: string, { gtid }: TransactionEvent): void {
+    this.#reading.reportProblem(
+      `${subject} is logged without its rows in the transaction ${gtid}. If it has changed a table that is read, that change is missing, and its session needs binlog_format=ROW. ${resetAdvice}`,
+    );
   }
 }
 

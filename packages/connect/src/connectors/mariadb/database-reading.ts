@@ -4,9 +4,19 @@
  * Invariant: the position never jumps. Before the rows of a later snapshot are written, the binlog is read up to it.
  */
 import { ConfigurationRefused, type SourceBatch } from "../../connector/index.ts";
+import { checkedIdentity } from "./binlog/binlog-identity.ts";
 import { BinlogStream } from "./binlog/binlog-stream.ts";
 import { CommittedTransactions } from "./binlog/committed-transactions.ts";
-import { type CatalogTable, fullName, readCascadingTables, readCharacterSets, readTables } from "./catalog.ts";
+import type { OpenStream } from "./binlog/event-groups.ts";
+import {
+  type CatalogTable,
+  currentRoles,
+  fullName,
+  readCascadingTables,
+  readCharacterSets,
+  readTables,
+  withHistory,
+} from "./catalog.ts";
 import { ChangeReader } from "./change-reader.ts";
 import type { Database } from "./database.ts";
 import { type BinlogPosition, isAhead, isSame, positionOf, type StoredPosition, startingAt } from "./position.ts";
@@ -31,6 +41,13 @@ export async function* readDatabase(context: Context, database: Database, versio
     stored?.position ?? startingAt(await database.beginSnapshot()),
   );
   await warnOfMissingChanges(reading);
+  const open = await streamOpener(reading);
+  // Without changes, the user may lack the privilege to read the binlog.
+  if (!isSnapshotOnly)
+    reading.position = {
+      ...reading.position,
+      identity: await checkedIdentity(database, open, stored?.position.identity),
+    };
   if (stored === undefined) {
     reading.tables.clear();
     const tables = await listTables(reading);
@@ -39,7 +56,7 @@ export async function* readDatabase(context: Context, database: Database, versio
     await database.query("ROLLBACK");
     if (isSnapshotOnly) return;
   } else await takeOver(reading, stored);
-  const transactions = await openTransactions(reading);
+  const transactions = new CommittedTransactions(open, reading.position, heldBytesMax);
   const changes = new ChangeReader(reading, transactions, {
     id: Number(await database.variable("server_id")),
     hasLowerCaseNames: (await database.variable("lower_case_table_names")) === "1",
@@ -66,7 +83,9 @@ async function listTables({ database, isRead }: Reading): Promise<readonly Catal
 async function takeOver(reading: Reading, { isForeign, isInSnapshot }: StoredPosition): Promise<void> {
   if (!isForeign && reading.hasStoredTables) return;
   const tables = await listTables(reading);
-  for (const table of tables) reading.tables.set(fullName(table), table.roles);
+  // Debezium and earlier versions write the history of system-versioned tables, and the keys must not change.
+  const { isTakenOver } = reading.position;
+  for (const table of tables) reading.tables.set(fullName(table), isTakenOver ? withHistory(table.roles) : table.roles);
   const names = tables.map(fullName);
   if (isForeign && isInSnapshot) reading.position = { ...reading.position, unfinished: names, begun: names };
 }
@@ -86,8 +105,10 @@ function* addTables(reading: Reading, tables: readonly CatalogTable[]): Generato
     if (!current.has(name) && !reading.isRead({ database: name.slice(0, dot), table: name.slice(dot + 1) }))
       reading.tables.delete(name);
   }
-  for (const table of tables)
-    reading.tables.set(fullName(table), { ...reading.tables.get(fullName(table)), ...table.roles });
+  for (const table of tables) {
+    const stored = reading.tables.get(fullName(table));
+    reading.tables.set(fullName(table), { ...stored, ...currentRoles(table.roles, stored) });
+  }
   yield* reading.storeTables();
 }
 
@@ -100,11 +121,14 @@ async function* updateTables(reading: Reading, changes: ChangeReader, transactio
   const gone = [...reading.tables.keys()].filter((name) => !current.has(name));
   if (gone.length === 0 && reading.position.unfinished.length === 0) return;
   const end = await beginLaterSnapshot(reading);
-  if (reading.position.unfinished.length === 0) await reading.database.query("ROLLBACK");
+  const isSnapshotNeeded = reading.position.unfinished.length > 0;
+  if (!isSnapshotNeeded) await reading.database.query("ROLLBACK");
   const created = yield* changes.catchUp(end);
   // Until here, their changes needed the roles of their columns.
   for (const name of gone) if (!created.has(name)) reading.tables.delete(name);
   yield* reading.storeTables();
+  // A table that was replaced on the way gets its snapshot in the next call.
+  if (!isSnapshotNeeded) return;
   if (reading.position.unfinished.length > 0) transactions.stop();
   yield* writeSnapshot(reading, tables, end);
   await reading.database.query("ROLLBACK");
@@ -120,11 +144,11 @@ async function beginLaterSnapshot({ database, position, context }: Reading): Pro
   throw new Error(`The server does not have the transactions up to ${position.gtids}, which are already read.`);
 }
 
-async function openTransactions({ context, database, position }: Reading): Promise<CommittedTransactions> {
+async function streamOpener({ context, database }: Reading): Promise<OpenStream> {
   const { config, name, signal } = context;
   const serverId = config["database.server.id"] ?? serverIdOf(name);
   const options = { address: addressOf(config), serverId, characterSets: await readCharacterSets(database), signal };
-  return new CommittedTransactions((from) => new BinlogStream(from, options), position, heldBytesMax);
+  return (from) => new BinlogStream(from, options);
 }
 
 /** The worker drops uncommitted batches when a source fails. */

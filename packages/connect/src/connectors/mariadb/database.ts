@@ -33,7 +33,9 @@ export function connectionOptions({ host, port, user, password, sslMode, ca }: A
 const binaryType = /^(?:bit|binary|varbinary|(?:tiny|medium|long)?blob)\b/;
 /** The stream counts rows, whatever their size. */
 const waitingRowsMax = 16;
-const [tableDenied, columnDenied, noSuchTable] = [1142, 1143, 1146];
+const [tableDenied, columnDenied] = [1142, 1143];
+/** The server's codes for invalid names of databases and tables, and for tables that do not exist. */
+const missingCodes: ReadonlySet<unknown> = new Set([1102, 1103, 1109, 1146]);
 
 export class Database implements AsyncDisposable {
   readonly #connection: Connection;
@@ -88,7 +90,7 @@ export class Database implements AsyncDisposable {
     } catch (error) {
       const { errno } = error as { readonly errno?: number };
       if (errno === tableDenied || errno === columnDenied) return "denied";
-      if (errno === noSuchTable) return "missing";
+      if (missingCodes.has(errno)) return "missing";
       throw error;
     }
   }

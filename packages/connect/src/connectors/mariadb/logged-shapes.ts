@@ -1,7 +1,7 @@
 /** The shapes of tables as they were when they were changed. Only the roles of columns come from the catalog. */
 import { ConfigurationRefused } from "../../connector/index.ts";
 import type { LoggedTable } from "./binlog/table-map.ts";
-import { type ColumnRoles, fullName, readColumns, readTables } from "./catalog.ts";
+import { type ColumnRoles, currentRoles, fullName, readColumns, readTables } from "./catalog.ts";
 import { resetAdvice } from "./position.ts";
 import type { Reading } from "./reading.ts";
 import { takesSnapshots } from "./settings.ts";
@@ -23,7 +23,8 @@ export async function shapeOfLogged(reading: Reading, table: LoggedTable): Promi
     if ((await database.access(table)) === "denied")
       reading.reportProblem(`The user may not read ${name}, so its topic has only changes. Grant SELECT on it.`);
   }
-  const roles = rolesOf(columns, await readColumns(database, table), listed?.roles ?? {}, tables.get(name) ?? {});
+  const stored = tables.get(name) ?? {};
+  const roles = rolesOf(columns, await readColumns(database, table), currentRoles(listed?.roles ?? {}, stored), stored);
   if (tables.has(name)) tables.set(name, { ...tables.get(name), ...roles });
   return shapeOfTable(table, columns, roles, reading.shapeSettings);
 }
@@ -32,11 +33,11 @@ export async function shapeOfLogged(reading: Reading, table: LoggedTable): Promi
 function rolesOf(
   logged: readonly Column[],
   current: readonly Column[],
-  currentRoles: ColumnRoles,
+  listed: ColumnRoles,
   remembered: ColumnRoles,
 ): ColumnRoles {
   const names = new Set(current.map(({ name }) => name));
-  const [now, before] = [new Map(Object.entries(currentRoles)), new Map(Object.entries(remembered))];
+  const [now, before] = [new Map(Object.entries(listed)), new Map(Object.entries(remembered))];
   const roles = logged.flatMap(({ name }, at) => {
     const successor = logged.length === current.length ? now.get(current[at]?.name ?? "") : undefined;
     const earlier = hashColumn.test(name) ? "hidden" : (before.get(name) ?? successor);

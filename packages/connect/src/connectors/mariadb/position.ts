@@ -18,7 +18,15 @@ export interface Prepared extends BinlogPosition {
   readonly gtid: string;
 }
 
+/** A file of the binlog that was current when the connector started. */
+export interface BinlogIdentity {
+  readonly serverId: number;
+  readonly file: string;
+  readonly createdMs: number;
+}
+
 export interface Position extends BinlogPosition {
+  readonly identity?: BinlogIdentity;
   /** Rows of the next transaction, also those that are rolled back or of tables that are not read. */
   readonly rows: number;
   /** In Debezium's offsets: events of the next transaction, after which `rows` begins to count. */
@@ -54,6 +62,7 @@ export function positionOf(offset: SourceOffset | undefined): StoredPosition | u
   const position: Position = {
     ...{ file, pos, gtids: typeof gtids === "string" ? gtids : "" },
     ...(typeof event === "number" ? { rows: Number(row ?? 0), events: event } : { rows: Number(rows ?? 0) }),
+    ...(typeof offset.samsa_binlog === "string" ? { identity: JSON.parse(offset.samsa_binlog) as BinlogIdentity } : {}),
     prepared: listIn(offset.samsa_prepared),
     isTakenOver: isForeign ? !isInSnapshot : offset.samsa_taken_over === true,
     unfinished: listIn(offset.samsa_unfinished),
@@ -68,7 +77,7 @@ function listIn<Item>(text: unknown): readonly Item[] {
 }
 
 export function offsetOf(position: Position, timestampMs: number): SourceOffset {
-  const { file, pos, gtids, rows, events, prepared, isTakenOver, unfinished, begun } = position;
+  const { file, pos, gtids, rows, events, prepared, isTakenOver, unfinished, begun, identity } = position;
   const snapshot = { snapshot: "INITIAL", snapshot_completed: false };
   const tables = { samsa_unfinished: JSON.stringify(unfinished), samsa_begun: JSON.stringify(begun) };
   const within = events === undefined ? { samsa_rows: rows } : { event: events, row: rows };
@@ -77,6 +86,7 @@ export function offsetOf(position: Position, timestampMs: number): SourceOffset 
     ...(gtids === "" ? {} : { gtids }),
     ...(rows === 0 && events === undefined ? {} : within),
     samsa_prepared: JSON.stringify(prepared),
+    ...(identity === undefined ? {} : { samsa_binlog: JSON.stringify(identity) }),
     ...(isTakenOver ? { samsa_taken_over: true } : {}),
     ...(unfinished.length === 0 ? {} : { ...snapshot, ...tables }),
   };
@@ -106,8 +116,9 @@ export function isAhead(a: BinlogPosition, b: BinlogPosition): boolean {
     .some(([origin, sequence]) => sequence > (last.get(origin) ?? sequence));
 }
 
+export const fileNumber = (file: string): number => Number(file.slice(file.lastIndexOf(".") + 1));
+
 /** Compares two positions of the same server. */
 export function isAtOrAfter(a: BinlogPosition, b: BinlogPosition): boolean {
-  const numberOf = ({ file }: BinlogPosition): number => Number(file.slice(file.lastIndexOf(".") + 1));
-  return (numberOf(a) - numberOf(b) || a.pos - b.pos) >= 0;
+  return (fileNumber(a.file) - fileNumber(b.file) || a.pos - b.pos) >= 0;
 }

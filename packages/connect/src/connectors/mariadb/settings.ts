@@ -88,6 +88,12 @@ export const definitions = {
     doc: "Columns for the key instead of the primary key, as database.table:column,column;database.table:column.",
   },
   "snapshot.mode": snapshotMode,
+  "snapshot.on.alter": {
+    type: "boolean",
+    default: false,
+    group: "Tables",
+    doc: "Whether a table is read again after RENAME has replaced it by another one.",
+  },
   "decimal.handling.mode": {
     type: "string",
     default: "precise",

@@ -16,7 +16,9 @@ export type Statement =
    * `write`: INSERT and the like, whose rows are not in the binlog. `moveRows`: ALTER TABLE that adds or removes rows.
    * `tables` can have more names than the statement changes, such as aliases.
    */
-  | { readonly type: "write" | "moveRows" | "dropOrRename"; readonly tables: readonly TableName[] };
+  | { readonly type: "write" | "moveRows"; readonly tables: readonly TableName[] }
+  /** `targets`: those of `tables` that are new names. */
+  | { readonly type: "dropOrRename"; readonly tables: readonly TableName[]; readonly targets: readonly TableName[] };
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(" "));
 
@@ -64,13 +66,13 @@ function statementOf(tokens: Tokens): Statement {
       return { type: "truncate", table: tokens.table() };
     case "RENAME":
       if (tokens.skip("USER")) return harmless;
-      return tokens.skipTable() ? { type: "dropOrRename", tables: tokens.tablesUntil(";") } : unknown;
+      return tokens.skipTable() ? renaming(tokens) : unknown;
     case "CREATE":
       return creation(tokens);
     case "ALTER":
       return alteration(tokens);
     case "DROP":
-      if (tokens.skipTable()) return { type: "dropOrRename", tables: tokens.tablesUntil(";") };
+      if (tokens.skipTable()) return { type: "dropOrRename", tables: tokens.tablesUntil(";"), targets: [] };
       if (!tokens.skip("DATABASE") && !tokens.skip("SCHEMA")) return otherObject(tokens);
       tokens.skip("IF", "EXISTS");
       return { type: "dropDatabase", database: tokens.text() };
@@ -94,6 +96,17 @@ function creation(tokens: Tokens): Statement {
   return { type: "create", table, isEmpty };
 }
 
+function renaming(tokens: Tokens): Statement {
+  const sources: TableName[] = [];
+  const targets: TableName[] = [];
+  do {
+    sources.push(tokens.table());
+    if (!tokens.skipPast("TO")) return unknown;
+    targets.push(tokens.table());
+  } while (tokens.skip(","));
+  return { type: "dropOrRename", tables: [...sources, ...targets], targets };
+}
+
 function alteration(tokens: Tokens): Statement {
   tokens.skip("ONLINE");
   // IGNORE deletes the rows that violate a new unique key.
@@ -115,7 +128,7 @@ function alteration(tokens: Tokens): Statement {
     }
   }
   if (movesRows) return { type: "moveRows", tables };
-  return isRenamed ? { type: "dropOrRename", tables } : harmless;
+  return isRenamed ? { type: "dropOrRename", tables, targets: tables.slice(1) } : harmless;
 }
 
 function writing(verb: string, tokens: Tokens): Statement {

@@ -1,0 +1,60 @@
+/**
+ * Tells a binlog from the one after RESET MASTER, or from that of a recreated server. Both count their GTIDs and files
+ * from 1 again, so an old position can be valid in them. The time at which a file was created differs.
+ */
+import { ConfigurationRefused } from "../../../connector/index.ts";
+import type { Database } from "../database.ts";
+import { type BinlogIdentity, fileNumber, resetAdvice } from "../position.ts";
+import type { OpenStream } from "./event-groups.ts";
+
+const firstEventPos = 4;
+
+/** Returns the identity of the server's binlog. Throws if it has replaced the stored one. */
+export async function checkedIdentity(
+  database: Database,
+  open: OpenStream,
+  stored: BinlogIdentity | undefined,
+): Promise<BinlogIdentity> {
+  const [status] = await database.query("SHOW STATUS LIKE 'binlog_snapshot_file'");
+  const file = String(status?.Value);
+  const serverId = Number(await database.variable("server_id"));
+  const current = { serverId, file, createdMs: await createdMsOf(open, file) };
+  // A replica has its own files, and its GTIDs name the server that wrote them.
+  if (stored?.serverId !== serverId || !(await isReplaced(open, stored, current))) return current;
+  if (await continuesGtids(database, file)) return current;
+  throw new ConfigurationRefused(
+    `The binlog is not the one that was read before: the server was recreated, or RESET MASTER has deleted it. ${resetAdvice}`,
+  );
+}
+
+async function isReplaced(open: OpenStream, stored: BinlogIdentity, current: BinlogIdentity): Promise<boolean> {
+  if (current.file === stored.file) return current.createdMs !== stored.createdMs;
+  if (fileNumber(current.file) < fileNumber(stored.file)) return true;
+  try {
+    return (await createdMsOf(open, stored.file)) !== stored.createdMs;
+  } catch (error) {
+    // The file has expired.
+    if (ConfigurationRefused.is(error)) return false;
+    throw error;
+  }
+}
+
+/** The nodes of a Galera cluster can share their id, and a restored server can be given its `gtid_binlog_state`. */
+async function continuesGtids(database: Database, file: string): Promise<boolean> {
+  if ((await database.variable("wsrep_on")) === "ON") return true;
+  const first = file.replace(/\d+$/, "000001");
+  const [row] = await database.query(`SELECT BINLOG_GTID_POS(?, ${firstEventPos}) AS gtids`, [first]);
+  return String(row?.gtids ?? "") !== "";
+}
+
+async function createdMsOf(open: OpenStream, file: string): Promise<number> {
+  const stream = open({ file, pos: firstEventPos, gtids: "" });
+  try {
+    for (;;) {
+      const { event } = await stream.next();
+      if (event.type !== "rotate") return event.timestampMs;
+    }
+  } finally {
+    stream.stop();
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * Whether a change that is logged as a statement concerns a table that is read. Tools such as pt-heartbeat log statements
+ * for their own tables, and other applications may share the server.
+ */
+import type { TableName } from "./binlog/statements.ts";
+import { fullName, writesElsewhere } from "./catalog.ts";
+import type { Reading } from "./reading.ts";
+
+/** `possible`: the statement joins the table with others, or has a view or trigger, so it may not change it. */
+export type Effect = { readonly type: "none" } | { readonly type: "certain" | "possible"; readonly table: TableName };
+
+const cachedMax = 10_000;
+
+export class LoggedWrites {
+  readonly #reading: Reading;
+  /** Whether a table that is not read is a view or has triggers, by its name. */
+  readonly #isIndirect = new Map<string, boolean>();
+
+  constructor(reading: Reading) {
+    this.#reading = reading;
+  }
+
+  /** To be called after DDL. */
+  clear(): void {
+    this.#isIndirect.clear();
+  }
+
+  /** `names` can include aliases, columns and temporary tables. */
+  async effectOf(names: readonly TableName[]): Promise<Effect> {
+    const { isRead, tables } = this.#reading;
+    const others = names.filter((name) => !isRead(name));
+    for (const table of names.filter((name) => isRead(name))) {
+      if (!tables.has(fullName(table)) && !(await this.#mayExist(table))) continue;
+      for (const other of others) if (await this.#mayExist(other)) return { type: "possible", table };
+      return { type: "certain", table };
+    }
+    for (const table of others) if (await this.#writesElsewhere(table)) return { type: "possible", table };
+    return { type: "none" };
+  }
+
+  async #mayExist(name: TableName): Promise<boolean> {
+    return (await this.#reading.database.access(name)) !== "missing";
+  }
+
+  async #writesElsewhere(table: TableName): Promise<boolean> {
+    const name = fullName(table);
+    const isIndirect = this.#isIndirect.get(name) ?? (await writesElsewhere(this.#reading.database, table));
+    if (this.#isIndirect.size === cachedMax) this.clear();
+    this.#isIndirect.set(name, isIndirect);
+    return isIndirect;
+  }
+}
