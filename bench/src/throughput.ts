@@ -16,8 +16,8 @@ const valueBytes = 100;
 const fetchBytes = 1024 * 1024;
 const producesInFlight = 5;
 const consumedPartitions = 6;
-/** The clock of /proc has a resolution of 10 ms, so the records are read several times. */
-const readings = 3;
+/** How often the records are read: a GB takes only 1,000 fetches, too few for either engine to optimize its code. */
+const readings = { prepared: 15, librdkafka: 3 } as const;
 
 /** The number of records in batches of 16 KB and of 500 KB. */
 const batchRecords = { Small: 147, Large: 4545 } as const;
@@ -41,7 +41,7 @@ export function measureThroughput(kind: BrokerKind, scale: Scale, ballast: PageC
       const [seconds, cpu] = await broker.cpuOf(() => produce(broker, prepared));
       figures.set(`produce${size}Rate`, (prepared.batches * records) / seconds / 1e6);
       figures.set(`produce${size}Cpu`, cpu / ((prepared.batches * prepared.batchBytes) / 1e9));
-      figures.set(`fetch${size}Cpu`, await readingCost(broker, () => fetchAll(broker, prepared)));
+      figures.set(`fetch${size}Cpu`, await readingCost(broker, readings.prepared, () => fetchAll(broker, prepared)));
       last = prepared;
     }
     ballast.fill();
@@ -84,10 +84,10 @@ async function fetchAll(broker: Broker, { name, batches, batchBytes, batchRecord
 }
 
 /** Returns the CPU seconds per GB, after as many readings to warm up. `read` returns its bytes. */
-async function readingCost(broker: Broker, read: () => Promise<number>): Promise<number> {
+async function readingCost(broker: Broker, count: number, read: () => Promise<number>): Promise<number> {
   const readRepeatedly = async (): Promise<number> => {
     let bytes = 0;
-    for (let reading = 0; reading < readings; reading++) bytes += await read();
+    for (let reading = 0; reading < count; reading++) bytes += await read();
     return bytes;
   };
   await readRepeatedly();
@@ -103,7 +103,7 @@ async function librdkafkaWork(broker: Broker, scale: Scale, figures: Figures): P
   figures.set("produceSixCpu", cpu / (records / 1e6));
   const read = async () =>
     (await load<Moved>("consume_partitions", bootstrap, "six", consumedPartitions, records)).bytes;
-  figures.set("fetchSixCpu", await readingCost(broker, read));
+  figures.set("fetchSixCpu", await readingCost(broker, readings.librdkafka, read));
 }
 
 async function coldReaderWork(broker: Broker, cold: PreparedTopic, scale: Scale, figures: Figures): Promise<void> {

@@ -52,8 +52,8 @@ export interface File {
   readNow(target: Buffer, position: number): number;
   /** Like `readNow`, in the thread pool. */
   read(target: Buffer, position: number, done: (error: FileSystemError | undefined, bytesRead: number) => void): void;
-  /** Whether these bytes can be read without waiting for the disk; false if that is unknown. */
-  isCached(position: number, length: number): boolean;
+  /** Like `readNow`, but returns undefined instead of waiting for the disk, and if that cannot be ruled out. */
+  readCached(target: Buffer, position: number): number | undefined;
   /** `failed` is called if the bytes cannot be read while they are sent; their connection is then closed. */
   range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange;
   /** Makes written data durable (fdatasync). */

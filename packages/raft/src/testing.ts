@@ -159,7 +159,7 @@ export class MemoryWorld {
         this.later(() => done(undefined));
       },
       readNow: refused,
-      isCached: refused,
+      readCached: refused,
       range: refused,
       read: (target, position, done) => {
         const bytesRead = this.#content(path, "read").copy(target, 0, position);

@@ -148,9 +148,12 @@ export class RealFile implements File {
     });
   }
 
-  isCached(position: number, length: number): boolean {
-    this.#assertOpen();
-    return systemCalls()?.isCached(this.#descriptor, position, length) ?? false;
+  readCached(target: Buffer, position: number): number | undefined {
+    this.#assertFree(position, position + target.length);
+    const calls = systemCalls();
+    if (calls?.readWithoutWaiting(this.#descriptor, target, position)) return target.length;
+    // Some file systems, such as overlayfs, refuse the first call. This way costs ten times as much.
+    return calls?.isCached(this.#descriptor, position, target.length) ? this.readNow(target, position) : undefined;
   }
 
   range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange {

@@ -147,10 +147,12 @@ test("hundreds of files that are closed with unsent ranges keep few descriptors,
 test("a range that is not in the page cache is read ahead on the thread pool", async (context) => {
   // The system's temporary directory may be in memory.
   const { path, file, range } = fileOf(context, "/var/tmp");
-  assert(file.isCached(0, content.length));
+  const cached = Buffer.alloc(5000);
+  assert.equal(file.readCached(cached, 7), cached.length);
+  assert(cached.equals(content.subarray(7, 5007)));
   await new Promise((resolve) => file.sync(resolve));
   execFileSync("dd", [`if=${path}`, "iflag=nocache", "count=0", "status=none"]);
-  assert(!file.isCached(0, content.length));
+  assert.equal(file.readCached(Buffer.alloc(content.length / 2), content.length / 2), undefined);
   const reads = context.mock.method(file, "read");
   const { connection, write, readAll } = await connected();
   const whole = range();

@@ -8,6 +8,8 @@ export interface SystemCalls {
   sendFile(socket: number, file: number, position: number, length: number): number;
   /** Like `sendFile`, for bytes that should share a packet with what is sent next. */
   sendAhead(socket: number, bytes: Buffer): number;
+  /** Fills `target` from the page cache. Returns false if bytes are missing there, or the file system cannot tell. */
+  readWithoutWaiting(file: number, target: Buffer, position: number): boolean;
   /** Whether all these bytes are in the page cache; false if that cannot be determined. */
   isCached(file: number, position: number, length: number): boolean;
 }
@@ -15,6 +17,7 @@ export interface SystemCalls {
 /** These have a 64-bit `off_t`, and the constants below. */
 const architectures: readonly string[] = ["x64", "arm64"];
 const MSG_MORE = 0x8000;
+const RWF_NOWAIT = 8;
 const PROT_READ = 1;
 const MAP_SHARED = 1;
 const MAP_FAILED = 2n ** 64n - 1n;
@@ -46,12 +49,14 @@ function bind(ffi: typeof import("node:ffi")): SystemCalls {
     getpagesize: { arguments: [], return: "i32" },
     sendfile: { arguments: ["i32", "i32", "pointer", "u64"], return: "i64" },
     send: { arguments: ["i32", "pointer", "u64", "i32"], return: "i64" },
+    preadv2: { arguments: ["i32", "pointer", "i32", "i64", "i32"], return: "i64" },
     mmap: { arguments: ["pointer", "u64", "i32", "i32", "i32", "i64"], return: "pointer" },
     mincore: { arguments: ["pointer", "u64", "pointer"], return: "i32" },
     munmap: { arguments: ["pointer", "u64"], return: "i32" },
   });
   const pageBytes = libc.getpagesize();
   const offset = new BigInt64Array(1);
+  const vector = new BigUint64Array(2);
   let residency = new Uint8Array(0);
   return {
     sendFile(socket, file, position, length) {
@@ -59,6 +64,11 @@ function bind(ffi: typeof import("node:ffi")): SystemCalls {
       return Math.max(0, Number(libc.sendfile(socket, file, offset, BigInt(length))));
     },
     sendAhead: (socket, bytes) => Math.max(0, Number(libc.send(socket, bytes, BigInt(bytes.length), MSG_MORE))),
+    readWithoutWaiting(file, target, position) {
+      vector[0] = ffi.getRawPointer(target);
+      vector[1] = BigInt(target.length);
+      return Number(libc.preadv2(file, vector, 1, BigInt(position), RWF_NOWAIT)) === target.length;
+    },
     isCached(file, position, length) {
       const start = position - (position % pageBytes);
       const pages = Math.ceil((position + length - start) / pageBytes);

@@ -109,9 +109,9 @@ export class SimulatedFile implements File {
     return this.#node.current.read(target, position);
   }
 
-  isCached(): boolean {
+  readCached(target: Buffer, position: number): number | undefined {
     const { prng } = this.#system.timeline;
-    return !prng.chance(notCachedProbability);
+    return prng.chance(notCachedProbability) ? undefined : this.readNow(target, position);
   }
 
   range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange {

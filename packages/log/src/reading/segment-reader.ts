@@ -270,18 +270,19 @@ export class SegmentReader {
     done: (error: FileSystemError | undefined, bytesRead: number) => void,
   ): void {
     const { pace } = this.#state.context;
-    let bytesRead = 0;
+    let bytesRead: number | undefined;
     try {
       // Where ranges can be sent, the page cache can also be queried.
-      const isCold = rangeBytesMin !== undefined && !file.now().isCached(position, target.length);
-      if (isCold || this.#isBackground || !pace.isQuick(target.length)) {
+      const read = (): number | undefined =>
+        rangeBytesMin === undefined ? file.now().readNow(target, position) : file.now().readCached(target, position);
+      if (!this.#isBackground && pace.isQuick(target.length)) bytesRead = pace.timed(target.length, read);
+      if (bytesRead === undefined) {
         file.pin().read(target, position, (error, length) => {
           file.unpin();
           done(error, length);
         });
         return;
       }
-      bytesRead = pace.timed(target.length, () => file.now().readNow(target, position));
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
       done(error, 0);
