@@ -284,7 +284,7 @@ class Findings {
 /**
  * Parses up to `recordsMax` further records and updates `found`. Returns true after the last record. Throws
  * ProtocolError at the first record with inconsistent lengths. This is one long loop for performance, because every
- * produced record passes through it, and one-byte integers are read inline. Lengths that are too large are detected at
+ * produced record passes through it, and short integers are read inline. Lengths that are too large are detected at
  * the end of the record, because positions only increase.
  */
 function walkLengths(found: Findings, recordsMax: number): boolean {
@@ -299,8 +299,9 @@ function walkLengths(found: Findings, recordsMax: number): boolean {
     let byte = bytes[at++] as number;
     let length = (byte >>> 1) ^ -(byte & 1);
     if (!(byte < 0x80)) {
-      length = readVarint(bytes, at - 1, end);
-      at = cursor.position;
+      const second = bytes[at] as number;
+      length = second < 0x80 ? twoByteVarint(byte, second) : readVarint(bytes, at - 1, end);
+      at = second < 0x80 ? at + 1 : cursor.position;
     }
     if (length < 0 || length > end - at) throw malformedRecord(index, "its length");
     const recordEnd = at + length;
@@ -322,23 +323,26 @@ function walkLengths(found: Findings, recordsMax: number): boolean {
     byte = bytes[at++] as number;
     let offsetDelta = (byte >>> 1) ^ -(byte & 1);
     if (!(byte < 0x80)) {
-      offsetDelta = readVarint(bytes, at - 1, recordEnd);
-      at = cursor.position;
+      const second = bytes[at] as number;
+      offsetDelta = second < 0x80 ? twoByteVarint(byte, second) : readVarint(bytes, at - 1, recordEnd);
+      at = second < 0x80 ? at + 1 : cursor.position;
     }
     if (offsetDelta !== index && firstWrongOffset < 0) firstWrongOffset = index;
     byte = bytes[at++] as number;
     length = (byte >>> 1) ^ -(byte & 1);
     if (!(byte < 0x80)) {
-      length = readVarint(bytes, at - 1, recordEnd);
-      at = cursor.position;
+      const second = bytes[at] as number;
+      length = second < 0x80 ? twoByteVarint(byte, second) : readVarint(bytes, at - 1, recordEnd);
+      at = second < 0x80 ? at + 1 : cursor.position;
     }
     if (length >= 0) at += length;
     else if (firstNullKey < 0) firstNullKey = index;
     byte = bytes[at++] as number;
     length = (byte >>> 1) ^ -(byte & 1);
     if (!(byte < 0x80)) {
-      length = readVarint(bytes, at - 1, recordEnd);
-      at = cursor.position;
+      const second = bytes[at] as number;
+      length = second < 0x80 ? twoByteVarint(byte, second) : readVarint(bytes, at - 1, recordEnd);
+      at = second < 0x80 ? at + 1 : cursor.position;
     }
     if (length > 0) at += length;
     byte = bytes[at++] as number;
@@ -374,6 +378,10 @@ function walkLengths(found: Findings, recordsMax: number): boolean {
   if (index < count) return false;
   if (at !== end) throw new ProtocolError("records", `${end - at} bytes after the last record`);
   return true;
+}
+
+function twoByteVarint(first: number, second: number): number {
+  return (((first & 0x7f) | (second << 7)) >>> 1) ^ -(first & 1);
 }
 
 /** Parses the remaining headers of a record with more of them than fit into one step. */
