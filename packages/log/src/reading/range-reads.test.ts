@@ -64,7 +64,7 @@ const read = fc.record({
   includeAborted: fc.boolean(),
 });
 const step = fc.record({
-  sizes: fc.array(fc.integer({ min: 0, max: 1500 }), { minLength: 3, maxLength: 20 }),
+  sizes: fc.array(fc.integer({ min: 0, max: 1500 }), { minLength: 3, maxLength: 20, size: "max" }),
   reads: fc.array(read, { minLength: 3, maxLength: 8 }),
   change: fc.constantFrom("abort", "abort", "truncate", "delete", "compact"),
   at: share,

@@ -1,3 +1,4 @@
+/** The credentials and locations of the object stores that connectors open. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders } from "node:http";

@@ -1,3 +1,4 @@
+/** The idle ratio of the event loop does not depend on scrapes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { IdleRatio, idleIntervalMs } from "./idle-ratio.ts";

@@ -1,3 +1,4 @@
+/** Tiered logs with crashes after deletions, and settings that change during tasks. */
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";

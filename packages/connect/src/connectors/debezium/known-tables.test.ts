@@ -1,3 +1,4 @@
+/** The tables that a source has read are stored with its offsets. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KnownTables } from "./known-tables.ts";

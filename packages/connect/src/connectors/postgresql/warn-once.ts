@@ -1,3 +1,4 @@
+/** Warnings that would otherwise be repeated for each row. */
 import type { Logger } from "@samsa/env";
 
 /** Returns a function that logs each text once. Texts name tables and columns, so there are few of them. */

@@ -1,3 +1,4 @@
+/** Changes of tables whose snapshot is in progress. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Change } from "../pgoutput.ts";
