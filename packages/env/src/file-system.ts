@@ -56,6 +56,8 @@ export interface File {
   readCached(target: Buffer, position: number): number | undefined;
   /** `failed` is called if the bytes cannot be read while they are sent; their connection is then closed. */
   range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange;
+  /** The end of the last range. It includes those of earlier processes if the file system can store it. */
+  sentUpTo(): number;
   /** Makes written data durable (fdatasync). */
   sync(done: (error: FileSystemError | undefined) => void): void;
   truncate(size: number): Promise<void>;

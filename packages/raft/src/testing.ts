@@ -161,6 +161,7 @@ export class MemoryWorld {
       readNow: refused,
       readCached: refused,
       range: refused,
+      sentUpTo: refused,
       read: (target, position, done) => {
         const bytesRead = this.#content(path, "read").copy(target, 0, position);
         this.later(() => done(undefined, bytesRead));

@@ -37,6 +37,7 @@ export class RealFile implements File {
   readonly #calls: Call[] = [];
   /** The ranges that are not sent yet. */
   #ranges: Set<RealFileRange> | undefined;
+  #sentUpTo: number | undefined;
   #closed: Promise<void> | undefined;
   #idle: (() => void) | undefined;
 
@@ -157,7 +158,10 @@ export class RealFile implements File {
   }
 
   range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange {
-    this.#assertOpen();
+    if (position + length > this.sentUpTo()) {
+      this.#sentUpTo = position + length;
+      systemCalls()?.setSentMark(this.#descriptor, this.#sentUpTo);
+    }
     this.#ranges ??= new Set();
     return new RealFileRange(
       { file: this, descriptor: this.#descriptor, ranges: this.#ranges },
@@ -165,6 +169,12 @@ export class RealFile implements File {
       length,
       failed,
     );
+  }
+
+  sentUpTo(): number {
+    this.#assertOpen();
+    this.#sentUpTo ??= systemCalls()?.sentMark(this.#descriptor) ?? 0;
+    return this.#sentUpTo;
   }
 
   sync(done: (error: FileSystemError | undefined) => void): void {

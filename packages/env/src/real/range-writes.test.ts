@@ -163,6 +163,14 @@ test("a range that is not in the page cache is read ahead on the thread pool", a
   assert(whole.zeroCopyBytes > content.length * 0.9);
 });
 
+test("the end of the last range is known when the file is opened again", (context) => {
+  const { path, range } = fileOf(context, "/var/tmp");
+  for (const each of [range(100, 5000), range(0, 10)]) each.release();
+  const again = realFileSystem.openNow(path, "write");
+  assert.equal(again.sentUpTo(), 5100);
+  again.closeNow();
+});
+
 test("a file that another program has truncated fails its range and closes the connection", async (context) => {
   const { path, range, failures } = fileOf(context);
   const { events, write, readAll, closed } = await connected();

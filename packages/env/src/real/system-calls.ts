@@ -8,6 +8,10 @@ export interface SystemCalls {
   sendFile(socket: number, file: number, position: number, length: number): number;
   /** Like `sendFile`, for bytes that should share a packet with what is sent next. */
   sendAhead(socket: number, bytes: Buffer): number;
+  /** Returns what `setSentMark` has stored with the file; 0 if there is nothing. */
+  sentMark(file: number): number;
+  /** Stores a position as an extended attribute of the file; does nothing if the file system has none. */
+  setSentMark(file: number, position: number): void;
   /** Fills `target` from the page cache. Returns false if bytes are missing there, or the file system cannot tell. */
   readWithoutWaiting(file: number, target: Buffer, position: number): boolean;
   /** Whether all these bytes are in the page cache; false if that cannot be determined. */
@@ -20,6 +24,7 @@ const MSG_MORE = 0x8000;
 const RWF_NOWAIT = 8;
 const PROT_READ = 1;
 const MAP_SHARED = 1;
+const sentAttribute = "user.samsa.sent";
 const MAP_FAILED = 2n ** 64n - 1n;
 
 let loaded: { readonly calls: SystemCalls | undefined } | undefined;
@@ -50,6 +55,8 @@ function bind(ffi: typeof import("node:ffi")): SystemCalls {
     sendfile: { arguments: ["i32", "i32", "pointer", "u64"], return: "i64" },
     send: { arguments: ["i32", "pointer", "u64", "i32"], return: "i64" },
     preadv2: { arguments: ["i32", "pointer", "i32", "i64", "i32"], return: "i64" },
+    fgetxattr: { arguments: ["i32", "pointer", "pointer", "u64"], return: "i64" },
+    fsetxattr: { arguments: ["i32", "pointer", "pointer", "u64", "i32"], return: "i32" },
     mmap: { arguments: ["pointer", "u64", "i32", "i32", "i32", "i64"], return: "pointer" },
     mincore: { arguments: ["pointer", "u64", "pointer"], return: "i32" },
     munmap: { arguments: ["pointer", "u64"], return: "i32" },
@@ -57,6 +64,7 @@ function bind(ffi: typeof import("node:ffi")): SystemCalls {
   const pageBytes = libc.getpagesize();
   const offset = new BigInt64Array(1);
   const vector = new BigUint64Array(2);
+  const mark = Buffer.alloc(6);
   let residency = new Uint8Array(0);
   return {
     sendFile(socket, file, position, length) {
@@ -64,6 +72,11 @@ function bind(ffi: typeof import("node:ffi")): SystemCalls {
       return Math.max(0, Number(libc.sendfile(socket, file, offset, BigInt(length))));
     },
     sendAhead: (socket, bytes) => Math.max(0, Number(libc.send(socket, bytes, BigInt(bytes.length), MSG_MORE))),
+    sentMark: (file) => (libc.fgetxattr(file, sentAttribute, mark, 6n) === 6n ? mark.readUIntBE(0, 6) : 0),
+    setSentMark(file, position) {
+      mark.writeUIntBE(position, 0, 6);
+      libc.fsetxattr(file, sentAttribute, mark, 6n, 0);
+    },
     readWithoutWaiting(file, target, position) {
       vector[0] = ffi.getRawPointer(target);
       vector[1] = BigInt(target.length);

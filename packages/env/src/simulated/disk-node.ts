@@ -22,6 +22,8 @@ const unsyncedBytesMax = 16 * 1024 * 1024;
 export class FileNode {
   current = new SparseBytes();
   modifiedMs = 0;
+  /** See `File.sentUpTo`. */
+  sentUpTo = 0;
   #durable = new SparseBytes();
   #unsynced: ContentChange[] = [];
   #unsyncedBytes = 0;

@@ -29,7 +29,7 @@ export class SimulatedFile implements File {
   readonly #node: FileNode;
   readonly #writable: boolean;
   readonly #calls = new Set<Call>();
-  /** The end of the last range: the bytes below it must not change. */
+  /** The end of the last range since it was opened: the bytes below it must not change. */
   #sentUpTo = 0;
   #closed: Promise<void> | undefined;
 
@@ -117,7 +117,12 @@ export class SimulatedFile implements File {
   range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange {
     this.#assertOpen();
     this.#sentUpTo = Math.max(this.#sentUpTo, position + length);
+    this.#node.sentUpTo = Math.max(this.#node.sentUpTo, this.#sentUpTo);
     return new SimulatedFileRange((target, at) => this.#read(target, at), position, length, failed);
+  }
+
+  sentUpTo(): number {
+    return this.#node.sentUpTo;
   }
 
   #assertUnsent(position: number): void {

@@ -144,8 +144,22 @@ test("a truncation of sent batches that fails on a full disk leaves no copy, and
   assert(!(await t.files()).some((name) => name.endsWith(".cleaned")));
   full.remove();
   await t.kill();
+  t.simulation.files("disk").fail({ operations: ["write"], code: "ENOSPC" });
   await t.settle(t.log.truncateTo(2));
   assert.deepEqual([await t.values(), t.log.logEndOffset], [before.slice(0, 2), 2]);
+});
+
+test("batches that an earlier process has sent are not changed by a truncation", async () => {
+  const t = await opened(smallConfig);
+  await appendBatches(t, [500, 500, 500, 500]);
+  const sent = bytesOf(await t.read({ offset: 0, rangeBytesMin: 1 }));
+  await t.kill();
+  const pagesInSocket = t.world.files.openNow("/data/t-0/00000000000000000000.log", "read");
+  await t.settle(t.log.truncateTo(2));
+  await appendBatches(t, [500, 500, 500], "w");
+  const unread = Buffer.alloc(sent.length);
+  pagesInSocket.readNow(unread, 0);
+  assert.deepEqual(unread, sent);
 });
 
 for (const rangeBytesMin of [undefined, 1]) {
