@@ -1,6 +1,6 @@
 /** Debezium's ExtractNewRecordState: the row instead of the event about it. */
 import type { Data, Header } from "../connector/index.ts";
-import { truncateHeader } from "../connectors/row-changes/truncate-header.ts";
+import { truncateHeader } from "../connector/truncate-header.ts";
 import { ChangedSchemas, type Field, fieldAt, isStruct, withFields } from "./structs.ts";
 import { type ConnectRecord, transformPlugin } from "./transform.ts";
 

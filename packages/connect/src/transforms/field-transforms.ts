@@ -1,6 +1,6 @@
 /** Kafka's transforms of fields. */
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
-import { truncateHeader } from "../connectors/row-changes/truncate-header.ts";
+import { truncateHeader } from "../connector/truncate-header.ts";
 import { ChangedSchemas, type Field, fieldAt, fieldsOf, schemaOfField, withFields } from "./structs.ts";
 import { type ConnectRecord, kafkaTransforms, transformPlugin } from "./transform.ts";
 

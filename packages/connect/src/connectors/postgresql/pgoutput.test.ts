@@ -1,3 +1,4 @@
+/** Decoding the messages of logical replication. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readLogicalMessage } from "./pgoutput.ts";

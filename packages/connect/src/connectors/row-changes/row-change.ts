@@ -5,7 +5,7 @@
  * the row of its key.
  */
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
-import { truncateHeader } from "./truncate-header.ts";
+import { truncateHeader } from "../../connector/truncate-header.ts";
 
 export interface Value {
   readonly value: unknown;
