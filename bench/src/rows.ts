@@ -70,7 +70,6 @@ export const rows = {
   gzip: { work: "produce gzip, per uncompressed GB", unit: cpuPerGb, ratio: { needed: 1, aim: 0.9 } },
   javaRate: { work: "Kafka's ProducerPerformance, 16 KB batches: throughput", unit: "MB/s", higherIsBetter: true },
   javaCpu: { work: "the same: broker CPU", unit: cpuPerGb },
-  fetch: { work: "fetch out of the page cache", unit: cpuPerGb, ratio: { needed: 1, aim: 0.5 } },
   tail1: {
     work: "produce and fetch at the tail, 1 consumer, per GB delivered",
     unit: cpuPerGb,

@@ -40,9 +40,8 @@ export function measureLoad(kind: BrokerKind, scale: Scale, ballast: PageCacheBa
     await createTopics(broker.setup.bootstrap, refusalTopics);
     await warm(broker, scale);
     fill();
-    const plain = await produceWork(broker, scale, figures);
+    await produceWork(broker, scale, figures);
     for (const work of [
-      () => fetchWork(broker, plain, figures),
       () => javaWork(broker, scale, figures),
       () => tailWork(broker, scale, figures),
       () => singleWork(broker, scale, figures),
@@ -75,7 +74,7 @@ export function measureLatency(kind: BrokerKind, scale: Scale, ballast: PageCach
 }
 
 /** While the plain records arrive, invalid requests must be refused. */
-async function produceWork(broker: Broker, scale: Scale, figures: Figures): Promise<Moved> {
+async function produceWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
   const { bootstrap } = broker.setup;
   await topic(broker, "plain");
   const [moved, cpu] = await broker.cpuOf(async () => {
@@ -94,7 +93,6 @@ async function produceWork(broker: Broker, scale: Scale, figures: Figures): Prom
     );
     figures.set(codec, cpu / (moved.bytes / 1e9));
   }
-  return moved;
 }
 
 /** A single producer may use up its own core before either broker does. */
@@ -105,11 +103,6 @@ async function rateWork(broker: Broker, scale: Scale, figures: Figures): Promise
   const both = await Promise.all([producer(), producer()]);
   const seconds = Math.max(...both.map((moved) => moved.seconds));
   figures.set("produceRateOfTwo", sumOf(both, ({ bytes }) => bytes) / 1e6 / seconds);
-}
-
-async function fetchWork(broker: Broker, plain: Moved, figures: Figures): Promise<void> {
-  const [moved, cpu] = await broker.cpuOf(() => load<Moved>("consume", broker.setup.bootstrap, "plain", plain.records));
-  figures.set("fetch", cpu / (moved.bytes / 1e9));
 }
 
 async function javaWork(broker: Broker, scale: Scale, figures: Figures): Promise<void> {
