@@ -84,6 +84,8 @@ export class PartitionState {
   /** Producer snapshots that are not synced yet. */
   unsyncedSnapshots = new Set<number>();
   truncations = 0;
+  /** Meanwhile the open and the aborted transactions are incomplete, so no record counts as stable. */
+  isTruncating = false;
   /** See `PartitionLog.onOtherChange`. */
   onOtherChange: () => void = nothing;
   /** See `PartitionLog.lowestFollowerOffset`. */
@@ -161,6 +163,7 @@ export class PartitionState {
   }
 
   get lastStableOffset(): number {
+    if (this.isTruncating) return this.logStartOffset;
     const unstable = this.producers.firstUnstableOffset;
     if (unstable === undefined || unstable >= this.highWatermark) return this.highWatermark;
     return Math.max(unstable, this.logStartOffset);

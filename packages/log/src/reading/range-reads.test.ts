@@ -162,6 +162,35 @@ test("batches that an earlier process has sent are not changed by a truncation",
   assert.deepEqual(unread, sent);
 });
 
+for (const isAborted of [false, true]) {
+  test(`read_committed reads during a truncation never take an ${isAborted ? "aborted" : "open"} transaction as committed`, async () => {
+    const t = await opened(smallConfig, { isSlow: true });
+    await appendBatches(t, [10]);
+    const producer = { producerId: 1, producerEpoch: 0, isTransactional: true };
+    await t.append(batchOf({ values: ["uncommitted"], ...producer, baseSequence: 0 }));
+    await appendBatches(t, Array(8).fill(1000));
+    const records = [{ type: "ABORT", message: { coordinatorEpoch: 0 } } as const];
+    if (isAborted)
+      await t.append(buildControlBatch({ ...producer, timestamp: 1000, records }), { origin: "coordinator" });
+    t.log.updateHighWatermark(t.log.logEndOffset);
+    const reads: Promise<ReadResult>[] = [];
+    let isDone = false;
+    void t.log.truncateTo(5).then(() => {
+      isDone = true;
+    });
+    while (!isDone) {
+      const upTo = t.log.lastStableOffset;
+      const request = { offset: 2, upTo, bytesMax: 10_000, minOneBatch: true, includeAborted: true };
+      reads.push(new Promise((resolve) => t.log.read(request, resolve)));
+      assert(isAborted || upTo <= 2, "the open transaction limits the last stable offset");
+      await t.simulation.step();
+    }
+    for (const { sizeInBytes, abortedTransactions } of await t.settle(Promise.all(reads)))
+      assert(sizeInBytes === 0 || abortedTransactions.length === 1);
+    assert.equal(t.log.lastStableOffset, 2);
+  });
+}
+
 for (const rangeBytesMin of [undefined, 1]) {
   const path = rangeBytesMin === undefined ? "buffers" : "a range";
   test(`a read_committed read of ${path} whose segment is deleted meanwhile hides no aborted transaction`, async () => {

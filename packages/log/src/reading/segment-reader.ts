@@ -62,7 +62,8 @@ export class SegmentReader {
     }
     const { truncations } = this.#state;
     this.#find(segment, request, (error, found) => {
-      if (truncations !== this.#state.truncations) this.#again(request, done);
+      const isGone = found === undefined && request.offset < this.#state.localStartOffset;
+      if (isGone || truncations !== this.#state.truncations) this.#again(request, done);
       else if (error !== undefined) this.#failed(error, request, done);
       // Earlier segments may have been removed meanwhile.
       else if (found === undefined)
@@ -83,10 +84,12 @@ export class SegmentReader {
 
   /** After a truncation the offset may no longer exist; after a deletion its segment may be gone. */
   #again(request: ReadRequest, done: Done): void {
+    // A truncation can open a transaction again.
+    const upTo = request.includeAborted === true ? Math.min(request.upTo, this.#state.lastStableOffset) : request.upTo;
     if (this.#state.isClosed) done(emptyRead(errorCode.KAFKA_STORAGE_ERROR));
     else if (request.offset < this.#state.logStartOffset) done(emptyRead(errorCode.OFFSET_OUT_OF_RANGE));
     else if (request.offset < this.#state.localStartOffset) done(emptyRead(errorCode.OFFSET_MOVED_TO_TIERED_STORAGE));
-    else if (request.offset < this.#state.logEndOffset) this.read(request, done);
+    else if (request.offset < Math.min(upTo, this.#state.logEndOffset)) this.read({ ...request, upTo }, done);
     else done(emptyRead(errorCode.NONE));
   }
 

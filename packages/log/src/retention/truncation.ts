@@ -32,6 +32,16 @@ export async function truncateTo(state: PartitionState, removal: SegmentRemoval,
     return;
   }
   state.context.world.logger.info("log truncated", { partition: state.name, from: state.logEndOffset, to: offset });
+  state.isTruncating = true;
+  try {
+    await truncateWithin(state, removal, offset);
+  } finally {
+    state.isTruncating = false;
+  }
+  state.onOtherChange();
+}
+
+async function truncateWithin(state: PartitionState, removal: SegmentRemoval, offset: number): Promise<void> {
   await startTruncation(state, offset);
   const index = state.segments.floorIndex(offset);
   await removeFrom(state, removal, index + 1);
@@ -46,7 +56,6 @@ export async function truncateTo(state: PartitionState, removal: SegmentRemoval,
   state.cutAt = Math.min(state.cutAt, endOffset);
   await reloadProducers(state);
   state.updateHighWatermark(Math.min(state.highWatermark, endOffset));
-  state.onOtherChange();
 }
 
 /** Rejects with `FileSystemError`. */
@@ -150,7 +159,7 @@ async function truncateSegment(state: PartitionState, segment: Segment, offset: 
   else {
     // An earlier process has sent these batches. A full disk must not fail every start.
     await truncateByCopy(state, segment, cutAt, truncate).catch((error: unknown) => {
-      if (!isFull(errorOf(error))) throw error;
+      if (!isFull(errorOf(error)) || cutAt < segment.sentUpTo) throw error;
       truncate();
     });
   }
