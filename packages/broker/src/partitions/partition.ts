@@ -18,6 +18,7 @@ import type {
   RemoteBeginning,
   SpecialTimestamp,
 } from "@samsa/log";
+import { emptyRead } from "@samsa/log";
 import type { PartitionImage } from "@samsa/metadata/image";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { TopicCounters, TrafficCounters } from "../metrics/topic-counters.ts";
@@ -349,7 +350,13 @@ export class Partition {
         this.remoteArrivals++;
         this.#wakeWaiters();
       };
-      const remote = remoteRecords.read(this, request, arrived);
+      // A truncation during the local read can have opened a transaction again.
+      const upTo = request.includeAborted === true ? Math.min(request.upTo, this.log.lastStableOffset) : request.upTo;
+      if (request.offset >= upTo && upTo < request.upTo) {
+        done(emptyRead(errorCode.NONE));
+        return;
+      }
+      const remote = remoteRecords.read(this, { ...request, upTo }, arrived);
       if ("offset" in remote) this.read({ ...request, offset: remote.offset }, done);
       else done(remote);
     });

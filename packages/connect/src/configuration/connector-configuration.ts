@@ -220,7 +220,8 @@ const deadLetterTopic = "errors.deadletterqueue.topic.name";
 /** Each dead letter would be refused again, until the disk is full (KAFKA-9985). */
 function readsDeadLetters(framework: FrameworkSettings): SettingMistake[] {
   const { topics, "topics.regex": regex, [deadLetterTopic]: letters } = framework;
-  if (framework["errors.tolerance"].toLowerCase() !== "all") return [];
+  // A setting with an invalid value is undefined.
+  if (framework["errors.tolerance"]?.toLowerCase() !== "all") return [];
   if (letters === "" || !(regex === "" ? topics.includes(letters) : patternOf(regex).matches(letters))) return [];
   const message = `It includes ${letters}, the topic of the connector's own dead letters, which would be read in a loop.`;
   return [{ setting: regex === "" ? "topics" : "topics.regex", message }];

@@ -32,12 +32,14 @@ export async function truncateTo(state: PartitionState, removal: SegmentRemoval,
     return;
   }
   state.context.world.logger.info("log truncated", { partition: state.name, from: state.logEndOffset, to: offset });
+  await whileTruncating(state, () => truncateWithin(state, removal, offset));
+}
+
+async function whileTruncating(state: PartitionState, truncate: () => Promise<void>): Promise<void> {
   state.isTruncating = true;
-  try {
-    await truncateWithin(state, removal, offset);
-  } finally {
-    state.isTruncating = false;
-  }
+  // After a failure the transactions stay incomplete, until a truncation succeeds or the log is loaded again.
+  await truncate();
+  state.isTruncating = false;
   state.onOtherChange();
 }
 
@@ -74,7 +76,11 @@ export async function startBehindRemote(
 }
 
 /** Removes all records from the files; the next append starts at `offset`. */
-async function restartAt(state: PartitionState, removal: SegmentRemoval, beginning: RemoteBeginning): Promise<void> {
+function restartAt(state: PartitionState, removal: SegmentRemoval, beginning: RemoteBeginning): Promise<void> {
+  return whileTruncating(state, () => removeAll(state, removal, beginning));
+}
+
+async function removeAll(state: PartitionState, removal: SegmentRemoval, beginning: RemoteBeginning): Promise<void> {
   const { offset, logStartOffset, leaderEpochs, producerSnapshot } = beginning;
   state.context.world.logger.info("log truncated completely", { partition: state.name, at: offset });
   await startTruncation(state, 0);
@@ -92,7 +98,6 @@ async function restartAt(state: PartitionState, removal: SegmentRemoval, beginni
   state.recoveryPoint = Math.min(offset, state.recoveryPoint);
   await reloadProducers(state);
   state.updateHighWatermark(offset);
-  state.onOtherChange();
 }
 
 /**

@@ -156,7 +156,8 @@ test(`no route shows or changes more than the permission of its user allows (SAM
   for (const name of users) await send(name, "console", "POST", "/api/signIn", { name, password: "secret" });
   const stateNow = (): Promise<unknown> =>
     Promise.all([
-      asAdmin("tables", "GET", `/v1/${tablePath}`),
+      // The catalog dates recent commits back, so their times change.
+      asAdmin("tables", "GET", `/v1/${tablePath}`).then((text) => text.replace(/-ms":\d+/g, "")),
       asAdmin("registry", "GET", "/schemas?deleted=true"),
       ...["config", "mode"].map((name) => asAdmin("registry", "GET", `/${name}/pay-value?defaultToGlobal=true`)),
       asAdmin("connect", "GET", "/connectors?expand=info&expand=status"),
