@@ -54,9 +54,12 @@ export interface File {
   read(target: Buffer, position: number, done: (error: FileSystemError | undefined, bytesRead: number) => void): void;
   /** Like `readNow`, but returns undefined instead of waiting for the disk, and if that cannot be ruled out. */
   readCached(target: Buffer, position: number): number | undefined;
-  /** `failed` is called if the bytes cannot be read while they are sent; their connection is then closed. */
-  range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange;
-  /** The end of the last range. It includes those of earlier processes if the file system can store it. */
+  /**
+   * Returns undefined if the file system cannot store `sentUpTo`. `failed` is called if the bytes cannot be read while
+   * they are sent; their connection is then closed.
+   */
+  range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange | undefined;
+  /** The end of the last range, including those of earlier processes. */
   sentUpTo(): number;
   /** Makes written data durable (fdatasync). */
   sync(done: (error: FileSystemError | undefined) => void): void;

@@ -157,10 +157,10 @@ export class RealFile implements File {
     return calls?.isCached(this.#descriptor, position, target.length) ? this.readNow(target, position) : undefined;
   }
 
-  range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange {
+  range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange | undefined {
     if (position + length > this.sentUpTo()) {
+      if (!systemCalls()?.setSentMark(this.#descriptor, position + length)) return undefined;
       this.#sentUpTo = position + length;
-      systemCalls()?.setSentMark(this.#descriptor, this.#sentUpTo);
     }
     this.#ranges ??= new Set();
     return new RealFileRange(

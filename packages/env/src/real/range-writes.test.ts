@@ -31,7 +31,7 @@ function fileOf(context: TestContext, directory = tmpdir()) {
   });
   const failures: string[] = [];
   const range = (position = 0, length = content.length): FileRange =>
-    file.range(position, length, ({ code }) => failures.push(code));
+    file.range(position, length, ({ code }) => failures.push(code)) ?? assert.fail("no range");
   return { path, file, range, failures };
 }
 

@@ -10,8 +10,8 @@ export interface SystemCalls {
   sendAhead(socket: number, bytes: Buffer): number;
   /** Returns what `setSentMark` has stored with the file; 0 if there is nothing. */
   sentMark(file: number): number;
-  /** Stores a position as an extended attribute of the file; does nothing if the file system has none. */
-  setSentMark(file: number, position: number): void;
+  /** Stores a position as an extended attribute of the file; returns false if that fails. */
+  setSentMark(file: number, position: number): boolean;
   /** Fills `target` from the page cache. Returns false if bytes are missing there, or the file system cannot tell. */
   readWithoutWaiting(file: number, target: Buffer, position: number): boolean;
   /** Whether all these bytes are in the page cache; false if that cannot be determined. */
@@ -75,7 +75,7 @@ function bind(ffi: typeof import("node:ffi")): SystemCalls {
     sentMark: (file) => (libc.fgetxattr(file, sentAttribute, mark, 6n) === 6n ? mark.readUIntBE(0, 6) : 0),
     setSentMark(file, position) {
       mark.writeUIntBE(position, 0, 6);
-      libc.fsetxattr(file, sentAttribute, mark, 6n, 0);
+      return libc.fsetxattr(file, sentAttribute, mark, 6n, 0) === 0;
     },
     readWithoutWaiting(file, target, position) {
       vector[0] = ffi.getRawPointer(target);

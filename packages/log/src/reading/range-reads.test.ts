@@ -144,7 +144,6 @@ test("a truncation of sent batches that fails on a full disk leaves no copy, and
   assert(!(await t.files()).some((name) => name.endsWith(".cleaned")));
   full.remove();
   await t.kill();
-  t.simulation.files("disk").fail({ operations: ["write"], code: "ENOSPC" });
   await t.settle(t.log.truncateTo(2));
   assert.deepEqual([await t.values(), t.log.logEndOffset], [before.slice(0, 2), 2]);
 });

@@ -203,27 +203,28 @@ export class SegmentReader {
       }
       const sizeInBytes = end.position - first.position;
       const isEndKnown = error === undefined && end.position === (beyond?.position ?? segment.sizeInBytes);
-      if (isEndKnown && sizeInBytes >= rangeBytesMin && end.nextOffset <= state.highWatermark)
-        this.#sendRange(segment, first.position, end, request, done);
+      const isRange = isEndKnown && sizeInBytes >= rangeBytesMin && end.nextOffset <= state.highWatermark;
+      const result = isRange ? this.#rangeResult(segment, first.position, end, upTo) : undefined;
+      if (result !== undefined) done(result);
       else this.#readBatches(segment, first, bytesMax, request, done);
     });
   }
 
-  #sendRange(segment: Segment, from: number, end: RangeEnd, request: ReadRequest, done: Done): void {
+  /** Returns undefined if the file gives no range. The read that follows then reports any error. */
+  #rangeResult(segment: Segment, from: number, end: RangeEnd, upTo: number): ReadResult | undefined {
     const { position, nextOffset } = end;
     const sizeInBytes = position - from;
-    let range: FileRange;
+    let range: FileRange | undefined;
     try {
       range = segment.log.now().range(from, sizeInBytes, (error) => this.#state.fail(error));
     } catch (error) {
-      this.#failed(errorOf(error), request, done);
-      return;
+      errorOf(error);
     }
-    segment.sentUpTo = Math.max(segment.sentUpTo, position);
+    if (range === undefined) return undefined;
     this.#noteHint({ segment, offset: nextOffset, position });
-    const cutShort = this.#cutShort(segment, position, nextOffset, request.upTo);
+    const cutShort = this.#cutShort(segment, position, nextOffset, upTo);
     const release = (): void => range.release();
-    done({ error: 0, parts: [], range, nextOffset, sizeInBytes, cutShort, abortedTransactions: [], release });
+    return { error: 0, parts: [], range, nextOffset, sizeInBytes, cutShort, abortedTransactions: [], release };
   }
 
   #readBatches(segment: Segment, first: FoundBatch, bytesMax: number, request: ReadRequest, done: Done): void {

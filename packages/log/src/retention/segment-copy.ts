@@ -35,7 +35,6 @@ export async function truncateByCopy(
     await sync(copy);
     await copy.rename(old.path);
     segment.log = copy;
-    segment.sentUpTo = 0;
     void old.close();
     truncate();
   } finally {

@@ -8,7 +8,6 @@ import assert from "node:assert";
 import { recordBatch } from "@samsa/protocol/records";
 import { lastOffsetOf, maxTimestampOf } from "../batches/batch-header.ts";
 import { scanBatches, stopScan } from "../batches/batch-scanner.ts";
-import { errorOf, isFull } from "../files/storage-error.ts";
 import type { RemoteBeginning } from "../partition-log-api.ts";
 import type { PartitionState } from "../partition-state.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
@@ -159,15 +158,8 @@ async function truncateSegment(state: PartitionState, segment: Segment, offset: 
     segment.truncateNow(offset, cutAt);
     forgetReads(state);
   };
-  if (cutAt < segment.sentUpTo) await truncateByCopy(state, segment, cutAt, truncate);
-  else if (cutAt >= segment.log.now().sentUpTo()) truncate();
-  else {
-    // An earlier process has sent these batches. A full disk must not fail every start.
-    await truncateByCopy(state, segment, cutAt, truncate).catch((error: unknown) => {
-      if (!isFull(errorOf(error)) || cutAt < segment.sentUpTo) throw error;
-      truncate();
-    });
-  }
+  if (cutAt < segment.log.now().sentUpTo()) await truncateByCopy(state, segment, cutAt, truncate);
+  else truncate();
   await sync(segment.log);
   const known = segment.offsetIndex.lookup(segment.timeIndex.lastOffset);
   await scanBatches(state.context.pool, segment.log, { from: known, to: cutAt }, (b, at) => {

@@ -56,8 +56,6 @@ export class Segment {
   readonly timeIndex: TimeIndex;
   readonly transactionIndex: TransactionIndex;
   sizeInBytes: number;
-  /** The end of the last range of `log` that was read for sending. The file must never change below it. */
-  sentUpTo = 0;
   /** When the segment was created or loaded. Rolling by time uses it if no record has a timestamp. */
   readonly createdMs: number;
   /**
