@@ -357,7 +357,7 @@ export class Partition {
         return;
       }
       const remote = remoteRecords.read(this, { ...request, upTo }, arrived);
-      if ("offset" in remote) this.read({ ...request, offset: remote.offset }, done);
+      if ("offset" in remote) this.read({ ...request, upTo, offset: remote.offset }, done);
       else done(remote);
     });
   }

@@ -135,7 +135,7 @@ test("hundreds of files that are closed with unsent ranges keep few descriptors,
     const file = realFileSystem.openNow(path, "write");
     const range = file.range(index * 1000, 1000, assert.fail);
     file.closeNow();
-    return range;
+    return range ?? assert.fail("no range");
   });
   const kept = descriptors() - before;
   write(...ranges);
