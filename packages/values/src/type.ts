@@ -1,0 +1,112 @@
+/** The types of values. A value does not carry its type; the README has the JavaScript form of each. */
+
+export type Type = SimpleType | BytesType | JsonType | DecimalType | NumericType | DateType | TimeType | NestedType;
+export type NestedType = ListType | MapType | StructType | UnionType;
+
+export type IntegerKind = "int8" | "int16" | "int32" | "int64" | "uint32" | "uint64";
+
+export interface SimpleType {
+  readonly kind: "boolean" | IntegerKind | "float32" | "float64" | "string" | "uuid";
+  /** `wrapper`: `{ value }`, as in Protobuf's `StringValue`. */
+  readonly encoding?: "wrapper" | undefined;
+}
+
+export interface BytesType {
+  readonly kind: "bytes";
+  /** By default a Uint8Array, or base64 in JSON. */
+  readonly encoding?: "hex" | "base64" | "base64url" | "wrapper" | undefined;
+}
+
+/** JSON text. It also stands for what has no type here, such as a recursive type from its repetition on. */
+export interface JsonType {
+  readonly kind: "json";
+  /** By default a string that contains JSON. `inline`: any value, which is printed as JSON. */
+  readonly encoding?: "inline" | undefined;
+}
+
+/** `bytes`: the unscaled two's complement. `message`: `{ value: bytes, scale }`, as Confluent and Debezium write it. */
+export type DecimalEncoding = "text" | "number" | "bytes" | "message";
+
+export interface DecimalType {
+  readonly kind: "decimal";
+  readonly precision: number;
+  /** At least 0, except as the source of a conversion. */
+  readonly scale: number;
+  /** By default `text`. */
+  readonly encoding?: DecimalEncoding | undefined;
+}
+
+/** A decimal without a declared scale: each value has its own. */
+export interface NumericType {
+  readonly kind: "numeric";
+  /** By default `text`. */
+  readonly encoding?: Exclude<DecimalEncoding, "bytes"> | undefined;
+}
+
+/**
+ * By default an integer of the type's unit. `debezium`: the same, with reserved numbers for infinity. `text`: ISO 8601.
+ * `message`: Google's `Date`, `TimeOfDay` or `Timestamp`.
+ */
+export type TimeEncoding = "debezium" | "text" | "message";
+
+export interface DateType {
+  readonly kind: "date";
+  readonly encoding?: TimeEncoding | undefined;
+}
+
+/** Digits of a second: milliseconds, microseconds or nanoseconds. */
+export type TimeDigits = 3 | 6 | 9;
+
+export interface TimeType {
+  readonly kind: "time" | "timestamp" | "timestamptz";
+  readonly digits: TimeDigits;
+  readonly encoding?: TimeEncoding | undefined;
+}
+
+export interface ListType {
+  readonly kind: "list";
+  readonly items: Type;
+}
+
+export interface MapType {
+  readonly kind: "map";
+  readonly keys: Type;
+  readonly values: Type;
+  /** By default an object or a Map. `entries`: a list of `{ key, value }`. `pairs`: a list of `[key, value]`. */
+  readonly encoding?: "entries" | "pairs" | undefined;
+}
+
+export interface StructType {
+  readonly kind: "struct";
+  readonly fields: readonly Field[];
+}
+
+/** One of several types. A union of null and one other type is that type. */
+export interface UnionType {
+  readonly kind: "union";
+  readonly branches: readonly Field[];
+  /** By default the bare value, which belongs to the first branch that it fits. `named`: `{ [branch]: value }`. */
+  readonly encoding?: "named" | undefined;
+}
+
+export interface Field {
+  readonly name: string;
+  readonly type: Type;
+  /** The name in plain values, if it is another one. */
+  readonly property?: string | undefined;
+  /** Encoders refuse null. Decoders and conversions do not check it. */
+  readonly isRequired?: boolean | undefined;
+}
+
+export type Value =
+  | null
+  | boolean
+  | number
+  | bigint
+  | string
+  | Uint8Array
+  | readonly Value[]
+  | ReadonlyMap<Value, Value>;
+
+export const isNested = (type: Type): type is NestedType =>
+  type.kind === "list" || type.kind === "map" || type.kind === "struct" || type.kind === "union";
