@@ -1,0 +1,176 @@
+/** Encodes values of a type into plain values, for printers and codecs. */
+import { exactNumber, setField } from "../json/exact-number.ts";
+import { parseExactJson } from "../json/parse-json.ts";
+import { textOfPlain } from "../json/print-json.ts";
+import { Misfit, orThrow } from "../misfit.ts";
+import { bufferOf, twosComplementOf } from "../scalars/bytes.ts";
+import { dateOfEpochDay } from "../scalars/calendar.ts";
+import { type Decimal, decimalText, parseDecimal } from "../scalars/decimals.ts";
+import { shortestFloat32 } from "../scalars/floats.ts";
+import { divide, type Integer } from "../scalars/integers.ts";
+import { dateText, timestampText, timeText, unitsPerSecond } from "../scalars/iso-times.ts";
+import {
+  type DateType,
+  isNested,
+  type MapType,
+  type StructType,
+  type TimeType,
+  type Type,
+  type Value,
+} from "../type.ts";
+import { mapMembers } from "../types/limit-type.ts";
+import { convertEach, oncePerType, type ScalarType } from "./compiled.ts";
+
+type Encode = (value: Value) => unknown;
+
+/** The value must be valid for the type, as results of `decoder` and `convert` are. Throws MisfitError. */
+export function encoder(type: Type): (value: Value) => unknown {
+  const encode = encoderOf(type);
+  return (value) => orThrow(encode(value));
+}
+
+/** Prints values for people: decimals and times as such, bytes in base64, nested values as JSON. Strings stay. */
+export function textPrinter(type: Type): (value: Value) => string {
+  if (type.kind === "json") return String;
+  const encode = encoderOf(readableType(type));
+  return (value) => {
+    const plain = encode(value);
+    return textOfPlain(plain instanceof Misfit ? plain.original : plain);
+  };
+}
+
+/** The type with the encodings that JSON is best read in: exact numbers, ISO text, base64, and no wrappers. */
+export const readableType: (type: Type) => Type = oncePerType((type): Type => {
+  if (type.kind === "struct") {
+    return { kind: "struct", fields: type.fields.map(({ name, type }) => ({ name, type: readableType(type) })) };
+  }
+  if (type.kind === "map") {
+    const encoding = isNested(type.keys) ? "entries" : undefined;
+    return { kind: "map", keys: readableType(type.keys), values: readableType(type.values), encoding };
+  }
+  if (type.kind === "union") return { ...mapMembers(type, readableType), encoding: undefined } as Type;
+  if (type.kind === "list") return mapMembers(type, readableType);
+  if (type.kind === "decimal" || type.kind === "numeric") return { ...type, encoding: "number" };
+  if (type.kind === "date" || "digits" in type) return { ...type, encoding: "text" };
+  return type.kind === "json" ? type : { kind: type.kind };
+});
+
+const encoderOf: (type: Type) => Encode = oncePerType((type) => {
+  const encode = nonNullEncoder(type);
+  return (value) => (value === null ? null : encode(value));
+});
+
+function nonNullEncoder(type: Type): Encode {
+  switch (type.kind) {
+    case "list": {
+      const encodeItem = encoderOf(type.items);
+      return (value) => convertEach(value as Value[], encodeItem);
+    }
+    case "map":
+      return mapEncoder(type);
+    case "struct":
+      return structEncoder(type);
+    case "union":
+      return (value) => {
+        const [index, item] = value as [number, Value];
+        const branch = type.branches[index];
+        if (branch === undefined) return new Misfit(index, "is no branch of the union");
+        const plain = encoderOf(branch.type)(item);
+        if (plain instanceof Misfit) return plain.within(branch.name);
+        return type.encoding === "named" ? { [branch.property ?? branch.name]: plain } : plain;
+      };
+    default: {
+      const encode = scalarEncoder(type);
+      return type.encoding === "wrapper" ? (value) => ({ value: encode(value) }) : encode;
+    }
+  }
+}
+
+function mapEncoder({ keys, values, encoding }: MapType): Encode {
+  const [encodeKey, encodeValue] = [encoderOf(keys), encoderOf(values)];
+  return (map) => {
+    const pairs: [unknown, unknown][] = [];
+    for (const [original, item] of map as Map<Value, Value>) {
+      const [key, value] = [encodeKey(original), encodeValue(item)];
+      if (key instanceof Misfit) return key;
+      if (value instanceof Misfit) return value.within(textOfPlain(key));
+      pairs.push([key, value]);
+    }
+    if (encoding === "entries") return pairs.map(({ 0: key, 1: value }) => ({ key, value }));
+    if (encoding === "pairs") return pairs;
+    if (pairs.some(([key]) => key === null)) return new Misfit(pairs, "has the key null, which an object cannot have");
+    return Object.fromEntries(pairs.map(([key, value]) => [textOfPlain(key), value]));
+  };
+}
+
+function structEncoder(type: StructType): Encode {
+  const fields = type.fields.map((field, index) => ({ ...field, index, encode: encoderOf(field.type) }));
+  return (struct) => {
+    const object: Record<string, unknown> = {};
+    for (const { name, property = name, isRequired, index, encode } of fields) {
+      const value = (struct as Value[])[index] ?? null;
+      const plain = value === null && isRequired === true ? new Misfit(null, "is not allowed here") : encode(value);
+      if (plain instanceof Misfit) return plain.within(name);
+      setField(object, property, plain);
+    }
+    return object;
+  };
+}
+
+function scalarEncoder(type: ScalarType): Encode {
+  switch (type.kind) {
+    case "float32":
+      return (value) => shortestFloat32(value as number);
+    case "decimal":
+      return (value) => plainDecimal({ digits: value as bigint, scale: type.scale }, type.encoding, type.precision);
+    case "numeric":
+      return (value) => {
+        const decimal = parseDecimal(value as string);
+        return decimal === undefined ? new Misfit(value, "is not a decimal") : plainDecimal(decimal, type.encoding);
+      };
+    case "bytes": {
+      const { encoding } = type;
+      const isText = encoding !== undefined && encoding !== "wrapper";
+      return (value) => (isText ? bufferOf(value as Uint8Array).toString(encoding) : bufferOf(value as Uint8Array));
+    }
+    case "json":
+      return type.encoding === "inline" ? parsedJson : (value) => value;
+    case "date":
+    case "time":
+    case "timestamp":
+    case "timestamptz":
+      if (type.encoding === "text") return (value) => isoText(value as Integer, type);
+      return type.encoding === "message" ? (value) => timeMessage(value as Integer, type) : (value) => value;
+    default:
+      return (value) => value;
+  }
+}
+
+function parsedJson(value: Value): unknown {
+  try {
+    return parseExactJson(value as string);
+  } catch {
+    return new Misfit(value, "is not valid JSON");
+  }
+}
+
+function plainDecimal({ digits, scale }: Decimal, encoding: string | undefined, precision?: number): unknown {
+  if (encoding === "bytes") return twosComplementOf(digits);
+  if (encoding === "message") return { scale, value: twosComplementOf(digits), ...(precision && { precision }) };
+  return encoding === "number" ? exactNumber(decimalText(digits, scale)) : decimalText(digits, scale);
+}
+
+function isoText(value: Integer, type: DateType | TimeType): string {
+  if (type.kind === "date") return dateText(Number(value));
+  if (type.kind === "time") return timeText(Number(value), type.digits);
+  return timestampText(value, type.digits) + (type.kind === "timestamptz" ? "Z" : "");
+}
+
+function timeMessage(value: Integer, type: DateType | TimeType): unknown {
+  if (type.kind === "date") return dateOfEpochDay(Number(value));
+  const [seconds, fraction] = divide(value, unitsPerSecond[type.digits]);
+  const nanos = fraction * 10 ** (9 - type.digits);
+  if (type.kind !== "time") return { seconds, nanos };
+  const minutes = Math.floor(Number(seconds) / 60);
+  return { hours: Math.floor(minutes / 60), minutes: minutes % 60, seconds: Number(seconds) % 60, nanos };
+}

@@ -1,0 +1,60 @@
+/** The scanner, and parsing and printing without losses. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import fc from "fast-check";
+import { JsonScanner, parseExactJson, parseJson, printJson } from "../index.ts";
+
+const outcome = (parse: () => unknown): unknown => {
+  try {
+    return { json: JSON.stringify(parse()) };
+  } catch (error) {
+    return (error as Error).name;
+  }
+};
+
+test("the scanner accepts and refuses the same texts as JSON.parse", () => {
+  const insert = fc.constantFrom("", ...'"\\,:{}[]0-.e+ un\n\u0001é');
+  const damaged = fc
+    .tuple(fc.json({ stringUnit: "binary" }), fc.nat(60), fc.nat(1), insert)
+    .map(([text, at, cut, added]) => (text.slice(0, at) + added + text.slice(at + cut)).toWellFormed());
+  fc.assert(
+    fc.property(damaged, (text) => {
+      const expected = outcome(() => JSON.parse(text));
+      const reparsed = () => JSON.parse(printJson(parseExactJson(Buffer.from(text))));
+      assert.deepEqual(outcome(reparsed), expected);
+      const scanner = new JsonScanner().reset(Buffer.from(`${text}1"]}`), 0, Buffer.byteLength(text));
+      const skipped = outcome(() => [scanner.skipValue(), scanner.finish()]);
+      assert.equal(skipped === "SyntaxError", expected === "SyntaxError");
+    }),
+    { seed: 1, numRuns: 5_000 },
+  );
+});
+
+test("parseExactJson keeps the text of every number", () => {
+  const number = fc.stringMatching(/^-?(0|[1-9]\d{0,22})(\.[0-9]{1,9}|\.0{1,9}[0-9])?([eE][+-]?\d{1,3})?$/);
+  fc.assert(
+    fc.property(number, (text) => assert.equal(printJson(parseExactJson(`[${text}]`)), `[${text}]`)),
+    { seed: 1, numRuns: 5_000 },
+  );
+});
+
+test("parseJson returns bigints beyond 2^53, and __proto__ as a field", () => {
+  const text = '{"__proto__":-9007199254740993,"a":[9007199254740991,1.5,"\ud800"]}';
+  assert.deepEqual(Object.entries(parseJson(text) as object), [
+    ["__proto__", -9_007_199_254_740_993n],
+    ["a", [9_007_199_254_740_991, 1.5, "\ud800"]],
+  ]);
+});
+
+test("invalid UTF-8 and deep nesting are syntax errors", () => {
+  assert.throws(() => parseJson(Buffer.from([0x22, 0xff, 0x22])), /expected UTF-8/);
+  assert.throws(() => parseJson(Buffer.from("[".repeat(100_000))), /nested more than 1000 levels/);
+});
+
+test("printJson keeps what JSON.stringify loses", () => {
+  const value = { a: [Number.NaN, -0, 2n ** 64n], b: new Map([[1, Buffer.from("hi")]]), c: new Date(0), d: undefined };
+  assert.equal(
+    printJson(value),
+    '{"a":["NaN",-0.0,18446744073709551616],"b":{"1":"aGk="},"c":"1970-01-01T00:00:00.000Z"}',
+  );
+});

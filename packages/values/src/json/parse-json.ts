@@ -1,0 +1,33 @@
+/** Parses JSON without the losses of `JSON.parse`. Both functions throw SyntaxError. */
+import { bufferOf } from "../scalars/bytes.ts";
+import { JsonScanner, type NumberMode } from "./json-scanner.ts";
+
+/** V8 searches several times faster for this than for `\d{16}`. */
+const longNumber = new RegExp("\\d".repeat(16));
+/** Without one of these, JavaScript prints each number as it is written. */
+const changedNumber = /[\d.]{16}|\.\d*0\b|\d[eE]|-0|\.0{6}/;
+
+/** Integers beyond 2^53 become bigints. Other numbers are rounded to doubles. */
+export function parseJson(json: string | Uint8Array): unknown {
+  return typeof json === "string" && !longNumber.test(json) ? JSON.parse(json) : scan(json, "bigint");
+}
+
+/** No number changes: where a double would, the result has an ExactNumber. With `text`, it has one for each number. */
+export function parseExactJson(json: string | Uint8Array, numbers: "exact" | "text" = "exact"): unknown {
+  const isPlain = numbers === "exact" && typeof json === "string" && !changedNumber.test(json);
+  return isPlain ? JSON.parse(json) : scan(json, numbers);
+}
+
+/** Halves of surrogate pairs have no UTF-8, so they are escaped. */
+const loneSurrogate = /\p{Surrogate}/gu;
+
+function scan(json: string | Uint8Array, numbers: NumberMode): unknown {
+  const bytes = typeof json === "string" ? Buffer.from(wellFormed(json)) : bufferOf(json);
+  const scanner = new JsonScanner().reset(bytes);
+  const value = scanner.readValue(numbers);
+  scanner.finish();
+  return value;
+}
+
+const wellFormed = (text: string): string =>
+  text.isWellFormed() ? text : text.replace(loneSurrogate, (half) => `\\u${half.charCodeAt(0).toString(16)}`);

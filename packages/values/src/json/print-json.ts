@@ -1,0 +1,45 @@
+/** Prints JSON without the losses of `JSON.stringify`. */
+import { bufferOf } from "../scalars/bytes.ts";
+import { floatText } from "../scalars/floats.ts";
+import { isExactNumber, isMap } from "./exact-number.ts";
+
+/**
+ * Bigints and exact numbers keep their digits, and -0 its sign. NaN and infinities become strings, bytes base64, and a
+ * Map an object. `toJSON` is used, so a Date becomes ISO text. `undefined` is null, and left out of objects.
+ */
+export function printJson(value: unknown): string {
+  switch (typeof value) {
+    case "string":
+      return JSON.stringify(value);
+    case "number":
+      return Number.isFinite(value) ? floatText(value, "float64") : `"${value}"`;
+    case "bigint":
+    case "boolean":
+      return String(value);
+    case "object":
+      return value === null ? "null" : printObject(value);
+    default:
+      return "null";
+  }
+}
+
+/** Like `printJson`, but a string has no quotes. */
+export function textOfPlain(plain: unknown): string {
+  if (typeof plain === "string") return plain;
+  const json = printJson(plain);
+  return json.startsWith('"') ? JSON.parse(json) : json;
+}
+
+function printObject(value: object): string {
+  if (Array.isArray(value)) return `[${Array.from(value, printJson).join(",")}]`;
+  if (ArrayBuffer.isView(value)) return `"${bufferOf(value).toString("base64")}"`;
+  if (isExactNumber(value)) return value.rawJSON;
+  if ("toJSON" in value && typeof value.toJSON === "function") return printJson(value.toJSON());
+  let members = "";
+  for (const [key, member] of isMap(value) ? value : Object.entries(value)) {
+    if (member === undefined) continue;
+    members += `${members === "" ? "" : ","}${JSON.stringify(typeof key === "string" ? key : printJson(key))}:`;
+    members += printJson(member);
+  }
+  return `{${members}}`;
+}

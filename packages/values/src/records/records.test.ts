@@ -1,0 +1,82 @@
+/** The header, the envelope and the row reader. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import {
+  type Cell,
+  JsonScanner,
+  Misfit,
+  type PlainObject,
+  parseColumns,
+  parseExactJson,
+  parseType,
+  placeholderTest,
+  printType,
+  printTypesHeader,
+  RowReader,
+  rowTypeOfSourceColumns,
+  TypesHeaderReader,
+  unchanged,
+  withDeclaredTypes,
+} from "../index.ts";
+import { extremes } from "../testing/index.ts";
+
+test("the header carries every type and any name, and is valid only in its topic", () => {
+  const fields = [...extremes, { name: 'a "b", <2024>', type: parseType("date as text") }];
+  const value = { kind: "struct", fields: fields.map(({ name, type }) => ({ name, type })) } as const;
+  const header = Buffer.from(printTypesHeader({ topic: "orders", envelope: "debezium", value }));
+  const reader = new TypesHeaderReader();
+  assert.deepEqual(reader.read(header, "orders")?.value, value);
+  assert.equal(reader.read(Buffer.from(header), "orders"), reader.read(header, "orders"));
+  assert.equal(reader.read(header, "totals"), undefined);
+  assert.equal(reader.read(Buffer.from('{"topic":"orders","value":"list<"}'), "orders"), undefined);
+});
+
+test("columns are parsed with SQL's names in any case, and an error names what was expected", () => {
+  assert.equal(
+    printType(parseColumns("Placed TIMESTAMPTZ, address: STRUCT<city varchar>, n Numeric(5)")),
+    "struct<Placed timestamptz(6),address struct<city string>,n decimal(5,0)>",
+  );
+  assert.throws(() => parseColumns("placed timestmp"), /Expected a type, such as .*, but found timestmp/);
+  assert.throws(() => parseType("list<".repeat(1_000)), /nested more than 100 levels/);
+});
+
+test("the header refines the bare fields of a schema, and keeps its encodings", () => {
+  const schema = parseColumns("unit_price string, total decimal(9,2) as bytes, note string");
+  const declared = parseColumns('"unit price" decimal(9,2) as text, total decimal(9,2) as number');
+  assert.equal(
+    printType(withDeclaredTypes(schema, declared)),
+    "struct<unit_price decimal(9,2) as text,total decimal(9,2) as bytes,note string>",
+  );
+});
+
+test("source.columns gives types by position, unless a name is a number", () => {
+  const source = { columns: "numeric(10,2)|timestamp(3) with time zone[]|point" };
+  assert.equal(
+    printType(rowTypeOfSourceColumns({ source, after: { a: 1, b: 2, c: 3 } })!),
+    "struct<a decimal(10,2) as text,b list<timestamptz(6) as text>,c json as inline>",
+  );
+  assert.equal(rowTypeOfSourceColumns({ source, after: { a: 1, 2024: 2, c: 3 } }), undefined);
+});
+
+test("a row reader gives the same cells for JSON bytes and objects, and a misfit takes only its cell", () => {
+  const from = parseColumns("id int64, price decimal(9,2) as text, note string, skipped date");
+  const to = parseColumns("ID int64, PRICE decimal(9,2), NOTE string, extra string");
+  const reader = new RowReader(from, to, { isPlaceholder: placeholderTest() });
+  const cases: [string, unknown[]][] = [
+    ['{"id":9007199254740993,"price":"1.5","skipped":"x","extra":[1.10]}', [9007199254740993n, 150n, null, "[1.10]"]],
+    [
+      '{"note":"__debezium_unavailable_value", "price":"NaN","id":1}',
+      [1, 'PRICE: "NaN" is not a decimal', unchanged, null],
+    ],
+  ];
+  for (const [json, expected] of cases) {
+    const rows: [Cell[], Cell[]] = [[], []];
+    reader.readJson(new JsonScanner().reset(Buffer.from(json)), rows[0]);
+    reader.readObject(parseExactJson(json) as PlainObject, rows[1]);
+    for (const row of rows)
+      assert.deepEqual(
+        row.map((cell) => (cell instanceof Misfit ? cell.message : cell)),
+        expected,
+      );
+  }
+});

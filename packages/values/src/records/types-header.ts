@@ -1,0 +1,90 @@
+/** The header `samsa.types`, which carries the types that a record's format cannot express. */
+import { isPlainObject } from "../json/exact-number.ts";
+import { bufferOf } from "../scalars/bytes.ts";
+import { isIntegerKind } from "../scalars/integers.ts";
+import { type Field, isNested, type Type } from "../type.ts";
+import { parseType, printType } from "../types/type-text.ts";
+
+export const typesHeaderName = "samsa.types";
+
+export interface RecordTypes {
+  /** The header is only valid in this topic, because programs copy headers to records with other values. */
+  readonly topic: string;
+  /** If set, `value` is the type of `before` and `after`. */
+  readonly envelope?: "debezium" | undefined;
+  readonly key?: Type | undefined;
+  readonly value?: Type | undefined;
+  /** Debezium's placeholder for unchanged values, if it is not the default. */
+  readonly placeholder?: string | undefined;
+}
+
+export function printTypesHeader({ topic, envelope, key, value, placeholder }: RecordTypes): string {
+  return JSON.stringify({ topic, envelope, key: key && printType(key), value: value && printType(value), placeholder });
+}
+
+/** PostgreSQL's widest table, 1,600 columns with names of 63 bytes, needs 150 KB. */
+const headerBytesMax = 1 << 20;
+
+/** Returns undefined if the header is not valid. */
+export function parseTypesHeader(header: Uint8Array): RecordTypes | undefined {
+  if (header.length > headerBytesMax) return undefined;
+  try {
+    const json: unknown = JSON.parse(bufferOf(header).toString());
+    if (!isPlainObject(json) || typeof json.topic !== "string") return undefined;
+    const typeOf = (text: unknown): Type | undefined => (typeof text === "string" ? parseType(text) : undefined);
+    return {
+      topic: json.topic,
+      envelope: json.envelope === "debezium" ? "debezium" : undefined,
+      key: typeOf(json.key),
+      value: typeOf(json.value),
+      placeholder: typeof json.placeholder === "string" && json.placeholder !== "" ? json.placeholder : undefined,
+    };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Partitions of one topic can be at different versions of a table. */
+const cachedHeadersMax = 16;
+
+/** Returns the same object for the same bytes, so that callers can keep their plans in a WeakMap. */
+export class TypesHeaderReader {
+  readonly #recent: { readonly bytes: Buffer; readonly types: RecordTypes | undefined }[] = [];
+
+  /** Returns undefined if the header is missing, invalid, or of another topic. */
+  read(header: Uint8Array | null | undefined, topic: string): RecordTypes | undefined {
+    if (header === null || header === undefined || header.length > headerBytesMax) return undefined;
+    let entry = this.#recent.find(({ bytes }) => bytes.equals(header));
+    if (entry === undefined) {
+      entry = { bytes: Buffer.from(header), types: parseTypesHeader(header) };
+      if (this.#recent.unshift(entry) > cachedHeadersMax) this.#recent.pop();
+    }
+    return entry.types?.topic === topic ? entry.types : undefined;
+  }
+}
+
+/**
+ * Adds the types of a header to the type of the record's schema. The schema decides the structure, and keeps what has
+ * its own encoding there, such as Avro's decimal. For an envelope, `declared` is `envelopeType(types.value)`.
+ */
+export function withDeclaredTypes(schema: Type, declared: Type): Type {
+  if (schema.kind === "struct" && declared.kind === "struct") {
+    // Avro and Protobuf allow fewer names than databases do.
+    const byValidName = new Map(declared.fields.map((field) => [validName(field.name), field]));
+    const byName = new Map(declared.fields.map((field) => [field.name, field]));
+    const fields = schema.fields.map((field): Field => {
+      const other = byName.get(field.name) ?? byValidName.get(field.name);
+      return other === undefined ? field : { ...field, type: withDeclaredTypes(field.type, other.type) };
+    });
+    return { ...schema, fields };
+  }
+  if (schema.kind === "list" && declared.kind === "list")
+    return { ...schema, items: withDeclaredTypes(schema.items, declared.items) };
+  if (schema.kind === "map" && declared.kind === "map")
+    return { ...schema, values: withDeclaredTypes(schema.values, declared.values) };
+  if (isNested(schema) || isNested(declared)) return schema;
+  const isBare = schema.kind === "string" || isIntegerKind(schema.kind) || schema.kind === "float64";
+  return schema.encoding === "text" || (isBare && schema.encoding === undefined) ? declared : schema;
+}
+
+const validName = (name: string): string => name.replace(/\W/g, "_").replace(/^(?=\d)/, "_");

@@ -1,0 +1,45 @@
+/** Decimals: all digits as a bigint, and the number of decimal places. Nothing is rounded. */
+
+export interface Decimal {
+  readonly digits: bigint;
+  readonly scale: number;
+}
+
+/** PostgreSQL's numeric has up to 131,072 digits before the point and 16,383 after it. */
+export const decimalDigitsMax = 150_000;
+
+const powers: readonly bigint[] = Array.from({ length: 77 }, (_, exponent) => 10n ** BigInt(exponent));
+
+export const powerOfTen = (exponent: number): bigint => powers[exponent] ?? 10n ** BigInt(exponent);
+
+const decimalPattern = /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,6}))?$/;
+
+/** Parses `-12.50` and `1.25e3`. The scale is negative if the exponent requires it. */
+export function parseDecimal(text: string): Decimal | undefined {
+  const parts = text.length > decimalDigitsMax ? null : decimalPattern.exec(text);
+  if (parts === null) return undefined;
+  const [, sign = "", whole = "", fraction = "", exponent = "0"] = parts;
+  const scale = fraction.length - Number(exponent);
+  if (whole + fraction === "" || Math.abs(scale) > decimalDigitsMax) return undefined;
+  return { digits: BigInt(sign + whole + fraction), scale };
+}
+
+/** Without an exponent, such as `-0.50`. */
+export function decimalText(digits: bigint, scale: number): string {
+  if (scale <= 0) return String(digits * powerOfTen(-scale));
+  const text = String(digits < 0n ? -digits : digits).padStart(scale + 1, "0");
+  return `${digits < 0n ? "-" : ""}${text.slice(0, -scale)}.${text.slice(-scale)}`;
+}
+
+/** The digits at another scale; undefined if digits other than 0 would be lost. */
+export function digitsAtScale({ digits, scale }: Decimal, to: number): bigint | undefined {
+  if (to === scale || digits === 0n) return digits;
+  if (to > scale) return digits * powerOfTen(to - scale);
+  const divisor = powerOfTen(scale - to);
+  return digits % divisor === 0n ? digits / divisor : undefined;
+}
+
+/** Whether an exponent alone puts the number outside every type with this many digits. It saves computing 10^100000. */
+export function exceedsDigits({ digits, scale }: Decimal, digitsMax: number): boolean {
+  return digits !== 0n && (-scale > digitsMax || (scale > 2 * digitsMax && scale - String(digits).length > digitsMax));
+}

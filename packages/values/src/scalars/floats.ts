@@ -1,0 +1,42 @@
+/** Floats from decimal texts, and back. A text fits if the float has all of its digits. */
+
+const floatPattern = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
+const specials: ReadonlySet<string> = new Set(["NaN", "Infinity", "-Infinity"]);
+/** The limit of `toPrecision`. */
+const precisionMax = 100;
+
+const significantDigits = (text: string): string => {
+  const digits = text.replace(/[eE].*|\D/g, "").replace(/^0+/, "");
+  let end = digits.length;
+  while (digits[end - 1] === "0") end--;
+  return digits.slice(0, end);
+};
+
+/** Returns undefined if the text is not a number, or has digits that the float would lose. */
+export function floatOfText(text: string, kind: "float32" | "float64"): number | undefined {
+  if (specials.has(text)) return Number(text);
+  if (!floatPattern.test(text)) return undefined;
+  const value = kind === "float32" ? Math.fround(Number(text)) : Number(text);
+  const digits = significantDigits(text);
+  if (digits === "") return value;
+  if (!Number.isFinite(value) || digits.length > precisionMax) return undefined;
+  // C and Java write more digits than the shortest text has, such as 0.10000000000000001.
+  const texts = [floatText(value, kind), value.toPrecision(digits.length)];
+  return texts.some((each) => significantDigits(each) === digits) ? value : undefined;
+}
+
+/** The shortest text that reads as this float again: 12.3, not 12.300000190734863. */
+export function floatText(value: number, kind: "float32" | "float64"): string {
+  if (Object.is(value, -0)) return "-0.0";
+  return String(kind === "float32" ? shortestFloat32(value) : value);
+}
+
+/** The double with the fewest digits that rounds to this float32. */
+export function shortestFloat32(value: number): number {
+  if (value === 0 || !Number.isFinite(value)) return value;
+  for (let digits = 1; digits <= 9; digits++) {
+    const short = Number(value.toPrecision(digits));
+    if (Math.fround(short) === value) return short;
+  }
+  return value;
+}
