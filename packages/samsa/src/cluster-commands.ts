@@ -5,7 +5,7 @@ export const allClusterCommands: Readonly<Record<string, ClusterCommand>> = {
   ...clusterCommands,
   console: {
     description: "serve a web console for the cluster",
-    load: () => import("./commands/console.ts"),
+    load: () => import("@samsa/servers/console-command"),
   },
   connect: {
     description: "connectors: data into Kafka and out of it",
@@ -13,11 +13,11 @@ export const allClusterCommands: Readonly<Record<string, ClusterCommand>> = {
   },
   gateway: {
     description: "let web pages use the cluster with the client",
-    load: () => import("./commands/gateway.ts"),
+    load: () => import("@samsa/servers/gateway-command"),
   },
   registry: {
     description: "run a schema registry for clients of Confluent's",
-    load: () => import("./commands/registry.ts"),
+    load: () => import("@samsa/servers/registry-command"),
   },
   sql: {
     description: "query streams and tables with SQL, at a prompt like ksqlDB's",

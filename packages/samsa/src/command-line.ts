@@ -6,11 +6,11 @@
 import { addClusterCommands } from "@samsa/commands";
 import { callersPath, firstFailure, speaksForItself } from "@samsa/commands/calling";
 import { linesWithoutControls, processTerminal } from "@samsa/commands/terminal";
+import { logLevels } from "@samsa/servers/log-lines";
+import { addLogOptions } from "@samsa/servers/log-options";
 import { Argument, Command, InvalidArgumentError, Option } from "commander";
 import packageJson from "../package.json" with { type: "json" };
 import { allClusterCommands } from "./cluster-commands.ts";
-import { logLevels } from "./process/log-lines.ts";
-import { addLogOptions } from "./process/log-options.ts";
 
 /** Resolves when the command has ended; a node's command ends the process itself. */
 export async function runCommandLine(args: readonly string[]): Promise<void> {

@@ -5,7 +5,7 @@
  * are set later (engine-flags.ts).
  */
 import { availableParallelism } from "node:os";
-import { endBySignalsAsProcessOne } from "./process/process-one.ts";
+import { endBySignalsAsProcessOne } from "@samsa/servers/process-one";
 
 endBySignalsAsProcessOne();
 process.title = "samsa";

@@ -43,7 +43,7 @@ function buildModules() {
     ...common,
     entryPoints: {
       samsa: join(root, "packages/samsa/src/packed.ts"),
-      console: join(root, "packages/samsa/src/console/page-program.ts"),
+      console: join(root, "packages/servers/src/console/page-program.ts"),
       ...library,
     },
     format: "esm",

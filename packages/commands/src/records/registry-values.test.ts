@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { Registry } from "@samsa/registry";
 import { ModelTopic, openTestRegistry } from "@samsa/registry/testing";
+import { createRegistryServer, signInAt } from "@samsa/servers/registry";
 import { startNode } from "samsa";
-import { createRegistryServer, signInAt } from "samsa/registry-server";
 import { callCommand } from "../testing/call-command.ts";
 
 test("values are printed by their schemas, with all digits", async (context) => {

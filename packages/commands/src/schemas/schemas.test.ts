@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { ModelTopic, openTestRegistry } from "@samsa/registry/testing";
+import { createRegistryServer, signInAt } from "@samsa/servers/registry";
 import { Command } from "commander";
-import { createRegistryServer, signInAt } from "samsa/registry-server";
 import { addClusterCommands } from "../cluster-commands.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 

@@ -1,8 +1,8 @@
 /** `samsa connect`, together with the worker that its sub-commands ask. */
 import { define as defineClient } from "@samsa/commands/connect";
 import type { Terminal } from "@samsa/commands/terminal";
+import { define as defineWorker } from "@samsa/servers/connect-command";
 import type { Command } from "commander";
-import { define as defineWorker } from "./connect-worker.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   defineWorker(command.command("worker").description("run connectors for a Kafka cluster"));

@@ -5,16 +5,16 @@
 import { dirname, join, resolve } from "node:path";
 import { commandForm, StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger } from "@samsa/env";
+import { startNodeProcess } from "@samsa/servers/node-process";
+import { connectPortKey, consolePortKey, registryPortKey, sqlPortKey, tablesPortKey } from "@samsa/servers/server-keys";
+import { stopOnSignals } from "@samsa/servers/stop-on-signals";
+import { Supervisor } from "@samsa/servers/supervisor";
+import { webPortKey } from "@samsa/servers/web-settings";
 import { brokerPort, host } from "../local-cluster/cluster-file.ts";
 import { commonSettingsOf, withoutFile } from "../local-cluster/common-settings.ts";
-import { startNodeProcess } from "../local-cluster/node-process.ts";
 import { refuseOwnKeys } from "../local-cluster/node-settings.ts";
 import { openCluster } from "../local-cluster/open-cluster.ts";
-import { Supervisor } from "../local-cluster/supervisor.ts";
-import { stopOnSignals } from "../process/stop-on-signals.ts";
-import { connectPortKey, consolePortKey, registryPortKey, sqlPortKey, tablesPortKey } from "../settings/own-keys.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
-import { webPortKey } from "../settings/web-settings.ts";
 import type { StartOptions } from "./start.ts";
 
 const defaultDirectory = "data";

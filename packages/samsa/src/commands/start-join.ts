@@ -2,8 +2,8 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger } from "@samsa/env";
+import { tablesPlaceKey } from "@samsa/servers/server-keys";
 import { refuseOwnKeys } from "../local-cluster/node-settings.ts";
-import { tablesPlaceKey } from "../settings/own-keys.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
 import { joinCluster } from "../start/join-cluster.ts";
 import type { StartOptions } from "./start.ts";

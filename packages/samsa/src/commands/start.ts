@@ -8,17 +8,12 @@ import { StartError, speaksForItself } from "@samsa/commands/calling";
 import { shownAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
 import { auditLoggerName, type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
-import { type OpenPage, openPage } from "../console/open-page.ts";
-import { growDescriptorTable } from "../process/descriptor-table.ts";
-import { setFlagsForLongRun } from "../process/engine-flags.ts";
-import { keepHeapRoom } from "../process/heap-room.ts";
-import { type LogFormat, type LogLevel, type LogLines, logToOutput } from "../process/log-lines.ts";
-import { sendReady, stopOnSignals } from "../process/stop-on-signals.ts";
-import { machineNameFor } from "../settings/machine-name.ts";
-import { nodeConfigOf } from "../settings/node-config.ts";
-import { warningsOfStrangers } from "../settings/open-to-strangers.ts";
+import { idleRatioOfProcess } from "@samsa/servers/idle-ratio";
+import { type LogFormat, type LogLevel, type LogLines, logToOutput } from "@samsa/servers/log-lines";
+import { machineNameFor } from "@samsa/servers/machine-name";
+import { type OpenPage, openPage } from "@samsa/servers/open-page";
+import { openWatchPort } from "@samsa/servers/open-watch-port";
 import {
-  auditLevelOf,
   connectSettingsOf,
   consoleSettingsOf,
   metricsSettingsOf,
@@ -26,14 +21,19 @@ import {
   sqlSettingsOf,
   tablesPlaceKey,
   tablesSettingsOf,
-} from "../settings/own-keys.ts";
+} from "@samsa/servers/server-keys";
+import { sendReady, stopOnSignals } from "@samsa/servers/stop-on-signals";
+import { webSettingsOf } from "@samsa/servers/web-settings";
+import { growDescriptorTable } from "../process/descriptor-table.ts";
+import { setFlagsForLongRun } from "../process/engine-flags.ts";
+import { keepHeapRoom } from "../process/heap-room.ts";
+import { nodeConfigOf } from "../settings/node-config.ts";
+import { warningsOfStrangers } from "../settings/open-to-strangers.ts";
+import { auditLevelOf } from "../settings/own-keys.ts";
 import { remoteStorageSettings } from "../settings/remote-storage.ts";
-import { webSettingsOf } from "../settings/web-settings.ts";
 import { explainFailures } from "../start/start-failure.ts";
 import { startSettings } from "../start/start-settings.ts";
 import { type PrepareOptions, prepareDirectories } from "../storage/prepare-directories.ts";
-import { idleRatioOfProcess } from "../watching/idle-ratio.ts";
-import { openWatchPort } from "../watching/open-watch-port.ts";
 
 export interface StartOptions {
   readonly override?: readonly string[];
@@ -215,14 +215,14 @@ async function serversBeside(
   const siblingToken = world.random.bytes(siblingTokenBytes).toString("hex");
   let registryUrl: string | undefined;
   if (registry.port >= 0) {
-    const { runRegistryBesideNode } = await import("../registry-server/beside-node.ts");
-    const { addressBesideNode } = await import("../server-setup/address-beside-node.ts");
+    const { runRegistryBesideNode } = await import("@samsa/servers/registry-server-beside-node");
+    const { addressBesideNode } = await import("@samsa/servers/address-beside-node");
     registryUrl = addressBesideNode(config, registry);
     stops.push(await runRegistryBesideNode(node, config, { settings: registry, siblingToken, log: options, world }));
   }
   if (sql.port >= 0) {
-    const { runSqlBesideNode } = await import("../sql-server/beside-node.ts");
-    const { addressBesideNode } = await import("../server-setup/address-beside-node.ts");
+    const { runSqlBesideNode } = await import("@samsa/servers/sql-server-beside-node");
+    const { addressBesideNode } = await import("@samsa/servers/address-beside-node");
     const others = {
       registry: registryUrl,
       connect: connect.port < 0 ? undefined : addressBesideNode(config, connect),
@@ -230,19 +230,19 @@ async function serversBeside(
     stops.push(await runSqlBesideNode(node, config, { settings: sql, ...others, siblingToken, log: options, world }));
   }
   if (connect.port >= 0) {
-    const { runConnectBesideNode } = await import("../connect-server/beside-node.ts");
+    const { runConnectBesideNode } = await import("@samsa/servers/connect-server-beside-node");
     stops.push(await runConnectBesideNode(node, config, { settings: connect, siblingToken, log: options, world }));
   }
   const tables = tablesSettingsOf(config.layers.fixed);
   if (tables !== undefined) {
-    const { runTablesBesideNode } = await import("../tables-server/beside-node.ts");
+    const { runTablesBesideNode } = await import("@samsa/servers/tables-server-beside-node");
     stops.push(
       runTablesBesideNode(node, config, { settings: tables, registry: registryUrl, siblingToken, log: options, world }),
     );
   }
   const web = webSettingsOf(config.layers.fixed, options.web);
   if (web.port >= 0) {
-    const { runGatewayBesideNode } = await import("../web-gateway/beside-node.ts");
+    const { runGatewayBesideNode } = await import("@samsa/servers/web-gateway-beside-node");
     stops.push(runGatewayBesideNode(node, config, { settings: web, log: options, world }));
   }
   return async () => {

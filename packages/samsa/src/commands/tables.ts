@@ -2,8 +2,8 @@
 import { define as defineClient } from "@samsa/commands/tables";
 import type { Terminal } from "@samsa/commands/terminal";
 import type { CatalogSettings } from "@samsa/lake/catalog-settings";
+import { addLogOptions, type LogOptions } from "@samsa/servers/log-options";
 import { type Command, Option } from "commander";
-import { addLogOptions, type LogOptions } from "../process/log-options.ts";
 
 interface ServeOptions {
   readonly catalog?: string;
@@ -24,7 +24,7 @@ export function define(command: Command, terminal: Terminal): void {
     .addOption(new Option("--beside-node").hideHelp());
   addLogOptions(serve);
   serve.action(async (place: string, commitIntervalMs: string, { catalog, ...options }: ServeOptions & LogOptions) => {
-    const { runTables } = await import("../tables-server/run-tables.ts");
+    const { runTables } = await import("@samsa/servers/run-tables");
     await runTables({
       ...{ ...options, place, commitIntervalMs: Number(commitIntervalMs) },
       ...(catalog === undefined ? {} : { catalog: JSON.parse(catalog) as CatalogSettings }),

@@ -13,7 +13,7 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { clientOptionsOf } from "@samsa/commands/connection";
-import { isFree } from "../process/free-ports.ts";
+import { isFree } from "@samsa/servers/free-ports";
 import { writeSecureFiles } from "../security/secure-files.ts";
 import { checkedProperties } from "../settings/server-properties.ts";
 import { propertiesText } from "../settings/write-properties.ts";

@@ -7,7 +7,7 @@ import { StartError } from "@samsa/commands/calling";
 import type { World } from "@samsa/env";
 import { makeLogDirectory } from "@samsa/log";
 import type { MetadataRecord } from "@samsa/metadata";
-import { isFree } from "../process/free-ports.ts";
+import { isFree } from "@samsa/servers/free-ports";
 import { checkedWithValues } from "../settings/read-server-properties.ts";
 import { writeProperties } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";

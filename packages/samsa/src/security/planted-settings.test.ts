@@ -11,8 +11,8 @@ import { test } from "node:test";
 import { describeValidation } from "@samsa/connect";
 import { openTestWorker, until } from "@samsa/connect/testing";
 import { createRealWorld } from "@samsa/env";
-import { allowedPathIn } from "../connect-server/allowed-files.ts";
-import { objectStoresOf } from "../connect-server/object-stores.ts";
+import { allowedPathIn } from "@samsa/servers/allowed-files";
+import { objectStoresOf } from "@samsa/servers/object-stores";
 import { startNode } from "../start/start-node.ts";
 import { SecretSearch } from "./secret-search.ts";
 

@@ -11,9 +11,9 @@ import { Kafka } from "@samsa/client";
 import { until } from "@samsa/connect/testing";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
+import { openAllServers, type Route } from "@samsa/servers/all-servers";
 import { startNode } from "../start/start-node.ts";
 import { SecretSearch } from "./secret-search.ts";
-import { openAllServers, type Route } from "./testing/all-servers.ts";
 
 const seed = Number(process.env.SAMSA_SEED ?? randomInt(2 ** 31));
 const rounds = Number(process.env.SAMSA_ROUNDS ?? 1);

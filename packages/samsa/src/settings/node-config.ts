@@ -17,9 +17,9 @@ import {
   parseQuorumVoters,
   readListeners,
 } from "@samsa/metadata/configuration";
+import { isOpenToAll } from "@samsa/servers/machine-name";
 import { readTokenKeys } from "../logins/token-keys.ts";
 import { openFilesMax } from "../process/open-files.ts";
-import { isOpenToAll } from "./machine-name.ts";
 import { replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";
 import { remoteStorageOf } from "./remote-storage.ts";
 

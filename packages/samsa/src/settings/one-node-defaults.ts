@@ -2,7 +2,9 @@
  * The settings of `samsa start` without a file: a single node, broker and controller at once, with its data below the
  * working directory, and topics that need only one replica until other nodes join.
  */
-import { replicationFactorMaxKey, tablesPlaceKey } from "./own-keys.ts";
+
+import { tablesPlaceKey } from "@samsa/servers/server-keys";
+import { replicationFactorMaxKey } from "./own-keys.ts";
 
 /** The number of replicas of each partition, once the cluster has enough brokers. */
 export const replicasWanted = 3;

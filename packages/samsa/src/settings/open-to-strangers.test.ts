@@ -5,13 +5,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readListeners } from "@samsa/metadata/configuration";
-import { isLoopback } from "../http-security/open-listener.ts";
+import { isLoopback } from "@samsa/servers/open-listener";
+import { connectSettingsOf, consoleSettingsOf, registrySettingsOf, sqlSettingsOf } from "@samsa/servers/server-keys";
+import { webSettingsOf } from "@samsa/servers/web-settings";
 import { environmentSettings } from "./environment-settings.ts";
 import { oneNodeSettings, oneNodeSettingsAt } from "./one-node-defaults.ts";
 import { warningsOfStrangers } from "./open-to-strangers.ts";
-import { connectSettingsOf, consoleSettingsOf, registrySettingsOf, sqlSettingsOf } from "./own-keys.ts";
 import { checkedProperties } from "./server-properties.ts";
-import { webSettingsOf } from "./web-settings.ts";
 
 /** Returns the part of the warning that lists what is open. */
 function openAt(

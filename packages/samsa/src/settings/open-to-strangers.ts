@@ -4,16 +4,16 @@
 
 import { commandForm } from "@samsa/commands/calling";
 import { type BrokerConfig, readListeners } from "@samsa/metadata/configuration";
-import { listenerForPages, listenerForPeople } from "../http-security/listener-for-people.ts";
-import { isLoopback, letsAnybodyIn, strangersMayDoAll } from "../http-security/open-listener.ts";
+import { listenerForPages, listenerForPeople } from "@samsa/servers/listener-for-people";
+import { isLoopback, letsAnybodyIn, strangersMayDoAll } from "@samsa/servers/open-listener";
 import {
   connectSettingsOf,
   consoleSettingsOf,
   registrySettingsOf,
   sqlSettingsOf,
   tablesSettingsOf,
-} from "./own-keys.ts";
-import { webSettingsOf } from "./web-settings.ts";
+} from "@samsa/servers/server-keys";
+import { webSettingsOf } from "@samsa/servers/web-settings";
 
 const noServer = { port: -1, host: "" };
 const webName = "the port for web pages";

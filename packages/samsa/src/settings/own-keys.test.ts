@@ -1,9 +1,10 @@
 /** Samsa's own configuration keys are accepted beside Kafka's, validated at the start, and applied to the node. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { consoleSettingsOf } from "@samsa/servers/server-keys";
 import { nodeConfigOf } from "./node-config.ts";
 import { oneNodeSettings } from "./one-node-defaults.ts";
-import { auditLevelOf, consoleSettingsOf } from "./own-keys.ts";
+import { auditLevelOf } from "./own-keys.ts";
 import { checkedProperties } from "./server-properties.ts";
 
 const settings = (own: Record<string, string>) => new Map([...oneNodeSettings, ...Object.entries(own)]);

@@ -19,16 +19,13 @@ import {
 import {
   connectSettingsOf,
   consoleSettingsOf,
-  ownKeyNames,
   registrySettingsOf,
-  replicationFactorMaxOf,
-  scrubConfigOf,
-  sendfileBytesMinOf,
   sqlSettingsOf,
   tablesSettingsOf,
-} from "./own-keys.ts";
-import { tablesPlaceOf } from "./tables-place.ts";
-import { webKeyNames, webSettingsOf } from "./web-settings.ts";
+} from "@samsa/servers/server-keys";
+import { tablesPlaceOf } from "@samsa/servers/tables-place";
+import { webKeyNames, webSettingsOf } from "@samsa/servers/web-settings";
+import { ownKeyNames, replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";
 
 export interface ServerProperties {
   readonly config: BrokerConfig;

@@ -2,7 +2,7 @@
 import type { Admin } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
 import { topicSynonyms, unitSynonyms } from "@samsa/metadata/configuration";
-import { tablesPlaceKey } from "../settings/own-keys.ts";
+import { tablesPlaceKey } from "@samsa/servers/server-keys";
 
 type Settings = ReadonlyMap<string, string>;
 

@@ -19,7 +19,7 @@ import {
   readListeners,
   wantsLogin,
 } from "@samsa/metadata/configuration";
-import { isOpenToAll, machineNameFor } from "../settings/machine-name.ts";
+import { isOpenToAll, machineNameFor } from "@samsa/servers/machine-name";
 
 type Settings = ReadonlyMap<string, string>;
 

@@ -6,7 +6,7 @@ import { lookup } from "node:dns/promises";
 import { hostname, networkInterfaces } from "node:os";
 import { StartError } from "@samsa/commands/calling";
 import { type BrokerConfig, parseBootstrapServers, readListeners } from "@samsa/metadata/configuration";
-import { isOpenToAll } from "../settings/machine-name.ts";
+import { isOpenToAll } from "@samsa/servers/machine-name";
 
 interface Server {
   readonly host: string;

@@ -11,7 +11,7 @@ import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { metadataVersionName } from "@samsa/metadata/releases";
 import { randomUuid } from "@samsa/protocol";
 import { formatMetadataDirectory, type InitialVoter, writeInitialVoters } from "@samsa/raft";
-import { machineNameFor } from "../settings/machine-name.ts";
+import { machineNameFor } from "@samsa/servers/machine-name";
 import { controllerEndpoints, metadataLogDirectory } from "../settings/node-config.ts";
 import { clusterIdOf, type FoundDirectory, findDirectories, refuseUnreadable } from "./log-directories.ts";
 

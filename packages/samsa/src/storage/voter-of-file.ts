@@ -5,7 +5,7 @@ import type { VoterOf } from "@samsa/commands/quorum";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { readMetaProperties } from "@samsa/log";
 import { BrokerConfig } from "@samsa/metadata/configuration";
-import { machineNameFor } from "../settings/machine-name.ts";
+import { machineNameFor } from "@samsa/servers/machine-name";
 import { controllerEndpoints, metadataLogDirectory } from "../settings/node-config.ts";
 
 /** Only the required settings are checked, because the file may belong to Apache Kafka. */

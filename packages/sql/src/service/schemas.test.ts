@@ -8,8 +8,8 @@ import { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { ModelTopic, openTestRegistry } from "@samsa/registry/testing";
+import { createRegistryServer, signInAt } from "@samsa/servers/registry";
 import { startNode } from "samsa";
-import { createRegistryServer, signInAt } from "samsa/registry-server";
 import { openSql } from "../program/open-sql.ts";
 
 const node = await startNode({

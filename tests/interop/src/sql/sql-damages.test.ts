@@ -7,8 +7,8 @@ import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { createSimulation } from "@samsa/env/simulated";
+import { createSqlServer } from "@samsa/servers/sql";
 import { damagedStatement, PlanningEngine } from "@samsa/sql/testing";
-import { createSqlServer } from "samsa/sql-server";
 import { chosenSeed } from "../../../crash/src/random.ts";
 
 const requestCount = Number(process.env.SAMSA_REQUESTS ?? 100_000);

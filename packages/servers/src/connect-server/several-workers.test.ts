@@ -1,0 +1,121 @@
+/**
+ * Two workers of a cluster whose users log in: each answers all requests, the cluster's permissions decide at both, and
+ * when one stops, the other one has all tasks.
+ */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { source } from "@samsa/connect/connector";
+import { openTestWorker, until } from "@samsa/connect/testing";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import { startNode } from "samsa";
+import { clusterLogin } from "../http-security/cluster-login.ts";
+import { People } from "../http-security/people.ts";
+import { freePort } from "../process/free-ports.ts";
+import { LogLevels } from "../process/log-levels.ts";
+import { createConnectServer } from "./server.ts";
+import { signInAt } from "./sign-in.ts";
+
+const users = { server: "1", anna: "2", ben: "3" };
+const parts = 4;
+
+const counter = source({
+  config: { topic: "string" },
+  tasks: (_, tasksMax) => Array.from({ length: tasksMax }, (_, part) => ({ part: String(part) })),
+  async *read({ task, offsetOf }) {
+    const partition = { part: task.part };
+    if (offsetOf(partition) !== undefined) return;
+    yield { partition, records: [{ value: { value: task.part } }], offset: { done: true } };
+  },
+});
+
+interface Listed {
+  readonly status: {
+    readonly tasks: readonly { readonly id: number; readonly state: string; readonly worker_id: string }[];
+  };
+  readonly progress: { readonly records: number };
+}
+
+test("every worker answers every request, with the permissions of its user, and tasks move when one stops", async () => {
+  await using node = await startNode({
+    users,
+    properties: {
+      "group.min.session.timeout.ms": "100",
+      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "super.users": "User:samsa-node;User:server",
+    },
+  });
+  await using admin = new Kafka({ ...node.clientOptions, logger: silentLogger });
+  const right = { resourceType: "CLUSTER", resourceName: "kafka-cluster" } as const;
+  await admin.admin().acls.create([
+    { ...right, principal: "User:anna", operation: "ALTER" },
+    { ...right, principal: "User:ben", operation: "DESCRIBE" },
+  ]);
+  const world = createRealWorld({ logger: silentLogger });
+  const serve = async (from: number) => {
+    const port = await freePort("127.0.0.1", from);
+    const opened = await openTestWorker(node.clientOptions, {
+      connectors: { counter },
+      port,
+      sessionTimeoutMs: 2000,
+      logger: { ...silentLogger, levels: new LogLevels("INFO") },
+    });
+    const people = new People({ clock: world.clock, logIn: clusterLogin(() => ({ brokers: node.bootstrapServers })) });
+    const { worker } = opened;
+    const server = createConnectServer({ worker, signIn: signInAt(people), version: "test" });
+    const address = await server.listen({ host: "127.0.0.1", port });
+    const close = async (): Promise<void> => {
+      await server.close();
+      await people.close();
+      await opened[Symbol.asyncDispose]();
+    };
+    return { address, opened, id: `127.0.0.1:${port}`, [Symbol.asyncDispose]: close };
+  };
+  const first = await serve(18_083);
+  await using second = await serve(18_183);
+  const ask = async (at: { readonly address: string }, user: "anna" | "ben", call: string, body?: object) => {
+    const [method = "", path = ""] = call.split(" ");
+    const headers = { authorization: `Basic ${btoa(`${user}:${users[user]}`)}` };
+    const sent = body === undefined ? {} : { body: JSON.stringify(body) };
+    const response = await fetch(at.address + path, { method, headers, ...sent });
+    const text = await response.text();
+    const answer: unknown = text === "" ? undefined : JSON.parse(text);
+    return { status: response.status, answer, location: response.headers.get("location") };
+  };
+  const { kafka } = second.opened;
+  await until(kafka, () => second.opened.worker.group.workers.length === 2);
+  assert.equal(second.opened.worker.group.leader === "self", false, "the first one is the leader");
+  const config = { "connector.class": "counter", topic: "counts", "tasks.max": parts };
+  const refused = await ask(second, "ben", "POST /connectors", { name: "counts", config });
+  assert.deepEqual([refused.status, JSON.stringify(refused.answer).includes("ALTER")], [403, true]);
+  const created = await ask(second, "anna", "POST /connectors", { name: "counts", config });
+  assert.deepEqual([created.status, created.location], [201, `${second.address}/connectors/counts`]);
+  assert.equal((await ask(second, "anna", "POST /connectors", { name: "counts", config })).status, 409);
+  const listed = async (at: { readonly address: string }): Promise<Listed | undefined> => {
+    const { answer } = await ask(at, "ben", "GET /connectors?expand=status&expand=progress");
+    return (answer as { readonly counts?: Listed }).counts;
+  };
+  const reaches = async (at: { readonly address: string }, workers: readonly string[], records: number) => {
+    for (;;) {
+      const { status, progress } = (await listed(at)) ?? {};
+      const isRunning = status?.tasks.length === parts && status.tasks.every(({ state }) => state === "RUNNING");
+      const places = [...new Set(status?.tasks.map(({ worker_id: id }) => id))].toSorted();
+      if (isRunning && places.join() === workers.join() && (progress?.records ?? 0) >= records) return status.tasks;
+      await new Promise<void>((resolve) => void world.clock.setTimer(20, resolve));
+    }
+  };
+  await reaches(first, [first.id, second.id], parts);
+  const tasks = await reaches(second, [first.id, second.id], parts);
+  // The task runs at the other worker.
+  const other = tasks.find(({ worker_id: id }) => id === first.id);
+  assert.equal((await ask(second, "anna", `POST /connectors/counts/tasks/${other?.id}/restart`)).status, 204);
+  assert.equal((await ask(second, "anna", "PUT /admin/loggers/connect?scope=cluster", { level: "warn" })).status, 204);
+  const levels = [first, second].map(({ opened }) => opened.worker.loggers.shown("connect").level);
+  assert.deepEqual(levels, ["WARN", "WARN"]);
+  await first[Symbol.asyncDispose]();
+  await reaches(second, [second.id], 0);
+  assert.equal((await ask(second, "anna", "PUT /connectors/counts/stop")).status, 204);
+  const { answer } = await ask(second, "anna", "DELETE /connectors/counts/offsets");
+  assert.match(JSON.stringify(answer), /reset successfully/);
+  await second.opened.worker.delete("counts");
+});

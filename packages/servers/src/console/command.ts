@@ -1,0 +1,211 @@
+/** `samsa console`: the web page for any Kafka cluster. */
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import type { RequestListener, Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { Kafka } from "@samsa/client";
+import { callersPath, StartError } from "@samsa/commands/calling";
+import {
+  addClusterOptions,
+  type ClusterOptions,
+  clientOptionsOf,
+  encryptionOf,
+  wholeNumber,
+  withKafka,
+} from "@samsa/commands/connection";
+import { listOf } from "@samsa/commands/properties";
+import { shownAddress, type Terminal } from "@samsa/commands/terminal";
+import { offlineIntroduction } from "@samsa/console/server";
+import { createRealWorld } from "@samsa/env";
+import type { Command } from "commander";
+import { certificateOfFile } from "../http-security/certificate-of-file.ts";
+import { clusterLogin, type LogIn } from "../http-security/cluster-login.ts";
+import { httpsServer } from "../http-security/https-server.ts";
+import { isLoopback } from "../http-security/open-listener.ts";
+import type { ServerCertificate } from "../http-security/server-certificate.ts";
+import { logToOutput } from "../process/log-lines.ts";
+import { clustersOfFile, type NamedCluster, shownFile } from "./clusters-file.ts";
+import { createClustersServer } from "./clusters-server.ts";
+import { createPageServer, type PageServerOptions } from "./page-server.ts";
+import { pagesDirectory } from "./pages-directory.ts";
+
+interface ConsoleOptions extends ClusterOptions {
+  readonly port: number;
+  readonly host: string;
+  readonly hosts?: readonly string[];
+  readonly readOnly?: true;
+  readonly signIn?: boolean;
+  readonly httpsConfig?: string;
+  readonly introduction?: string;
+  readonly registry?: string | undefined;
+  readonly connect?: string | undefined;
+  readonly tables?: string | undefined;
+  readonly clusters?: string;
+}
+
+const usualPort = 9080;
+
+export function define(command: Command, terminal: Terminal): void {
+  command
+    .option("--port <number>", "the port of the console", wholeNumber, usualPort)
+    .option("--host <address>", "the address to bind to; 0.0.0.0 for all", "127.0.0.1")
+    .option("--hosts <list>", "comma-separated additional host names that browsers may use", listOf)
+    .option("--read-only", "do not allow changes to the cluster")
+    .option("--sign-in", "require users to log in with their user of the cluster, and apply its permissions")
+    .option("--no-sign-in", "give everybody who can open the console the permissions of the user in --command-config")
+    .option(
+      "--https-config <file>",
+      "serve HTTPS: a file with ssl.keystore.* settings, like server.properties",
+      (path) => callersPath(path),
+    )
+    .option("--registry <url>", "decode keys and values by their schemas in this registry")
+    .option("--connect <url>", "list and change the connectors of this Connect worker")
+    .option("--tables <url>", "show the tables of topics in this catalog")
+    .option("--introduction <file>", "only write the introduction to this file, as a single page that works offline");
+  command.option(
+    "--clusters <file>",
+    "serve several clusters: a file with a name and a client.properties for each, such as production=prod.properties",
+    (path) => callersPath(path),
+  );
+  addClusterOptions(command);
+  command.action(async (options: ConsoleOptions) => {
+    if (options.introduction !== undefined) {
+      writeFileSync(options.introduction, offlineIntroduction(pagesDirectory(terminal.writeMessage)));
+      terminal.writeMessage(`The introduction is in ${options.introduction}. Open it in a browser.`);
+      return;
+    }
+    if (options.clusters !== undefined) {
+      const isSaid = (name: string) => command.getOptionValueSource(name) === "cli";
+      if (isSaid("bootstrapServer") || isSaid("commandConfig"))
+        throw new StartError(
+          "--clusters cannot be combined with --bootstrap-server or --command-config, because it configures the connections.",
+        );
+      if (isSaid("connect"))
+        throw new StartError(
+          "--clusters cannot be combined with --connect: write samsa.connect.url=URL into the client.properties of the worker's cluster.",
+        );
+      if (isSaid("tables"))
+        throw new StartError(
+          "--clusters cannot be combined with --tables: write samsa.tables.url=URL into the client.properties of the tables' cluster.",
+        );
+      await serveClusters(clustersOfFile(options.clusters), options, terminal);
+      return;
+    }
+    if (options.signIn === undefined) await refuseToLend(options);
+    if (options.signIn !== true)
+      return withKafka(options, async (kafka) => serve(await pageOf(kafka, options, terminal), options, terminal));
+    await serve(await pageOf(await loginOf(options), options, terminal), options, terminal);
+  });
+}
+
+/** Users log in with their own credentials, and only the encryption comes from the file. */
+async function loginOf({ commandConfig, bootstrapServer: brokers }: ClusterOptions): Promise<LogIn> {
+  const encryption = commandConfig === undefined ? {} : await encryptionOf(commandConfig);
+  const connection = { clientId: "samsa", allowAutoTopicCreation: false, ...encryption, brokers };
+  return clusterLogin(() => connection);
+}
+
+/** Refuses to expose the configured login to other machines unless that is explicitly allowed. */
+async function refuseToLend({ host, commandConfig }: ConsoleOptions): Promise<void> {
+  if (commandConfig === undefined || isLoopback(host)) return;
+  const { sasl, tls } = await clientOptionsOf(commandConfig);
+  if (sasl === undefined && (typeof tls !== "object" || tls.cert === undefined)) return;
+  throw new StartError(
+    `Everybody who can reach ${host} would have the permissions of the user in ${commandConfig}. --sign-in requires users to log in, --no-sign-in accepts the risk.`,
+  );
+}
+
+type PageServer = Awaited<ReturnType<typeof createPageServer>>;
+
+async function pageOf(
+  login: Kafka | LogIn,
+  options: ConsoleOptions,
+  terminal: Terminal,
+  ofSeveral: Pick<PageServerOptions, "clusters" | "loginFile"> = {},
+): Promise<PageServer> {
+  return createPageServer({
+    ...{ login, isReadOnly: options.readOnly ?? false, inside: undefined, ...ofSeveral },
+    certificate: ofSeveral.clusters === undefined ? await certificateOf(options) : undefined,
+    bootstrapServers: options.bootstrapServer,
+    pagesDirectory: pagesDirectory(terminal.writeMessage),
+    allowedHosts: options.hosts ?? [],
+    registry: options.registry === undefined ? undefined : { url: options.registry },
+    connect: options.connect === undefined ? undefined : { url: options.connect },
+    tables: options.tables === undefined ? undefined : { url: options.tables },
+  });
+}
+
+async function certificateOf({ httpsConfig }: ConsoleOptions): Promise<ServerCertificate | undefined> {
+  const world = createRealWorld({ logger: logToOutput("info", "pretty") });
+  return httpsConfig === undefined ? undefined : certificateOfFile(httpsConfig, world);
+}
+
+/** Each cluster has its own client, which connects when somebody opens the cluster's page. */
+async function serveClusters(
+  clusters: readonly NamedCluster[],
+  options: ConsoleOptions,
+  terminal: Terminal,
+): Promise<void> {
+  const names = clusters.map(({ name }) => name);
+  await using clients = new AsyncDisposableStack();
+  const consoles = new Map<string, PageServer>();
+  for (const cluster of clusters) {
+    const { name, file, bootstrapServers } = cluster;
+    const registry = cluster.registry ?? options.registry;
+    const own = {
+      ...options,
+      bootstrapServer: bootstrapServers,
+      commandConfig: file,
+      registry,
+      connect: cluster.connect,
+      tables: cluster.tables,
+    };
+    if (options.signIn === undefined) await refuseToLend(own);
+    const login =
+      options.signIn === true
+        ? await loginOf(own)
+        : clients.use(
+            new Kafka({
+              ...{ clientId: "samsa", allowAutoTopicCreation: false, brokers: bootstrapServers },
+              ...(await clientOptionsOf(file)),
+            }),
+          );
+    const ofSeveral = { clusters: { names, here: name }, loginFile: shownFile(cluster) };
+    consoles.set(name, await pageOf(login, own, terminal, ofSeveral));
+  }
+  const certificate = await certificateOf(options);
+  const create = certificate && ((answer: RequestListener) => httpsServer(certificate, answer));
+  await serve(await createClustersServer(consoles, create), options, terminal);
+}
+
+async function serve(server: PageServer | Server, options: ConsoleOptions, terminal: Terminal): Promise<void> {
+  const { host, port, httpsConfig } = options;
+  const address = await listen(server, { host, port }).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== "EADDRINUSE") throw error;
+    throw new StartError(`Port ${port} is in use, perhaps by a node's console. Choose another with --port NUMBER.`);
+  });
+  terminal.writeMessage(
+    `The console is at ${httpsConfig === undefined ? address : address.replace("http:", "https:")}`,
+  );
+  if (options.signIn === true && httpsConfig === undefined && !isLoopback(host))
+    terminal.writeMessage(
+      "Users can only sign in on this machine, because the console is not encrypted: use --https-config FILE for others.",
+    );
+  await new Promise<void>((resolve) => terminal.onInterrupt(resolve));
+  if ("routing" in server) await server.close();
+  else {
+    server.close();
+    server.closeAllConnections();
+  }
+}
+
+async function listen(
+  server: PageServer | Server,
+  place: { readonly host: string; readonly port: number },
+): Promise<string> {
+  if ("routing" in server) return server.listen(place);
+  server.listen(place);
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  return `http://${shownAddress({ host: place.host, port })}`;
+}

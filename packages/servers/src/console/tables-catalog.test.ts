@@ -1,0 +1,123 @@
+/** The console asks the catalog for the table of a topic, and respects the permissions of its users. */
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
+import { FolderStore } from "@samsa/tiered";
+import { startNode } from "samsa";
+import { clusterLogin } from "../http-security/cluster-login.ts";
+import { People } from "../http-security/people.ts";
+import { createTablesServer } from "../tables-server/server.ts";
+import { signInAt } from "../tables-server/sign-in.ts";
+import { createPageServer } from "./page-server.ts";
+import { tablesCatalogs } from "./tables-catalog.ts";
+
+const users = { admin: "admin", mia: "secret" };
+const headers = { host: "127.0.0.1", origin: "http://127.0.0.1", "content-type": "application/json" };
+/** The longest name that Kafka allows. */
+const unwritten = "x".repeat(249);
+
+test("users see the tables whose topics they may read, and why one cannot be written", async (context) => {
+  await using node = await startNode({
+    users,
+    topics: { orders: 1, other: 1, salaries: 1, [unwritten]: 1 },
+    logger: silentLogger,
+    properties: {
+      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "super.users": "User:admin;User:ANONYMOUS",
+    },
+  });
+  await using open = new AsyncDisposableStack();
+  const folder = mkdtempSync(join(tmpdir(), "samsa-tables-"));
+  open.defer(() => rmSync(folder, { recursive: true }));
+  const world = createRealWorld({ logger: silentLogger });
+  const kafka = open.use(new Kafka({ ...node.clientOptions, logger: silentLogger }));
+  const warehouse = new Warehouse({ store: new FolderStore(world.files, folder), url: `file://${folder}`, prefix: "" });
+  const tables = new Tables({
+    ...{ world, kafka, values: jsonValues },
+    versionsOf: (table) => new StoredVersions(warehouse, table),
+    commitIntervalMs: 1_000_000,
+    committed: () => {},
+  });
+  open.defer(() => tables.close());
+  const { sasl: _, ...connection } = node.clientOptions;
+  const people = new People({ clock: world.clock, logIn: clusterLogin(() => connection) });
+  open.defer(() => people.close());
+  const catalog = createTablesServer({ tables, world, signIn: signInAt(people, world) });
+  open.defer(() => catalog.close());
+  const url = await catalog.listen({ host: "127.0.0.1", port: 0 });
+
+  /** Returns a function that asks for the table of a topic. */
+  async function signedIn(name: keyof typeof users, catalogUrl = url) {
+    const page = await createPageServer({
+      ...{
+        login: clusterLogin(() => connection),
+        bootstrapServers: node.bootstrapServers,
+        tables: { url: catalogUrl },
+      },
+      ...{ certificate: undefined, inside: undefined, isReadOnly: false, pagesDirectory: folder, allowedHosts: [] },
+    });
+    open.defer(() => page.close());
+    const post = (operation: string, payload: object, cookie = "") =>
+      page.inject({ method: "POST", url: `/api/${operation}`, headers: { ...headers, cookie }, payload });
+    const entered = await post("signIn", { name, password: users[name] });
+    const cookie = String(entered.headers["set-cookie"]);
+    return async (topic: string) => (await post("describeTable", { topic }, cookie)).json();
+  }
+
+  await kafka.producer().send("orders", { value: '{"n":1}' });
+  const { acls, configs, topics } = kafka.admin();
+  const acl = { resourceType: "TOPIC", resourceName: "orders", operation: "READ", permissionType: "ALLOW" } as const;
+  await acls.create([{ ...acl, principal: "User:mia" }]);
+  const described = await topics.describe(["orders", "other"]);
+  const known = described.map(({ name: topic, id = "" }) => ({ topic, topicId: id, name: "orders", isLed: true }));
+  const mia = await signedIn("mia");
+  const admin = await signedIn("admin");
+
+  await context.test("a table has its columns and rows", async () => {
+    tables.setTopics(known.slice(0, 1));
+    let answer = await mia("orders");
+    while (!(answer.result?.table?.rows > 0)) answer = await mia("orders");
+    const { rows, files, lag, unfitRows, problem, columns } = answer.result.table;
+    assert.deepEqual(
+      { rows, files, lag, unfitRows, problem },
+      { rows: 1, files: 1, lag: 0, unfitRows: 0, problem: null },
+    );
+    assert.deepEqual(columns[0], { name: "n", type: "long" });
+  });
+  await context.test(
+    "a topic that may not be read is refused, also if all users share the catalog's login",
+    async () => {
+      const shared = await signedIn("mia", url.replace("//", "//admin:admin@"));
+      assert.equal((await shared("orders")).result.table.rows, 1);
+      for (const ask of [mia, shared]) {
+        const { error } = await ask("salaries");
+        assert.equal(error.code, "TOPIC_AUTHORIZATION_FAILED");
+        assert.deepEqual(error.cure.slice(-4), ["--operation", "Read", "--topic", "salaries"]);
+      }
+    },
+  );
+  await context.test("a table that cannot be written says why", async () => {
+    tables.setTopics(known);
+    let answer = await admin("other");
+    while (answer.result?.table?.problem == null) answer = await admin("other");
+    assert.match(answer.result.table.problem, /belongs to the topic orders/);
+  });
+  await context.test("a topic that is no table yet says whether it becomes one", async () => {
+    assert.deepEqual((await admin(unwritten)).result, { table: null, isWanted: false });
+    await configs.alter([{ type: "topic", name: unwritten, set: { "samsa.table.name": "later" } }]);
+    assert.deepEqual((await admin(unwritten)).result, { table: null, isWanted: true });
+  });
+});
+
+test("before the first table nobody listens at the address, and an invalid one is refused", async () => {
+  // Nothing listens at the first port of this machine.
+  const { tables } = tablesCatalogs({ url: "http://127.0.0.1:1", address: "http://shop.example:8181" }, false);
+  assert.equal(tables?.address, "http://shop.example:8181");
+  assert.equal(await tables?.read("orders"), null);
+  assert.throws(() => tablesCatalogs({ url: "http://:x" }, false), /address of the tables' catalog is invalid/);
+});

@@ -1,0 +1,51 @@
+/** Starts nodes and SQL servers as child processes of the same program. */
+import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+import type { Readable, Writable } from "node:stream";
+import type { LogFormat } from "./log-lines.ts";
+import { readyMessage } from "./stop-on-signals.ts";
+import type { Ending, NodeProcess } from "./supervisor.ts";
+
+/** The node's output is forwarded to this process's output, marked with the node's id. */
+export function startNodeProcess(node: number, args: readonly string[], format: LogFormat): NodeProcess {
+  const child = spawnSamsa(["start", ...args, "--log-format", format], ["ignore", "pipe", "pipe", "ipc"]);
+  passOn(child.stdout, process.stdout, (line) => withNode(node, line, format));
+  passOn(child.stderr, process.stderr, (line) => withNode(node, line, "pretty"));
+  return supervised(child);
+}
+
+/** The child inherits standard output. `begun` may send it messages over the IPC channel. */
+export function samsaProcess(args: readonly string[], begun: (child: ChildProcess) => void): NodeProcess {
+  const child = spawnSamsa(args, ["ignore", "inherit", "inherit", "ipc"]);
+  begun(child);
+  return supervised(child);
+}
+
+/**
+ * The child exits when the IPC channel closes, so it never outlives this process. It has its own process group, because
+ * Ctrl-C must reach only this process, which forwards it once. Messages may contain maps and buffers.
+ */
+function spawnSamsa(args: readonly string[], stdio: StdioOptions): ChildProcess {
+  const program = [...process.execArgv, process.argv[1] ?? ""];
+  return spawn(process.execPath, [...program, ...args], { stdio, detached: true, serialization: "advanced" });
+}
+
+function supervised(child: ChildProcess): NodeProcess {
+  return {
+    ready: new Promise((resolve) => child.on("message", (message) => message === readyMessage && resolve())),
+    ended: new Promise<Ending>((resolve) => {
+      child.on("close", (code, signal) => resolve({ code, signal }));
+      child.on("error", () => resolve({ code: 1, signal: null }));
+    }),
+    stop: () => void child.kill("SIGTERM"),
+    kill: () => void child.kill("SIGKILL"),
+  };
+}
+
+function passOn(from: Readable | null, to: Writable, form: (line: string) => string): void {
+  if (from !== null) createInterface(from).on("line", (line) => void to.write(`${form(line)}\n`));
+}
+
+function withNode(node: number, line: string, format: LogFormat): string {
+  return format === "json" && line.startsWith("{") ? `{"node":${node},${line.slice(1)}` : `${node} | ${line}`;
+}

@@ -1,0 +1,56 @@
+/**
+ * How a SQL server reaches the Connect worker for statements about connectors: by `--connect`, or by ksqlDB's
+ * `ksql.connect.url` in its file.
+ */
+import { ConnectService, serverUrl, WorkerRefusal } from "@samsa/commands/connect-service";
+import { readProperties } from "@samsa/commands/properties";
+import type { AskConnect } from "@samsa/sql";
+import { allRights, type Rights } from "../connect-server/rights.ts";
+import { visibleTo } from "../connect-server/viewer-responses.ts";
+import { accessTo } from "../http-security/access-to.ts";
+import type { Credentials } from "../http-security/cluster-login.ts";
+import type { ServerSetup } from "../server-setup/setup.ts";
+import type { SqlServerCommandOptions } from "./command.ts";
+
+interface ConnectUser {
+  readonly credentials: Credentials;
+  /** Connectors use the permissions of their worker, so the user needs some on the cluster, whatever the worker checks. */
+  readonly rights: Rights;
+}
+
+/** `user`: undefined if the SQL server requires no login. */
+export type ConnectAsker = (user?: ConnectUser) => AskConnect;
+
+/** Returns undefined if there is no worker. Throws `StartError` if its address is invalid. */
+export function connectAsker(
+  { connect, commandConfig, besideNode }: SqlServerCommandOptions,
+  { certificate }: Pick<ServerSetup, "certificate">,
+): ConnectAsker | undefined {
+  const inFile = besideNode === true || commandConfig === undefined ? undefined : readProperties(commandConfig);
+  // ksqlDB takes a list, and uses the first one.
+  const written = connect ?? inFile?.get("ksql.connect.url")?.split(",")[0]?.trim();
+  if (written === undefined || written === "") return undefined;
+  const { address } = new ConnectService(written);
+  // The service has checked it.
+  const url = serverUrl(written) as URL;
+  // On the same machine the certificate may have another name. It may be renewed.
+  const tls = () =>
+    besideNode === true && certificate !== undefined ? { ...certificate.clientTls, checksHost: false } : undefined;
+  return (user) => {
+    const { rights } = user ?? { rights: allRights };
+    return async (method, path, body) => {
+      await rights(method === "GET" ? "DESCRIBE" : "ALTER");
+      const service = new ConnectService(address, accessTo(url, tls())(user?.credentials));
+      try {
+        const response = await service.ask(method, path, body);
+        // With a login in the URL the worker does not know the user.
+        return method === "GET" ? await visibleTo(rights, response) : response;
+      } catch (error) {
+        if (!(error instanceof WorkerRefusal) || error.status !== 401) throw error;
+        throw new Error(
+          `The Connect worker at ${address} requires a login. ksql.connect.url can have one: http://NAME:PASSWORD@HOST`,
+        );
+      }
+    };
+  };
+}

@@ -1,0 +1,106 @@
+/**
+ * Two users with different permissions at one SQL service: what each of them sees and may do, and whose queries stop.
+ */
+import assert from "node:assert/strict";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { silentLogger } from "@samsa/env";
+import { openService, type Session, type SqlService } from "@samsa/sql";
+import { startNode } from "samsa";
+import { readRules } from "./read-rules.ts";
+
+const users = { server: "1", anna: "2", ben: "3" };
+const node = await startNode({
+  users,
+  topics: { orders: 1, secrets: 1 },
+  properties: {
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users": "User:samsa-node;User:server",
+    "group.streams.heartbeat.interval.ms": "100",
+    "group.streams.min.heartbeat.interval.ms": "100",
+  },
+});
+const directory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
+const service = await openService({
+  ...node.clientOptions,
+  stateDirectory: directory,
+  logger: silentLogger,
+  readRules,
+});
+const admin = new Kafka(node.clientOptions);
+const clients: Kafka[] = [admin];
+after(async () => {
+  await service[Symbol.asyncDispose]();
+  for (const client of clients) await client.close();
+  await node.stop();
+  await rm(directory, { recursive: true, force: true });
+});
+
+function signIn(name: keyof typeof users): SqlService {
+  const sasl = { mechanism: "PLAIN", username: name, password: users[name] } as const;
+  const kafka = new Kafka({ ...node.clientOptions, allowAutoTopicCreation: false, logger: silentLogger, sasl });
+  clients.push(kafka);
+  return service.as({ principal: `User:${name}`, kafka }, () => assert.fail("there is one server"));
+}
+
+const session: Session = { properties: new Map([["auto.offset.reset", "earliest"]]), variables: new Map() };
+
+async function allow(principal: string, operation: "READ" | "WRITE" | "ALL", resourceName: string): Promise<void> {
+  const rule = { principal, operation, resourceName, resourceType: "TOPIC" } as const;
+  for (const { error } of await admin.admin().acls.create([rule])) assert.equal(error, undefined);
+}
+
+async function queriesOf(person: SqlService): Promise<Map<string, string | undefined>> {
+  const [entity] = await person.execute("SHOW QUERIES;", session);
+  assert(entity?.["@type"] === "queries");
+  return new Map(entity.queries.map(({ sinkKafkaTopics: [topic = ""], state, reason }) => [topic, reason ?? state]));
+}
+
+async function untilState(person: SqlService, topic: string, wanted: RegExp): Promise<void> {
+  while (!wanted.test((await queriesOf(person)).get(topic) ?? "")) await new Promise((next) => setTimeout(next, 20));
+}
+
+test("permissions decide what people see and do, and a query stops with its author's rights alone", async () => {
+  const [anna, ben, server] = [signIn("anna"), signIn("ben"), signIn("server")];
+  const over = (name: string) =>
+    `CREATE STREAM ${name} (id VARCHAR KEY, cents INT) WITH (KAFKA_TOPIC='${name}', VALUE_FORMAT='JSON');`;
+  await assert.rejects(
+    anna.execute(over("orders"), session),
+    /User:anna has no permission to DESCRIBE and CREATE the topic/,
+  );
+  await server.execute(over("orders") + over("secrets"), session);
+  await allow("User:anna", "ALL", "orders");
+  await allow("User:ben", "READ", "orders");
+  for (const name of ["anna", "ben"]) await allow(`User:${name}`, "ALL", `by-${name}`);
+
+  const [streams] = await ben.execute("SHOW STREAMS;", session);
+  assert.deepEqual(streams?.["@type"] === "streams" && streams.streams?.map(({ name }) => name), ["ORDERS"]);
+  await anna.execute("INSERT INTO orders (id, cents) VALUES ('a', 1);", session);
+  await assert.rejects(
+    ben.execute("INSERT INTO orders (id, cents) VALUES ('a', 1);", session),
+    /User:ben has no permission to WRITE/,
+  );
+  await assert.rejects(ben.execute("DROP STREAM orders;", session), /User:ben has no permission to WRITE the topic/);
+  const { signal } = new AbortController();
+  await assert.rejects(ben.query("SELECT * FROM secrets;", session, { signal }), /table SECRETS does not exist/);
+  await assert.rejects(ben.query("PRINT secrets;", session, { signal }), /Topic secrets does not exist/);
+
+  const query = (name: string) =>
+    `CREATE TABLE ${name} WITH (KAFKA_TOPIC='by-${name}', PARTITIONS=1) AS SELECT id, SUM(cents) AS cents FROM orders GROUP BY id;`;
+  await anna.execute(query("anna"), session);
+  await ben.execute(query("ben"), session);
+  await assert.rejects(ben.execute("DROP TABLE anna;", session), /table ANNA does not exist/);
+  await untilState(anna, "by-anna", /RUNNING/);
+  await untilState(ben, "by-ben", /RUNNING/);
+
+  await admin.admin().acls.delete([{ principal: "User:ben", resourceName: "orders" }]);
+  await untilState(ben, "by-ben", /^User:ben has no permission to READ the topic orders\.$/);
+  assert.equal((await queriesOf(anna)).get("by-anna"), "RUNNING");
+  await allow("User:ben", "READ", "orders");
+  await untilState(ben, "by-ben", /RUNNING/);
+  await ben.execute("DROP TABLE ben DELETE TOPIC;", session);
+  assert.deepEqual([...(await queriesOf(server)).keys()], ["by-anna"]);
+});

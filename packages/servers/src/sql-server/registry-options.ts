@@ -1,0 +1,42 @@
+/**
+ * How a SQL server reaches the schema registry: by `--registry`, or by ksqlDB's `ksql.schema.registry.*` in its file. The
+ * registry beside the same node knows the server by a token.
+ */
+import { readProperties } from "@samsa/commands/properties";
+import type { World } from "@samsa/env";
+import type { RegistryOptions } from "@samsa/registry/api";
+import type { ServerCertificate } from "../http-security/server-certificate.ts";
+import type { ServerSetup } from "../server-setup/setup.ts";
+import type { SqlServerCommandOptions } from "./command.ts";
+
+const prefix = "ksql.schema.registry.";
+
+/** Returns undefined if there is no registry. */
+export async function registryOptions(
+  { registry, commandConfig, besideNode }: SqlServerCommandOptions,
+  { certificate, siblingToken }: ServerSetup,
+  { files }: Pick<World, "files">,
+): Promise<RegistryOptions | undefined> {
+  if (besideNode === true)
+    return registry === undefined ? undefined : { url: registry, ...ofNode(certificate, siblingToken) };
+  const properties = commandConfig === undefined ? new Map<string, string>() : readProperties(commandConfig);
+  const textOf = (key: string) => properties.get(prefix + key)?.trim() || undefined;
+  const url = registry ?? textOf("url");
+  if (url === undefined) return undefined;
+  const [, username, password] = /^([^:]*):(.*)$/s.exec(textOf("basic.auth.user.info") ?? "") ?? [];
+  const hasTls = [...properties.keys()].some((key) => key.startsWith(`${prefix}ssl.`));
+  const { readClientTls } = await import("@samsa/metadata/tls");
+  return {
+    url,
+    ...(username === undefined || password === undefined ? {} : { username, password }),
+    ...(hasTls ? { tls: await readClientTls(files, textOf) } : {}),
+  };
+}
+
+/** It is on the same machine, where the certificate may have another name. */
+function ofNode(certificate: ServerCertificate | undefined, token: string | undefined): Partial<RegistryOptions> {
+  return {
+    ...(token === undefined ? {} : { token }),
+    ...(certificate === undefined ? {} : { tls: { ...certificate.clientTls, checksHost: false } }),
+  };
+}

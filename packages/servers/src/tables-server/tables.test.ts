@@ -1,0 +1,351 @@
+/** The catalog over a node's topics, by HTTP: what an engine asks, what it changes, and what is refused. */
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { createRealWorld, ObjectStoreError, silentLogger } from "@samsa/env";
+import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
+import { rowsOf } from "@samsa/lake/testing";
+import { FolderStore } from "@samsa/tiered";
+import { type StartNodeOptions, startNode } from "samsa";
+import { clusterLogin } from "../http-security/cluster-login.ts";
+import { People } from "../http-security/people.ts";
+import { createTablesServer } from "./server.ts";
+import { openToAll, signInAt } from "./sign-in.ts";
+
+interface Answer {
+  readonly status: number;
+  // biome-ignore lint/suspicious/noExplicitAny: the answers are checked as they are used.
+  readonly body: any;
+}
+
+interface Place {
+  readonly kafka: Kafka;
+  readonly tables: Tables;
+  readonly store: PassingStore;
+  rows(table: string): Promise<Record<string, unknown>[]>;
+  /** Makes a topic a table, with `isLatest` one with only the latest row of each key. */
+  add(topic: string, name?: string, isLatest?: boolean): Promise<void>;
+  ask(
+    method: "GET" | "HEAD" | "POST" | "DELETE",
+    url: string,
+    body?: object | string,
+    headers?: Record<string, string>,
+  ): Promise<Answer>;
+}
+
+/** A folder that can be away. */
+class PassingStore extends FolderStore {
+  isAway = false;
+
+  override get(key: string): Promise<Buffer> {
+    return this.isAway ? Promise.reject(new ObjectStoreError("unavailable", "the store is away")) : super.get(key);
+  }
+}
+
+/** With `users`, they must log in. */
+async function withTables(body: (place: Place) => Promise<void>, options: StartNodeOptions = {}): Promise<void> {
+  await using node = await startNode({ topics: { orders: 2 }, ...options });
+  const folder = mkdtempSync(join(tmpdir(), "samsa-tables-"));
+  const world = createRealWorld({ logger: silentLogger });
+  const kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
+  const store = new PassingStore(world.files, folder);
+  const warehouse = new Warehouse({ store, url: `file://${folder}`, prefix: "" });
+  const tables = new Tables({
+    ...{ world, kafka, values: jsonValues },
+    versionsOf: (table) => new StoredVersions(warehouse, table),
+    commitIntervalMs: 1_000_000,
+    committed: () => {},
+  });
+  const { sasl: _, ...connection } = node.clientOptions;
+  const people = new People({ clock: world.clock, logIn: clusterLogin(() => connection) });
+  const signIn = options.users === undefined ? openToAll(world) : signInAt(people, world);
+  const server = createTablesServer({ tables, world, signIn, ownNames: ["localhost"] });
+  const topics: Parameters<Tables["setTopics"]>[0][number][] = [];
+  try {
+    await body({
+      ...{ kafka, tables, store },
+      rows: (table) => rowsOf(warehouse, table),
+      async add(topic, name = topic, isLatest = false) {
+        const [found] = await kafka.admin().topics.describe([topic]);
+        topics.push({ topic, topicId: found?.id ?? "", name, isLed: true, isLatest });
+        tables.setTopics(topics);
+      },
+      async ask(method, url, payload, headers = {}) {
+        const text =
+          payload === undefined ? {} : { payload: typeof payload === "string" ? payload : JSON.stringify(payload) };
+        const answer = await server.inject({ method, url, headers, ...text });
+        return { status: answer.statusCode, body: answer.body === "" ? undefined : JSON.parse(answer.body) };
+      },
+    });
+  } finally {
+    await server.close();
+    await tables.close();
+    await people.close();
+    await kafka.close();
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+const orders = "/v1/namespaces/kafka/tables/orders";
+
+test("an engine that loads a table gets every acknowledged record, also those of transactions", () =>
+  withTables(async ({ kafka, add, ask }) => {
+    await add("orders");
+    const producer = kafka.producer({ transactionalId: "shop" });
+    const rowsAfter = async () => (await ask("GET", orders)).body.metadata.snapshots.at(-1)?.summary["total-records"];
+    for (let round = 1; round <= 3; round++) {
+      // The marker of the transaction is an offset without a record.
+      await producer.transaction((transaction) => transaction.send("orders", { value: `{"n":${round}}` }));
+      assert.equal(await rowsAfter(), String(round));
+    }
+    await producer
+      .transaction((transaction) => {
+        transaction.send("orders", { value: '{"n":0}' });
+        throw new Error("aborted");
+      })
+      .catch(() => {});
+    assert.equal(await rowsAfter(), "3");
+    const { body } = await ask("GET", "/samsa/tables");
+    assert.deepEqual([body[0].rows, body[0].lag, body[0].problem], [3, 0, null]);
+    assert.deepEqual((await ask("GET", "/v1/namespaces")).body, { namespaces: [["kafka"]] });
+    assert.deepEqual((await ask("GET", "/v1/namespaces/kafka/tables")).body.identifiers, [
+      { namespace: ["kafka"], name: "orders" },
+    ]);
+    assert.equal((await ask("HEAD", orders)).status, 204);
+    assert.equal((await ask("GET", `${orders}x`)).body.error.type, "NoSuchTableException");
+  }));
+
+test("other engines change tables, but not which records they have", () =>
+  withTables(async ({ kafka, add, ask }) => {
+    await add("orders");
+    await kafka.producer().send("orders", { value: '{"n":1}' });
+    const { metadata } = (await ask("GET", orders)).body;
+    const uuid = { type: "assert-table-uuid", uuid: metadata["table-uuid"] };
+    const set = (updates: object, requirement: object = uuid) =>
+      ask("POST", orders, { requirements: [requirement], updates: [{ action: "set-properties", updates }] });
+    assert.equal((await set({ owner: "mia" })).body.metadata.properties.owner, "mia");
+    assert.equal((await set({ owner: "eve" }, { ...uuid, uuid: "other" })).status, 409);
+    assert.match((await set({ "samsa.offset.0": "0" })).body.error.message, /Only Samsa changes the property/);
+    const unknown = { requirements: [uuid], updates: [{ action: "add-spec" }] };
+    assert.match((await ask("POST", orders, unknown)).body.error.message, /does not support the update add-spec/);
+    const updates = [{ action: "set-current-schema", "schema-id": 99 }];
+    assert.match((await ask("POST", orders, { updates })).body.error.message, /no current schema/);
+    assert.match(
+      (await ask("POST", orders, { updates: [{ action: "add-snapshot" }] })).body.error.message,
+      /not complete/,
+    );
+    assert.match((await ask("DELETE", orders)).body.error.message, /Tables are made from topics/);
+  }));
+
+test("a table that belongs to another topic is refused until it is replaced", () =>
+  withTables(async ({ kafka, tables, add, ask }) => {
+    await add("orders");
+    await kafka.producer().send("orders", { value: '{"n":1}' });
+    await ask("GET", orders);
+    await kafka.admin().topics.create([{ name: "other", partitions: 1 }]);
+    await kafka.producer().send("other", { value: '{"m":1}' });
+    await add("other", "orders");
+    const other = async () =>
+      (await tables.states({ readable: async (topics) => new Set(topics) })).find(({ topic }) => topic === "other");
+    await tables.loadForReader("orders");
+    while ((await other())?.problem === null) await new Promise(setImmediate);
+    assert.match((await other())?.problem ?? "", /belongs to the topic orders/);
+    assert.equal((await other())?.isRefused, true);
+    assert.match(
+      (await ask("POST", "/samsa/topics/other/rebuild")).body.error.message,
+      /belongs to the topic orders, which is there/,
+    );
+    assert.equal((await ask("GET", orders)).body.metadata.properties["samsa.topic"], "orders");
+    assert.equal((await ask("POST", "/samsa/topics/orders/rebuild")).status, 200);
+    const { metadata } = (await ask("GET", orders)).body;
+    assert.equal(metadata.snapshots.length, 1);
+    assert.equal(metadata.snapshots[0].summary["total-records"], "1");
+  }));
+
+test("a column of whole numbers has fractions as soon as a record has one", () =>
+  withTables(async ({ kafka, add, ask, rows }) => {
+    await add("orders");
+    const producer = kafka.producer();
+    const values = ['{"price":10,"id":9007199254740993}', '{"price":null}', '{"price":9.5,"id":0.5}', '{"price":8}'];
+    for (const value of values) {
+      await producer.send("orders", { key: "k", value });
+      assert.equal((await ask("GET", orders)).status, 200);
+    }
+    const found = (await rows("orders")).toSorted((a, b) => Number(a.kafka_offset) - Number(b.kafka_offset));
+    assert.deepEqual(
+      found.map(({ price }) => price),
+      [10, null, 9.5, 8],
+    );
+    // The fraction would round the other ids.
+    assert.deepEqual(
+      found.map(({ id }) => id),
+      [9007199254740993n, null, null, null],
+    );
+    assert.equal(found[2]?.kafka_unfit, '{"id":0.5}');
+  }));
+
+test("a table can have only the latest row of each key, and a null value deletes it", () =>
+  withTables(async ({ kafka, add, ask, rows }) => {
+    await add("orders", "orders", true);
+    const producer = kafka.producer();
+    const latest = async () => {
+      assert.equal((await ask("GET", orders)).status, 200);
+      const found = (await rows("orders")).map(({ kafka_key, n }) => `${kafka_key} ${n}`);
+      const [state] = (await ask("GET", "/samsa/tables")).body;
+      assert.deepEqual([state.isLatest, state.rows, state.lag], [true, found.length, 0]);
+      return found.sort();
+    };
+    for (const [key, n] of [
+      ["a", 1],
+      ["b", 2],
+      ["a", 3],
+    ] as const)
+      await producer.send("orders", { key, value: `{"n":${n}}` });
+    assert.deepEqual(await latest(), ["a 3", "b 2"]);
+    // The column gets fractions, for which all rows are written again.
+    await producer.send("orders", { key: "b", value: '{"n":0.5}' });
+    assert.deepEqual(await latest(), ["a 3", "b 0.5"]);
+    await producer.send("orders", { key: "a", value: null });
+    assert.deepEqual(await latest(), ["b 0.5"]);
+    assert.equal((await ask("POST", "/samsa/topics/orders/rebuild")).status, 200);
+    assert.deepEqual(await latest(), ["b 0.5"]);
+  }));
+
+test("while the store is away, the table falls behind and says by how much", () =>
+  withTables(async ({ kafka, store, add, ask }) => {
+    await add("orders");
+    await kafka.producer().send("orders", { value: '{"n":1}' });
+    assert.equal((await ask("GET", orders)).status, 200);
+    store.isAway = true;
+    for (let n = 2; n <= 4; n++) await kafka.producer().send("orders", { value: `{"n":${n}}` });
+    assert.equal((await ask("GET", orders)).status, 503);
+    const state = async () => (await ask("GET", "/samsa/tables")).body[0];
+    const { rows, lag, problem, isRefused } = await state();
+    assert.deepEqual([rows, lag, problem, isRefused], [1, 3, "the store is away", false]);
+    store.isAway = false;
+    assert.equal((await ask("GET", orders)).status, 200);
+    assert.deepEqual([(await state()).rows, (await state()).problem], [4, null]);
+  }));
+
+test("pages of other sites are refused", () =>
+  withTables(async ({ ask }) => {
+    assert.equal((await ask("GET", "/samsa/tables", undefined, { host: "evil.example" })).status, 403);
+    assert.equal((await ask("POST", orders, {}, { origin: "https://evil.example" })).status, 403);
+  }));
+
+test("users see the tables whose topics they may read, with a password or a token", () =>
+  withTables(
+    async ({ kafka, add, ask }) => {
+      await kafka.admin().topics.create([{ name: "salaries", partitions: 1 }]);
+      const acl = {
+        resourceType: "TOPIC",
+        resourceName: "orders",
+        operation: "READ",
+        permissionType: "ALLOW",
+      } as const;
+      await kafka.admin().acls.create([{ ...acl, principal: "User:mia" }]);
+      for (const topic of ["orders", "salaries"]) await add(topic);
+      const basic = (name: string, password: string) => ({
+        authorization: `Basic ${Buffer.from(`${name}:${password}`).toString("base64")}`,
+      });
+      assert.equal((await ask("GET", orders)).status, 401);
+      assert.equal((await ask("GET", orders, undefined, basic("mia", "wrong"))).status, 401);
+      const form = (password: string) => `grant_type=client_credentials&client_id=mia&client_secret=${password}`;
+      assert.equal((await ask("POST", "/v1/oauth/tokens", form("wrong"))).status, 401);
+      const { access_token: token } = (await ask("POST", "/v1/oauth/tokens", form("secret"))).body;
+      for (const headers of [basic("mia", "secret"), { authorization: `Bearer ${token}` }]) {
+        const listed = (await ask("GET", "/v1/namespaces/kafka/tables", undefined, headers)).body.identifiers;
+        assert.deepEqual(
+          listed.map(({ name }: { readonly name: string }) => name),
+          ["orders"],
+        );
+        assert.equal((await ask("GET", orders, undefined, headers)).status, 200);
+        assert.equal((await ask("GET", "/v1/namespaces/kafka/tables/salaries", undefined, headers)).status, 403);
+        assert.equal((await ask("POST", orders, {}, headers)).status, 403);
+        assert.equal((await ask("GET", "/samsa/tables", undefined, headers)).body.length, 1);
+      }
+    },
+    {
+      users: { admin: "admin", mia: "secret" },
+      logger: silentLogger,
+      properties: {
+        "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        "super.users": "User:admin;User:ANONYMOUS",
+      },
+    },
+  ));
+
+test("the catalog's routes and parameters have the statuses and error types of the specification", () =>
+  withTables(async ({ kafka, tables, add, ask }) => {
+    await add("orders");
+    const outcome = async (...request: Parameters<typeof ask>) => {
+      const { status, body } = await ask(...request);
+      return body?.error === undefined ? status : `${status} ${body.error.type}`;
+    };
+    assert.deepEqual((await ask("GET", "/v1/namespaces?parent=kafka")).body, { namespaces: [] });
+    assert.deepEqual((await ask("GET", "/v1/namespaces?parent=&pageToken=")).body, { namespaces: [["kafka"]] });
+    for (const path of ["?parent=other", "?parent=kafka%1Fkafka", "/other", "/other/tables"])
+      assert.equal(await outcome("GET", `/v1/namespaces${path}`), "404 NoSuchNamespaceException");
+    assert.equal(await outcome("HEAD", "/v1/namespaces/kafka"), 204);
+    assert.equal(await outcome("GET", "/v1/namespaces/kafka/views"), "404 NotFoundException");
+    for (const path of ["namespaces", "namespaces/kafka/properties", "tables/rename"])
+      assert.equal(await outcome("POST", `/v1/${path}`, {}), "406 UnsupportedOperationException");
+    assert.equal(
+      await outcome("POST", orders, { requirements: [{ type: "assert-create" }] }),
+      "409 CommitFailedException",
+    );
+    assert.equal(await outcome("POST", orders, { updates: [null] }), "400 BadRequestException");
+    for (const n of [1, 2]) {
+      const timestamp = Date.now();
+      await kafka.producer().send("orders", { value: `{"n":${n}}` });
+      const { metadata } = (await ask("GET", `${orders}?snapshots=refs`)).body;
+      assert.equal(metadata.snapshots.length, 1);
+      const stored = (await tables.load("orders")).metadata.snapshots.at(-1);
+      assert((stored?.["timestamp-ms"] ?? 0) >= timestamp, "a stored snapshot is not older than its records");
+    }
+  }));
+
+test("a table counts the records that were deleted before they were rows", () =>
+  withTables(async ({ kafka, store, add, ask }) => {
+    await add("orders");
+    await ask("GET", orders);
+    store.isAway = true;
+    for (const n of [1, 2, 3]) await kafka.producer().send("orders", { partition: 1, value: `{"n":${n}}` });
+    await kafka.admin().records.delete([{ topic: "orders", partition: 1, offset: 2 }]);
+    store.isAway = false;
+    await ask("GET", orders);
+    const [{ rows, missedRecords, warnings }] = (await ask("GET", "/samsa/tables")).body;
+    assert.deepEqual([rows, missedRecords], [1, 2]);
+    assert.match(warnings[0], /missed up to 2 records/);
+  }));
+
+test("a table with the latest rows keeps a large value that Debezium marks as unchanged", () =>
+  withTables(async ({ kafka, add, ask, rows }) => {
+    await add("orders", "orders", true);
+    const unchanged = "__debezium_unavailable_value";
+    const send = (key: string, value: object) => kafka.producer().send("orders", { key, value: JSON.stringify(value) });
+    await send("stored", { n: 1, text: "long", list: ["a"], after: { text: "nested" } });
+    await ask("GET", orders);
+    for (const n of [2, 3])
+      await send("stored", { n, text: unchanged, list: [unchanged], after: { n, text: unchanged } });
+    await send("batch", { n: 1, text: "other" });
+    await send("batch", { n: 2, text: unchanged });
+    await send("unknown", { n: 1, text: unchanged });
+    await ask("GET", orders);
+    const found = (await rows("orders")).map((row) => [
+      row.kafka_key,
+      row.n,
+      row.text,
+      row.list,
+      row.after,
+      row.kafka_unfit,
+    ]);
+    assert.deepEqual(found.sort(), [
+      ["batch", 2n, "other", null, null, null],
+      ["stored", 3n, "long", '["a"]', '{"n":3,"text":"nested"}', null],
+      ["unknown", 1n, null, null, null, `{"text":"${unchanged}"}`],
+    ]);
+  }));

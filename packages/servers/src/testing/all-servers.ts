@@ -1,0 +1,106 @@
+/** For tests: all servers of a node with logins in one process, with the routes that each has registered. */
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Kafka } from "@samsa/client";
+import { openTestWorker } from "@samsa/connect/testing";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
+import { openRegistry } from "@samsa/registry/server";
+import { openService } from "@samsa/sql";
+import { FolderStore } from "@samsa/tiered";
+import type { FastifyInstance } from "fastify";
+import type { RunningNode } from "samsa";
+import { createConnectServer } from "../connect-server/server.ts";
+import { signInAt as connectSignIn } from "../connect-server/sign-in.ts";
+import { createPageServer } from "../console/page-server.ts";
+import { clusterLogin } from "../http-security/cluster-login.ts";
+import { People } from "../http-security/people.ts";
+import { createRegistryServer } from "../registry-server/server.ts";
+import { signInAt as registrySignIn } from "../registry-server/sign-in.ts";
+import { connectAsker } from "../sql-server/connect-asker.ts";
+import { readRules } from "../sql-server/people/read-rules.ts";
+import { signInAt as sqlSignIn } from "../sql-server/people/sign-in.ts";
+import { createSqlServer } from "../sql-server/server.ts";
+import { createTablesServer } from "../tables-server/server.ts";
+import { signInAt as tablesSignIn } from "../tables-server/sign-in.ts";
+import { KnownBrokers } from "../web-gateway/known-brokers.ts";
+import { WebGateway } from "../web-gateway/web-gateway.ts";
+
+export interface Route {
+  readonly server: string;
+  readonly method: string;
+  readonly path: string;
+}
+
+/** `login`: that of a super user, which the console and the SQL server share for the worker. */
+export async function openAllServers(node: RunningNode, login: string, stack: AsyncDisposableStack) {
+  const folder = mkdtempSync(join(tmpdir(), "samsa-servers-"));
+  stack.defer(() => rmSync(folder, { recursive: true, force: true }));
+  const world = createRealWorld({ logger: silentLogger });
+  const own = { ...node.clientOptions, logger: silentLogger };
+  const kafka = stack.use(new Kafka(own));
+  const logIn = clusterLogin(() => ({ brokers: node.bootstrapServers }));
+  const people = new People({ clock: world.clock, logIn });
+  stack.defer(() => people.close());
+  const routes: Route[] = [];
+  const urls: Record<string, string> = {};
+  const serve = async (name: string, create: () => FastifyInstance | Promise<FastifyInstance>): Promise<string> => {
+    const collect = (message: unknown): void =>
+      void (message as { readonly fastify: FastifyInstance }).fastify.addHook("onRoute", ({ method, url }) => {
+        for (const each of [method].flat()) routes.push({ server: name, method: each, path: url });
+      });
+    subscribe("fastify.initialization", collect);
+    const server = await create();
+    unsubscribe("fastify.initialization", collect);
+    stack.defer(() => server.close());
+    const url = await server.listen({ host: "127.0.0.1", port: 0 });
+    urls[name] = url;
+    return url;
+  };
+
+  const { worker } = stack.use(await openTestWorker(node.clientOptions));
+  const plain = await serve("connect", () =>
+    createConnectServer({ worker, signIn: connectSignIn(people), version: "1" }),
+  );
+  const connect = plain.replace("//", `//${login}@`);
+
+  const registry = stack.use(await openRegistry(own));
+  const schemas = await serve("registry", () =>
+    createRegistryServer({ registry, signIn: registrySignIn(people, "_schemas") }),
+  );
+  registry.join({ scheme: "http", host: "127.0.0.1", port: Number(new URL(schemas).port) });
+
+  const store = new FolderStore(world.files, join(folder, "tables"));
+  const warehouse = new Warehouse({ store, url: `file://${store.place}`, prefix: "" });
+  const tables = new Tables({
+    ...{ world, kafka, values: jsonValues, commitIntervalMs: 1_000_000, committed: () => {} },
+    versionsOf: (table) => new StoredVersions(warehouse, table),
+  });
+  stack.defer(() => tables.close());
+  const catalog = await serve("tables", () =>
+    createTablesServer({ tables, world, signIn: tablesSignIn(people, world) }),
+  );
+
+  const stateDirectory = join(folder, "sql");
+  const engine = stack.use(await openService({ ...own, stateDirectory, readRules }));
+  const options = { bootstrapServer: "", serviceId: "", stateDirectory, logFormat: "json", logLevel: "info" } as const;
+  const askConnectFor = connectAsker({ ...options, connect }, { certificate: undefined });
+  await serve("sql", () =>
+    createSqlServer({ engine, signIn: sqlSignIn(engine, people, { tls: undefined, askConnectFor }) }),
+  );
+
+  await serve("console", () =>
+    createPageServer({
+      ...{ login: logIn, bootstrapServers: node.bootstrapServers, certificate: undefined, inside: undefined },
+      ...{ isReadOnly: false, pagesDirectory: mkdtempSync(join(folder, "pages-")), allowedHosts: [] },
+      ...{ registry: { url: schemas }, connect: { url: connect }, tables: { url: catalog } },
+    }),
+  );
+
+  const brokers = new KnownBrokers(world.clock, async () => new Map([[1, { host: "127.0.0.1", port: node.port }]]));
+  const gateway = stack.use(new WebGateway({ world, brokers, origins: [], wantsLogin: true, isBehindProxy: false }));
+  urls.gateway = `ws://127.0.0.1:${await gateway.listen({ host: "127.0.0.1", port: 0 })}/kafka`;
+  return { routes, urls, kafka, worker, tables };
+}

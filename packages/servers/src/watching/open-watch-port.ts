@@ -1,0 +1,48 @@
+/** Opens the separate port for a node's metrics and health checks, if one is configured. */
+
+import { shownAddress } from "@samsa/commands/terminal";
+import type { BrokerConfig } from "@samsa/metadata/configuration";
+import { isLoopback, metricsWantToken } from "../http-security/open-listener.ts";
+import { reachableHost } from "../settings/machine-name.ts";
+import type { MetricsSettings } from "../settings/server-keys.ts";
+import type { WatchOptions } from "./watch-requests.ts";
+
+/** More than a few monitoring systems need. */
+const connectionsMax = 100;
+
+export interface OpenWatchPort {
+  /** The address that Prometheus scrapes. */
+  readonly address: string;
+  close(): void;
+}
+
+export interface WatchedNode {
+  readonly node: WatchOptions["node"];
+  readonly config: BrokerConfig;
+}
+
+/** Returns undefined if no port is configured. Rejects with the system error if the port cannot be opened. */
+export async function openWatchPort(
+  { port, host, token }: MetricsSettings,
+  { node, config }: WatchedNode,
+): Promise<OpenWatchPort | undefined> {
+  if (port < 0) return undefined;
+  const { createWatchServer } = await import("./watch-requests.ts");
+  const names = isLoopback(host) ? [] : undefined;
+  const server = createWatchServer({ node, access: { token, isSecured: metricsWantToken(config, host), names } });
+  server.maxConnections = connectionsMax;
+  await new Promise<void>((resolve, reject) => {
+    // The listener stays registered: later errors, such as EMFILE, concern single connections only.
+    server.on("error", reject);
+    server.listen({ port, ...(host === "" ? {} : { host }) }, resolve);
+  });
+  const bound = server.address();
+  const boundPort = typeof bound === "object" && bound !== null ? bound.port : port;
+  return {
+    address: `http://${shownAddress({ host: reachableHost(host), port: boundPort })}/metrics`,
+    close() {
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}

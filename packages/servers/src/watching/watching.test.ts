@@ -1,0 +1,67 @@
+/** The answers to monitoring requests, on the console's port and on a separate one. */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { request } from "node:http";
+import { connect } from "node:net";
+import { text } from "node:stream/consumers";
+import { test } from "node:test";
+import { startNode } from "samsa";
+
+async function ask(address: string, headers: Readonly<Record<string, string>> = {}) {
+  const asked = request(address, { headers, agent: false }).end();
+  const [answer] = await once(asked, "response");
+  return {
+    status: answer.statusCode as number,
+    type: String(answer.headers["content-type"]),
+    body: await text(answer),
+  };
+}
+
+test("the console's port tells how the node is, and the page's process is not needed for it", async () => {
+  await using node = await startNode({ consolePort: 0, topics: { orders: 2 } });
+  const address = node.consoleAddress ?? assert.fail("it has a page");
+  assert.equal(node.metricsAddress, `${address}/metrics`);
+  const metrics = await ask(node.metricsAddress);
+  assert.equal(metrics.status, 200);
+  assert.match(metrics.type, /^text\/plain; version=0\.0\.4/);
+  assert.match(metrics.body, /^kafka_log_log_logendoffset\{topic="orders",partition="1"\} 0$/m);
+  assert.match(metrics.body, /^process_resident_memory_bytes \d+$/m);
+  assert.deepEqual(await ask(`${address}/healthz`), { status: 200, type: "text/plain; charset=utf-8", body: "ok\n" });
+  const ready = await ask(`${address}/readyz`, { accept: "application/json" });
+  assert.deepEqual([ready.status, JSON.parse(ready.body)], [200, { ok: true, reasons: [] }]);
+  assert.equal((await ask(`${address}/healthz`, { host: "foreign.example" })).status, 403);
+});
+
+test("whoever has the page's connection is sent back to the node for the metrics", async () => {
+  await using node = await startNode({ consolePort: 0 });
+  const { hostname, port } = new URL(node.consoleAddress ?? "");
+  const connection = connect(Number(port), hostname);
+  const both = ["/introduction", "/metrics"].map((path) => `GET ${path} HTTP/1.1\r\nhost: localhost\r\n\r\n`);
+  // Sent in two parts, the first of which is already forwarded to the console's process.
+  connection.write(both[0] ?? "");
+  await once(connection, "data");
+  connection.write(both[1] ?? "");
+  assert.match(await text(connection), /HTTP\/1\.1 307 [\s\S]*location: \/metrics/i);
+  assert.equal((await fetch(node.metricsAddress ?? "")).status, 200);
+});
+
+test("a port of its own tells the same without a page, and nothing else", async () => {
+  await using node = await startNode({ metricsPort: 0 });
+  assert.equal(node.consoleAddress, undefined);
+  const address = node.metricsAddress ?? assert.fail("it has metrics");
+  assert.equal((await ask(address)).status, 200);
+  assert.equal((await ask(new URL("/", address).href)).status, 404);
+});
+
+test("on a node with logins the metrics want the token, and whether it is alive everybody may know", async () => {
+  const users = { shop: "secret" };
+  const properties = { "samsa.metrics.token": "a-token" };
+  await using node = await startNode({ metricsPort: 0, users, properties });
+  const address = node.metricsAddress ?? assert.fail("it has metrics");
+  assert.equal((await ask(address)).status, 401);
+  assert.equal((await ask(address, { authorization: "Bearer another" })).status, 401);
+  assert.equal((await ask(address, { authorization: "Bearer a-token" })).status, 200);
+  for (const path of ["/healthz", "/readyz"]) assert.equal((await ask(new URL(path, address).href)).status, 200);
+  await using without = await startNode({ metricsPort: 0, users });
+  assert.match((await ask(without.metricsAddress ?? "")).body, /samsa\.metrics\.token/);
+});

@@ -1,0 +1,55 @@
+/** `samsa gateway`: lets web pages use a Kafka cluster with the client, until a signal stops it. */
+import { callersPath } from "@samsa/commands/calling";
+import { addClusterOptions, type ClusterOptions, wholeNumber } from "@samsa/commands/connection";
+import { listOf } from "@samsa/commands/properties";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { addLogOptions, type LogOptions } from "../process/log-options.ts";
+import { usualWebLimits, usualWebPort } from "../settings/web-settings.ts";
+
+export interface GatewayCommandOptions extends ClusterOptions, LogOptions {
+  readonly port: number;
+  readonly host: string;
+  readonly origins?: readonly string[];
+  readonly behindProxy?: true;
+  readonly httpsConfig?: string;
+  readonly maxConnections: number;
+  readonly maxMessageBytes: number;
+  readonly metrics?: string;
+  readonly besideNode?: true;
+}
+
+export function define(command: Command): void {
+  const { connectionsMax, messageBytesMax } = usualWebLimits;
+  command
+    .option("--port <number>", "the port for web pages", wholeNumber, usualWebPort)
+    .option("--host <address>", "the address to bind to; 0.0.0.0 for all", "127.0.0.1")
+    .option(
+      "--origins <list>",
+      "comma-separated origins of the pages that may connect, such as https://shop.example; by default those of this machine",
+      listOf,
+    )
+    .option("--behind-proxy", "a proxy in front does TLS, and forwards pages from other machines")
+    .option(
+      "--https-config <file>",
+      "let pages connect with wss://: a file with ssl.keystore.* settings, like server.properties",
+      (path) => callersPath(path),
+    )
+    .option("--max-connections <number>", "the most open connections of pages", atLeastOne, connectionsMax)
+    .option("--max-message-bytes <number>", "the largest message of a page", atLeastOne, messageBytesMax)
+    .option("--metrics <[host:]port>", "serve /metrics for Prometheus here; on 127.0.0.1 without a host")
+    .addOption(new Option("--beside-node").hideHelp());
+  addLogOptions(command);
+  addClusterOptions(command);
+  command.action(async (options: GatewayCommandOptions) => {
+    const { runGateway } = await import("./run-gateway.ts");
+    await runGateway(options);
+    // An open IPC channel to the parent process would keep this process alive.
+    process.exit();
+  });
+}
+
+function atLeastOne(text: string): number {
+  const value = wholeNumber(text);
+  if (value < 1) throw new InvalidArgumentError("Expected at least 1.");
+  return value;
+}
