@@ -15,6 +15,14 @@ export {
   type ReplaceOptions,
 } from "./file-system.ts";
 export {
+  type Http,
+  type HttpPool,
+  type HttpRequest,
+  type HttpResponse,
+  type HttpStream,
+  readResponse,
+} from "./http.ts";
+export {
   type Logger,
   type LoggerLevel,
   type LoggerLevels,

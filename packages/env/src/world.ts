@@ -1,9 +1,10 @@
 /**
- * The outside world as one value: the five interfaces and the logger. Everything below `samsa` receives it as a
+ * The outside world as one value: its interfaces and the logger. Everything below `samsa` receives it as a
  * parameter.
  */
 import type { Clock } from "./clock.ts";
 import type { FileSystem } from "./file-system.ts";
+import type { Http } from "./http.ts";
 import type { Logger } from "./logger.ts";
 import type { Network } from "./network.ts";
 import type { Random } from "./random.ts";
@@ -14,6 +15,7 @@ export interface World {
   readonly random: Random;
   readonly files: FileSystem;
   readonly network: Network;
+  readonly http: Http;
   readonly threads: ThreadPool;
   readonly logger: Logger;
   /**

@@ -1,8 +1,5 @@
 /** One request to a server with an HTTP API, such as a Connect worker. */
-import { once } from "node:events";
-import { type IncomingMessage, request as requestByHttp } from "node:http";
-import { request as requestByHttps } from "node:https";
-import { text } from "node:stream/consumers";
+import { createRealWorld, silentLogger } from "@samsa/env";
 import type { SqlAccess } from "./sql-service.ts";
 
 export interface ServerAccess extends SqlAccess {
@@ -17,6 +14,9 @@ export interface ServerRequest {
   readonly answerMsMax: number;
 }
 
+/** Enough for the settings and states of thousands of connectors. */
+const responseBytesMax = 256 * 1024 * 1024;
+
 /** `localhost:8083` is sufficient. Returns null if the address is invalid. */
 export function serverUrl(address: string): URL | null {
   return URL.parse(/^https?:\/\//i.test(address) ? address : `http://${address}`);
@@ -28,25 +28,16 @@ export async function askServer(
   { login, ca, checksHost = true }: ServerAccess,
   { method, body = "", answerMsMax }: ServerRequest,
 ): Promise<{ readonly status: number; readonly body: string }> {
-  const options = {
-    method,
-    headers: {
-      accept: "application/json",
-      "content-type": "application/json",
-      "content-length": Buffer.byteLength(body),
-      ...(login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` }),
-    },
-    signal: AbortSignal.timeout(answerMsMax),
+  const headers = {
+    accept: "application/json",
+    "content-type": "application/json",
+    ...(login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` }),
   };
-  const request =
-    url.protocol === "https:"
-      ? requestByHttps(url, {
-          ...options,
-          ...(ca === undefined ? {} : { ca, allowPartialTrustChain: true }),
-          ...(checksHost ? {} : { checkServerIdentity: () => undefined }),
-        })
-      : requestByHttp(url, options);
-  request.end(body);
-  const [response] = (await once(request, "response")) as [IncomingMessage];
-  return { status: response.statusCode ?? 500, body: await text(response) };
+  const response = await createRealWorld({ logger: silentLogger }).http.request({
+    ...{ method, url, headers, body, responseBytesMax },
+    tls: { ca, checksHost },
+    timeoutMs: answerMsMax,
+    pool: "process",
+  });
+  return { status: response.status, body: response.body.toString() };
 }

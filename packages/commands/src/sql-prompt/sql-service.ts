@@ -1,6 +1,5 @@
 /** A client for the HTTP API of SQL servers, Samsa's or ksqlDB's: one statement per request, with streamed rows. */
-import { type IncomingMessage, request as requestByHttp } from "node:http";
-import { request as requestByHttps } from "node:https";
+import { createRealWorld, type HttpStream, readResponse, silentLogger } from "@samsa/env";
 import { commandForm } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { type Json, parseExactly, textOf } from "./exact-json.ts";
@@ -25,6 +24,7 @@ export interface SqlAccess {
 }
 
 export class SqlService {
+  readonly #http = createRealWorld({ logger: silentLogger }).http;
   readonly #url: URL;
   readonly #access: SqlAccess;
 
@@ -91,12 +91,12 @@ export class SqlService {
     isWhole: (rest: string) => boolean,
   ): AsyncGenerator<readonly string[]> {
     const response = await this.#request("query", bodyOf(ksql, state), signal);
-    if (response.statusCode !== 200) await this.#contentOf(response);
-    response.setEncoding("utf8");
+    if (response.status !== 200) await this.#contentOf(response);
+    const decoder = new TextDecoder();
     let rest = "";
     try {
-      for await (const chunk of response as AsyncIterable<string>) {
-        const lines = (rest + chunk).split("\n");
+      for await (const chunk of response.body) {
+        const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
         rest = lines.pop() ?? "";
         if (isWhole(rest)) {
           lines.push(rest);
@@ -115,42 +115,33 @@ export class SqlService {
     return this.#contentOf(await this.#request(path, body, signal));
   }
 
-  #request(path: string, body: string | undefined, signal: AbortSignal): Promise<IncomingMessage> {
+  #request(path: string, body: string | undefined, signal: AbortSignal): Promise<HttpStream> {
     const url = new URL(path, `${this.#url.href.replace(/\/$/, "")}/`);
-    const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
-    const request = url.protocol === "https:" ? requestByHttps : requestByHttp;
     const { login, ca } = this.#access;
     const headers = {
       "content-type": "application/json",
       ...(login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` }),
     };
-    const trusted = ca === undefined ? {} : { ca };
-    request(url, { method: body === undefined ? "GET" : "POST", headers, signal, ...trusted }, resolve)
-      .on("error", (error) => reject(this.#explained(error)))
-      .end(body);
-    return promise;
+    const method = body === undefined ? "GET" : "POST";
+    return this.#http
+      .stream({ method, url, headers, body, signal, tls: { ca }, pool: "process" })
+      .catch((error: unknown) => Promise.reject(this.#explained(error)));
   }
 
   /** Returns the parsed body. Throws `StartError` with the server's message if the statement has failed. */
-  async #contentOf(response: IncomingMessage): Promise<Json> {
-    response.setEncoding("utf8");
-    let written = "";
-    try {
-      for await (const chunk of response as AsyncIterable<string>) {
-        written += chunk;
-        if (written.length > partLengthMax) throw new StartError(`${this.address} sent a response that is too long.`);
-      }
-    } catch (error) {
-      throw this.#explained(error);
-    }
-    if (response.statusCode === 401) {
+  async #contentOf(response: HttpStream): Promise<Json> {
+    const { body } = await readResponse(response, partLengthMax).catch((error: NodeJS.ErrnoException) => {
+      throw error.code === undefined ? new StartError(`${this.address}: ${error.message}.`) : this.#explained(error);
+    });
+    const written = body.toString();
+    if (response.status === 401) {
       const isSaid = this.#access.login !== undefined || this.#url.username !== "";
       if (isSaid) throw new StartError(`${this.address} rejected the user name or password.`);
       throw new StartError(`${this.address} requires a login: --user NAME.`);
     }
     const content = parsed(written);
     if (content === undefined) throw new StartError(`${this.address} responds, but is not a SQL server.`);
-    if (response.statusCode === 200) return content;
+    if (response.status === 200) return content;
     const message = fieldOf(content, "message");
     throw new StartError(typeof message === "string" ? message : `${this.address} answers ${written}`);
   }

@@ -11,6 +11,7 @@ export function createRealWorld({ logger }: { readonly logger: Logger }): World 
     random: pageRandom,
     files: missing("files"),
     network: new PageNetwork(),
+    http: missing("HTTP client"),
     threads: missing("threads"),
     logger,
   };

@@ -8,6 +8,7 @@ export { createBufferPool } from "../buffer-pool.ts";
 export { type BucketRequest, type BucketTrouble, SimulatedBucket } from "./bucket.ts";
 export { type FaultKind, faultKinds } from "./faults.ts";
 export { SimulatedFileRange } from "./file-range.ts";
+export { serveSimulatedHttp } from "./http.ts";
 export type { NetworkObserver, Way } from "./network-observer.ts";
 export type { Item } from "./pipe.ts";
 export type { Simulation, SimulationOptions };

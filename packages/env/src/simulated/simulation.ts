@@ -24,6 +24,8 @@ import {
 } from "./file-faults.ts";
 import { type HostFiles, SimulatedFileSystem } from "./file-system.ts";
 import { type NetworkConditions, SimulatedInternet } from "./internet.ts";
+import { createHttp } from "../http.ts";
+import { simulatedTransport } from "./http.ts";
 import { SimulatedNetwork } from "./network.ts";
 import type { NetworkHost } from "./network-host.ts";
 import type { NetworkObserver } from "./network-observer.ts";
@@ -259,11 +261,13 @@ export class Simulation {
     clockError: ClockError,
   ): World {
     const clock = new SimulatedClock(this.#timeline, process, clockError);
+    const connections = new SimulatedNetwork(this.#internet, network);
     return {
       clock,
       random: new SimulatedRandom(this.#timeline.prng),
       files: new SimulatedFileSystem(this.#timeline, process, files, clock),
-      network: new SimulatedNetwork(this.#internet, network),
+      network: connections,
+      http: createHttp(clock, simulatedTransport(connections)),
       threads: new SimulatedThreadPool(this.#timeline, process),
       logger: this.#logger(name),
       countsFrom,

@@ -1,11 +1,11 @@
 /** Reads the answers of another catalog, and what it says about a failure. */
-import type { HttpAnswer } from "@samsa/registry/api";
+import type { HttpResponse } from "@samsa/env";
 import { parseExact } from "../exact-json.ts";
 
 const wordsMax = 1000;
 
 /** Returns undefined if the body is no JSON. */
-export function jsonIn({ body }: HttpAnswer): unknown {
+export function jsonIn({ body }: HttpResponse): unknown {
   try {
     return parseExact(body.toString());
   } catch {
@@ -14,13 +14,13 @@ export function jsonIn({ body }: HttpAnswer): unknown {
 }
 
 /** Returns the message of Iceberg's protocol; undefined if the answer is not from a catalog. */
-export function messageIn(answer: HttpAnswer): string | undefined {
+export function messageIn(answer: HttpResponse): string | undefined {
   const { error } = (jsonIn(answer) ?? {}) as { readonly error?: { readonly message?: unknown } };
   return typeof error?.message === "string" ? shortened(error.message) : undefined;
 }
 
 /** Returns the status and the server's words, also those of an OAuth server. */
-export function wordsOf(answer: HttpAnswer): string {
+export function wordsOf(answer: HttpResponse): string {
   const { error, error_description: description } = (jsonIn(answer) ?? {}) as Readonly<Record<string, unknown>>;
   const ofOAuth = [error, description].filter((part) => typeof part === "string").join(": ");
   const words = messageIn(answer) ?? shortened(ofOAuth);

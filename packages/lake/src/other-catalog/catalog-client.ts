@@ -1,21 +1,19 @@
 /** Requests to another catalog by Iceberg's REST protocol. Snapshot ids keep all their digits. */
 import { tlsReason } from "@samsa/client/internals";
-import { type Clock, ObjectStoreError } from "@samsa/env";
-import type { HttpAnswer, HttpRequest } from "@samsa/registry/api";
+import { type Clock, type HttpRequest, type HttpResponse, ObjectStoreError } from "@samsa/env";
 import { exactText } from "../exact-json.ts";
 import { LakeError } from "../lake-error.ts";
 import { jsonIn, messageIn, wordsOf } from "./catalog-answer.ts";
 import { type CatalogSettings, catalogKeys, loginVariable } from "./catalog-settings.ts";
-import { type CatalogLogin, CatalogTokens } from "./catalog-tokens.ts";
+import { type CatalogLogin, CatalogTokens, requestLimits } from "./catalog-tokens.ts";
 
 export interface CatalogClientOptions {
   readonly settings: CatalogSettings;
   readonly login: CatalogLogin | undefined;
   readonly clock: Clock;
-  readonly ask: (request: HttpRequest) => Promise<HttpAnswer>;
+  readonly ask: (request: HttpRequest) => Promise<HttpResponse>;
 }
 
-const answerMsMax = 30_000;
 /** The second is Iceberg's own status for a token that has expired. */
 const loginStatuses: ReadonlySet<number> = new Set([401, 419]);
 const passingStatuses: ReadonlySet<number> = new Set([408, 429]);
@@ -81,7 +79,7 @@ export class CatalogClient {
   }
 
   /** A refused token is renewed once. */
-  async #request(method: "GET" | "POST", path: string, body?: object): Promise<HttpAnswer> {
+  async #request(method: "GET" | "POST", path: string, body?: object): Promise<HttpResponse> {
     for (let isRenewed = false; ; isRenewed = true) {
       const authorization = await this.#tokens.authorization();
       const headers = {
@@ -93,13 +91,13 @@ export class CatalogClient {
       };
       const url = new URL(`${this.#base}/v1/${path}`);
       const text = body === undefined ? undefined : exactText(body);
-      const answer = await this.#send({ method, url, headers, body: text, timeoutMs: answerMsMax }, catalogKeys.url);
+      const answer = await this.#send({ method, url, headers, body: text, ...requestLimits }, catalogKeys.url);
       if (!loginStatuses.has(answer.status) || isRenewed || !this.#tokens.forget()) return answer;
     }
   }
 
   /** `setting`: has the address, which is probably wrong as long as nobody has ever answered. */
-  async #send(request: HttpRequest, setting: string): Promise<HttpAnswer> {
+  async #send(request: HttpRequest, setting: string): Promise<HttpResponse> {
     try {
       const answer = await this.#options.ask(request);
       this.#hasAnswered = true;
@@ -117,7 +115,7 @@ export class CatalogClient {
     }
   }
 
-  #failureOf(answer: HttpAnswer): Error {
+  #failureOf(answer: HttpResponse): Error {
     const { status } = answer;
     const says = this.#says(answer);
     if (status >= 500 || passingStatuses.has(status)) return new ObjectStoreError("unavailable", says);
@@ -133,11 +131,11 @@ export class CatalogClient {
     return new LakeError(status === 404 ? "missing" : status === 409 ? "conflict" : "refused", says);
   }
 
-  #says(answer: HttpAnswer): string {
+  #says(answer: HttpResponse): string {
     return `the catalog at ${this.#base} says: ${wordsOf(answer)}`;
   }
 
-  #noCatalog({ status }: HttpAnswer): LakeError {
+  #noCatalog({ status }: HttpResponse): LakeError {
     return new LakeError(
       "refused",
       `${catalogKeys.url}: there is no Iceberg catalog at ${this.#base} (HTTP ${status})`,

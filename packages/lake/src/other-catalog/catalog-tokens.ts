@@ -1,6 +1,5 @@
 /** The login at another catalog: a token, or OAuth's client credentials, for which a server issues tokens. */
-import type { Clock } from "@samsa/env";
-import type { HttpAnswer, HttpRequest } from "@samsa/registry/api";
+import type { Clock, HttpResponse, HttpRequest } from "@samsa/env";
 import { LakeError } from "../lake-error.ts";
 import { jsonIn, wordsOf } from "./catalog-answer.ts";
 
@@ -16,7 +15,7 @@ export interface CatalogTokensOptions {
   readonly url: URL;
   readonly scope: string;
   readonly clock: Clock;
-  readonly send: (request: HttpRequest) => Promise<HttpAnswer>;
+  readonly send: (request: HttpRequest) => Promise<HttpResponse>;
 }
 
 interface Issued {
@@ -25,7 +24,10 @@ interface Issued {
   readonly untilMs: number;
 }
 
-const answerMsMax = 30_000;
+export const requestLimits: Pick<HttpRequest, "timeoutMs" | "responseBytesMax"> = {
+  timeoutMs: 30_000,
+  responseBytesMax: 16 * 1024 * 1024,
+};
 /** If the server does not say how long a token is valid. */
 const usualSeconds = 3600;
 
@@ -65,7 +67,7 @@ export class CatalogTokens {
       scope,
     });
     const headers = { "content-type": "application/x-www-form-urlencoded", accept: "application/json" };
-    const request = { method: "POST", url, headers, body: form.toString(), timeoutMs: answerMsMax } as const;
+    const request = { method: "POST", url, headers, body: form.toString(), ...requestLimits };
     const answer = await send(request);
     const { access_token: token, expires_in: seconds } = (jsonIn(answer) ?? {}) as {
       readonly access_token?: unknown;

@@ -1,5 +1,5 @@
 /** Iceberg's REST catalog in memory, with a login by OAuth, whose requests can fail. */
-import type { HttpAnswer, HttpRequest } from "@samsa/registry/api";
+import type { HttpResponse, HttpRequest } from "@samsa/env";
 import { exactText, parseExact } from "../exact-json.ts";
 import { LakeError } from "../lake-error.ts";
 import { newMetadata, type TableMetadata } from "../table/table-metadata.ts";
@@ -25,7 +25,7 @@ export class SmallCatalog {
   /** Called for each request. */
   fault: (request: HttpRequest) => Fault | undefined = () => undefined;
 
-  readonly ask = async (request: HttpRequest): Promise<HttpAnswer> => {
+  readonly ask = async (request: HttpRequest): Promise<HttpResponse> => {
     const fault = this.fault(request);
     if (fault === "refused") return answered(503, { error: { message: "overloaded" } });
     const answer = this.#answer(request);
@@ -33,10 +33,11 @@ export class SmallCatalog {
     return answer;
   };
 
-  #answer({ url, headers, body = "" }: HttpRequest): HttpAnswer {
+  #answer({ url, headers = {}, body: sent = "" }: HttpRequest): HttpResponse {
+    const body = sent.toString();
     const path = url.pathname.replace(/^\/api\/v1\//, "");
     if (url.hostname !== "catalog") throw Object.assign(new Error("getaddrinfo ENOTFOUND"), { code: "ENOTFOUND" });
-    if (path === url.pathname) return { status: 404, headers: new Map(), body: Buffer.from("<h1>Not found</h1>") };
+    if (path === url.pathname) return { status: 404, headers: {}, body: Buffer.from("<h1>Not found</h1>") };
     if (path === "oauth/tokens") {
       const form = new URLSearchParams(body);
       if (form.get("client_secret") !== "secret") return answered(401, { error: "invalid_client" });
@@ -55,7 +56,7 @@ export class SmallCatalog {
     }
   }
 
-  #answerTable([, namespace, tables, name]: readonly string[], text: string): HttpAnswer {
+  #answerTable([, namespace, tables, name]: readonly string[], text: string): HttpResponse {
     const body = (text === "" ? undefined : parseExact(text)) as TableBody | undefined;
     if (namespace === undefined) {
       this.namespaces.add(body?.namespace.join("%1F") ?? "");
@@ -73,7 +74,7 @@ export class SmallCatalog {
     return loaded(changed);
   }
 
-  #create({ name, schema, properties }: TableBody): HttpAnswer {
+  #create({ name, schema, properties }: TableBody): HttpResponse {
     if (this.tables.has(name)) return failure(409, `${name} exists`);
     const ids = schema.fields.map(({ id }) => id);
     const table = { uuid: name, location: `s3://lake/wh/${name}-1/`, topic: "", topicId: "", nowMs: 1 };
@@ -83,15 +84,15 @@ export class SmallCatalog {
   }
 }
 
-function loaded(metadata: string): HttpAnswer {
+function loaded(metadata: string): HttpResponse {
   const table = { "metadata-location": "s3://lake/metadata.json", metadata: parseExact(metadata) };
   return answered(200, { ...table, config: { "s3.access-key-id": "given" } });
 }
 
-function failure(status: number, message: string): HttpAnswer {
+function failure(status: number, message: string): HttpResponse {
   return answered(status, { error: { message, type: "Refused", code: status } });
 }
 
-function answered(status: number, body: object): HttpAnswer {
+function answered(status: number, body: object): HttpResponse {
   return { status, headers: new Map(), body: Buffer.from(exactText(body)) };
 }

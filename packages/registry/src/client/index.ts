@@ -1,5 +1,3 @@
-export { askHttp, type HttpRequest } from "../http/ask-http.ts";
-export type { HttpAnswer } from "../http/http-answer.ts";
 export { plainText } from "../schemas/json-text.ts";
 export { InvalidSchema } from "../schemas/schema.ts";
 export { RegistryApi } from "./registry-api.ts";

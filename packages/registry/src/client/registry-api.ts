@@ -3,9 +3,7 @@
  * connections, overload, and servers that are about to elect a leader.
  */
 import { Backoff, tlsReason } from "@samsa/client/internals";
-import type { Logger, World } from "@samsa/env";
-import { askHttp, type HttpRequest } from "../http/ask-http.ts";
-import type { HttpAnswer } from "../http/http-answer.ts";
+import type { HttpResponse, Logger, World } from "@samsa/env";
 import { RegistryError } from "./registry-error.ts";
 import type { RegistrySettings } from "./registry-options.ts";
 
@@ -18,8 +16,10 @@ export interface Patience {
   readonly isInBackground?: boolean;
 }
 
+type Method = "GET" | "POST" | "PUT" | "DELETE";
+
 interface Asked {
-  readonly method: HttpRequest["method"];
+  readonly method: Method;
   readonly path: string;
   readonly body: object | undefined;
   readonly patience: Patience;
@@ -27,6 +27,8 @@ interface Asked {
 
 const mediaType = "application/vnd.schemaregistry.v1+json";
 const usualRequestMs = 10_000;
+/** Many times the largest schema. */
+const responseBytesMax = 16 * 1024 * 1024;
 const pauses = { min: 100, max: 10_000 };
 const passingStatuses = new Set([408, 429, 500, 502, 503, 504]);
 
@@ -52,7 +54,7 @@ export class RegistryApi {
    * `path` begins with a slash, and its parts are encoded. Rejects with RegistryError if the registry refuses the
    * request, and with the last error after the timeout.
    */
-  async ask(method: HttpRequest["method"], path: string, patience: Patience, body?: object): Promise<unknown> {
+  async ask(method: Method, path: string, patience: Patience, body?: object): Promise<unknown> {
     const { clock } = this.#world;
     const endMs = clock.monotonicMs() + patience.forMs;
     const backoff = new Backoff(this.#world, pauses);
@@ -75,11 +77,11 @@ export class RegistryApi {
     }
   }
 
-  async #askOnce(url: URL, { method, path, body, patience }: Asked): Promise<HttpAnswer> {
+  async #askOnce(url: URL, { method, path, body, patience }: Asked): Promise<HttpResponse> {
     const { authorization, headers, tls } = this.#settings;
     const login = await authorization();
     try {
-      return await askHttp(this.#world, {
+      return await this.#world.http.request({
         method,
         url: new URL(`${url.href.replace(/\/$/, "")}${path}`),
         headers: {
@@ -91,6 +93,7 @@ export class RegistryApi {
         body: body === undefined ? undefined : JSON.stringify(body),
         tls,
         timeoutMs: patience.requestMs ?? usualRequestMs,
+        responseBytesMax,
       });
     } catch (error) {
       const code = url.protocol === "https:" && Error.isError(error) && "code" in error ? String(error.code) : "";
@@ -99,7 +102,7 @@ export class RegistryApi {
     }
   }
 
-  #read(url: URL, { status, body }: HttpAnswer): unknown {
+  #read(url: URL, { status, body }: HttpResponse): unknown {
     let answer: unknown;
     try {
       answer = JSON.parse(body.toString("utf8"));
@@ -130,7 +133,5 @@ function statusOf({ code }: RegistryError): number {
 }
 
 function messageOf(error: unknown): string {
-  if (!Error.isError(error)) return String(error);
-  // An AggregateError for several addresses has no message.
-  return error.message || ("code" in error ? String(error.code) : error.name);
+  return Error.isError(error) ? error.message : String(error);
 }

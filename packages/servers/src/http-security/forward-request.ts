@@ -1,14 +1,6 @@
 /** Forwards a request to another server of the same kind, with the credentials of its user. */
-import { once } from "node:events";
-import {
-  type IncomingHttpHeaders,
-  type IncomingMessage,
-  type RequestOptions,
-  request as requestByHttp,
-} from "node:http";
-import { request as requestByHttps } from "node:https";
-import { text } from "node:stream/consumers";
-import type { TlsOptions } from "@samsa/env";
+import type { IncomingHttpHeaders } from "node:http";
+import { createRealWorld, type HttpResponse, silentLogger, type TlsOptions } from "@samsa/env";
 import { forwardedForHeader } from "./forwarded-for-header.ts";
 import { isLoopback } from "./open-listener.ts";
 
@@ -41,8 +33,11 @@ export interface ForwardedUser {
 export interface ForwardedAnswer {
   readonly status: number;
   readonly body: string;
-  readonly headers: IncomingHttpHeaders;
+  readonly headers: HttpResponse["headers"];
 }
+
+/** Enough for the settings and states of thousands of connectors. */
+const responseBytesMax = 256 * 1024 * 1024;
 
 /** The message says which server does not answer, or why it gets no password. */
 export class NotForwarded extends Error {
@@ -63,28 +58,21 @@ export async function forwardRequest(
   const isHttps = target.protocol === "https:";
   if (authorization && hidesPasswords && !isHttps && !isLoopback(target.hostname))
     throw new NotForwarded(`${server} does not encrypt passwords.`);
-  const options: RequestOptions = {
-    method,
-    headers: {
-      "content-type": contentType,
-      accept: contentType,
-      "content-length": Buffer.byteLength(body),
-      [forwardedHeader]: "true",
-      ...(authorization ? { authorization } : {}),
-      ...(forwardedFor === undefined ? {} : { [forwardedForHeader]: forwardedFor }),
-    },
-    signal: AbortSignal.timeout(answerMsMax),
-  };
   try {
-    const request = isHttps
-      ? requestByHttps(target, {
-          ...options,
-          ...(tls === undefined ? {} : { ca: tls().ca as string[], allowPartialTrustChain: true }),
-        })
-      : requestByHttp(target, options);
-    request.end(body);
-    const [response] = (await once(request, "response")) as [IncomingMessage];
-    return { status: response.statusCode ?? 500, body: await text(response), headers: response.headers };
+    const response = await createRealWorld({ logger: silentLogger }).http.request({
+      ...{ method, url: target, body, responseBytesMax },
+      headers: {
+        "content-type": contentType,
+        accept: contentType,
+        [forwardedHeader]: "true",
+        ...(authorization ? { authorization } : {}),
+        ...(forwardedFor === undefined ? {} : { [forwardedForHeader]: forwardedFor }),
+      },
+      tls: { ca: tls?.().ca },
+      timeoutMs: answerMsMax,
+      pool: "process",
+    });
+    return { ...response, body: response.body.toString() };
   } catch (error) {
     const reason = Error.isError(error) ? error.message : String(error);
     throw new NotForwarded(`${server} does not answer: ${reason}`);

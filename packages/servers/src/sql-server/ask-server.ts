@@ -1,8 +1,5 @@
 /** Requests from another SQL server of the same service the rows that only that server has. */
-import { once } from "node:events";
-import { type IncomingMessage, request as requestByHttp } from "node:http";
-import { request as requestByHttps } from "node:https";
-import type { TlsOptions } from "@samsa/env";
+import { createRealWorld, silentLogger, type TlsOptions } from "@samsa/env";
 import type { AskServer } from "@samsa/sql";
 import { forwardedForHeader } from "../http-security/forwarded-for-header.ts";
 import { usualLimits } from "./limits.ts";
@@ -24,23 +21,21 @@ export interface AskOptions {
 /** An endpoint that is not one of Samsa's SQL servers returns no rows, which the caller treats as an error. */
 export function serverAsker({ authorization, forwardedFor, tls }: AskOptions = {}): AskServer {
   return async function* ({ endpoint, body, signal }) {
-    const options = {
+    const response = await createRealWorld({ logger: silentLogger }).http.stream({
       method: "POST",
+      url: new URL(`${tls === undefined ? "http" : "https"}://${endpoint}/query-stream`),
       headers: {
         "content-type": json,
         accept: delimited,
         ...(authorization === undefined ? {} : { authorization }),
         ...(forwardedFor === undefined ? {} : { [forwardedForHeader]: forwardedFor }),
       },
-      signal: AbortSignal.any([signal, AbortSignal.timeout(answerMsMax)]),
-    };
-    const path = `${endpoint}/query-stream`;
-    const request =
-      tls === undefined
-        ? requestByHttp(`http://${path}`, options)
-        : requestByHttps(`https://${path}`, { ...options, ca: tls().ca as string[], allowPartialTrustChain: true });
-    request.end(body);
-    const [response] = (await once(request, "response")) as [IncomingMessage];
-    yield* linesOf(response, usualLimits.bodyBytesMax);
+      body,
+      tls: { ca: tls?.().ca },
+      signal,
+      timeoutMs: answerMsMax,
+      pool: "process",
+    });
+    yield* linesOf(response.body, usualLimits.bodyBytesMax);
   };
 }

@@ -1,12 +1,11 @@
-/** Splits a request's body into lines while it is received. */
-import type { Readable } from "node:stream";
+/** Splits a body into lines while it is received. */
 import { RequestRefused } from "./request-refused.ts";
 
-/** Throws a 413 if a line is too long. The request is not destroyed, even if the caller stops reading. */
-export async function* linesOf(body: Readable, lengthMax: number): AsyncGenerator<string, undefined> {
+/** Throws a 413 if a line is too long. */
+export async function* linesOf(body: AsyncIterable<Buffer>, lengthMax: number): AsyncGenerator<string, undefined> {
   const decoder = new TextDecoder();
   let begun = "";
-  for await (const bytes of body.iterator({ destroyOnReturn: false })) {
+  for await (const bytes of body) {
     const text = decoder.decode(bytes, { stream: true });
     // A long line arrives in many chunks, which are joined only once.
     const [rest = "", ...lines] = text.split("\n").reverse();

@@ -3,7 +3,6 @@ import { readFile } from "node:fs/promises";
 import type { World } from "@samsa/env";
 import { CatalogClient, type CatalogLogin, CatalogVersions, LakeError, type TableVersions } from "@samsa/lake";
 import { type CatalogSettings, catalogKeys, loginVariable } from "@samsa/lake/catalog-settings";
-import { askHttp } from "@samsa/registry/api";
 import { isLoopback } from "../http-security/open-listener.ts";
 import { openCatalogFiles } from "./catalog-files.ts";
 
@@ -11,7 +10,7 @@ export function openCatalog(settings: CatalogSettings, world: World): (table: st
   const login = loginOf(settings.loginFile, process.env[loginVariable]);
   const catalog = new CatalogClient({
     ...{ settings, login, clock: world.clock },
-    ask: (request) => askHttp(world, request),
+    ask: (request) => world.http.request(request),
   });
   const isLocal = isLoopback(new URL(settings.url).hostname.replace(/^\[(.*)\]$/, "$1"));
   return (table) =>

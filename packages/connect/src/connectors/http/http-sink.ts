@@ -4,10 +4,11 @@
  * A request may be repeated after a failure. Its idempotency key is the record's place in Kafka, by which the service can
  * recognize it.
  */
+import type { HttpRequest, HttpStream } from "@samsa/env";
 import { reasonOf } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { contentOf, type HttpFormat, idempotencyKey, requestsOf } from "./http-requests.ts";
-import { type WebTarget, webTargetOf, withinTime, wrongWebUrl } from "./web-target.ts";
+import { requestTimeoutMs, type WebTarget, webTargetOf, wrongWebUrl } from "./web-target.ts";
 
 const definitions = {
   url: {
@@ -61,11 +62,14 @@ const pausesMs = [100, 200, 500, 1000, 2000, 5000, 10_000, 20_000];
 const pauseMsMax = 60_000;
 /** From this pause on, the status shows the outage. */
 const reportedPauseMsMin = 1000;
+/** After this time without a response, too. */
+const reportedSilenceMs = 10_000;
 const retryAfterMsMax = 24 * 3_600_000;
 const quotedLengthMax = 500;
 /** How much of an answer is read. */
 const answerBytesMax = 64 * 1024;
 
+type Content = Pick<HttpRequest, "method" | "headers" | "body">;
 type HttpContext = SinkContext<typeof definitions>;
 
 export const httpSink = sink({
@@ -109,10 +113,10 @@ class HttpService {
   /** Retries until the service accepts the records. Rejects with RecordRefused, or if the task has to give them up. */
   async send(records: readonly SinkRecord[]): Promise<void> {
     const { sleep, logger, signal, retrying } = this.#context;
-    const init = this.#requestOf(records);
+    const content = this.#requestOf(records);
     this.#current = records[0];
     for (let attempt = 0; ; attempt++) {
-      const outage = await this.#attempt(init, records);
+      const outage = await this.#attempt(content, records);
       if (outage === undefined) return;
       const { error, retryAfterMs = 0 } = outage;
       if (signal.aborted) throw error;
@@ -141,46 +145,49 @@ class HttpService {
     await this.#context.commitOffsets([{ topic, topicId, partition, offset }]).catch(() => {});
   }
 
-  #requestOf(records: readonly SinkRecord[]): RequestInit {
+  #requestOf(records: readonly SinkRecord[]): Content {
     const { config } = this.#context;
     const { authorization } = this.#target;
     const { body, type } = contentOf(records, config.format.toLowerCase() as HttpFormat, config["batch.size"] > 1);
     const headers = new Headers({ "content-type": type, ...(authorization === undefined ? {} : { authorization }) });
     for (const [name, value] of headersIn(config.headers)) headers.set(name, value);
     headers.set("idempotency-key", idempotencyKey(records));
-    // A redirected POST would become a GET without the records.
-    return { method: config.method.toUpperCase(), headers, body, redirect: "manual" };
+    return { method: config.method.toUpperCase(), headers: { accept: "*/*", ...Object.fromEntries(headers) }, body };
   }
 
   /** Returns undefined if the service has taken the records. */
-  async #attempt(init: RequestInit, records: readonly SinkRecord[]): Promise<Outage | undefined> {
-    const { config, clock } = this.#context;
+  async #attempt(content: Content, records: readonly SinkRecord[]): Promise<Outage | undefined> {
+    const { config, clock, kafka, signal, retrying } = this.#context;
     const { url } = this.#target;
+    const silence = `${url.host} has not responded for ${reportedSilenceMs / 1000} s.`;
+    const timer = clock.setTimer(reportedSilenceMs, () =>
+      retrying(`${silence}\nThe request times out after ${requestTimeoutMs / 1000} s, and is then retried.`),
+    );
     try {
-      return await withinTime(this.#context, async (signal) => {
-        // biome-ignore lint/style/noRestrictedGlobals: connectors reach other systems by sockets of their own
-        const response = await fetch(url, { ...init, signal });
-        const { status, headers, ok } = response;
-        const text = await startOf(response);
-        if (ok) return undefined;
-        const moved = headers.get("location");
-        const reason = `${url.host} answers ${status}${moved === null ? "" : `, and names ${moved} instead`}: ${quoted(text)}`;
-        if (status >= 400 && status < 500 && !config["retry.status.codes"].includes(String(status)))
-          throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason);
-        return { error: new Error(reason), retryAfterMs: retryAfterMsIn(headers, clock.nowMs()) };
-      });
+      const request = { ...content, url, signal, timeoutMs: requestTimeoutMs, pool: "process" } as const;
+      const response = await kafka.cluster.world.http.stream(request);
+      const { status, headers } = response;
+      const text = await startOf(response);
+      if (status >= 200 && status < 300) return undefined;
+      const moved = headers.location === undefined ? "" : `, and names ${headers.location} instead`;
+      const reason = `${url.host} answers ${status}${moved}: ${quoted(text)}`;
+      if (status >= 400 && status < 500 && !config["retry.status.codes"].includes(String(status)))
+        throw new RecordRefused(records.length === 1 ? records[0] : undefined, reason);
+      return { error: new Error(reason), retryAfterMs: retryAfterMsIn(headers, clock.nowMs()) };
     } catch (error) {
       if (RecordRefused.is(error)) throw error;
       return { error: new Error(`${url.host} cannot be reached: ${reasonOf(error)}`, { cause: error }) };
+    } finally {
+      timer.cancel();
     }
   }
 }
 
 /** Reads a short answer to its end, so that its connection can be used again. */
-async function startOf({ body }: Response): Promise<string> {
+async function startOf({ body }: HttpStream): Promise<string> {
   const chunks: Uint8Array[] = [];
   let size = 0;
-  for await (const chunk of body ?? []) {
+  for await (const chunk of body) {
     chunks.push(chunk);
     size += chunk.length;
     if (size > answerBytesMax) break;
@@ -194,11 +201,11 @@ function quoted(text: string): string {
 }
 
 /** The header has seconds or a date. A date is compared with the service's own clock, if the response has it. */
-function retryAfterMsIn(headers: Headers, nowMs: number): number | undefined {
-  const text = headers.get("retry-after") ?? "";
+function retryAfterMsIn(headers: HttpStream["headers"], nowMs: number): number | undefined {
+  const text = headers["retry-after"] ?? "";
   if (/^\d+$/.test(text)) return Number(text) * 1000;
   // biome-ignore lint/style/noRestrictedGlobals: parsing does not read the clock
-  const [untilMs = Number.NaN, sentMs] = [text, headers.get("date") ?? ""].map(Date.parse);
+  const [untilMs = Number.NaN, sentMs] = [text, headers.date ?? ""].map(Date.parse);
   return Number.isNaN(untilMs) ? undefined : untilMs - (sentMs || nowMs);
 }
 

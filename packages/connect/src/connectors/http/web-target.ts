@@ -1,5 +1,4 @@
 /** What connectors need to call another system's HTTP API. */
-import type { Clock } from "@samsa/env";
 
 export interface WebTarget {
   readonly url: URL;
@@ -7,9 +6,10 @@ export interface WebTarget {
   readonly authorization: string | undefined;
 }
 
-const answerMsMax = 60_000;
+/** The timeout for the complete response. */
+export const requestTimeoutMs = 60_000;
 
-/** Takes the login out of the URL, because `fetch` refuses URLs with one. Throws if the text is not a URL. */
+/** Takes the login out of the URL, so that no message shows it. Throws if the text is not a URL. */
 export function webTargetOf(text: string): WebTarget {
   const url = new URL(text.trim());
   const user = decodeURIComponent(url.username);
@@ -28,18 +28,4 @@ export function wrongWebUrl(text: string): string | undefined {
     // The message below says what is expected.
   }
   return "The value is not a URL that begins with http:// or https://. Special characters in its password need percent-encoding.";
-}
-
-/** Aborts the request, including the reading of its answer, if the connector stops or the server is too slow. */
-export async function withinTime<Result>(
-  { signal, clock }: { readonly signal: AbortSignal; readonly clock: Clock },
-  request: (signal: AbortSignal) => Promise<Result>,
-): Promise<Result> {
-  const late = new AbortController();
-  const timer = clock.setTimer(answerMsMax, () => late.abort(new Error(`no answer within ${answerMsMax} ms`)));
-  try {
-    return await request(AbortSignal.any([signal, late.signal]));
-  } finally {
-    timer.cancel();
-  }
 }

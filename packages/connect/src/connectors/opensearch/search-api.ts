@@ -1,8 +1,7 @@
 /** OpenSearch's and Elasticsearch's HTTP API, as far as a sink needs it. */
-// biome-ignore lint/style/noRestrictedImports: connectors reach other systems by sockets of their own
-import { type RequestOptions, request } from "node:https";
+import type { HttpResponse } from "@samsa/env";
 import { type ConnectorContext, RecordRefused, type SettingDefinitions } from "../../connector/index.ts";
-import { type WebTarget, webTargetOf, withinTime } from "../http/web-target.ts";
+import { requestTimeoutMs, type WebTarget, webTargetOf } from "../http/web-target.ts";
 import { parseExactly } from "../row-changes/exact-json.ts";
 import type { Fields } from "../row-names/row-writes.ts";
 import { type BulkAction, type BulkResult, bulkResults } from "./bulk-items.ts";
@@ -40,12 +39,15 @@ interface Response {
 }
 
 type Method = "GET" | "POST" | "PUT";
-type Context = Pick<ConnectorContext<SettingDefinitions>, "signal" | "clock">;
+type Context = Pick<ConnectorContext<SettingDefinitions>, "signal" | "kafka">;
 
 const invalid = 400;
 const missing = 404;
 const tooLarge = 413;
 const pageSize = 1000;
+const responseBytesMax = 256 * 1024 * 1024;
+const redirects: ReadonlySet<number> = new Set([301, 302, 307, 308]);
+const redirectsMax = 20;
 
 export class SearchApi {
   readonly #target: WebTarget;
@@ -131,33 +133,32 @@ export class SearchApi {
 
   /** Rejects if the server cannot be reached, or if the status is neither 200, 201 nor `expected`. */
   async #request(method: Method, path: string, body?: string, expected?: number): Promise<Response> {
-    const { url, authorization } = this.#target;
-    const headers = {
-      "content-type": path === "_bulk" ? "application/x-ndjson" : "application/json",
-      ...(authorization === undefined ? {} : { authorization }),
-    };
-    const response = await withinTime(this.#context, async (signal): Promise<Response> => {
-      const target = new URL(path, url);
-      if (this.#ca !== undefined && target.protocol === "https:")
-        return requestWithCa(target, { method, headers, signal, ca: this.#ca }, body);
-      // biome-ignore lint/style/noRestrictedGlobals: connectors reach other systems by sockets of their own
-      const fetched = await fetch(target, { method, headers, signal, body: body ?? null });
-      return { status: fetched.status, text: await fetched.text() };
-    });
-    if (![200, 201, expected].includes(response.status))
-      throw new Error(`${url.host} responds with ${response.status}: ${response.text.slice(0, 500)}`);
-    return response;
+    const { status, body: content } = await this.#send(method, path, body);
+    const text = content.toString();
+    if (![200, 201, expected].includes(status))
+      throw new Error(`${this.#target.url.host} responds with ${status}: ${text.slice(0, 500)}`);
+    return { status, text };
   }
-}
 
-/** `fetch` has no option for a CA. */
-function requestWithCa(url: URL, options: RequestOptions, body: string | undefined): Promise<Response> {
-  return new Promise((resolve, reject) => {
-    const sent = request(url, options, (response) => {
-      const read = (chunks: Buffer[]): void =>
-        resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() });
-      response.toArray().then(read, reject);
-    });
-    sent.on("error", reject).end(body);
-  });
+  /** Follows redirects with the same request. The login is only sent to the configured server. */
+  async #send(method: Method, path: string, body: string | undefined): Promise<HttpResponse> {
+    const { url: base, authorization } = this.#target;
+    const { kafka, signal } = this.#context;
+    let url = new URL(path, base);
+    for (let redirected = 0; ; redirected++) {
+      const headers = {
+        "content-type": path === "_bulk" ? "application/x-ndjson" : "application/json",
+        ...(authorization === undefined || url.origin !== base.origin ? {} : { authorization }),
+      };
+      const response = await kafka.cluster.world.http.request({
+        ...{ method, url, headers, body, signal, responseBytesMax },
+        tls: { ca: this.#ca },
+        timeoutMs: requestTimeoutMs,
+        pool: "process",
+      });
+      const { location } = response.headers;
+      if (!redirects.has(response.status) || location === undefined || redirected === redirectsMax) return response;
+      url = new URL(location, url);
+    }
+  }
 }

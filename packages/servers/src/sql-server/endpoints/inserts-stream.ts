@@ -20,7 +20,8 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, answers,
     scope.addContentTypeParser(json, async () => undefined);
     scope.post("/inserts-stream", async (request, reply) => {
       const mediaType = wantedMediaType(request, [delimited, json]);
-      const lines = linesOf(request.raw, limits.bodyBytesMax);
+      // The request must survive an error, which is still sent as a response.
+      const lines = linesOf(request.raw.iterator({ destroyOnReturn: false }), limits.bodyBytesMax);
       const { value: first = "" } = await lines.next();
       const target = textField(readObject(first, "The first line"), "target");
       const inserter = await inserterInto(target, callerOf(request).engine);

@@ -1,0 +1,32 @@
+/** The status of an `http` sink, with a simulated service and simulated time. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { silentLogger } from "@samsa/env";
+import { createSimulation, serveSimulatedHttp } from "@samsa/env/simulated";
+import type { SinkRecord } from "../../connector/index.ts";
+import { sleep } from "../../tasks/task-context.ts";
+import { httpSink } from "./http-sink.ts";
+
+test("a sink whose service never responds reports it after 10 seconds, and delivers when it responds", async () => {
+  const simulation = createSimulation({ seed: 1 });
+  const settle = <Result>(work: Promise<Result>) => simulation.settle(work, { eventsMax: 10_000 });
+  let requests = 0;
+  await settle(
+    serveSimulatedHttp(simulation.world("service").network, 80, async () =>
+      requests++ === 0 ? new Promise(() => {}) : { status: 200, headers: {}, body: Buffer.alloc(0) },
+    ),
+  );
+  const world = simulation.world("worker");
+  const { signal } = new AbortController();
+  const reports: string[] = [];
+  const context = {
+    ...{ clock: world.clock, kafka: { cluster: { world } }, logger: silentLogger, signal },
+    config: { url: "http://service", method: "POST", headers: "", format: "value", "batch.size": 1 },
+    sleep: (delayMs: number) => sleep(world.clock, delayMs, signal),
+    retrying: (reason: string) => reports.push(`${Math.round(simulation.nowMs / 1000)} ${reason.split("\n")[0]}`),
+  };
+  const sink = await httpSink.open(context as never);
+  const record = { topic: "calls", originalTopic: "calls", partition: 0, offset: 0, key: null, value: "first" };
+  await settle(Promise.resolve(sink.write([record as SinkRecord])));
+  assert.deepEqual([reports, requests], [["10 service has not responded for 10 s."], 2]);
+});
