@@ -45,5 +45,7 @@ export { type CommittedOffset, commitOffsets, committedOffsets } from "./offsets
 export { offsetsAt, specialTimestamp } from "./offsets/list-offsets.ts";
 export { passesWithRebalance } from "./offsets/passing-errors.ts";
 export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./producer/fenced-writer.ts";
+export { kafkaReplaySource } from "./replay/kafka-replay-source.ts";
+export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
 export { headerCompletion } from "./values/own-headers.ts";
 export { originOf, prepareRecord } from "./values/prepare-record.ts";

@@ -1,11 +1,12 @@
 /** Connect's three topics together: what they say, and the way to write to them. The leader writes the configurations. */
 import type { Kafka, Producer } from "@samsa/client";
+import type { ReplayedTopic } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { reasonOf } from "../connect-error.ts";
 import type { SourceStorage } from "../tasks/source-task.ts";
 import { ConfigurationWriter, type Write } from "./configuration-writer.ts";
 import { type ConfigurationEvents, Configurations, type RecordToStore } from "./configurations.ts";
-import { FollowedTopic, type TopicSettings } from "./followed-topic.ts";
+import { storageTopic, type TopicSettings } from "./storage-topic.ts";
 import { Offsets } from "./offsets.ts";
 import { type Status, Statuses } from "./statuses.ts";
 
@@ -35,9 +36,9 @@ export class Storage {
   readonly #logger: Logger;
   readonly #producer: Producer<string | null, string | null>;
   readonly #writer: ConfigurationWriter;
-  readonly #configsTopic: FollowedTopic;
-  readonly #offsetsTopic: FollowedTopic;
-  readonly #statusesTopic: FollowedTopic;
+  readonly #configsTopic: ReplayedTopic;
+  readonly #offsetsTopic: ReplayedTopic;
+  readonly #statusesTopic: ReplayedTopic;
 
   constructor(kafka: Kafka, logger: Logger, options: StorageOptions) {
     const { topics, groupId, events, reported, requireLeader } = options;
@@ -45,9 +46,9 @@ export class Storage {
     this.#producer = kafka.producer({ deliveryTimeoutMs: storingMsMax });
     this.configurations = new Configurations(events);
     this.statuses = new Statuses(reported);
-    this.#configsTopic = new FollowedTopic(kafka, logger, topics.configs, this.configurations);
-    this.#offsetsTopic = new FollowedTopic(kafka, logger, topics.offsets, this.offsets);
-    this.#statusesTopic = new FollowedTopic(kafka, logger, topics.statuses, this.statuses);
+    this.#configsTopic = storageTopic(kafka, logger, topics.configs, this.configurations);
+    this.#offsetsTopic = storageTopic(kafka, logger, topics.offsets, this.offsets);
+    this.#statusesTopic = storageTopic(kafka, logger, topics.statuses, this.statuses);
     const caughtUp = () => this.#configsTopic.caughtUp();
     this.#writer = new ConfigurationWriter(kafka, { topic: topics.configs.name, groupId, requireLeader, caughtUp });
   }
@@ -94,7 +95,7 @@ export class Storage {
     for (const topic of [this.#configsTopic, this.#offsetsTopic, this.#statusesTopic]) topic.close();
   }
 
-  async #store(topic: FollowedTopic, records: readonly RecordToStore[]): Promise<void> {
+  async #store(topic: ReplayedTopic, records: readonly RecordToStore[]): Promise<void> {
     if (records.length === 0) return;
     await this.#producer.send(
       topic.name,

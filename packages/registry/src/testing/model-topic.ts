@@ -1,7 +1,11 @@
 /** `_schemas` in memory, with compaction on demand. */
 import { KafkaError } from "@samsa/client";
 import type { StoredRecord } from "../records/stored-record.ts";
-import type { ReadRecord, SchemasTopic } from "../storage/schemas-topic.ts";
+import type { SchemasTopic } from "../storage/schemas-topic.ts";
+
+interface ReadRecord extends StoredRecord {
+  readonly offset: number;
+}
 
 export class ModelTopic {
   #records: ReadRecord[] = [];
@@ -30,17 +34,18 @@ export class ModelTopic {
 
   connect(): SchemasTopic {
     const writer = {};
-    let isOpen = true;
     const topic = this;
+    const ends = async () => new Map([[0, topic.#end]]);
     return {
-      open: async () => {},
-      end: async () => topic.#end,
-      async *read() {
-        for (let next = 0; isOpen; ) {
+      name: "_schemas",
+      open: ends,
+      ends,
+      async *read(signal) {
+        for (let next = 0; !signal.aborted; ) {
           const records = topic.#records.filter(({ offset }) => offset >= next);
           next = topic.#end;
-          yield { records, nextOffset: next };
-          if (isOpen && next === topic.#end) await new Promise<void>((wake) => void topic.#wakes.push(wake));
+          yield { partition: 0, records: records.map((record) => ({ ...record, partition: 0 })), nextOffset: next };
+          if (next === topic.#end) await new Promise<void>((wake) => void topic.#wakes.push(wake));
         }
       },
       async takeOver() {
@@ -52,10 +57,6 @@ export class ModelTopic {
         if (fate !== "lost") topic.add(records);
         if (fate !== "stored") throw new KafkaError("TIMED_OUT", "no answer");
         return topic.#end;
-      },
-      close() {
-        isOpen = false;
-        for (const wake of topic.#wakes.splice(0)) wake();
       },
     };
   }

@@ -62,6 +62,7 @@ export class ServiceState {
     this.#options = options;
     this.#log = new StatementLog({
       topic: kafkaStatementTopic(kafka, topic),
+      clock: world.clock,
       logger,
       random: world.random,
       replay: (statement, number) => this.#replay(statement, number),

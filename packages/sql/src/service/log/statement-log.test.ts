@@ -8,7 +8,7 @@ import { KafkaError } from "@samsa/client";
 import { type Random, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { type NewStatement, StatementLog } from "./statement-log.ts";
-import type { StatementRecord, StatementTopic } from "./statement-topic.ts";
+import type { StatementTopic } from "./statement-topic.ts";
 
 /** Waits for a random number of event loop turns. */
 type Pause = () => Promise<void>;
@@ -16,6 +16,8 @@ type Pause = () => Promise<void>;
 function randomOf(seed: number): Random {
   return createSimulation({ seed }).world("any").random;
 }
+
+const { clock } = createSimulation({ seed: 0 }).world("any");
 
 /** A partition in memory. */
 class ModelTopic {
@@ -31,20 +33,20 @@ class ModelTopic {
   connect(): StatementTopic & { readonly deleted: () => void } {
     const { values } = this;
     const pause = this.#pause;
-    let isOpen = true;
     let isNew = false;
-    const records = async function* (): AsyncGenerator<StatementRecord> {
-      for (let offset = 0; isOpen; await pause()) {
-        if (isNew) offset = 0;
-        isNew = false;
-        const value = values[offset];
-        if (value !== undefined) yield { offset: offset++, value };
-      }
-    };
+    const ends = async () => new Map([[0, values.length]]);
     return {
-      open: pause,
-      records,
-      end: async () => values.length,
+      name: "statements",
+      open: () => pause().then(ends),
+      ends,
+      async *read(signal) {
+        for (let offset = 0; !signal.aborted; await pause()) {
+          if (isNew) throw new KafkaError("OFFSET_OUT_OF_RANGE", "The topic was deleted.");
+          const value = values[offset];
+          if (value !== undefined)
+            yield { partition: 0, records: [{ partition: 0, offset, key: null, value }], nextOffset: ++offset };
+        }
+      },
       send: async (value) => {
         await pause();
         const fate = this.beforeSend(value);
@@ -52,9 +54,7 @@ class ModelTopic {
         await pause();
         if (fate !== "stored") throw new Error("no answer");
       },
-      close: async () => {
-        isOpen = false;
-      },
+      close: async () => {},
       deleted: () => {
         isNew = true;
       },
@@ -75,7 +75,7 @@ class Server {
       this.names.set(statement, properties.by ?? "");
       return "made";
     };
-    this.log = new StatementLog({ topic: this.topic, logger: silentLogger, random, replay });
+    this.log = new StatementLog({ topic: this.topic, clock, logger: silentLogger, random, replay });
   }
 
   /** Returns false if the name already exists. */
@@ -132,7 +132,7 @@ test("where the topic is gone, the next statement is refused at once", async () 
   const server = new Server(topic);
   await server.log.open();
   topic.beforeSend = () => "lost";
-  server.topic.end = () => Promise.reject(new KafkaError("UNKNOWN_TOPIC_OR_PARTITION", "there is no topic"));
+  server.topic.ends = () => Promise.reject(new KafkaError("UNKNOWN_TOPIC_OR_PARTITION", "there is no topic"));
   await assert.rejects(server.make("A", "me"), /was deleted/);
   topic.beforeSend = () => assert.fail("nothing is sent any more");
   await assert.rejects(server.make("A", "me"), /was deleted/);

@@ -4,9 +4,10 @@
  * If another statement came first, all servers ignore this one, and its server checks and writes it again.
  */
 import { KafkaError } from "@samsa/client";
-import type { Logger, Random } from "@samsa/env";
+import { type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
+import type { Clock, Logger, Random } from "@samsa/env";
 import type { Author } from "../../people/person.ts";
-import type { StatementRecord, StatementTopic } from "./statement-topic.ts";
+import type { StatementTopic } from "./statement-topic.ts";
 
 /** The fields that all versions share: all releases must agree on which statements count. */
 interface Envelope {
@@ -45,6 +46,7 @@ interface Command extends Envelope, LoggedStatement {
 
 export interface StatementLogOptions<Outcome> {
   readonly topic: StatementTopic;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly random: Random;
   /** Called for each valid statement in order; `number` is its offset. */
@@ -56,34 +58,30 @@ export interface Replayed<Outcome> {
   readonly outcome: Outcome;
 }
 
-interface Waiting {
-  readonly offset: number;
-  readonly reached: () => void;
-  readonly failed: (reason: Error) => void;
-}
-
-/** Callers of `caughtUp`, who may wait for statements that never arrive. Beyond this number, the oldest is rejected. */
-const waitingMax = 10_000;
-
 export class StatementLog<Outcome> {
   readonly #options: StatementLogOptions<Outcome>;
   /**
    * Resolves with the outcome of a statement that this server has written; undefined if another statement came first.
    */
   readonly #own = new Map<string, PromiseWithResolvers<Replayed<Outcome> | undefined>>();
-  #waiting: Waiting[] = [];
-  #reading: Promise<void> = Promise.resolve();
+  readonly #replayed: ReplayedTopic;
   /** The offset of the last valid statement. */
   #last = -1;
-  #read = -1;
   /** Why this server rejects new statements. */
   #obstacle: Error | undefined;
-  /** Why this server has stopped reading the log. */
-  #over: Error | undefined;
-  #isClosed = false;
 
   constructor(options: StatementLogOptions<Outcome>) {
     this.#options = options;
+    this.#replayed = new ReplayedTopic({
+      ...{ source: options.topic, clock: options.clock, logger: options.logger },
+      replay: (record) => this.#take(record),
+      // Queries that run cannot be undone, so the log is not replayed again.
+      onFailure: { stop: (error) => this.#fail(error) },
+      errorFor: (reason) =>
+        reason === "closed"
+          ? shuttingDown()
+          : new Error("Too many requests wait for statements that this server has not executed yet."),
+    });
   }
 
   get last(): number {
@@ -91,23 +89,13 @@ export class StatementLog<Outcome> {
   }
 
   /** Resolves when all existing statements are replayed. */
-  async open(): Promise<void> {
-    const { topic } = this.#options;
-    await topic.open();
-    const end = await topic.end();
-    this.#reading = this.#readAll();
-    await this.caughtUp(end - 1);
+  open(): Promise<void> {
+    return this.#replayed.open();
   }
 
   /** Resolves when the log is replayed up to that offset. Rejects if that is no longer possible. */
   caughtUp(number: number): Promise<void> {
-    if (number <= this.#read) return Promise.resolve();
-    if (this.#over !== undefined) return Promise.reject(this.#over);
-    if (this.#waiting.length === waitingMax)
-      this.#waiting
-        .shift()
-        ?.failed(new Error("Too many requests wait for statements that this server has not executed yet."));
-    return new Promise((reached, failed) => void this.#waiting.push({ offset: number, reached, failed }));
+    return this.#replayed.reached(number + 1);
   }
 
   /**
@@ -127,9 +115,9 @@ export class StatementLog<Outcome> {
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#replayed.close();
+    this.#end(shuttingDown());
     await this.#options.topic.close();
-    await this.#reading;
   }
 
   /** Returns undefined if another statement came first. */
@@ -151,7 +139,7 @@ export class StatementLog<Outcome> {
   async #findWritten({ id }: Command, error: unknown): Promise<void> {
     const reason = Error.isError(error) ? error.message : String(error);
     try {
-      await this.caughtUp((await this.#options.topic.end()) - 1);
+      await this.#replayed.caughtUp();
     } catch (problem) {
       if (!KafkaError.is(problem) || problem.code !== "UNKNOWN_TOPIC_OR_PARTITION")
         throw new Error(
@@ -165,33 +153,23 @@ export class StatementLog<Outcome> {
     if (this.#own.has(id)) throw new Error(`The statement could not be stored: ${reason}`);
   }
 
-  async #readAll(): Promise<void> {
-    try {
-      for await (const record of this.#options.topic.records()) this.#take(record);
-      this.#end(new Error("The server is shutting down."));
-    } catch (error) {
-      const reason = Error.isError(error) ? error.message : String(error);
-      this.#end(new Error(`This server accepts no new statements until it is restarted: ${reason}`));
-    }
+  #fail(error: unknown): Error {
+    const cause = Error.isError(error) ? error.message : String(error);
+    const reason = new Error(`This server accepts no new statements until it is restarted: ${cause}`);
+    this.#options.logger.error(`${reason.message} Running queries continue.`);
+    this.#end(reason);
+    return reason;
   }
 
-  /** Rejects everyone who waits for a statement. */
+  /** Rejects new statements, and those whose outcome is not known yet. */
   #end(reason: Error): void {
-    if (!this.#isClosed) this.#options.logger.error(`${reason.message} Running queries continue.`);
-    this.#over = reason;
     this.#obstacle = reason;
-    for (const { failed } of this.#waiting) failed(reason);
     for (const { reject } of this.#own.values()) reject(reason);
-    this.#waiting = [];
   }
 
-  #take({ value, offset }: StatementRecord): void {
-    if (offset <= this.#read) throw new Error("The statement topic was deleted and created again.");
-    const command = this.#commandOf(value, offset);
+  #take({ value, offset }: ReplayedRecord): void {
+    const command = this.#commandOf(value ?? "", offset);
     if (command !== undefined) this.#count(command, offset);
-    this.#read = offset;
-    for (const { reached } of this.#waiting.filter((waiting) => waiting.offset <= offset)) reached();
-    this.#waiting = this.#waiting.filter((waiting) => waiting.offset > offset);
   }
 
   #commandOf(value: string, offset: number): Envelope | undefined {
@@ -230,6 +208,10 @@ export class StatementLog<Outcome> {
     this.#options.logger.error(message);
     this.#obstacle ??= new Error(message);
   }
+}
+
+function shuttingDown(): Error {
+  return new Error("The server is shutting down.");
 }
 
 function isReadable(command: Envelope): command is Command {

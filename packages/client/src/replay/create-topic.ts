@@ -1,0 +1,42 @@
+/**
+ * Creates the topic of a server's state. It gets three replicas if the cluster has three brokers: the default of many
+ * clusters is one, but the loss of this topic would stop much more than its own readers.
+ */
+import type { Kafka } from "../kafka.ts";
+import type { KafkaError } from "../kafka-error.ts";
+
+export interface ReplayedTopicSettings {
+  readonly name: string;
+  readonly partitions: number;
+  /** By default three, or one on each broker if there are fewer. */
+  readonly replicationFactor?: number | undefined;
+  readonly configs: Readonly<Record<string, string>>;
+}
+
+const replicasMax = 3;
+/** How long a cluster that is starting may take until it has the brokers for its default number of replicas. */
+const brokersTimeoutMs = 10_000;
+const pauseMs = 250;
+
+/** Returns false if the topic exists already. */
+export async function createTopic(kafka: Kafka, settings: ReplayedTopicSettings): Promise<boolean> {
+  const { replicationFactor: requested, ...topic } = settings;
+  const { topics } = kafka.admin();
+  const { clock } = kafka.cluster.world;
+  const create = async (replicationFactor: number) => (await topics.create([{ ...topic, replicationFactor }]))[0]?.error;
+  const validateDefault = async () => (await topics.create([topic], { validateOnly: true }))[0]?.error;
+  let error = await create(requested ?? replicasMax);
+  if (requested === undefined && lacksBrokers(error)) {
+    const endMs = clock.monotonicMs() + brokersTimeoutMs;
+    while (lacksBrokers(await validateDefault()) && clock.monotonicMs() < endMs)
+      await new Promise<void>((resolve) => void clock.setTimer(pauseMs, resolve));
+    // The controller also counts brokers that are down, which the metadata does not list.
+    for (let replicas = replicasMax; replicas > 0 && lacksBrokers(error); replicas--) error = await create(replicas);
+  }
+  if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") throw error;
+  return error === undefined;
+}
+
+function lacksBrokers(error: KafkaError | undefined): boolean {
+  return error?.code === "INVALID_REPLICATION_FACTOR";
+}

@@ -1,0 +1,129 @@
+/** Reads the committed records of all partitions of a topic, for `ReplayedTopic`. */
+import type { PartitionState } from "../consumer/reading/partition-state.ts";
+import type { Kafka } from "../kafka.ts";
+import { KafkaError } from "../kafka-error.ts";
+import { createTopic, type ReplayedTopicSettings } from "./create-topic.ts";
+import type { EndOffsets, ReplayedRecord, ReplayPart, ReplaySource } from "./replayed-topic.ts";
+
+export interface KafkaReplayOptions extends ReplayedTopicSettings {
+  /** Throws if a topic that exists already is unsuitable. */
+  readonly check?: (topic: { readonly partitions: number; readonly cleanupPolicy: string }) => void;
+}
+
+/** Brokers learn of a new topic a little later than the controller. */
+const newTopicTimeoutMs = 30_000;
+const newTopicPauseMs = 100;
+/** For one partition in one turn of the event loop. */
+const partRecordsMax = 1000;
+
+export function kafkaReplaySource(kafka: Kafka, { check, ...settings }: KafkaReplayOptions): ReplaySource {
+  const { name } = settings;
+  let partitions: readonly number[] = [];
+  return {
+    name,
+    async open() {
+      const [found] = await kafka.admin().topics.describe([name]);
+      if (found?.error !== undefined && found.error.code !== "UNKNOWN_TOPIC_OR_PARTITION") throw found.error;
+      const isNew = found?.error !== undefined && (await createTopic(kafka, settings));
+      return whenKnown(kafka, async () => {
+        partitions = first(await kafka.admin().topics.describe([name])).partitions.map(({ partition }) => partition);
+        if (!isNew) check?.({ partitions: partitions.length, cleanupPolicy: await cleanupPolicyOf(kafka, name) });
+        return offsetsOf(kafka, name, partitions, "latest");
+      });
+    },
+    ends: () => offsetsOf(kafka, name, partitions, "latest"),
+    async *read(signal) {
+      yield* readFrom(kafka, name, await whenKnown(kafka, () => offsetsOf(kafka, name, partitions, "earliest")), signal);
+    },
+  };
+}
+
+/** Returns the result of a request with one item, or throws its error. */
+function first<Item extends { readonly error?: KafkaError | undefined }>([item]: readonly Item[]) {
+  if (item === undefined || item.error !== undefined) throw item?.error ?? new Error("the response is empty");
+  return item as Exclude<Item, { readonly error: KafkaError }>;
+}
+
+async function cleanupPolicyOf(kafka: Kafka, name: string): Promise<string> {
+  const described = await kafka.admin().configs.describe([{ type: "topic", name }], { keys: ["cleanup.policy"] });
+  return first(described).configs.find((config) => config.name === "cleanup.policy")?.value ?? "";
+}
+
+async function offsetsOf(
+  kafka: Kafka,
+  topic: string,
+  partitions: readonly number[],
+  position: "earliest" | "latest",
+): Promise<EndOffsets> {
+  const requested = partitions.map((partition) => ({ topic, partition }));
+  const found = await kafka.admin().records.offsets(requested, position);
+  return new Map(found.map((each) => [each.partition, first([each]).offset]));
+}
+
+async function whenKnown<Result>(kafka: Kafka, request: () => Promise<Result>): Promise<Result> {
+  const { clock } = kafka.cluster.world;
+  const endMs = clock.monotonicMs() + newTopicTimeoutMs;
+  for (;;) {
+    try {
+      return await request();
+    } catch (error) {
+      const isRetriable = KafkaError.is(error) && (error.retriable || error.code === "UNKNOWN_TOPIC_OR_PARTITION");
+      if (!isRetriable || clock.monotonicMs() > endMs) throw error;
+      await new Promise<void>((resolve) => void clock.setTimer(newTopicPauseMs, resolve));
+    }
+  }
+}
+
+async function* readFrom(
+  kafka: Kafka,
+  topic: string,
+  starts: ReadonlyMap<number, number>,
+  signal: AbortSignal,
+): AsyncGenerator<ReplayPart, void, undefined> {
+  if (signal.aborted) return;
+  let arrival = Promise.withResolvers<void>();
+  let failure: { readonly error: unknown } | undefined;
+  const wake = (): void => arrival.resolve();
+  const fail = (error: unknown): void => {
+    failure = { error };
+    wake();
+  };
+  const lost = (reason: string) => () => fail(new KafkaError("OFFSET_OUT_OF_RANGE", reason));
+  const reader = kafka.partitionReader(
+    { isolation: "read_committed" },
+    {
+      arrived: wake,
+      outOfRange: lost(`The topic ${topic} was deleted, or its records were.`),
+      truncated: lost(`The last records of ${topic} were lost.`),
+      failed: fail,
+    },
+  );
+  signal.addEventListener("abort", wake);
+  try {
+    const states = Array.from(starts, ([partition, offset]) => reader.add({ topic, partition, offset }));
+    while (!signal.aborted) {
+      arrival = Promise.withResolvers();
+      if (failure !== undefined) throw failure.error;
+      for (const state of states) yield partOf(state);
+      if (states.some(({ hasReady }) => hasReady)) kafka.cluster.world.clock.defer(wake);
+      else reader.wake();
+      await arrival.promise;
+    }
+  } finally {
+    signal.removeEventListener("abort", wake);
+    reader.close();
+  }
+}
+
+function partOf(state: PartitionState): ReplayPart {
+  const { partition } = state;
+  const records: ReplayedRecord[] = [];
+  while (state.hasReady && records.length < partRecordsMax) {
+    const record = state.take();
+    if (record === undefined) continue;
+    const { offset, key, value } = record;
+    records.push({ partition, offset, key: key?.toString() ?? null, value: value?.toString() ?? null });
+  }
+  const nextOffset = state.hasReady ? (records.at(-1)?.offset ?? -1) + 1 : (state.fetchOffset ?? 0);
+  return { partition, records, nextOffset };
+}

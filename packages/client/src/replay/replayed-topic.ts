@@ -1,0 +1,153 @@
+/**
+ * A topic that is the state of a server: created if it is missing, replayed from its first record, and then followed.
+ * Writing and fencing are up to its user.
+ *
+ * Invariant: when `caughtUp` resolves, every record that was committed before the call has been replayed.
+ */
+import type { Clock, Logger } from "@samsa/env";
+
+export interface ReplayedRecord {
+  readonly partition: number;
+  readonly offset: number;
+  readonly key: string | null;
+  readonly value: string | null;
+}
+
+export interface ReplayPart {
+  readonly partition: number;
+  readonly records: readonly ReplayedRecord[];
+  /** The position after this part. The last offsets may have no records, such as those of transaction markers. */
+  readonly nextOffset: number;
+}
+
+/** The offset after the last record, by partition. */
+export type EndOffsets = ReadonlyMap<number, number>;
+
+/** `kafkaReplaySource` reads a topic of a cluster. Tests have one in memory. */
+export interface ReplaySource {
+  readonly name: string;
+  /** Creates the topic if it does not exist. Rejects if it is unsuitable. */
+  open(): Promise<EndOffsets>;
+  ends(): Promise<EndOffsets>;
+  /** Yields all records in order, and new ones until the signal is aborted. Throws if the topic has lost records. */
+  read(signal: AbortSignal): AsyncIterable<ReplayPart>;
+}
+
+export interface ReplayedTopicOptions {
+  readonly source: ReplaySource;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** If it throws, reading has failed. */
+  readonly replay: (record: ReplayedRecord) => void;
+  /**
+   * What follows when reading has failed. `clear` discards the state, and the topic is replayed again. `stop` ends the
+   * replay, and returns the error for all callers that wait.
+   */
+  readonly onFailure: { readonly clear: () => void } | { readonly stop: (error: unknown) => Error };
+  /** Returns the error for a caller that waits when the topic is closed, or when too many wait. */
+  readonly errorFor: (reason: "closed" | "overloaded") => Error;
+}
+
+interface Waiting {
+  readonly ends: EndOffsets;
+  readonly resolve: () => void;
+  readonly reject: (error: Error) => void;
+}
+
+const retryMs = 1000;
+/** Callers may wait for offsets that are never written. Above this number, the oldest one is rejected. */
+const waitingMax = 10_000;
+
+export class ReplayedTopic {
+  readonly #options: ReplayedTopicOptions;
+  readonly #closing = new AbortController();
+  readonly #positions = new Map<number, number>();
+  #waiting: Waiting[] = [];
+  /** Why nothing is replayed any more. */
+  #end: Error | undefined;
+
+  constructor(options: ReplayedTopicOptions) {
+    this.#options = options;
+  }
+
+  get name(): string {
+    return this.#options.source.name;
+  }
+
+  /** The offset after the last replayed record of partition 0. */
+  get nextOffset(): number {
+    return this.#positions.get(0) ?? 0;
+  }
+
+  /** Resolves when all existing records are replayed. */
+  async open(): Promise<void> {
+    const ends = await this.#options.source.open();
+    void this.#follow();
+    await this.#reach(ends);
+  }
+
+  async caughtUp(): Promise<void> {
+    await this.#reach(await this.#options.source.ends());
+  }
+
+  /** Resolves when all records of partition 0 before the offset are replayed. */
+  reached(nextOffset: number): Promise<void> {
+    return this.#reach(new Map([[0, nextOffset]]));
+  }
+
+  /** No record is replayed after this call. */
+  close(): void {
+    this.#stop(this.#options.errorFor("closed"));
+  }
+
+  #reach(ends: EndOffsets): Promise<void> {
+    if (this.#hasReached(ends)) return Promise.resolve();
+    if (this.#end !== undefined) return Promise.reject(this.#end);
+    if (this.#waiting.length === waitingMax) this.#waiting.shift()?.reject(this.#options.errorFor("overloaded"));
+    return new Promise((resolve, reject) => void this.#waiting.push({ ends, resolve, reject }));
+  }
+
+  #hasReached(ends: EndOffsets): boolean {
+    for (const [partition, end] of ends) if ((this.#positions.get(partition) ?? 0) < end) return false;
+    return true;
+  }
+
+  #stop(reason: Error): void {
+    this.#end ??= reason;
+    this.#closing.abort();
+    for (const { reject } of this.#waiting.splice(0)) reject(reason);
+  }
+
+  async #follow(): Promise<void> {
+    const { source, clock, logger, onFailure } = this.#options;
+    const { signal } = this.#closing;
+    for (let isRetry = false; !signal.aborted; isRetry = true) {
+      try {
+        if (isRetry && "clear" in onFailure) {
+          await source.open();
+          if (signal.aborted) return;
+          onFailure.clear();
+        }
+        for await (const part of source.read(signal)) if (!signal.aborted) this.#replay(part);
+      } catch (error) {
+        if (signal.aborted) return;
+        if ("stop" in onFailure) return this.#stop(onFailure.stop(error));
+        logger.error(`${source.name} is replayed again: ${Error.isError(error) ? error.message : String(error)}`);
+        // The state may contain records that the topic has lost, so nobody is caught up until it is replayed.
+        this.#positions.clear();
+        await new Promise<void>((resolve) => void clock.setTimer(retryMs, resolve));
+      }
+    }
+  }
+
+  #replay({ partition, records, nextOffset }: ReplayPart): void {
+    for (const record of records) this.#options.replay(record);
+    this.#positions.set(partition, Math.max(this.#positions.get(partition) ?? 0, nextOffset));
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const each of waiting) {
+      if (this.#hasReached(each.ends)) each.resolve();
+      else this.#waiting.push(each);
+    }
+  }
+}

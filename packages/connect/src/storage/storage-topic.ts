@@ -1,0 +1,46 @@
+/** One of Connect's compacted topics, replayed into the state that it stores. */
+import type { Kafka } from "@samsa/client";
+import { kafkaReplaySource, ReplayedTopic } from "@samsa/client/internals";
+import type { Logger } from "@samsa/env";
+import { ConnectError, reasonOf } from "../connect-error.ts";
+
+export interface TopicSettings {
+  readonly name: string;
+  readonly partitions: number;
+  /** Undefined for three, or for one on each broker if there are fewer. */
+  readonly replicationFactor: number | undefined;
+}
+
+export interface TopicReplay {
+  replay(key: string, value: string | undefined, partition: number): void;
+  /** The topic has lost records, so everything is replayed again. */
+  clear(): void;
+}
+
+/** Its `open` rejects with ConnectError if the records would be deleted after a while. */
+export function storageTopic(kafka: Kafka, logger: Logger, settings: TopicSettings, state: TopicReplay): ReplayedTopic {
+  const { name } = settings;
+  const check = ({ cleanupPolicy }: { readonly cleanupPolicy: string }): void => {
+    if (cleanupPolicy === "compact") return;
+    throw new ConnectError(
+      500,
+      `The topic ${name} has cleanup.policy=${cleanupPolicy}, so connectors would be forgotten after a while. It must be "compact" alone.`,
+    );
+  };
+  return new ReplayedTopic({
+    source: kafkaReplaySource(kafka, { ...settings, configs: { "cleanup.policy": "compact" }, check }),
+    clock: kafka.cluster.world.clock,
+    logger,
+    replay({ key, value, partition }) {
+      if (key === null) return;
+      try {
+        state.replay(key, value ?? undefined, partition);
+      } catch (error) {
+        logger.warn(`The record ${key.slice(0, 200)} of ${name} is ignored: ${reasonOf(error)}`);
+      }
+    },
+    onFailure: { clear: () => state.clear() },
+    errorFor: (reason) =>
+      new ConnectError(503, reason === "closed" ? "The worker is stopping." : `Too many requests wait for ${name}.`),
+  });
+}
