@@ -65,7 +65,7 @@ def ask_duckdb(request):
 def ask_pyiceberg(request):
     if "catalog" in request:
         properties = {"type": "rest", "uri": request["catalog"], **store, **request.get("access", {})}
-        table = load_catalog("samsa", **properties).load_table(f"kafka.{request['table']}")
+        table = load_catalog("samsa", **properties).load_table(("kafka", request["table"]))
     else:
         table = StaticTable.from_metadata(request["folder"], store)
     iceberg = table.inspect.entries().flatten().select(["data_file.record_count"]) if request.get("entries") else table.scan().to_arrow()

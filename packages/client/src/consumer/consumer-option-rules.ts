@@ -51,6 +51,7 @@ export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
   group: nameRule,
   topics: topicsRule,
   partitions: listOf(partition),
+  until: oneOf("end"),
   // Java's numbers for the first and the last record work too.
   from: either(
     '"earliest", "latest", "none", or a time in milliseconds',

@@ -49,6 +49,11 @@ export interface ConsumerOptions<Key, Value> {
   readonly partitions?: readonly (TopicPartition & { readonly offset?: number })[];
   /** Where to start if there is no committed offset; `latest` by default. */
   readonly from?: StartingPoint;
+  /**
+   * With `end`, the consumer closes itself when it has finished the records that its partitions had when they were
+   * assigned. Some newer ones may be delivered too. By default it waits for new records.
+   */
+  readonly until?: "end";
   /** The type of the keys, such as `text` or `int32`. By default they are bytes. */
   readonly key?: ValueType<Key>;
   /** The type of the values, such as `json()`. By default they are bytes. */

@@ -35,6 +35,7 @@ import { SubscribedTopics, type Topics } from "./group/subscribed-topics.ts";
 import { HandlerLimit } from "./handler-limit.ts";
 import { KeyLanes } from "./key-lanes.ts";
 import { LoopMarks } from "./loop-marks.ts";
+import { EndWatch } from "./reading/end-watch.ts";
 import { Fetcher } from "./reading/fetcher.ts";
 import { NewPartitions } from "./reading/new-partitions.ts";
 import type { PartitionState } from "./reading/partition-state.ts";
@@ -77,6 +78,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   /** Undefined if the application assigns the partitions itself. */
   readonly #topics: SubscribedTopics | undefined;
   readonly #ready: ReadyRecords;
+  /** Undefined without the option `until`. */
+  readonly #endWatch: EndWatch | undefined;
   readonly #limit: HandlerLimit;
   readonly #loops = new LoopMarks<Taken>();
   /** True while the membership is running. After a failure the next loop restarts it. */
@@ -137,6 +140,13 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       hasRoom: () => this.#fetcher.wake(),
       isEmpty: () => this.#retryFailed(),
     });
+    if (options.until === "end")
+      this.#endWatch = new EndWatch({
+        ...reading,
+        signal: this.#ending.signal,
+        reached: () => void this.close().catch((error) => context.logger.warn("Closing the consumer failed", { error })),
+        failed: (error) => this.#ready.fail(error),
+      });
     const { clock } = context.cluster.world;
     this.#limit = new HandlerLimit(clock, context.settings.handlerTimeoutMs, () => this.#leaveForNow());
   }
@@ -413,6 +423,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     if (!this.#isStarted) this.#commits.start();
     this.#checkTopics();
     this.#isStarted = true;
+    this.#endWatch?.start();
     this.#retryFailed();
   }
 

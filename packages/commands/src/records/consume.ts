@@ -1,5 +1,5 @@
 /**
- * `samsa consume`: kafka-console-consumer.sh. Prints records as they arrive, until the requested number, a timeout or
+ * `samsa consume`: kafka-console-consumer.sh. Prints records as they arrive, until the requested number, the end, a timeout or
  * Ctrl-C.
  */
 import type { ConsumedRecord, ConsumerOptions, Kafka } from "@samsa/client";
@@ -29,6 +29,7 @@ interface ConsumeOptions extends ClusterOptions {
   readonly fromBeginning?: true;
   readonly group?: string;
   readonly maxMessages?: number;
+  readonly untilEnd?: true;
   readonly timeoutMs?: number;
   readonly isolationLevel?: string;
   readonly formatterProperty?: readonly string[];
@@ -68,6 +69,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--registry <url>", "decode keys and values by their schemas in this registry")
     .option("--group <name>", "join this consumer group, which commits offsets")
     .option("--max-messages <number>", "exit after this number of records", wholeNumber)
+    .option("--until-end", "exit after the last record that exists now")
     .option("--timeout-ms <ms>", "exit when no record has arrived for this long", wholeNumber)
     .addOption(
       new Option("--isolation-level <level>", "whether to include records of open and aborted transactions").choices(
@@ -146,12 +148,17 @@ async function consumerOptions(kafka: Kafka, name: string | undefined, options: 
   const common: Options = {
     isolation: isCommitted ? "read_committed" : "read_uncommitted",
     from: fromStart ? "earliest" : "latest",
+    ...(options.untilEnd === true ? { until: "end" } : {}),
   };
   const { partition, offset, include } = options;
   if ((name === undefined) === (include === undefined))
     throw new StartError("Missing topic. Usage: samsa consume TOPIC, or --include PATTERN.");
-  if (include !== undefined)
-    return { ...common, topics: wholeName(include), ...(group === undefined ? {} : { group }) };
+  if (include !== undefined) {
+    const pattern = wholeName(include);
+    if (options.untilEnd === true && !(await kafka.admin().topics.list()).some(({ name }) => pattern.test(name)))
+      throw new StartError(`No topic matches ${include}.`);
+    return { ...common, topics: pattern, ...(group === undefined ? {} : { group }) };
+  }
   const topics = await kafka.admin().topics.list();
   const topic = chooseTopics(topics, [name ?? ""])[0]?.name ?? "";
   if (partition === undefined) {

@@ -1,0 +1,64 @@
+/** Notices when a consumer with `until: "end"` has finished all records that its partitions had at their assignment. */
+import type { Cluster } from "../../cluster/cluster.ts";
+import { Deadline } from "../../cluster/deadline.ts";
+import { offsetsAt, specialTimestamp } from "../../offsets/list-offsets.ts";
+import { partitionName } from "../../offsets/topic-partition.ts";
+import type { ConsumerSettings } from "../consumer-options.ts";
+import type { PartitionState } from "./partition-state.ts";
+
+export interface EndWatchOptions {
+  readonly cluster: Cluster;
+  readonly settings: ConsumerSettings;
+  readonly timeoutMs: number;
+  /** Aborted when the consumer is closed. */
+  readonly signal: AbortSignal;
+  readonly partitions: () => readonly PartitionState[];
+  readonly reached: () => void;
+  readonly failed: (error: unknown) => void;
+}
+
+/** A timer keeps the check out of the code that runs for each record. */
+const checkIntervalMs = 20;
+
+export class EndWatch {
+  readonly #options: EndWatchOptions;
+  /** By partition name. They stay when a rebalance assigns the partition again. */
+  readonly #ends = new Map<string, number>();
+  #isWatching = false;
+
+  constructor(options: EndWatchOptions) {
+    this.#options = options;
+  }
+
+  /** Starts the watch, or continues it after a failure. */
+  start(): void {
+    if (this.#isWatching) return;
+    this.#isWatching = true;
+    this.#watch().catch((error: unknown) => {
+      this.#isWatching = false;
+      if (!this.#options.signal.aborted) this.#options.failed(error);
+    });
+  }
+
+  async #watch(): Promise<void> {
+    const { cluster, settings, timeoutMs, signal, partitions, reached } = this.#options;
+    const { clock } = cluster.world;
+    while (!signal.aborted) {
+      const unknown = partitions().filter(({ name }) => !this.#ends.has(name));
+      if (unknown.length > 0) {
+        const listing = { isReadCommitted: settings.isReadCommitted, deadline: new Deadline(clock, timeoutMs, signal) };
+        for (const end of await offsetsAt(cluster, unknown, specialTimestamp.latest, listing))
+          this.#ends.set(partitionName(end), end.offset);
+      }
+      if (partitions().length > 0 && partitions().every((state) => this.#isAtEnd(state))) return reached();
+      await new Promise<void>((resolve) => void clock.setTimer(checkIntervalMs, resolve, { background: true }));
+    }
+  }
+
+  /** A position beyond the log may still be reset, so the leader must have accepted it. */
+  #isAtEnd({ name, fetchOffset, isComing, isLeaving, progress, highWatermark }: PartitionState): boolean {
+    const end = this.#ends.get(name);
+    if (end === undefined || fetchOffset === undefined || isComing || isLeaving) return false;
+    return progress.doneOffset === end || (progress.doneOffset > end && highWatermark >= progress.doneOffset);
+  }
+}
