@@ -18,7 +18,7 @@ export interface HttpStreamRequest {
   readonly url: URL;
   /** The names are in lower case. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  readonly body?: string | Buffer | undefined;
+  readonly body?: string | Uint8Array | undefined;
   /** For `https:`. By default the platform's authorities are trusted. */
   readonly tls?: TlsOptions | undefined;
   /** The timeout for the complete response. */

@@ -39,6 +39,10 @@ export class MemoryWorld {
         connect: () => assert.fail("this world has no network"),
         addressOf: () => assert.fail("this world has no network"),
       },
+      http: {
+        request: () => assert.fail("this world has no network"),
+        stream: () => assert.fail("this world has no network"),
+      },
       threads: { run: () => assert.fail("this world has no threads") },
     };
   }

@@ -144,7 +144,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       this.#endWatch = new EndWatch({
         ...reading,
         signal: this.#ending.signal,
-        reached: () => void this.close().catch((error) => context.logger.warn("Closing the consumer failed", { error })),
+        reached: () =>
+          void this.close().catch((error) => context.logger.warn("Closing the consumer failed", { error })),
         failed: (error) => this.#ready.fail(error),
       });
     const { clock } = context.cluster.world;

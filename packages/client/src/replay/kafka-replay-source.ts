@@ -33,7 +33,12 @@ export function kafkaReplaySource(kafka: Kafka, { check, ...settings }: KafkaRep
     },
     ends: () => offsetsOf(kafka, name, partitions, "latest"),
     async *read(signal) {
-      yield* readFrom(kafka, name, await whenKnown(kafka, () => offsetsOf(kafka, name, partitions, "earliest")), signal);
+      yield* readFrom(
+        kafka,
+        name,
+        await whenKnown(kafka, () => offsetsOf(kafka, name, partitions, "earliest")),
+        signal,
+      );
     },
   };
 }

@@ -6,9 +6,9 @@ import { reasonOf } from "../connect-error.ts";
 import type { SourceStorage } from "../tasks/source-task.ts";
 import { ConfigurationWriter, type Write } from "./configuration-writer.ts";
 import { type ConfigurationEvents, Configurations, type RecordToStore } from "./configurations.ts";
-import { storageTopic, type TopicSettings } from "./storage-topic.ts";
 import { Offsets } from "./offsets.ts";
 import { type Status, Statuses } from "./statuses.ts";
+import { storageTopic, type TopicSettings } from "./storage-topic.ts";
 
 export interface StorageTopics {
   readonly configs: TopicSettings;

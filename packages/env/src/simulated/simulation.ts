@@ -6,6 +6,7 @@
  * (docs/architecture.md, rule 4).
  */
 import assert from "node:assert";
+import { createHttp } from "../http.ts";
 import { type Logger, silentLogger } from "../logger.ts";
 import type { World } from "../world.ts";
 import { type ClockError, SimulatedClock } from "./clock.ts";
@@ -23,9 +24,8 @@ import {
   type FileOperation,
 } from "./file-faults.ts";
 import { type HostFiles, SimulatedFileSystem } from "./file-system.ts";
-import { type NetworkConditions, SimulatedInternet } from "./internet.ts";
-import { createHttp } from "../http.ts";
 import { simulatedTransport } from "./http.ts";
+import { type NetworkConditions, SimulatedInternet } from "./internet.ts";
 import { SimulatedNetwork } from "./network.ts";
 import type { NetworkHost } from "./network-host.ts";
 import type { NetworkObserver } from "./network-observer.ts";

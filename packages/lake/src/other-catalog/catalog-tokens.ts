@@ -1,5 +1,5 @@
 /** The login at another catalog: a token, or OAuth's client credentials, for which a server issues tokens. */
-import type { Clock, HttpResponse, HttpRequest } from "@samsa/env";
+import type { Clock, HttpRequest, HttpResponse } from "@samsa/env";
 import { LakeError } from "../lake-error.ts";
 import { jsonIn, wordsOf } from "./catalog-answer.ts";
 

@@ -1,5 +1,5 @@
 /** Iceberg's REST catalog in memory, with a login by OAuth, whose requests can fail. */
-import type { HttpResponse, HttpRequest } from "@samsa/env";
+import type { HttpRequest, HttpResponse } from "@samsa/env";
 import { exactText, parseExact } from "../exact-json.ts";
 import { LakeError } from "../lake-error.ts";
 import { newMetadata, type TableMetadata } from "../table/table-metadata.ts";
@@ -94,5 +94,5 @@ function failure(status: number, message: string): HttpResponse {
 }
 
 function answered(status: number, body: object): HttpResponse {
-  return { status, headers: new Map(), body: Buffer.from(exactText(body)) };
+  return { status, headers: {}, body: Buffer.from(exactText(body)) };
 }

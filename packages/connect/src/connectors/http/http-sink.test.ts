@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { createSimulation, serveSimulatedHttp } from "@samsa/env/simulated";
-import type { SinkRecord } from "../../connector/index.ts";
 import { sleep } from "../../tasks/task-context.ts";
 import { httpSink } from "./http-sink.ts";
 
@@ -25,8 +24,8 @@ test("a sink whose service never responds reports it after 10 seconds, and deliv
     sleep: (delayMs: number) => sleep(world.clock, delayMs, signal),
     retrying: (reason: string) => reports.push(`${Math.round(simulation.nowMs / 1000)} ${reason.split("\n")[0]}`),
   };
-  const sink = await httpSink.open(context as never);
+  const sink = (await httpSink.open?.(context as never)) ?? assert.fail();
   const record = { topic: "calls", originalTopic: "calls", partition: 0, offset: 0, key: null, value: "first" };
-  await settle(Promise.resolve(sink.write([record as SinkRecord])));
+  await settle(Promise.resolve(sink.write([record as never])));
   assert.deepEqual([reports, requests], [["10 service has not responded for 10 s."], 2]);
 });
