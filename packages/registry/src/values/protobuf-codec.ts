@@ -1,6 +1,6 @@
 /** Values of Protobuf schemas. Each record contains the indexes of its message in the file. */
 import protobuf from "protobufjs";
-import { messageAt, nestedIn, type ProtobufSchema, parseProtobuf } from "../schemas/protobuf/index.ts";
+import { messageAt, messageNamed, nestedIn, type ProtobufSchema, parseProtobuf } from "../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import type { Decoder, Encoder } from "./codec.ts";
 import { messageOf, objectOf } from "./protobuf-fields.ts";
@@ -52,18 +52,6 @@ export function protobufDecoders(
     const as = read ?? type;
     return { decode: (bytes, start) => objectOf(as, as.decode(bytes.subarray(start))) };
   };
-}
-
-function messageNamed({ messages, packageName }: ProtobufSchema, name: string | undefined): protobuf.Type {
-  const [first] = messages;
-  if (first === undefined) throw new Error("the schema has no message");
-  if (name === undefined) return first;
-  const local = packageName !== "" && name.startsWith(`${packageName}.`) ? name.slice(packageName.length + 1) : name;
-  const [outer, ...inner] = local.split(".");
-  let found: protobuf.ReflectionObject | null | undefined = messages.find((message) => message.name === outer);
-  for (const each of inner) found = found instanceof protobuf.Type ? found.get(each) : undefined;
-  if (found instanceof protobuf.Type) return found;
-  throw new Error(`the schema has no message ${name}; it has ${messages.map((message) => message.name).join(", ")}`);
 }
 
 function indexesOf(type: protobuf.Type, { messages }: ProtobufSchema): readonly number[] {

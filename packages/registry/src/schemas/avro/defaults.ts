@@ -1,7 +1,7 @@
 /** Whether a JSON value can be the default of a field. */
 import type { Effort } from "../effort.ts";
-import { isJsonNumber, isJsonObject, type JsonValue } from "../json-text.ts";
-import type { AvroType } from "./avro-type.ts";
+import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from "../json-text.ts";
+import type { AvroType, Field } from "./avro-type.ts";
 
 /** Throws InvalidSchema if the check exceeds its limits, because a value may match many branches of nested unions. */
 export function defaultFits(type: AvroType, value: JsonValue, effort: Effort): boolean {
@@ -41,11 +41,16 @@ function fits(type: AvroType, value: JsonValue, effort: Effort): boolean {
       return (
         isJsonObject(value) &&
         type.fields.every((field) => {
-          const given = value[field.name] ?? field.default;
+          const given = fieldDefault(field, value);
           return given !== undefined && defaultFits(field.type, given, effort);
         })
       );
   }
+}
+
+/** The value of a field within the default of its record. */
+export function fieldDefault(field: Field, record: JsonObject): JsonValue | undefined {
+  return Object.hasOwn(record, field.name) ? record[field.name] : field.default;
 }
 
 function isIntegerWithin(value: JsonValue, bits: bigint): boolean {

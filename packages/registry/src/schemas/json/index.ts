@@ -1,3 +1,3 @@
 /** The exports for serializing values with JSON Schema. */
 export { createAjv, mistakeOf } from "./json-dialects.ts";
-export { readSchema } from "./json-schema.ts";
+export { parseJsonSchema, readSchema } from "./json-schema.ts";

@@ -1,3 +1,3 @@
 /** The exports for serializing Protobuf values. */
-export { messageAt, nestedIn } from "./messages.ts";
+export { messageAt, messageNamed, nestedIn, protoNameOf } from "./messages.ts";
 export { type ProtobufSchema, parseProtobuf } from "./protobuf-schema.ts";

@@ -17,3 +17,21 @@ export function messageAt({ messages }: ProtobufSchema, indexes: readonly number
   }
   return found as protobuf.Type;
 }
+
+/** Without a name it is the first message. Throws if there is no such message. */
+export function messageNamed({ messages, packageName }: ProtobufSchema, name: string | undefined): protobuf.Type {
+  const [first] = messages;
+  if (first === undefined) throw new Error("the schema has no message");
+  if (name === undefined) return first;
+  const local = packageName !== "" && name.startsWith(`${packageName}.`) ? name.slice(packageName.length + 1) : name;
+  const [outer, ...inner] = local.split(".");
+  let found: protobuf.ReflectionObject | null | undefined = messages.find((message) => message.name === outer);
+  for (const each of inner) found = found instanceof protobuf.Type ? found.get(each) : undefined;
+  if (found instanceof protobuf.Type) return found;
+  throw new Error(`the schema has no message ${name}; it has ${messages.map((message) => message.name).join(", ")}`);
+}
+
+/** The name in the schema. The library's `name` is in camel case. */
+export function protoNameOf(field: protobuf.Field): string {
+  return (field as protobuf.Field & { readonly protoName?: string }).protoName ?? field.name;
+}

@@ -1,0 +1,80 @@
+/** The JavaScript form of Avro's unions and defaults, on which the codec and the types of schemas agree. */
+import { Effort } from "../effort.ts";
+import type { JsonNumber, JsonObject, JsonValue } from "../json-text.ts";
+import { InvalidSchema } from "../schema.ts";
+import { type AvroType, type Field, fullName, isNamed, type UnionType } from "./avro-type.ts";
+import { defaultFits, fieldDefault } from "./defaults.ts";
+
+export type PlainKind = "null" | "boolean" | "number" | "string" | "bytes" | "array" | "object";
+
+export const plainKinds: Readonly<Record<AvroType["kind"], PlainKind>> = {
+  null: "null",
+  boolean: "boolean",
+  int: "number",
+  long: "number",
+  float: "number",
+  double: "number",
+  string: "string",
+  enum: "string",
+  bytes: "bytes",
+  fixed: "bytes",
+  array: "array",
+  map: "object",
+  record: "object",
+  union: "object",
+};
+
+/** Whether values name their branch, as `{ int: 1 }`. They do if two branches look alike in JavaScript. */
+export function isWrapped({ branches }: UnionType): boolean {
+  return new Set(branches.map(({ kind }) => plainKinds[kind])).size < branches.length;
+}
+
+export function branchName(type: AvroType): string {
+  return isNamed(type) ? fullName(type) : type.kind;
+}
+
+/** Returns a new plain value. Undefined if there is no default, or an invalid one, which older registries stored. */
+export function defaultValue({ type, default: json }: Field): unknown {
+  const effort = new Effort();
+  try {
+    return json !== undefined && defaultFits(type, json, effort) ? plainValue(type, json, effort) : undefined;
+  } catch (error) {
+    if (error instanceof InvalidSchema) return undefined;
+    throw error;
+  }
+}
+
+function plainValue(type: AvroType, json: JsonValue, effort: Effort): unknown {
+  switch (type.kind) {
+    case "int":
+    case "long": {
+      const text = (json as JsonNumber).rawJSON;
+      return Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text);
+    }
+    case "float":
+    case "double": {
+      const number = Number(typeof json === "string" ? json : (json as JsonNumber).rawJSON);
+      return type.kind === "float" ? Math.fround(number) : number;
+    }
+    case "bytes":
+    case "fixed":
+      return Buffer.from(json as string, "latin1");
+    case "array":
+      return (json as readonly JsonValue[]).map((item) => plainValue(type.items, item, effort));
+    case "map":
+      return Object.fromEntries(
+        Object.entries(json as JsonObject).map(([key, item = null]) => [key, plainValue(type.values, item, effort)]),
+      );
+    case "record":
+      return Object.fromEntries(
+        type.fields.map((field) => [field.name, plainValue(field.type, fieldDefault(field, json as JsonObject) ?? null, effort)]),
+      );
+    case "union": {
+      const branch = type.branches.find((each) => defaultFits(each, json, effort)) as AvroType;
+      const value = plainValue(branch, json, effort);
+      return value !== null && isWrapped(type) ? { [branchName(branch)]: value } : value;
+    }
+    default:
+      return json;
+  }
+}

@@ -1,0 +1,71 @@
+/** The types of `@samsa/values`, with what a schema says beyond them. Every `Type` is an `AnnotatedType`. */
+import type { Field, ListType, MapType, NestedType, StructType, Type, UnionType } from "@samsa/values";
+
+export type AnnotatedType = (Exclude<Type, NestedType> & Annotations) | AnnotatedNestedType;
+type AnnotatedNestedType = AnnotatedList | AnnotatedMap | AnnotatedStruct | AnnotatedUnion;
+
+interface Annotations {
+  readonly connect?: ConnectAnnotations | undefined;
+  /** If `connect.name` determines the type: the type without that name, such as int64 for `MicroTimestamp`. */
+  readonly base?: AnnotatedType | undefined;
+}
+
+/** Kafka Connect's converters add these to schemas, because Connect has more types than the formats. */
+export interface ConnectAnnotations {
+  /** For example `io.debezium.time.MicroTimestamp`. */
+  readonly name?: string | undefined;
+  readonly version?: number | undefined;
+  readonly parameters?: Readonly<Record<string, string>> | undefined;
+  /** Connect's own type, such as `int16` or `float32`. */
+  readonly type?: string | undefined;
+}
+
+interface AnnotatedList extends ListType, Annotations {
+  readonly items: AnnotatedType;
+  readonly areItemsRequired?: boolean | undefined;
+}
+
+export interface AnnotatedMap extends MapType, Annotations {
+  readonly keys: AnnotatedType;
+  readonly values: AnnotatedType;
+  readonly areValuesRequired?: boolean | undefined;
+}
+
+export interface AnnotatedStruct extends StructType, Annotations {
+  readonly fields: readonly AnnotatedField[];
+}
+
+interface AnnotatedUnion extends UnionType, Annotations {
+  readonly branches: readonly AnnotatedField[];
+}
+
+export interface AnnotatedField extends Field {
+  readonly type: AnnotatedType;
+  /** False if the schema forbids null. Such a field may still be omitted, unless it is required. */
+  readonly isNullable?: boolean | undefined;
+  /** A plain value. */
+  readonly default?: unknown;
+  readonly doc?: string | undefined;
+}
+
+/** The type of values that have no other type. */
+export const inlineJson: AnnotatedType = { kind: "json", encoding: "inline" };
+
+/** The fields of the entries of a map with the encoding `entries`. */
+export function entryOf({ keys, values, areValuesRequired }: AnnotatedMap): AnnotatedStruct {
+  return {
+    kind: "struct",
+    fields: [
+      { name: "key", type: keys, isRequired: areValuesRequired },
+      { name: "value", type: values, isRequired: areValuesRequired },
+    ],
+  };
+}
+
+/** The opposite of `entryOf`. Undefined if the type has other fields than `key` and `value`. */
+export function mapOfEntries(entry: AnnotatedType): AnnotatedMap | undefined {
+  if (entry.kind !== "struct" || entry.fields.length !== 2) return undefined;
+  const [key, value] = ["key", "value"].map((name) => entry.fields.find((field) => field.name === name));
+  if (key === undefined || value === undefined) return undefined;
+  return { kind: "map", keys: key.type, values: value.type, encoding: "entries", areValuesRequired: !value.isNullable };
+}

@@ -1,0 +1,202 @@
+/** The type of a JSON Schema. Keywords that only restrict values are ignored. */
+import { isSchemaObject, type JsonDocuments, type JsonSchemaObject } from "../schemas/json/json-documents.ts";
+import { type AnnotatedField, type AnnotatedType, inlineJson, mapOfEntries } from "./annotated-type.ts";
+import { annotated, connectAnnotationsIn, decimalOf, integerIn } from "./connect-annotations.ts";
+import { TypeGraph } from "./type-graph.ts";
+
+const formats: ReadonlyMap<unknown, AnnotatedType> = new Map<string, AnnotatedType>([
+  ["date", { kind: "date", encoding: "text" }],
+  ["date-time", { kind: "timestamptz", digits: 9, encoding: "text" }],
+  ["uuid", { kind: "uuid" }],
+]);
+
+const connectDecimal = "org.apache.kafka.connect.data.Decimal";
+/** As in Confluent's converters. */
+const defaultPrecision = 64;
+
+export class JsonTypes {
+  readonly #documents: JsonDocuments;
+  readonly #graph = new TypeGraph<JsonSchemaObject>();
+  /** The schemas that forbid null. */
+  readonly #notNull = new Set<unknown>();
+  /** The schemas that allow nothing but null. */
+  readonly #onlyNull = new Set<unknown>([false]);
+
+  constructor(documents: JsonDocuments) {
+    this.#documents = documents;
+  }
+
+  typeOf(schema: unknown): AnnotatedType {
+    return isSchemaObject(schema) ? this.#graph.typeOf(schema, () => this.#build(schema)) : inlineJson;
+  }
+
+  #build(schema: JsonSchemaObject): AnnotatedType {
+    const { $ref, allOf, oneOf, anyOf } = schema;
+    const target = typeof $ref === "string" ? [this.#documents.resolve(schema, $ref)] : [];
+    const parts = [...target, ...listOf(allOf)];
+    const names = typeNamesOf(schema);
+    const own = this.#ofNames(schema, names);
+    const types = [own, ...parts.map((part) => this.typeOf(part))];
+    if ((names.length > 0 && !names.includes("null")) || parts.some((part) => this.#notNull.has(part)))
+      this.#notNull.add(schema);
+    if (names.join() === "null" || parts.some((part) => this.#onlyNull.has(part))) this.#onlyNull.add(schema);
+    const alternatives = listOf(oneOf ?? anyOf);
+    if (alternatives.length === 0) return this.#intersection(types);
+    const union = this.#ofAlternatives(alternatives);
+    if (alternatives.every((each) => this.#notNull.has(each))) this.#notNull.add(schema);
+    // A struct would lose the properties that only some alternatives have.
+    const hasMore = alternatives.filter((each) => this.typeOf(each).kind === "struct").length > 1;
+    const type = this.#intersection([...types, union]);
+    return hasMore && type.kind === "struct" ? this.#withProperties(type.fields, alternatives, type) : type;
+  }
+
+  #withProperties(fields: readonly AnnotatedField[], alternatives: readonly unknown[], type: AnnotatedType): AnnotatedType {
+    const all = new Map(fields.map((field) => [field.name, field]));
+    for (const alternative of alternatives.map((each) => this.typeOf(each)))
+      for (const { name } of alternative.kind === "struct" ? alternative.fields : [])
+        if (!all.has(name)) all.set(name, { name, type: inlineJson, isNullable: false });
+    return { kind: "struct", fields: [...all.values()], connect: type.connect };
+  }
+
+  /** A value matches all the types, so any of them describes it. Structs contribute their fields. */
+  #intersection(types: readonly AnnotatedType[]): AnnotatedType {
+    const typed = types.filter((type) => type !== inlineJson);
+    const structs = typed.filter((type) => type.kind === "struct");
+    if (structs.length < 2) return structs[0] ?? typed[0] ?? inlineJson;
+    const fields = new Map<string, AnnotatedField>();
+    for (const field of structs.flatMap((struct) => struct.fields))
+      if ((fields.get(field.name)?.type ?? inlineJson) === inlineJson) fields.set(field.name, field);
+    return { kind: "struct", fields: this.#graph.limited([...fields.values()]), connect: structs[0]?.connect };
+  }
+
+  #ofAlternatives(alternatives: readonly unknown[]): AnnotatedType {
+    const types = alternatives.map((each) => this.typeOf(each));
+    return this.#union(types.filter((_, index) => !this.#onlyNull.has(alternatives[index])));
+  }
+
+  #ofNames(schema: JsonSchemaObject, names: readonly string[]): AnnotatedType {
+    const connect = connectAnnotationsIn({ ...schema, "connect.name": schema.title });
+    const types = names.filter((name) => name !== "null").map((name) => this.#ofName(schema, name));
+    return this.#union(types.map((type) => (type === inlineJson ? type : annotated(type, connect))));
+  }
+
+  /** Branches must differ in JSON's own types, because a value does not name its branch. */
+  #union(types: readonly AnnotatedType[]): AnnotatedType {
+    const [first] = types;
+    if (first === undefined || types.includes(inlineJson)) return inlineJson;
+    if (types.length === 1) return first;
+    const byName = Map.groupBy(
+      types.flatMap((type) => (type.kind === "union" ? type.branches.map((branch) => branch.type) : [type])),
+      jsonNameOf,
+    );
+    const branches = Array.from(byName, ([name, [type = inlineJson, ...more]]) => ({
+      name,
+      type: more.length === 0 ? type : (widestTypes[name] ?? inlineJson),
+    }));
+    if (branches.some(({ type }) => type === inlineJson)) return inlineJson;
+    if (branches.length === 1) return branches[0]?.type ?? inlineJson;
+    // An integer also fits a number.
+    const isNumber = ({ name }: AnnotatedField) => Number(name === "number" && byName.has("integer"));
+    return { kind: "union", branches: this.#graph.limited(branches.toSorted((a, b) => isNumber(a) - isNumber(b))) };
+  }
+
+  #ofName(schema: JsonSchemaObject, name: string): AnnotatedType {
+    const connectType = schema["connect.type"];
+    if (schema.title === connectDecimal && (name === "number" || name === "string")) return decimalIn(schema, name);
+    switch (name) {
+      case "boolean":
+        return { kind: "boolean" };
+      case "integer":
+        return { kind: connectType === "int8" || connectType === "int16" || connectType === "int32" ? "int32" : "int64" };
+      case "number":
+        return { kind: connectType === "float32" ? "float32" : "float64" };
+      case "string":
+        if (connectType === "bytes") return { kind: "bytes", encoding: "base64" };
+        return formats.get(schema.format) ?? { kind: "string" };
+      case "array":
+        return this.#ofArray(schema);
+      case "object":
+        return this.#ofObject(schema);
+      default:
+        return inlineJson;
+    }
+  }
+
+  #ofArray(schema: JsonSchemaObject): AnnotatedType {
+    if (Array.isArray(schema.items) || schema.prefixItems !== undefined) return inlineJson;
+    const items = this.typeOf(schema.items);
+    const map = schema["connect.type"] === "map" ? mapOfEntries(items) : undefined;
+    return map ?? { kind: "list", items, areItemsRequired: this.#notNull.has(schema.items) };
+  }
+
+  #ofObject(schema: JsonSchemaObject): AnnotatedType {
+    const { properties, additionalProperties, patternProperties, required } = schema;
+    const entries = Object.entries(isSchemaObject(properties) ? properties : {});
+    if (entries.length === 0 && patternProperties !== undefined) return inlineJson;
+    if (entries.length === 0 && additionalProperties !== false) {
+      if (!isSchemaObject(additionalProperties)) return inlineJson;
+      const values = this.typeOf(additionalProperties);
+      const areValuesRequired = this.#notNull.has(additionalProperties);
+      return { kind: "map", keys: { kind: "string" }, values, areValuesRequired };
+    }
+    const requiredNames = new Set(listOf(required));
+    const fields = entries.toSorted(byConnectIndex).map(([name, property]): AnnotatedField => {
+      const type = this.typeOf(property);
+      const isNullable = !this.#notNull.has(property);
+      const { default: value, description } = isSchemaObject(property) ? property : ({} as JsonSchemaObject);
+      return {
+        name,
+        type,
+        isRequired: requiredNames.has(name) && !isNullable,
+        // Nothing may be known of a recursive type yet, so null is only written if the property is required.
+        isNullable: isNullable && (type !== inlineJson || requiredNames.has(name)),
+        default: value,
+        doc: typeof description === "string" ? description : undefined,
+      };
+    });
+    return { kind: "struct", fields: this.#graph.limited(fields) };
+  }
+}
+
+const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+
+/** The names in `type`, or those that other keywords imply. */
+function typeNamesOf(schema: JsonSchemaObject): readonly string[] {
+  if (schema.type !== undefined) return [schema.type].flat().map(String);
+  if (schema.properties !== undefined) return ["object"];
+  const values = "const" in schema ? [schema.const] : listOf(schema.enum);
+  const nameOf = (value: unknown) =>
+    value === null ? "null" : Array.isArray(value) ? "array" : Number.isInteger(value) ? "integer" : typeof value;
+  return [...new Set(values.map(nameOf))];
+}
+
+/** The type of several alternatives that are the same in JSON. */
+const widestTypes: Readonly<Record<string, AnnotatedType>> = {
+  boolean: { kind: "boolean" },
+  integer: { kind: "int64" },
+  number: { kind: "float64" },
+  string: { kind: "string" },
+};
+
+function jsonNameOf(type: AnnotatedType): string {
+  const physical = type.base ?? type;
+  if (physical.kind === "boolean") return "boolean";
+  if (physical.kind.startsWith("int")) return "integer";
+  if (physical.kind.startsWith("float") || (physical.kind === "decimal" && physical.encoding === "number"))
+    return "number";
+  if (physical.kind === "list" || (physical.kind === "map" && physical.encoding === "entries")) return "array";
+  return physical.kind === "struct" || physical.kind === "map" ? "object" : "string";
+}
+
+function decimalIn(schema: JsonSchemaObject, name: "number" | "string"): AnnotatedType {
+  const { parameters = {} } = connectAnnotationsIn(schema);
+  const precision = integerIn(parameters["connect.decimal.precision"]) ?? defaultPrecision;
+  const decimal = decimalOf(precision, integerIn(parameters.scale));
+  return decimal === undefined ? inlineJson : { ...decimal, encoding: name === "number" ? "number" : "bytes" };
+}
+
+/** Restores the order of the fields in Connect, because not all programs keep the order of JSON properties. */
+function byConnectIndex([, one]: [string, unknown], [, other]: [string, unknown]): number {
+  const indexOf = (schema: unknown) => (isSchemaObject(schema) ? (integerIn(schema["connect.index"]) ?? 0) : 0);
+  return indexOf(one) - indexOf(other);
+}

@@ -1,0 +1,117 @@
+/** The type of a Protobuf message. */
+import type { SimpleType } from "@samsa/values";
+import type { Field, MapField, ReflectionObject, Type } from "protobufjs";
+import { protoNameOf } from "../schemas/protobuf/index.ts";
+import {
+  type AnnotatedField,
+  type AnnotatedType,
+  type ConnectAnnotations,
+  inlineJson,
+  mapOfEntries,
+} from "./annotated-type.ts";
+import { annotated, connectAnnotationsIn, decimalOf, integerIn } from "./connect-annotations.ts";
+import { TypeGraph } from "./type-graph.ts";
+
+type Graph = TypeGraph<Type>;
+
+const kinds: Readonly<Record<string, SimpleType["kind"] | "bytes">> = {
+  bool: "boolean",
+  int32: "int32",
+  sint32: "int32",
+  sfixed32: "int32",
+  uint32: "uint32",
+  fixed32: "uint32",
+  int64: "int64",
+  sint64: "int64",
+  sfixed64: "int64",
+  uint64: "uint64",
+  fixed64: "uint64",
+  float: "float32",
+  double: "float64",
+  string: "string",
+  bytes: "bytes",
+};
+
+/** Messages that represent a single value. */
+const wellKnown: Readonly<Record<string, AnnotatedType>> = {
+  ".google.protobuf.Timestamp": { kind: "timestamptz", digits: 9, encoding: "message" },
+  ".google.type.Date": { kind: "date", encoding: "message" },
+  ".google.type.TimeOfDay": { kind: "time", digits: 9, encoding: "message" },
+  ".google.protobuf.BoolValue": { kind: "boolean", encoding: "wrapper" },
+  ".google.protobuf.Int32Value": { kind: "int32", encoding: "wrapper" },
+  ".google.protobuf.UInt32Value": { kind: "uint32", encoding: "wrapper" },
+  ".google.protobuf.Int64Value": { kind: "int64", encoding: "wrapper" },
+  ".google.protobuf.UInt64Value": { kind: "uint64", encoding: "wrapper" },
+  ".google.protobuf.FloatValue": { kind: "float32", encoding: "wrapper" },
+  ".google.protobuf.DoubleValue": { kind: "float64", encoding: "wrapper" },
+  ".google.protobuf.StringValue": { kind: "string", encoding: "wrapper" },
+  ".google.protobuf.BytesValue": { kind: "bytes", encoding: "wrapper" },
+  ".google.protobuf.Struct": inlineJson,
+  ".google.protobuf.Value": inlineJson,
+  ".google.protobuf.ListValue": inlineJson,
+};
+
+/** The message name that Connect's converters use if the schema has none. */
+const namelessMessage = /^ConnectDefault\d*$/;
+
+export function typeOfMessage(message: Type, graph: Graph = new TypeGraph()): AnnotatedType {
+  return graph.typeOf(message, () => {
+    const connect = annotationsOf(metaOf(message, "message_meta"));
+    const name = connect.name ?? (namelessMessage.test(message.name) ? undefined : message.fullName.slice(1));
+    const fields = graph.limited(message.fieldsArray.map((field) => fieldOf(field.resolve(), graph)));
+    return annotated({ kind: "struct", fields }, { ...connect, name });
+  });
+}
+
+function fieldOf(field: Field, graph: Graph): AnnotatedField {
+  return {
+    name: protoNameOf(field),
+    property: field.name,
+    type: typeOfField(field, graph),
+    isRequired: field.required,
+    isNullable: !field.required,
+  };
+}
+
+function typeOfField(field: Field, graph: Graph): AnnotatedType {
+  const single = singleTypeOf(field, graph);
+  if (field.map) {
+    const keys: AnnotatedType = { kind: kinds[(field as unknown as MapField).keyType] ?? "string" };
+    return { kind: "map", keys, values: single, areValuesRequired: true };
+  }
+  if (!field.repeated) return single;
+  const map = field.resolvedType?.name.endsWith("Entry") ? mapOfEntries(single) : undefined;
+  return map ?? { kind: "list", items: single, areItemsRequired: true };
+}
+
+function singleTypeOf(field: Field, graph: Graph): AnnotatedType {
+  const { type, resolvedType } = field;
+  const meta = metaOf(field, "field_meta");
+  if (resolvedType === null || !("fieldsArray" in resolvedType))
+    return annotated({ kind: resolvedType === null ? (kinds[type] ?? "string") : "string" }, annotationsOf(meta));
+  if (resolvedType.fullName === ".confluent.type.Decimal") {
+    const scale = integerIn(meta.scale);
+    const decimal = decimalOf(integerIn(meta.precision) ?? (scale === undefined ? undefined : defaultPrecision), scale);
+    return { ...(decimal ?? { kind: "numeric" }), encoding: "message" };
+  }
+  const known = wellKnown[resolvedType.fullName];
+  return known === undefined ? typeOfMessage(resolvedType, graph) : annotated(known, annotationsOf(meta));
+}
+
+const defaultPrecision = 38;
+
+type Parameters = Readonly<Record<string, string>>;
+
+/** The parameters in Confluent's option of a message or field. */
+function metaOf({ parsedOptions }: ReflectionObject, option: "message_meta" | "field_meta"): Parameters {
+  const options = [parsedOptions ?? []].flat() as readonly Readonly<Record<string, { params?: unknown } | undefined>>[];
+  const entries = options
+    .flatMap((each) => each[`(confluent.${option})`] ?? each[`(.confluent.${option})`] ?? [])
+    .flatMap((meta) => meta.params ?? []) as readonly { readonly key?: unknown; readonly value?: unknown }[];
+  return Object.fromEntries(entries.map(({ key, value = "" }) => [String(key), String(value)]));
+}
+
+function annotationsOf(meta: Parameters): ConnectAnnotations {
+  const others = Object.entries(meta).filter(([key]) => !/^connect\.(name|version|type)$/.test(key));
+  return { ...connectAnnotationsIn(meta), parameters: others.length === 0 ? undefined : Object.fromEntries(others) };
+}
