@@ -8,12 +8,13 @@
  */
 import type { ValueType } from "@samsa/client";
 import { loggerOf } from "@samsa/client/internals";
-import { createRealWorld } from "@samsa/env";
+import { type Clock, createRealWorld } from "@samsa/env";
 import { RegistryApi } from "./client/registry-api.ts";
 import { type RegistryOptions, registrySettings } from "./client/registry-options.ts";
 import { SchemaStore, type StoredSchema } from "./client/schema-store.ts";
 import { plainText } from "./schemas/json-text.ts";
 import type { SchemaReference, SchemaType } from "./schemas/schema.ts";
+import { splitSubject } from "./state/subject-name.ts";
 import { registryValue } from "./values/registry-value.ts";
 import { writingOf } from "./values/writing.ts";
 
@@ -42,7 +43,9 @@ export interface MessageOptions extends SchemaOptions {
 /** A schema registry: Samsa's, Confluent's, or any other with the same API. */
 export class Registry {
   readonly #api: RegistryApi;
-  readonly #schemas: SchemaStore;
+  readonly #clock: Clock;
+  /** By context, because each has its own ids. */
+  readonly #stores = new Map<string, SchemaStore>();
 
   /** Does not connect yet. Throws KafkaError if an option is invalid. */
   constructor(options: RegistryOptions) {
@@ -50,7 +53,7 @@ export class Registry {
     const settings = registrySettings(options, logger);
     const world = options.world ?? createRealWorld({ logger });
     this.#api = new RegistryApi(world, logger, settings);
-    this.#schemas = new SchemaStore(this.#api, world.clock);
+    this.#clock = world.clock;
   }
 
   /**
@@ -73,7 +76,14 @@ export class Registry {
 
   /** Reads every record by the schema that it names, whatever its format. It cannot write. */
   value<T = unknown>(): ValueType<T> {
-    return registryValue({ schemas: this.#schemas, reader: undefined }, undefined);
+    return registryValue({ schemas: this.#storeOf(""), reader: undefined }, undefined);
+  }
+
+  #storeOf(subject: string): SchemaStore {
+    const { context } = splitSubject(subject);
+    const store = this.#stores.get(context) ?? new SchemaStore(this.#api, this.#clock, context);
+    this.#stores.set(context, store);
+    return store;
   }
 
   async #value<T>(
@@ -83,9 +93,10 @@ export class Registry {
     options: MessageOptions,
   ): Promise<ValueType<T>> {
     const patience = { forMs: this.#api.timeoutMs };
+    const schemas = this.#storeOf(subject);
     const stored =
       given === undefined
-        ? await this.#schemas.version(subject, "latest", patience)
+        ? await schemas.version(subject, "latest", patience)
         : await this.#registered(
             subject,
             schemaType,
@@ -95,19 +106,19 @@ export class Registry {
     const { source } = stored;
     if (source.schemaType !== schemaType)
       throw new Error(`the schema of ${subject} is of the type ${source.schemaType}, not ${schemaType}`);
-    this.#schemas.add(stored);
+    schemas.add(stored);
     // Stores of streams have values of all versions, and read them without waiting.
-    await this.#schemas.loadVersions(subject, patience);
+    await schemas.loadVersions(subject, patience);
     const reader = { source, messageName: options.message };
-    const guid = options.inHeader === true ? await this.#guidOf(stored) : undefined;
-    return registryValue({ schemas: this.#schemas, reader }, writingOf(stored, { guid, message: options.message }));
+    const guid = options.inHeader === true ? await this.#guidOf(stored, schemas) : undefined;
+    return registryValue({ schemas, reader }, writingOf(stored, { guid, message: options.message }));
   }
 
   /** Not every registry says it when a schema is registered. */
-  async #guidOf({ id, guid }: StoredSchema): Promise<string> {
+  async #guidOf({ id, guid }: StoredSchema, schemas: SchemaStore): Promise<string> {
     if (guid !== undefined) return guid;
     const patience = { forMs: this.#api.timeoutMs };
-    const answer = (await this.#api.ask("GET", `/schemas/ids/${id}`, patience)) as { readonly guid?: string };
+    const answer = (await this.#api.ask("GET", schemas.pathOf(id), patience)) as { readonly guid?: string };
     if (answer.guid === undefined) throw new Error("this registry has no GUIDs, so no header can name its schemas");
     return answer.guid;
   }
@@ -119,7 +130,7 @@ export class Registry {
     { references = [], register = true, normalize = false }: SchemaOptions,
   ): Promise<StoredSchema> {
     const patience = { forMs: this.#api.timeoutMs };
-    const dependencies = await this.#schemas.dependencies(references, patience);
+    const dependencies = await this.#storeOf(subject).dependencies(references, patience);
     const source = { schemaType, schema, references, dependencies };
     const path = `/subjects/${encodeURIComponent(subject)}${register ? "/versions" : ""}`;
     const body = { schema, ...(schemaType === "AVRO" ? {} : { schemaType }), references };

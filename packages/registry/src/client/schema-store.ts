@@ -4,6 +4,7 @@
  */
 import type { Clock } from "@samsa/env";
 import type { SchemaReference, SchemaSource, SchemaType } from "../schemas/schema.ts";
+import { defaultContext, joinSubject, splitSubject } from "../state/subject-name.ts";
 import type { Patience, RegistryApi } from "./registry-api.ts";
 import { RegistryError } from "./registry-error.ts";
 
@@ -36,12 +37,15 @@ interface SchemaAnswer {
 export class SchemaStore {
   readonly #api: RegistryApi;
   readonly #clock: Clock;
+  readonly #context: string;
   readonly #schemas = new Map<SchemaKey, StoredSchema>();
   readonly #missing = new Map<SchemaKey, { readonly error: RegistryError; readonly untilMs: number }>();
   readonly #underWay = new Map<SchemaKey, Promise<void>>();
 
-  constructor(api: RegistryApi, clock: Clock) {
+  /** Each context has its own ids, and so needs its own store. */
+  constructor(api: RegistryApi, clock: Clock, context: string = defaultContext) {
     this.#api = api;
+    this.#context = context;
     this.#clock = clock;
   }
 
@@ -64,6 +68,11 @@ export class SchemaStore {
     return underWay;
   }
 
+  pathOf(id: number): string {
+    const subject = joinSubject({ context: this.#context, subject: "" });
+    return `/schemas/ids/${id}${subject === "" ? "" : `?subject=${encodeURIComponent(subject)}`}`;
+  }
+
   add(schema: StoredSchema): void {
     this.#schemas.set(schema.id, schema);
     if (schema.guid !== undefined) this.#schemas.set(schema.guid, schema);
@@ -80,28 +89,29 @@ export class SchemaStore {
   async version(subject: string, version: number | "latest", patience: Patience): Promise<StoredSchema> {
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
     const answer = (await this.#api.ask("GET", path, patience)) as SchemaAnswer;
-    return this.#schemaOf(answer, answer.id ?? 0, patience);
+    return this.#schemaOf(answer, answer.id ?? 0, patience, splitSubject(subject).context);
   }
 
-  /** The texts of the references, in order of their dependencies. */
-  async dependencies(references: readonly SchemaReference[], patience: Patience): Promise<ReadonlyMap<string, string>> {
+  /** The texts of the references, in order of their dependencies. `context` is that of the referring schema. */
+  async dependencies(references: readonly SchemaReference[], patience: Patience, context: string = this.#context): Promise<ReadonlyMap<string, string>> {
     const texts = new Map<string, string>();
     const begun = new Set<string>();
-    const add = async ({ name, subject, version }: SchemaReference): Promise<void> => {
+    const add = async ({ name, subject: given, version }: SchemaReference, from: string): Promise<void> => {
       if (begun.has(name)) return;
       begun.add(name);
       if (begun.size > referencesMax) throw new Error(`the schema has more than ${referencesMax} references`);
+      const subject = given.startsWith(":.") ? given : joinSubject({ context: from, subject: given });
       const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
       const answer = (await this.#api.ask("GET", path, patience)) as SchemaAnswer;
-      for (const each of answer.references ?? []) await add(each);
+      for (const each of answer.references ?? []) await add(each, splitSubject(subject).context);
       texts.set(name, answer.schema);
     };
-    for (const each of references) await add(each);
+    for (const each of references) await add(each, context);
     return texts;
   }
 
   async #load(key: SchemaKey, patience: Patience): Promise<void> {
-    const path = typeof key === "number" ? `/schemas/ids/${key}` : `/schemas/guids/${key}`;
+    const path = typeof key === "number" ? this.pathOf(key) : `/schemas/guids/${key}`;
     try {
       const answer = (await this.#api.ask("GET", path, patience)) as SchemaAnswer;
       const schema = await this.#schemaOf(answer, answer.id ?? (typeof key === "number" ? key : 0), patience);
@@ -116,9 +126,9 @@ export class SchemaStore {
     }
   }
 
-  async #schemaOf(answer: SchemaAnswer, id: number, patience: Patience): Promise<StoredSchema> {
+  async #schemaOf(answer: SchemaAnswer, id: number, patience: Patience, context?: string): Promise<StoredSchema> {
     const { schema, schemaType = "AVRO", references = [], guid } = answer;
-    const dependencies = await this.dependencies(references, patience);
+    const dependencies = await this.dependencies(references, patience, context);
     return { id, guid, source: { schemaType, schema, references, dependencies } };
   }
 }

@@ -19,10 +19,10 @@ export class KnownSchemas {
   }
 
   /** Throws RegistryError if the schema is not valid. */
-  parse(context: string, { schemaType, schema, references }: SchemaContent): ParsedSchema {
+  parse(context: string, { schemaType, schema, references }: SchemaContent, { isStored }: { readonly isStored: boolean }): ParsedSchema {
     const dependencies = dependenciesOf(this.#state, context, references);
     try {
-      return parseSchema({ schemaType, schema, references, dependencies });
+      return parseSchema({ schemaType, schema, references, dependencies }, { isStored });
     } catch (error) {
       if (!(error instanceof InvalidSchema)) throw error;
       throw new RegistryError(42201, `Invalid ${schemaType} schema: ${error.message}`, { cause: error });
@@ -48,13 +48,20 @@ export class KnownSchemas {
 
   /** Returns the schema with this content in the context; undefined if there is none. */
   find(context: string, content: SchemaContent): IdentifiedSchema | undefined {
-    this.#readForeign();
-    return this.#state.schemaOfContent(context, guidOf(content));
+    const contentId = guidOf(content);
+    const found = this.#state.schemaOfContent(context, contentId);
+    if (found !== undefined) return found;
+    this.#readForeign(context, content);
+    return this.#state.schemaOfContent(context, contentId);
   }
 
-  /** Other registries store the same schema with a different text. */
-  #readForeign(): void {
-    for (const schema of this.#state.foreignSchemas.splice(0)) {
+  /** Other registries store the same schema with a different text. Parsing all of them would take seconds. */
+  #readForeign(context: string, content: SchemaContent): void {
+    const words = wordsOf(content.schema);
+    for (const schema of this.#state.foreignSchemas) {
+      const { schemaType, schema: text } = schema.content;
+      if (schema.context !== context || schemaType !== content.schemaType || !mayContain(text, words)) continue;
+      this.#state.foreignSchemas.delete(schema);
       try {
         const { canonicalText } = this.parsed(schema);
         this.#state.alsoKnownAs(schema, guidOf({ ...schema.content, schema: canonicalText }));
@@ -64,4 +71,19 @@ export class KnownSchemas {
       }
     }
   }
+}
+
+/** Enough to tell most schemas apart. */
+const wordsMax = 50;
+
+/** The longest words of a canonical text, except those that printing adds. Every other text of it has them too. */
+function wordsOf(text: string): readonly string[] {
+  const words = new Set(text.replaceAll(/\\./g, " ").match(/[A-Za-z]\w*/g));
+  for (const added of ["namespace", "descending", "ignore"]) words.delete(added);
+  return [...words].sort((a, b) => b.length - a.length).slice(0, wordsMax);
+}
+
+/** Escapes and compiled schemas in base64 hide their words. */
+function mayContain(text: string, words: readonly string[]): boolean {
+  return words.every((word) => text.includes(word)) || text.includes("\\u") || /^[A-Za-z0-9+/]+=*$/.test(text);
 }

@@ -51,8 +51,9 @@ export function registerSchema(
   requireSubject(subject);
   const mode = requireWritable(state, subject);
   const config = configFor(state, subject);
-  const { content, parsed } = readContent({ state, known }, subject, request, {
+  const { content } = readContent({ state, known }, subject, request, {
     normalize: normalize || config.normalize,
+    isStored: true,
   });
   const versions = state.versionsOf(subject);
   const valid = versions.filter(({ isDeleted }) => !isDeleted);
@@ -61,9 +62,10 @@ export function registerSchema(
     throw new RegistryError(42205, `Subject ${subject} is not in import mode, so the registry itself chooses ids.`);
   const same = versionWith(known, valid, content);
   if (same !== undefined) return { records: [], answer: registered(same) };
+  const { context } = splitSubject(subject);
+  const parsed = known.parse(context, { ...request, references: content.references }, { isStored: false });
   const problems = problemsOf(parsed, valid, config.level, known);
   if (problems.length > 0) throw incompatible(subject, config.level, problems);
-  const { context } = splitSubject(subject);
   const identified = known.find(context, content);
   const id = identified?.id ?? state.highestId(context) + 1;
   return store(state, { subject, version: (versions.at(-1)?.version ?? 0) + 1, id, content, identified });
@@ -81,22 +83,23 @@ export function lookUpSchema(
   if (versions.length === 0) throw new RegistryError(40401, `Subject '${subject}' not found.`);
   const { content } = readContent(parts, subject, request, {
     normalize: normalize || configFor(state, subject).normalize,
+    isStored: true,
   });
   const same = versionWith(known, versions, content);
   if (same === undefined) throw new RegistryError(40403, "Schema not found");
   return same;
 }
 
-/** Returns the content in the form in which it is stored. */
+/** Returns the content in the form in which it is stored. `isStored` allows what only older registries accepted. */
 export function readContent(
   { state, known }: RegistryParts,
   subject: string,
   { schemaType, schema, references: given, metadata, ruleSet }: SchemaContent,
-  { normalize }: Normalizing,
+  { normalize, isStored = false }: Normalizing & { readonly isStored?: boolean },
 ) {
   const { context } = splitSubject(subject);
   const references: readonly SchemaReference[] = resolveReferences(state, context, given);
-  const parsed = known.parse(context, { schemaType, schema, references });
+  const parsed = known.parse(context, { schemaType, schema, references }, { isStored });
   const newest = state.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted)?.identified.content;
   const content: SchemaContent = {
     schemaType: schemaType satisfies SchemaType,

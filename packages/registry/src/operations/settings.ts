@@ -1,6 +1,6 @@
 /**
- * The compatibility level and the mode of subjects. A subject without its own setting has that of its context, or else
- * the global one.
+ * The compatibility level and the mode of subjects. Each setting that a subject lacks is inherited from its context,
+ * or else from the global ones.
  */
 import { type JsonObject, putRecord } from "../records/stored-record.ts";
 import { RegistryError } from "../registry-error.ts";
@@ -22,8 +22,8 @@ export type CompatibilityLevel = (typeof compatibilityLevels)[number];
 export const modes = ["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT"] as const;
 export type Mode = (typeof modes)[number];
 
-const usualLevel = "BACKWARD";
-const usualMode = "READWRITE";
+const defaultLevel = "BACKWARD";
+const defaultMode = "READWRITE";
 
 /** The settings that a PUT may change. */
 export interface WantedConfig {
@@ -48,9 +48,15 @@ function placesFor(subject: string): (string | undefined)[] {
 
 export function configFor(state: RegistryState, subject?: string): Config {
   const found = subject === undefined ? [state.config()] : placesFor(subject).map((place) => state.config(place));
-  const all: JsonObject = { compatibilityLevel: usualLevel, ...found.find((config) => config !== undefined) };
+  const inherited = (name: string) => found.map((config) => config?.[name] ?? undefined).find((each) => each !== undefined);
+  const normalize = inherited("normalize");
+  const all: JsonObject = {
+    ...found.find((config) => config !== undefined),
+    compatibilityLevel: inherited("compatibilityLevel") ?? defaultLevel,
+    ...(normalize === undefined ? {} : { normalize }),
+  };
   const written = String(all.compatibilityLevel).toUpperCase();
-  const level = compatibilityLevels.find((each) => each === written) ?? usualLevel;
+  const level = compatibilityLevels.find((each) => each === written) ?? defaultLevel;
   return { level, normalize: all.normalize === true, all };
 }
 
@@ -59,7 +65,7 @@ export function modeFor(state: RegistryState, subject?: string): Mode {
   if (state.mode() === "READONLY_OVERRIDE") return "READONLY_OVERRIDE";
   const found = subject === undefined ? [state.mode()] : placesFor(subject).map((place) => state.mode(place));
   const written = found.find((mode) => mode !== undefined);
-  return modes.find((each) => each === written) ?? usualMode;
+  return modes.find((each) => each === written) ?? defaultMode;
 }
 
 /** Throws if the subject is read-only. Returns its mode. */
@@ -77,7 +83,7 @@ export function setConfig(
 ): Outcome<JsonObject> {
   const { level, normalize } = wanted;
   const value = {
-    compatibilityLevel: usualLevel,
+    ...(subject === undefined ? { compatibilityLevel: defaultLevel } : {}),
     ...state.config(subject),
     ...(level === undefined ? {} : { compatibilityLevel: level }),
     ...(normalize === undefined ? {} : { normalize }),
@@ -114,7 +120,7 @@ export function setMode(
 export function deleteMode(state: RegistryState, subject: string | undefined): Outcome<string> {
   const set = state.mode(subject);
   if (set === undefined && subject !== undefined) throw noOwnMode(subject);
-  return { records: state.deletionsOf({ keytype: "MODE", subject: subject ?? null }), answer: set ?? usualMode };
+  return { records: state.deletionsOf({ keytype: "MODE", subject: subject ?? null }), answer: set ?? defaultMode };
 }
 
 export function noOwnConfig(subject: string): RegistryError {

@@ -12,7 +12,7 @@ export { InvalidSchema } from "./schema.ts";
 
 /**
  * Throws InvalidSchema with the position of the error. With `isStored`, it accepts schemas that older registries have
- * stored although their defaults do not match their types.
+ * stored despite invalid defaults, names or field numbers.
  */
 export function parseSchema(
   source: SchemaSource,
@@ -20,7 +20,7 @@ export function parseSchema(
 ): ParsedSchema {
   if (source.schemaType === "AVRO") return parseAvro(source, { isStored });
   if (source.schemaType === "JSON") return parseJsonSchema(source);
-  return parseProtobuf(source);
+  return parseProtobuf(source, { isStored });
 }
 
 /** Why `reader` cannot read what was written by `writer`; empty if it can. */

@@ -41,7 +41,7 @@ export class RegistryState {
   readonly #modes = new Map<string, string>();
   readonly #spellings = new Spellings();
   /** Schemas that other registries have written, perhaps with a different text. Removed when they have been parsed. */
-  readonly foreignSchemas: IdentifiedSchema[] = [];
+  readonly foreignSchemas: Set<IdentifiedSchema> = new Set();
   #schemaCount = 0;
 
   /** The number of versions of all subjects. */
@@ -185,7 +185,7 @@ export class RegistryState {
         : { context: name, id, guid, content, versions: new Set<Version>() };
     if (known === undefined) {
       context.ids.set(id, identified);
-      if (contentId !== given) this.foreignSchemas.push(identified);
+      if (contentId !== given) this.foreignSchemas.add(identified);
       if (find(context, contentId) === undefined) context.contents.set(contentId, identified);
     }
     this.#put({ subject, version, identified, isDeleted });

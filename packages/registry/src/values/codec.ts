@@ -27,11 +27,45 @@ export function isBytes(value: unknown): value is Uint8Array {
 
 /** Describes an invalid value in an error message. */
 export function described(value: unknown): string {
-  if (typeof value === "string") return JSON.stringify(value.slice(0, 60));
-  if (Number.isInteger(value) && !Number.isSafeInteger(value))
+  if (typeof value === "string")
+    return `${JSON.stringify(value.slice(0, 60))}${value.isWellFormed() ? "" : ", with half of a surrogate pair"}`;
+  if (Number.isInteger(value) && !Number.isSafeInteger(value) && Math.abs(value as number) <= 2 ** 64)
     return `${value}, which may be rounded (a bigint is exact)`;
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value)) return "a list";
   const { name = "Object" } = value.constructor ?? {};
   return name === "Object" ? "an object" : `an object of the class ${name}`;
+}
+
+type Properties = Readonly<Record<string, unknown>>;
+
+const tagOf = (value: unknown): string => Object.prototype.toString.call(value);
+
+/** False for Dates, Maps and the like, which have no properties of their own and would be written as empty. */
+export function isRecord(value: unknown): value is Properties {
+  if (typeof value !== "object" || value === null) return false;
+  return value.constructor === Object || !/^\[object (\w*Array|Date|Map|Set|Promise|RegExp)]$/.test(tagOf(value));
+}
+
+/** The entries of a Map or an object. Undefined for other values. */
+export function entriesOf(value: unknown): Iterable<readonly [unknown, unknown]> | undefined {
+  if (isRecord(value)) return Object.entries(value);
+  return tagOf(value) === "[object Map]" ? (value as ReadonlyMap<unknown, unknown>) : undefined;
+}
+
+/** Returns a function that reads a property. Getters of classes count, but not what every object inherits. */
+export function propertyOf(name: string): (value: Properties) => unknown {
+  if (!(name in Object.prototype)) return (value) => value[name];
+  return (value) => (Object.hasOwn(value, name) ? value[name] : undefined);
+}
+
+/** An assignment to `__proto__` would change the prototype. */
+export function setProperty(target: Record<string, unknown>, name: string, value: unknown): void {
+  if (name !== "__proto__") target[name] = value;
+  else Object.defineProperty(target, name, { value, enumerable: true, writable: true, configurable: true });
+}
+
+/** False if 32 bits would make a finite number infinite. */
+export function fitsFloat(value: unknown): boolean {
+  return typeof value === "number" && Number.isFinite(value) === Number.isFinite(Math.fround(value));
 }

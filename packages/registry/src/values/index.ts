@@ -1,6 +1,6 @@
 /** The exports for programs that convert values themselves. */
 export { SchemaStore, type StoredSchema } from "../client/schema-store.ts";
-export { avroDecoder, avroEncoder } from "./avro-codec.ts";
+export { avroDecoder, avroEncoder } from "./avro/avro-codec.ts";
 export type { Decoder, Encoder } from "./codec.ts";
 export { jsonEncoder } from "./json-codec.ts";
 export { protobufDecoders, protobufEncoder } from "./protobuf-codec.ts";

@@ -3,7 +3,8 @@
  * beyond 2^53. Fields without presence have their defaults if they are missing, as in all languages.
  */
 import protobuf from "protobufjs";
-import { described, isBytes } from "./codec.ts";
+import { isMapEntry } from "../schemas/protobuf/index.ts";
+import { described, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "./codec.ts";
 
 /** The library's representation of a 64-bit integer. */
 interface Halves {
@@ -17,6 +18,7 @@ type Values = { readonly [name: string]: unknown };
 interface FieldShape {
   readonly field: protobuf.Field;
   readonly name: string;
+  readonly read: (value: Values) => unknown;
   readonly toMessage: (value: unknown, place: string) => unknown;
   readonly fromMessage: (value: never) => unknown;
   /** The value of a missing field; undefined if the property is omitted. */
@@ -30,7 +32,7 @@ function shapesOf(type: protobuf.Type): readonly FieldShape[] {
   if (known !== undefined) return known;
   const made = type.fieldsArray.map((field): FieldShape => {
     const { toMessage, fromMessage } = conversionOf(field);
-    return { field, name: field.name, toMessage, fromMessage, missing: missingOf(field) };
+    return { field, name: field.name, read: propertyOf(field.name), toMessage, fromMessage, missing: missingOf(field) };
   });
   shapes.set(type, made);
   return made;
@@ -38,39 +40,69 @@ function shapesOf(type: protobuf.Type): readonly FieldShape[] {
 
 /** Throws if the value does not match the type. The message contains the position. */
 export function messageOf(type: protobuf.Type, value: unknown, place: string): Values {
-  if (typeof value !== "object" || value === null) throw wrong(place, value, type.name);
+  if (!isRecord(value)) throw wrong(place, value, type.name);
   const message: { [name: string]: unknown } = {};
-  const given = value as Values;
   let known = 0;
-  for (const { field, name, toMessage } of shapesOf(type)) {
-    const each = given[name];
+  for (const { field, name, read, toMessage } of shapesOf(type)) {
+    const each = read(value);
     if (each === undefined || each === null) {
-      if (field.required) throw new Error(`${place}${name} is missing, and the schema requires it`);
-      if (Object.hasOwn(given, name)) known++;
+      if (Object.hasOwn(value, name)) known++;
       continue;
     }
     known++;
     const at = `${place}${name}`;
-    if (field.repeated) message[name] = listOf(each, at).map((item, index) => toMessage(item, `${at}.${index}`));
-    else if (field.map) {
-      if (typeof each !== "object") throw wrong(at, each, "a map");
-      message[name] = Object.fromEntries(
-        Object.entries(each).map(([key, item]) => [key, toMessage(item, `${at}.${key}`)]),
-      );
-    } else message[name] = toMessage(each, at);
+    if (field.repeated) message[name] = listOf(field, each, at).map((item, index) => toMessage(item, `${at}.${index}`));
+    else if (field.map) message[name] = mapOf(field, each, at, toMessage);
+    else message[name] = toMessage(each, at);
   }
-  // A Date or a Map has no properties of its own, and would become an empty message.
-  if (known === 0 && Object.prototype.toString.call(value) !== "[object Object]") throw wrong(place, value, type.name);
-  if (known < Object.keys(given).length) return messageOf(type, withOwnNames(type, given, place), place);
+  if (known < Object.keys(value).length) return messageOf(type, withOwnNames(type, value, place), place);
+  checkPresence(type, message, place);
   return message;
+}
+
+function checkPresence(type: protobuf.Type, message: Values, place: string): void {
+  for (const { required, name } of type.fieldsArray)
+    if (required && !Object.hasOwn(message, name))
+      throw new Error(`${place}${name} is missing, and the schema requires it`);
+  for (const { name, oneof } of type.oneofsArray) {
+    const [first, second] = oneof.length > 1 ? oneof.filter((each) => Object.hasOwn(message, each)) : [];
+    if (second !== undefined) throw new Error(`${place}${first} and ${second} are both set; the oneof ${name} keeps one`);
+  }
+}
+
+function mapOf(field: protobuf.Field, value: unknown, place: string, toMessage: FieldShape["toMessage"]): Values {
+  const entries = entriesOf(value);
+  if (entries === undefined) throw wrong(place, value, "a map");
+  const { keyType } = field as unknown as protobuf.MapField;
+  return Object.fromEntries(
+    Array.from(entries, ([key, item]) => {
+      if (!isKey(keyType, key)) throw wrong(`a key of ${place}`, key, keyType);
+      return [String(key), toMessage(item, `${place}.${key}`)];
+    }),
+  );
+}
+
+/** Keys of objects are text. The library would write 0 or false for an invalid one. */
+function isKey(keyType: string, key: unknown): boolean {
+  if (keyType === "string") return checkOf(keyType)(key);
+  if (keyType === "bool") return /^(true|false)$/.test(String(key));
+  if (!/^(0|-?[1-9]\d{0,19})$/.test(String(key)) || (typeof key === "number" && !Number.isSafeInteger(key))) return false;
+  const [bits, number] = [Number(keyType.slice(-2)), BigInt(String(key))];
+  return (/^(u|fixed)/.test(keyType) ? BigInt.asUintN(bits, number) : BigInt.asIntN(bits, number)) === number;
+}
+
+/** Also by its name in the schema, or that of the option `json_name`. */
+export function fieldNamed(type: protobuf.Type, name: string): protobuf.Field | undefined {
+  const own = [name, protobuf.util.camelCase(name)].find((each) => Object.hasOwn(type.fields, each));
+  return own === undefined ? type.fieldsArray.find(({ jsonName }) => jsonName === name) : type.fields[own];
 }
 
 /** In JSON, fields may also have the names of the schema: `unit_price` in place of `unitPrice`. */
 function withOwnNames(type: protobuf.Type, given: Values, place: string): Values {
   return Object.fromEntries(
     Object.entries(given).map(([name, each]) => {
-      const own = type.fields[name] === undefined ? protobuf.util.camelCase(name) : name;
-      if (type.fields[own] === undefined || (own !== name && Object.hasOwn(given, own)))
+      const own = fieldNamed(type, name)?.name;
+      if (own === undefined || (own !== name && Object.hasOwn(given, own)))
         throw new Error(`the schema has no field ${place}${name}`);
       return [own, each];
     }),
@@ -104,9 +136,11 @@ function keyOf(field: protobuf.Field, key: string): string {
   return longFromKey(key, /^(u|fixed)/.test(keyType)).toString();
 }
 
-function listOf(value: unknown, place: string): readonly unknown[] {
-  if (!Array.isArray(value)) throw wrong(place, value, "a list");
-  return value;
+function listOf(field: protobuf.Field, value: unknown, place: string): readonly unknown[] {
+  if (Array.isArray(value)) return Array.from(value);
+  const entries = isMapEntry(field.resolvedType) ? entriesOf(value) : undefined;
+  if (entries === undefined) throw wrong(place, value, "a list");
+  return Array.from(entries, ([key, item]) => ({ key, value: item }));
 }
 
 const same = (value: unknown) => value;
@@ -116,7 +150,7 @@ function conversionOf(field: protobuf.Field): Pick<FieldShape, "toMessage" | "fr
   if (resolvedType instanceof protobuf.Type)
     return {
       toMessage: (value, place) => messageOf(resolvedType, value, `${place}.`),
-      fromMessage: (value: protobuf.Message) => objectOf(resolvedType, value),
+      fromMessage: (value: protobuf.Message) => objectOf(resolvedType, value ?? {}),
     };
   if (resolvedType instanceof protobuf.Enum) return enumConversion(resolvedType);
   if (/64$/.test(type)) return { toMessage: halvesOf(/^(u|fixed)/.test(type)), fromMessage: numberOf };
@@ -126,7 +160,8 @@ function conversionOf(field: protobuf.Field): Pick<FieldShape, "toMessage" | "fr
         if (!isBytes(value)) throw wrong(place, value, "bytes");
         return value;
       },
-      fromMessage: (value: Uint8Array) => Buffer.from(value.buffer, value.byteOffset, value.byteLength),
+      // A map entry without its value has an empty array.
+      fromMessage: (value: Uint8Array) => Buffer.from(value.buffer ?? value, value.byteOffset, value.byteLength),
     };
   const isValid = checkOf(type);
   return {
@@ -139,9 +174,10 @@ function conversionOf(field: protobuf.Field): Pick<FieldShape, "toMessage" | "fr
 }
 
 function checkOf(type: string): (value: unknown) => boolean {
-  if (type === "string") return (value) => typeof value === "string";
+  if (type === "string") return (value) => typeof value === "string" && value.isWellFormed();
+  if (type === "float") return fitsFloat;
   if (type === "bool") return (value) => typeof value === "boolean";
-  if (type === "double" || type === "float") return (value) => typeof value === "number";
+  if (type === "double") return (value) => typeof value === "number";
   const [min, max] = /^(u|fixed)/.test(type) ? [0, 2 ** 32] : [-(2 ** 31), 2 ** 31];
   return (value) => Number.isInteger(value) && Number(value) >= min && Number(value) < max;
 }
@@ -151,7 +187,7 @@ function enumConversion({ name, values, valuesById }: protobuf.Enum): Pick<Field
   return {
     toMessage: (value, place) => {
       const number = typeof value === "string" && Object.hasOwn(values, value) ? values[value] : value;
-      if (!Number.isInteger(number)) throw wrong(place, value, `a value of ${name}`);
+      if (typeof number !== "number" || number !== (number | 0)) throw wrong(place, value, `a value of ${name}`);
       return number;
     },
     fromMessage: (value: number) => valuesById[value] ?? value,

@@ -2,7 +2,7 @@
 import type { RecordOrigin, ValueType } from "@samsa/client";
 import type { SchemaKey, SchemaStore } from "../client/schema-store.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
-import { avroDecoder } from "./avro-codec.ts";
+import { avroDecoder } from "./avro/avro-codec.ts";
 import type { Decoder, Encoder } from "./codec.ts";
 import { jsonDecoder } from "./json-codec.ts";
 import { type ProtobufReader, protobufDecoders } from "./protobuf-codec.ts";

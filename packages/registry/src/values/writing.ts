@@ -1,6 +1,6 @@
 /** The encoder of a schema, and how its values name the schema. */
 import type { StoredSchema } from "../client/schema-store.ts";
-import { avroEncoder } from "./avro-codec.ts";
+import { avroEncoder } from "./avro/avro-codec.ts";
 import type { Encoder } from "./codec.ts";
 import { jsonEncoder } from "./json-codec.ts";
 import { protobufEncoder } from "./protobuf-codec.ts";

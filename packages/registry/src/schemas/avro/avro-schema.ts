@@ -11,11 +11,12 @@ export interface AvroSchema extends ParsedSchema {
 
 /** Throws InvalidSchema. */
 export function parseAvro(source: SchemaSource, { isStored }: { readonly isStored: boolean }): AvroSchema {
-  const type = readAvro(source, { areDefaultsChecked: !isStored });
+  const type = readAvro(source, { isStrict: !isStored });
   return {
     schemaType: "AVRO",
     type,
     canonicalText: printAvro(type),
     normalizedText: () => printAvro(type, { isNormal: true }),
+    textAs: (format) => (format === "resolved" ? printAvro(type, { isResolved: true }) : undefined),
   };
 }

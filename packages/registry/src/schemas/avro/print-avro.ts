@@ -8,18 +8,13 @@ import { type AvroType, type Field, fullName, isNamed, type NamedType } from "./
 export interface PrintOptions {
   /** Sorts unordered elements. */
   readonly isNormal?: boolean;
-  /**
-   * Includes the definitions of referenced types, and omits everything that does not affect the encoding, such as
-   * defaults.
-   */
-  readonly isOfData?: boolean;
-  /** Keeps the defaults even if `isOfData` is set. */
-  readonly hasDefaults?: boolean;
+  /** Includes the definitions of referenced types. */
+  readonly isResolved?: boolean;
 }
 
 export function printAvro(
   type: AvroType,
-  { isNormal = false, isOfData = false, hasDefaults = !isOfData }: PrintOptions = {},
+  { isNormal = false, isResolved = false }: PrintOptions = {},
 ): string {
   const written = new Set<NamedType>();
 
@@ -33,7 +28,7 @@ export function printAvro(
   }
 
   function namedTree(type: NamedType, namespace: string): unknown {
-    if ((type.isReferred && !isOfData) || written.has(type))
+    if ((type.isReferred && !isResolved) || written.has(type))
       return type.namespace === namespace ? type.name : fullName(type);
     written.add(type);
     return {
@@ -58,7 +53,7 @@ export function printAvro(
       name: field.name,
       type: tree(field.type, namespace),
       ...(field.doc === undefined ? {} : { doc: field.doc }),
-      ...(field.default === undefined || !hasDefaults ? {} : { default: field.default }),
+      ...(field.default === undefined ? {} : { default: field.default }),
       ...(field.order === undefined ? {} : { order: field.order }),
       ...(field.aliases.length === 0 ? {} : { aliases: field.aliases }),
       ...ordered(field.properties),
@@ -66,7 +61,6 @@ export function printAvro(
   }
 
   function ordered<T extends { readonly [name: string]: JsonValue | undefined }>(properties: T): T {
-    if (isOfData) return {} as T;
     if (!isNormal) return properties;
     return Object.fromEntries(Object.entries(properties).sort(([a], [b]) => (a < b ? -1 : 1))) as T;
   }

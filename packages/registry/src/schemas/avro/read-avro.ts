@@ -20,25 +20,25 @@ const knownToFields = new Set("name type doc default order aliases".split(" "));
 const nameForm = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const fixedSizeMax = 2 ** 31 - 1;
 
-/** Throws InvalidSchema. Defaults are only checked if `areDefaultsChecked` is set. */
+/** Throws InvalidSchema. Names and defaults are only checked if `isStrict` is set. */
 export function readAvro(
   { schema, dependencies }: SchemaSource,
-  { areDefaultsChecked }: { readonly areDefaultsChecked: boolean },
+  { isStrict }: { readonly isStrict: boolean },
 ): AvroType {
   const named = new Map<string, NamedType>();
   for (const [name, text] of dependencies) {
     try {
-      new Reader(named, { isReferred: true, areDefaultsChecked: false }).read(readJson(text), "", "");
+      new Reader(named, { isReferred: true, isStrict: false }).read(readJson(text), "", "");
     } catch (error) {
       throw new InvalidSchema(`in the reference ${name}: ${(error as Error).message}`);
     }
   }
-  return new Reader(named, { isReferred: false, areDefaultsChecked }).read(readJson(schema), "", "");
+  return new Reader(named, { isReferred: false, isStrict }).read(readJson(schema), "", "");
 }
 
 interface ReaderOptions {
   readonly isReferred: boolean;
-  readonly areDefaultsChecked: boolean;
+  readonly isStrict: boolean;
 }
 
 class Reader {
@@ -121,11 +121,13 @@ class Reader {
 
   #field(schema: JsonValue, namespace: string, path: string): Field {
     if (!isJsonObject(schema)) throw mistake(path, `a field is expected, not ${describe(schema)}`);
-    const name = nameOf(schema, path);
+    const name = textOf(schema.name);
+    if (name === undefined) throw mistake(path, "a field needs a name");
+    this.#checkName(name, `${path}/name`);
     if (schema.type === undefined) throw mistake(path, `the field ${quoted(name)} needs a type`);
     const type = this.read(schema.type, namespace, `${path}/type`);
     const { default: value, order } = schema;
-    if (this.#options.areDefaultsChecked && value !== undefined && !defaultFits(type, value, this.#effort))
+    if (this.#options.isStrict && value !== undefined && !defaultFits(type, value, this.#effort))
       throw mistake(
         `${path}/default`,
         `${JSON.stringify(value)} is not a value of the type of the field ${quoted(name)}`,
@@ -146,7 +148,7 @@ class Reader {
     if (schema.symbols === undefined) throw mistake(path, "an enum needs a list of symbols");
     const seen = new Set<string>();
     for (const [index, symbol] of symbols.entries()) {
-      if (!nameForm.test(symbol)) throw mistake(`${path}/symbols/${index}`, `${quoted(symbol)} is not a valid name`);
+      this.#checkName(symbol, `${path}/symbols/${index}`);
       if (seen.has(symbol)) throw mistake(`${path}/symbols/${index}`, `${quoted(symbol)} exists already`);
       seen.add(symbol);
     }
@@ -174,9 +176,9 @@ class Reader {
     const dot = given.lastIndexOf(".");
     const name = given.slice(dot + 1);
     const namespace = dot >= 0 ? given.slice(0, dot) : (textOf(schema.namespace) ?? outer);
-    const parts = namespace === "" ? [name] : [...namespace.split("."), name];
-    if (!parts.every((part) => nameForm.test(part)))
-      throw mistake(`${path}/name`, `${quoted(given)} is not a valid name`);
+    this.#checkName(name, `${path}/name`);
+    if (this.#options.isStrict && namespace !== "" && !namespace.split(".").every((part) => nameForm.test(part)))
+      throw mistake(`${path}/${dot >= 0 ? "name" : "namespace"}`, `${quoted(namespace)} is not a valid namespace`);
     const aliases = textsOf(schema.aliases, `${path}/aliases`).map((alias) =>
       alias.includes(".") ? alias : fullName({ name: alias, namespace }),
     );
@@ -190,19 +192,16 @@ class Reader {
     };
   }
 
+  #checkName(name: string, path: string): void {
+    if (this.#options.isStrict && !nameForm.test(name)) throw mistake(path, `${quoted(name)} is not a valid name`);
+  }
+
   #define(type: NamedType, path: string): void {
     const name = fullName(type);
     if (isPrimitive(name)) throw mistake(`${path}/name`, `${quoted(name)} is the name of a type of Avro`);
     if (this.#named.has(name)) throw mistake(`${path}/name`, `the type ${quoted(name)} exists already`);
     this.#named.set(name, type);
   }
-}
-
-function nameOf(schema: JsonObject, path: string): string {
-  const name = textOf(schema.name);
-  if (name === undefined) throw mistake(path, "a field needs a name");
-  if (!nameForm.test(name)) throw mistake(`${path}/name`, `${quoted(name)} is not a valid name`);
-  return name;
 }
 
 function textOf(value: JsonValue | undefined): string | undefined {

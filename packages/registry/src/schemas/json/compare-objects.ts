@@ -38,13 +38,22 @@ function schemasOf(value: unknown): ReadonlyMap<string, JsonSchema> {
   return new Map(entries.filter((entry): entry is [string, JsonSchema] => isSchema(entry[1])));
 }
 
+/** Subschemas of these keywords can evaluate further properties. */
+const applicators = ["$ref", "$dynamicRef", "$recursiveRef", "allOf", "anyOf", "oneOf", "if", "dependentSchemas"];
+
+/** Without applicators, `unevaluatedProperties` means the same as `additionalProperties`. */
+function additionalOf(schema: JsonSchemaObject): unknown {
+  const hasApplicators = applicators.some((keyword) => keyword in schema);
+  return schema.additionalProperties ?? (hasApplicators ? undefined : schema.unevaluatedProperties);
+}
+
 /** The schemas for additional properties: anything, nothing, or those whose pattern matches the name. */
 function othersOf(
   schema: JsonSchemaObject,
   name: string,
   comparing: Comparing,
 ): "anything" | "nothing" | readonly JsonSchema[] {
-  const { additionalProperties: additional } = schema;
+  const additional = additionalOf(schema);
   const patterns = schemasOf(schema.patternProperties);
   if (patterns.size === 0 && (additional === undefined || additional === true)) return "anything";
   if (patterns.size === 0 && additional === false) return "nothing";
@@ -119,11 +128,12 @@ function namesOf(value: unknown): readonly string[] {
 }
 
 function compareAdditional(
-  { additionalProperties: read = true }: JsonSchemaObject,
-  { additionalProperties: written = true }: JsonSchemaObject,
+  reader: JsonSchemaObject,
+  writer: JsonSchemaObject,
   path: string,
   comparing: Comparing,
 ): readonly Incompatibility[] {
+  const [read = true, written = true] = [additionalOf(reader), additionalOf(writer)];
   const place = `${path}/additionalProperties`;
   if (!isSchema(read) || !isSchema(written) || read === true || written === false) return [];
   if (read === false) {

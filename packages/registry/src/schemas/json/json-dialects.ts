@@ -52,11 +52,17 @@ export function mistakeOf(error: ErrorObject | undefined): string {
   return `${error.instancePath === "" ? "" : `${error.instancePath}: `}${error.message}${more}`;
 }
 
-/** Converts keywords of draft-04 to their later form. */
+const metaSchema = /^https?:\/\/json-schema\.org\/(draft-0[3467]\/|draft\/(?:2019-09|2020-12)\/)?schema#?$/;
+
+/** Converts keywords of draft-04 to their later form, and `$schema` to the spelling that the validator knows. */
 export function modernized(schema: unknown): unknown {
-  if (!isSchemaObject(schema) || !/json-schema\.org\/draft-0[34]\//.test(String(schema.$schema))) return schema;
-  const { $schema: _old, ...rest } = schema;
-  return fromDraft04(rest);
+  if (!isSchemaObject(schema)) return schema;
+  const { $schema: uri, ...rest } = schema;
+  if (/json-schema\.org\/draft-0[34]\//.test(String(uri))) return fromDraft04(rest);
+  const [isKnown, draft] = metaSchema.exec(String(uri)) ?? [];
+  if (isKnown === undefined) return schema;
+  if (draft === undefined) return rest;
+  return { $schema: `${draft.startsWith("draft/") ? "https" : "http"}://json-schema.org/${draft}schema`, ...rest };
 }
 
 function fromDraft04(value: unknown): unknown {

@@ -14,7 +14,7 @@ interface Resource {
 }
 
 /** Their content is a value, not a schema. */
-const valueKeywords = new Set(["const", "default", "enum", "examples"]);
+export const valueKeywords: ReadonlySet<string> = new Set(["const", "default", "enum", "examples"]);
 /** The meta-schemas, which every implementation knows. */
 const knownEverywhere = /^https?:\/\/json-schema\.org\//;
 

@@ -52,7 +52,10 @@ function fileOptionsOf(statements: readonly Statement[]): { readonly [name: stri
 
 /** Like protoc: `toDescriptor` shortens the names of types, which other programs cannot resolve. */
 function withFullNames(type: protobuf.Type, descriptor: IDescriptorProto): IDescriptorProto {
-  const entries = (descriptor.nestedType ?? []).filter(({ options }) => options?.mapEntry === true);
+  // The library puts the entry types of maps first. Message indexes do not count them, so they must come last.
+  const others = [...(descriptor.nestedType ?? [])];
+  const entries = others.splice(0, type.fieldsArray.filter(({ map }) => map).length);
+  descriptor.nestedType = [...others, ...entries];
   for (const [index, field] of type.fieldsArray.entries()) {
     const written = descriptor.field?.[index];
     if (written === undefined) continue;
@@ -68,7 +71,6 @@ function withFullNames(type: protobuf.Type, descriptor: IDescriptorProto): IDesc
     if (written.options?.packed !== undefined && field.options?.packed === undefined) delete written.options.packed;
   }
   const nested = type.nestedArray.filter((each) => each instanceof protobuf.Type);
-  const others = (descriptor.nestedType ?? []).filter(({ options }) => options?.mapEntry !== true);
   for (const [index, each] of nested.entries()) withFullNames(each, others[index] ?? {});
   return syntheticLast(type, descriptor);
 }
@@ -174,9 +176,10 @@ function messageText(message: Message, syntax: string): string {
 }
 
 function messageBody(message: Message, syntax: string): string {
-  const entries = new Map(
-    (message.nestedType ?? []).filter(({ options }) => options?.mapEntry === true).map((entry) => [entry.name, entry]),
-  );
+  const nested = message.nestedType ?? [];
+  // Entry types that precede another message stay in the text, because message indexes count them.
+  const declared = nested.slice(0, nested.findLastIndex(({ options }) => options?.mapEntry !== true) + 1);
+  const entries = new Map(nested.slice(declared.length).map((entry) => [entry.name, entry]));
   const groups = new Set(
     (message.field ?? []).filter(({ type }) => type === "TYPE_GROUP").map(({ typeName }) => lastPart(typeName)),
   );
@@ -195,9 +198,7 @@ function messageBody(message: Message, syntax: string): string {
       .map(line),
     ...oneofs,
     ...(message.extensionRange ?? []).map(({ start = 0, end = 0 }) => `extensions ${start} to ${end - 1};`),
-    ...(message.nestedType ?? [])
-      .filter(({ name, options }) => options?.mapEntry !== true && !groups.has(name ?? ""))
-      .map((each) => messageText(each, syntax)),
+    ...declared.filter(({ name }) => !groups.has(name ?? "")).map((each) => messageText(each, syntax)),
     ...(message.enumType ?? []).map(enumText),
     ...extensionTexts(message.extension, syntax),
   ];
@@ -227,9 +228,10 @@ function fieldText(
   const isInOneof = Object.hasOwn(field, "oneofIndex") && field.proto3Optional !== true;
   const isSaid = label !== "LABEL_OPTIONAL" || field.proto3Optional === true || (syntax === "proto2" && !isInOneof);
   const rule = isSaid ? `${label.replace("LABEL_", "").toLowerCase()} ` : "";
+  const declared = message.nestedType?.find((each) => each.name === lastPart(typeName));
+  if (label === "LABEL_REPEATED" && declared?.options?.mapEntry === true) return `repeated ${declared.name} ${end}`;
   if (field.type !== "TYPE_GROUP") return `${rule}${typeText(field)} ${end}`;
-  const group = (message.nestedType ?? []).find((each) => each.name === lastPart(typeName));
-  return `${rule}group ${group?.name} = ${number} {\n${messageBody(group ?? {}, syntax)}}`;
+  return `${rule}group ${declared?.name} = ${number} {\n${messageBody(declared ?? {}, syntax)}}`;
 }
 
 function typeText({ type = "", typeName }: Field): string {
@@ -284,7 +286,7 @@ function serviceText({ name, method = [] }: ServiceDescriptor): string {
 function optionsOf(options: Options | undefined, type: protobuf.Type): readonly string[] {
   return Object.entries(options ?? {}).flatMap(([name, value]) => {
     const field = type.fields[name];
-    if (field === undefined || name === "mapEntry" || typeof value === "object") return [];
+    if (field === undefined || typeof value === "object") return [];
     const isText = typeof value === "string" && !(field.resolve().resolvedType instanceof protobuf.Enum);
     const snake = name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
     return [`${snake} = ${isText ? JSON.stringify(value) : String(value)}`];

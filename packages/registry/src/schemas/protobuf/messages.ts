@@ -12,7 +12,7 @@ export function messageAt({ messages }: ProtobufSchema, indexes: readonly number
   let found: protobuf.Type | undefined;
   for (const index of indexes) {
     found = among[index];
-    if (found === undefined) throw new Error(`the schema has no message at the place ${indexes.join(", ")}`);
+    if (found === undefined) throw new Error(`the schema has no message with the indexes ${indexes.join(", ")}`);
     among = nestedIn(found);
   }
   return found as protobuf.Type;

@@ -3,6 +3,7 @@
  * qualified.
  */
 import protobuf from "protobufjs";
+import { isMapEntry } from "./map-entries.ts";
 import { keywordOf, type Statement } from "./proto-statements.ts";
 
 export function normalized(
@@ -40,6 +41,6 @@ function inFull(tokens: readonly string[], scope: protobuf.NamespaceBase): reado
     const isType = end === -1 ? tokens[index + 1] === ")" || tokens[index - 1] === "extend" : index < end - 1;
     if (!isType || !/^\.?[A-Za-z_]/.test(token)) return token;
     const found = scope.lookup(token, [protobuf.Type, protobuf.Enum]);
-    return found === null ? token : found.fullName;
+    return found === null || isMapEntry(found) ? token : (found as protobuf.ReflectionObject).fullName;
   });
 }

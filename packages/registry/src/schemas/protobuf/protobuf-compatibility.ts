@@ -5,6 +5,8 @@
 import protobuf from "protobufjs";
 import { Comparison } from "../comparison.ts";
 import type { Incompatibility } from "../schema.ts";
+import { isMapEntry } from "./map-entries.ts";
+import { nestedIn } from "./messages.ts";
 import type { ProtobufSchema } from "./protobuf-schema.ts";
 
 /** Groups of types with a compatible encoding. Types outside of them are compatible with no other. */
@@ -51,8 +53,9 @@ export function protobufIncompatibilities(
   function compareField(message: protobuf.Type, writer: protobuf.Field, path: string): readonly Incompatibility[] {
     const reader = message.fieldsById[writer.id];
     if (reader === undefined) return removedField(message, writer, path);
-    if (reader instanceof protobuf.MapField && writer instanceof protobuf.MapField)
-      return [...compareTypes(reader.keyType, writer.keyType, path), ...compareFieldTypes(reader, writer, path)];
+    const [read, written] = [mapOf(reader), mapOf(writer)];
+    if (read !== undefined && written !== undefined)
+      return [...compareTypes(read.keyType, written.keyType, path), ...compareFieldTypes(read.value, written.value, path)];
     if (reader.map !== writer.map)
       return changedKind(reader.map ? "map" : kindOf(reader), writer.map ? "map" : kindOf(writer), path);
     return [...compareFieldTypes(reader, writer, path), ...compareRules(reader, writer, path)];
@@ -63,8 +66,8 @@ export function protobufIncompatibilities(
     const written = writer.resolvedType;
     if (!(read instanceof protobuf.Type) || !(written instanceof protobuf.Type))
       return compareTypes(kindOf(reader), kindOf(writer), path);
-    const name = localName(read, readerSchema);
-    const before = localName(written, writerSchema);
+    const name = localName(read);
+    const before = localName(written);
     // The path is that of the type's declaration, because the messages of the file are compared there anyway.
     if (name === before) return compareMessage(read, written, `#/${name.replaceAll(".", "/")}`);
     return [
@@ -76,17 +79,34 @@ export function protobufIncompatibilities(
     ];
   }
 
-  return compareMessages(readerSchema.messages, writerSchema.messages, "#");
+  return [
+    ...comparePackages(readerSchema.packageName, writerSchema.packageName),
+    ...compareMessages(readerSchema.messages, writerSchema.messages, "#"),
+  ];
 }
 
-/** Packages may be renamed, since they are not in the data. */
-function localName(type: protobuf.Type, { packageName }: ProtobufSchema): string {
-  const name = type.fullName.slice(1);
-  return packageName !== "" && name.startsWith(`${packageName}.`) ? name.slice(packageName.length + 1) : name;
+/** Clients find their generated classes by the full name of a message. */
+function comparePackages(reader: string, writer: string): readonly Incompatibility[] {
+  if (reader === writer) return [];
+  const message = `the package is "${writer}" in the writer and "${reader}" in the reader`;
+  return [{ rule: "PACKAGE_CHANGED", path: "#", message, cure: "keep the package" }];
 }
 
+/** The name without the package, because a message may move between files. */
+function localName({ name, parent }: protobuf.Type): string {
+  return parent instanceof protobuf.Type ? `${localName(parent)}.${name}` : name;
+}
+
+/** Entry types of maps are compared through their fields. */
 function messagesIn(type: protobuf.Type): readonly protobuf.Type[] {
-  return type.nestedArray.filter((each) => each instanceof protobuf.Type);
+  return nestedIn(type).filter((each) => !isMapEntry(each));
+}
+
+/** A map has the same encoding as a list of its entries. Undefined for other fields. */
+function mapOf(field: protobuf.Field): { readonly keyType: string; readonly value: protobuf.Field } | undefined {
+  if (field instanceof protobuf.MapField) return { keyType: field.keyType, value: field };
+  const { 1: key, 2: value } = field.repeated && isMapEntry(field.resolvedType) ? field.resolvedType.fieldsById : {};
+  return key && value && { keyType: key.type, value };
 }
 
 /** For a map, the type of its values. */
@@ -154,7 +174,7 @@ function joinedFields(reader: protobuf.Type, writer: protobuf.Type, path: string
   return reader.oneofsArray
     .filter((oneof) => {
       const before = oneof.fieldsArray.flatMap(({ id }) => writer.fieldsById[id] ?? []);
-      return before.filter((field) => oneofOf(field) === undefined).length > 1;
+      return new Set(before.map((field) => oneofOf(field) ?? field)).size > 1;
     })
     .map((oneof) => ({
       rule: "MULTIPLE_FIELDS_MOVED_TO_ONEOF",
@@ -171,7 +191,7 @@ function oneofOf({ partOf, options }: protobuf.Field): protobuf.OneOf | undefine
 /** In proto3, a field without a label may become repeated. */
 function compareRules(reader: protobuf.Field, writer: protobuf.Field, path: string): readonly Incompatibility[] {
   if (reader.repeated === writer.repeated || !hasRule(reader) || !hasRule(writer)) return [];
-  if (["string", "bytes"].includes(kindOf(writer))) return [];
+  if (["string", "bytes", "message"].includes(kindOf(writer))) return [];
   const [now, before] = reader.repeated ? ["repeated", "single"] : ["single", "repeated"];
   return [
     {

@@ -4,6 +4,7 @@ import { checkSize, withoutMark } from "../json-text.ts";
 import { InvalidSchema, type ParsedSchema, type SchemaSource } from "../schema.ts";
 import { serializedDescriptor, textOfDescriptor } from "./descriptors.ts";
 import { addKnownImport } from "./known-imports.ts";
+import { withMaps } from "./map-entries.ts";
 import { normalized } from "./normalize-proto.ts";
 import { keywordOf, printStatements, readStatements, type Statement } from "./proto-statements.ts";
 
@@ -15,32 +16,55 @@ export interface ProtobufSchema extends ParsedSchema {
   readonly packageName: string;
 }
 
-/** Throws InvalidSchema. */
-export function parseProtobuf({ schema, dependencies }: SchemaSource): ProtobufSchema {
+/** Throws InvalidSchema. Without `isStored` it also refuses field numbers that older registries accepted. */
+export function parseProtobuf(
+  { schema, dependencies }: SchemaSource,
+  { isStored = true }: { readonly isStored?: boolean } = {},
+): ProtobufSchema {
   const text = textOf(schema);
+  const references = new Map(Array.from(dependencies, ([name, each]) => [name, textOf(each)]));
+  const file = readFiles(text, references);
+  const statements = readStatements(text);
+  const hasEntries = [text, ...references.values()].some((each) => each.includes("map_entry"));
+  const mapsIn = (each: string) => printStatements(withMaps(readStatements(each)));
+  const { root } = hasEntries
+    ? readFiles(mapsIn(text), new Map(Array.from(references, ([name, each]) => [name, mapsIn(each)])))
+    : file;
+  const packageName = file.package ?? "";
+  const messages = messagesOf(statements).map((name) => root.lookupType(packageName === "" ? `.${name}` : `.${packageName}.${name}`));
+  if (!isStored) messages.forEach(checkNumbers);
+  return {
+    schemaType: "PROTOBUF",
+    messages,
+    packageName,
+    canonicalText: printStatements(statements),
+    normalizedText: () => printStatements(normalized(statements, file.root, packageName)),
+    textAs: (format) => (format === "serialized" ? serializedDescriptor(file, statements) : undefined),
+  };
+}
+
+function readFiles(text: string, references: ReadonlyMap<string, string>): protobuf.IParserResult {
   const root = new protobuf.Root();
-  const imported = new Set(dependencies.keys());
-  for (const [name, dependency] of dependencies)
-    readFile(root, textOf(dependency), imported, `in the reference ${name}: `);
+  const imported = new Set(references.keys());
+  for (const [name, reference] of references) readFile(root, reference, imported, `in the reference ${name}: `);
   const file = readFile(root, text, imported, "");
   try {
     root.resolveAll();
   } catch (error) {
     throw new InvalidSchema((error as Error).message);
   }
-  const statements = readStatements(text);
-  const packageName = file.package ?? "";
-  const messages = messagesOf(statements).map((name) =>
-    root.lookupType(packageName === "" ? name : `${packageName}.${name}`),
-  );
-  return {
-    schemaType: "PROTOBUF",
-    messages,
-    packageName,
-    canonicalText: printStatements(statements),
-    normalizedText: () => printStatements(normalized(statements, root, packageName)),
-    textAs: (format) => (format === "serialized" ? serializedDescriptor(file, statements) : undefined),
-  };
+  return file;
+}
+
+const numberMax = 2 ** 29 - 1;
+
+function checkNumbers(message: protobuf.Type): void {
+  for (const { id, name } of message.fieldsArray)
+    if (id < 1 || id > numberMax || (id >= 19_000 && id <= 19_999))
+      throw new InvalidSchema(
+        `the field ${message.name}.${name} has the number ${id}; valid are 1 to ${numberMax}, except 19000 to 19999`,
+      );
+  for (const nested of message.nestedArray) if (nested instanceof protobuf.Type) checkNumbers(nested);
 }
 
 /** Some clients send the compiled schema, a FileDescriptorProto, in base64. */
@@ -52,11 +76,13 @@ function textOf(schema: string): string {
 function readFile(root: protobuf.Root, text: string, imported: Set<string>, place: string): protobuf.IParserResult {
   try {
     const file = protobuf.parse(text, root);
-    for (const name of [...(file.imports ?? []), ...(file.weakImports ?? [])]) {
+    const needed = [...(file.imports ?? []), ...(file.weakImports ?? [])];
+    for (const name of needed) {
       if (imported.has(name)) continue;
-      if (!addKnownImport(root, name))
-        throw new Error(`the import ${JSON.stringify(name)} is not among the references`);
+      const further = addKnownImport(root, name);
+      if (further === undefined) throw new Error(`the import ${JSON.stringify(name)} is not among the references`);
       imported.add(name);
+      needed.push(...further);
     }
     return file;
   } catch (error) {

@@ -1,0 +1,186 @@
+/**
+ * The types of `avsc` that read and write the bytes of a schema. They know no defaults, aliases or other schemas, because
+ * the library refuses some that are valid. Its longs, arrays, maps and records are corrected here.
+ */
+import avsc from "avsc";
+import { type AvroType, fullName, isNamed, type NamedType } from "../../schemas/avro/avro-type.ts";
+import { branchName, isWrapped } from "../../schemas/avro/plain-values.ts";
+import { setProperty } from "../codec.ts";
+
+export interface LibraryType {
+  /** Whether `libraryName` has replaced a name of the schema. */
+  readonly isRenamed: boolean;
+  /** Returns the end of the data, or minus the number of missing bytes. */
+  write(value: unknown, bytes: Buffer, start: number): number;
+  /** Throws if the data are corrupt. */
+  read(bytes: Buffer, start: number): unknown;
+}
+
+/** The library refuses invalid names, which older registries stored, and those of `Object.prototype`. */
+export function libraryName(name: string): string {
+  const isUsable = /^[A-Za-z_]\w*(\.[A-Za-z_]\w*)*$/.test(name) && !(name in Object.prototype);
+  return isUsable ? name : `_${Buffer.from(name).toString("hex")}`;
+}
+
+export function libraryBranchName(type: AvroType): string {
+  return libraryName(branchName(type));
+}
+
+export function libraryType(root: AvroType): LibraryType {
+  const defined = new Set<NamedType>();
+  const wrapped = new Set<unknown>();
+  let isRenamed = false;
+
+  function nameOf(name: string): string {
+    isRenamed ||= libraryName(name) !== name;
+    return libraryName(name);
+  }
+
+  function schemaOf(type: AvroType): unknown {
+    if (type.kind === "array") return { type: "array", items: schemaOf(type.items) };
+    if (type.kind === "map") return { type: "map", values: schemaOf(type.values) };
+    if (type.kind === "union") {
+      const branches = type.branches.length === 0 ? ["null"] : type.branches.map(schemaOf);
+      if (isWrapped(type)) wrapped.add(branches);
+      return branches;
+    }
+    if (!isNamed(type)) return type.kind === "long" ? exactLong : type.kind;
+    // The dot keeps the enclosing namespace from a name without one.
+    const name = `.${nameOf(fullName(type))}`;
+    if (defined.has(type)) return name;
+    defined.add(type);
+    if (type.kind === "fixed") return { type: "fixed", name, size: type.size };
+    if (type.kind === "enum")
+      return { type: "enum", name, symbols: type.symbols.length === 0 ? ["_"] : type.symbols.map(nameOf) };
+    const fields = type.fields.map((field) => ({ name: nameOf(field.name), type: schemaOf(field.type) }));
+    return { type: "record", name, namespace: "", fields };
+  }
+
+  function typeHook(schema: { readonly type?: string }, options: object): unknown {
+    const Type = wrapped.has(schema) ? library.WrappedUnionType : correctedTypes.get(schema.type);
+    return Type && new Type(schema, options);
+  }
+
+  const type = avsc.Type.forSchema(schemaOf(root) as avsc.Schema, { typeHook, omitRecordMethods: true } as never);
+  return {
+    isRenamed,
+    write: (value, bytes, start) => type.encode(value, bytes, start),
+    read(bytes, start) {
+      stepsLeft = freeSteps + stepsPerByte * bytes.length;
+      const { value, offset } = type.decode(bytes, start);
+      if (offset < 0) throw new Error("the data end too early");
+      if (offset !== bytes.length) throw new Error(`${bytes.length - offset} bytes follow the data`);
+      return value;
+    },
+  };
+}
+
+/** The library's cursor. It reads beyond the end of its buffer without an error. */
+interface Tap {
+  pos: number;
+  readLong(): number;
+  skipLong(): void;
+  readString(): string;
+  writeLong(value: number): void;
+  isValid(): boolean;
+}
+
+interface Internals {
+  readonly itemsType: Internals;
+  readonly valuesType: Internals;
+  _read(tap: Tap): unknown;
+  _write(tap: Tap, value: unknown): void;
+  _createReader(): (tap: Tap) => unknown;
+}
+type TypeClass = new (schema: unknown, options: object) => Internals;
+const library = avsc.types as unknown as Record<"ArrayType" | "MapType" | "RecordType" | "WrappedUnionType", TypeClass>;
+
+/** Records and nulls take no bytes, so a few bytes can stand for billions of values. Each record and item is a step. */
+const freeSteps = 100_000;
+const stepsPerByte = 16;
+let stepsLeft = 0;
+
+function step(tap: Tap): void {
+  if (!tap.isValid()) throw new Error("the data end too early");
+  if (--stepsLeft < 0) throw new Error(`the data have more than ${stepsPerByte} records and items for each byte`);
+}
+
+/** The number of items in the next block of an array or map; 0 at the end. */
+function blockLength(tap: Tap): number {
+  const count = tap.readLong();
+  if (count < 0) tap.skipLong();
+  return Math.abs(count);
+}
+
+class LimitedArray extends library.ArrayType {
+  override _read(tap: Tap): unknown {
+    const items: unknown[] = [];
+    for (let left = blockLength(tap); left > 0; left = left - 1 || blockLength(tap)) {
+      step(tap);
+      items.push(this.itemsType._read(tap));
+    }
+    return items;
+  }
+}
+
+class LimitedMap extends library.MapType {
+  override _read(tap: Tap): unknown {
+    const entries = {};
+    for (let left = blockLength(tap); left > 0; left = left - 1 || blockLength(tap)) {
+      step(tap);
+      setProperty(entries, tap.readString(), this.valuesType._read(tap));
+    }
+    return entries;
+  }
+}
+
+class LimitedRecord extends library.RecordType {
+  override _createReader(): (tap: Tap) => unknown {
+    const read = super._createReader();
+    return (tap) => {
+      step(tap);
+      return read(tap);
+    };
+  }
+}
+
+const correctedTypes = new Map<unknown, TypeClass>([
+  ["array", LimitedArray],
+  ["map", LimitedMap],
+  ["record", LimitedRecord],
+]);
+
+/** All 64 bits, by way of a buffer. Safe integers are numbers. */
+const slowLong = avsc.types.LongType.__with({
+  fromBuffer(bytes: Buffer) {
+    const value = bytes.readBigInt64LE();
+    const number = Number(value);
+    return Number.isSafeInteger(number) ? number : value;
+  },
+  toBuffer(value: number | bigint) {
+    const bytes = Buffer.allocUnsafe(8);
+    bytes.writeBigInt64LE(BigInt(value));
+    return bytes;
+  },
+  fromJSON: (value: number) => value,
+  toJSON: (value: number | bigint) => Number(value),
+  isValid: (value: unknown) => typeof value === "bigint" || typeof value === "number",
+  compare: (a: number | bigint, b: number | bigint) => (a === b ? 0 : a < b ? -1 : 1),
+}) as unknown as Internals;
+
+/** The library doubles a long in floating point, which loses the sign from this magnitude on. */
+const fastLongMax = 2 ** 52;
+
+const exactLong: unknown = Object.assign(Object.create(slowLong), {
+  _read(tap: Tap): unknown {
+    const start = tap.pos;
+    const value = tap.readLong();
+    if (Math.abs(value) < fastLongMax) return value;
+    tap.pos = start;
+    return slowLong._read(tap);
+  },
+  _write(tap: Tap, value: unknown): void {
+    if (typeof value === "number" && Math.abs(value) < fastLongMax) tap.writeLong(value);
+    else slowLong._write(tap, value);
+  },
+});

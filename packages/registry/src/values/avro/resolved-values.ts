@@ -1,0 +1,102 @@
+/** Converts what the library has read with the writer's schema to the reader's schema, by Avro's rules of resolution. */
+import { avroIncompatibilities } from "../../schemas/avro/avro-compatibility.ts";
+import type { AvroType, EnumType, Field, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
+import { branchName, defaultValue, isWrapped, plainKinds } from "../../schemas/avro/plain-values.ts";
+import { setProperty } from "../codec.ts";
+import { libraryBranchName, libraryName } from "./library-types.ts";
+import { plainKindOf } from "./written-values.ts";
+
+type Resolve = (value: unknown) => unknown;
+type Properties = Readonly<Record<string, unknown>>;
+
+/** The schemas must be compatible. Each function is compiled at its first value, which also ends recursion. */
+export function valueResolver(reader: AvroType, writer: AvroType): Resolve {
+  let resolve: Resolve | undefined;
+  return (value) => {
+    resolve ??= compile(reader, writer);
+    return resolve(value);
+  };
+}
+
+function compile(reader: AvroType, writer: AvroType): Resolve {
+  if (writer.kind === "union") return fromUnion(reader, writer);
+  if (reader.kind === "union") return toUnion(reader, writer);
+  if (reader.kind === "record" && writer.kind === "record") return ofRecord(reader, writer);
+  if (reader.kind === "enum" && writer.kind === "enum") return ofEnum(reader, writer);
+  if (reader.kind === "array" && writer.kind === "array") {
+    const resolve = valueResolver(reader.items, writer.items);
+    return (value) => (value as readonly unknown[]).map(resolve);
+  }
+  if (reader.kind === "map" && writer.kind === "map") {
+    const resolve = valueResolver(reader.values, writer.values);
+    return (value) => Object.fromEntries(Object.entries(value as Properties).map(([key, item]) => [key, resolve(item)]));
+  }
+  const [read, written] = [unitOf(reader), unitOf(writer)];
+  if (read !== undefined && written !== undefined && read !== written)
+    throw new Error(`a value in ${written} cannot be read as one in ${read}`);
+  if (reader.kind === writer.kind) return (value) => value;
+  if (reader.kind === "bytes") return (value) => Buffer.from(value as string);
+  return reader.kind === "string" ? String : Number;
+}
+
+/** Compatibility ignores logical types, but with another unit the same number is another value. */
+function unitOf({ properties: { logicalType, scale } }: Exclude<AvroType, UnionType>): string | undefined {
+  if (logicalType === "decimal") return `decimals with the scale ${JSON.stringify(scale ?? 0)}`;
+  if (typeof logicalType !== "string") return undefined;
+  return logicalType === "date" ? "days" : /^(?:time|timestamp|local-timestamp)-(\w+)$/.exec(logicalType)?.[1];
+}
+
+function fromUnion(reader: AvroType, writer: UnionType): Resolve {
+  const isNamed = isWrapped(writer);
+  const branches = new Map(
+    writer.branches.map((each) => [isNamed ? libraryBranchName(each) : plainKinds[each.kind], valueResolver(reader, each)]),
+  );
+  return (value) => {
+    const [name = "", inner] =
+      isNamed && value !== null ? (Object.entries(value as Properties)[0] ?? []) : [plainKindOf(value), value];
+    const resolve = branches.get(name);
+    if (resolve === undefined) throw new Error("a union has no branches");
+    return resolve(inner);
+  };
+}
+
+/** A branch of the same type precedes those to which the value can be promoted. */
+function toUnion(reader: UnionType, writer: AvroType): Resolve {
+  const rank = (branch: AvroType) => (branchName(branch) === branchName(writer) ? 0 : 1);
+  const branch = reader.branches
+    .toSorted((one, other) => rank(one) - rank(other))
+    .find((each) => each === writer || avroIncompatibilities(each, writer).length === 0) as AvroType;
+  const resolve = valueResolver(branch, writer);
+  const name = branchName(branch);
+  return isWrapped(reader) && branch.kind !== "null" ? (value) => ({ [name]: resolve(value) }) : resolve;
+}
+
+function ofEnum(reader: EnumType, writer: EnumType): Resolve {
+  const known = new Set(reader.symbols);
+  const symbols = new Map<unknown, string | undefined>(
+    writer.symbols.map((symbol) => [libraryName(symbol), known.has(symbol) ? symbol : reader.default]),
+  );
+  return (value) => symbols.get(value);
+}
+
+function ofRecord(reader: RecordType, writer: RecordType): Resolve {
+  const written = new Map(writer.fields.map((field) => [field.name, field]));
+  const fields = reader.fields.map((field) => {
+    const source = [field.name, ...field.aliases].map((name) => written.get(name)).find((each) => each !== undefined);
+    if (source === undefined) return { name: field.name, read: defaultReader(field) };
+    const [property, resolve] = [libraryName(source.name), valueResolver(field.type, source.type)];
+    return { name: field.name, read: (value: Properties) => resolve(value[property]) };
+  });
+  return (value) => {
+    const result = {};
+    for (const { name, read } of fields) setProperty(result, name, read(value as Properties));
+    return result;
+  };
+}
+
+function defaultReader(field: Field): () => unknown {
+  const value = defaultValue(field);
+  if (value === undefined) throw new Error(`the field ${field.name} has an invalid default`);
+  // Programs may change the values that they get.
+  return typeof value === "object" && value !== null ? () => defaultValue(field) : () => value;
+}

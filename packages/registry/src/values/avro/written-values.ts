@@ -1,0 +1,159 @@
+/** Checks a value against its schema, and returns it as the library writes it: with defaults, and Maps as objects. */
+import type { AvroType, Field, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
+import { branchName, defaultValue, isWrapped, type PlainKind, plainKinds } from "../../schemas/avro/plain-values.ts";
+import { described, entriesOf, fitsFloat, isBytes, isRecord, propertyOf, setProperty } from "../codec.ts";
+import { libraryBranchName, libraryName } from "./library-types.ts";
+
+type Prepare = (value: unknown) => unknown;
+
+/** The function throws if the value does not match the type. The message contains the position. */
+export function valuePreparer(type: AvroType): Prepare {
+  const prepare = preparerOf(type, new Map());
+  return (value) => {
+    try {
+      return prepare(value);
+    } catch (error) {
+      if (!(error instanceof Mismatch)) throw error;
+      const position = error.path.length === 0 ? "the value" : error.path.toReversed().join(".");
+      throw new Error(`${position} is ${described(error.value)}; the schema has ${nameOf(error.type)} there`);
+    }
+  };
+}
+
+class Mismatch {
+  /** From the inside out. */
+  readonly path: (string | number)[] = [];
+  readonly type: AvroType;
+  readonly value: unknown;
+
+  constructor(type: AvroType, value: unknown) {
+    this.type = type;
+    this.value = value;
+  }
+}
+
+function refuse(type: AvroType, value: unknown): never {
+  throw new Mismatch(type, value);
+}
+
+function within(key: string | number, prepare: Prepare, value: unknown): unknown {
+  try {
+    return prepare(value);
+  } catch (error) {
+    if (error instanceof Mismatch) error.path.push(key);
+    throw error;
+  }
+}
+
+function nameOf(type: AvroType): string {
+  if (type.kind === "union") return type.branches.map(nameOf).join(" or ");
+  if (type.kind === "fixed") return `fixed (a Buffer of ${type.size} bytes)`;
+  return type.kind === "bytes" ? "bytes (a Buffer)" : type.kind;
+}
+
+const checks = {
+  null: (value: unknown) => value === null,
+  boolean: (value: unknown) => typeof value === "boolean",
+  int: (value: unknown) => typeof value === "number" && value === (value | 0),
+  long: (value: unknown) => Number.isSafeInteger(value) || (typeof value === "bigint" && BigInt.asIntN(64, value) === value),
+  float: fitsFloat,
+  double: (value: unknown) => typeof value === "number",
+  string: (value: unknown) => typeof value === "string" && value.isWellFormed(),
+};
+
+type Records = Map<RecordType, Prepare>;
+
+function preparerOf(type: AvroType, records: Records): Prepare {
+  switch (type.kind) {
+    case "bytes":
+    case "fixed":
+      return (value) => {
+        if (!isBytes(value) || (type.kind === "fixed" && value.length !== type.size)) refuse(type, value);
+        return Buffer.isBuffer(value) ? value : Buffer.from(value.buffer, value.byteOffset, value.length);
+      };
+    case "enum": {
+      const symbols = new Map<unknown, string>(type.symbols.map((symbol) => [symbol, libraryName(symbol)]));
+      return (value) => symbols.get(value) ?? refuse(type, value);
+    }
+    case "array": {
+      const prepare = preparerOf(type.items, records);
+      return (value) =>
+        Array.isArray(value) ? Array.from(value, (item, index) => within(index, prepare, item)) : refuse(type, value);
+    }
+    case "map": {
+      const prepare = preparerOf(type.values, records);
+      return (value) => {
+        const result = {};
+        for (const [key, item] of entriesOf(value) ?? refuse(type, value)) {
+          if (!checks.string(key)) refuse({ kind: "string", properties: {} }, key);
+          setProperty(result, key as string, within(key as string, prepare, item));
+        }
+        return result;
+      };
+    }
+    case "union":
+      return isWrapped(type) ? ofWrappedUnion(type, records) : ofBareUnion(type, records);
+    case "record":
+      return records.get(type) ?? ofRecord(type, records);
+    default: {
+      const isValid = checks[type.kind];
+      return (value) => (isValid(value) ? value : refuse(type, value));
+    }
+  }
+}
+
+function ofRecord(type: RecordType, records: Records): Prepare {
+  const prepare: Prepare = (value) => {
+    if (!isRecord(value)) refuse(type, value);
+    const result: Record<string, unknown> = {};
+    for (const field of fields) {
+      const given = field.read(value);
+      result[field.libraryName] = within(field.name, field.prepare, given === undefined ? field.default() : given);
+    }
+    return result;
+  };
+  records.set(type, prepare);
+  const fields = type.fields.map((field) => ({
+    name: field.name,
+    libraryName: libraryName(field.name),
+    read: propertyOf(field.name),
+    prepare: preparerOf(field.type, records),
+    default: cachedDefault(field),
+  }));
+  return prepare;
+}
+
+function cachedDefault(field: Field): () => unknown {
+  let value: unknown;
+  return () => {
+    if (value === undefined) value = defaultValue(field);
+    return value;
+  };
+}
+
+function ofBareUnion(type: UnionType, records: Records): Prepare {
+  const branches = new Map(type.branches.map((branch) => [plainKinds[branch.kind], preparerOf(branch, records)]));
+  return (value) => {
+    const prepare = branches.get(plainKindOf(value));
+    return prepare === undefined ? refuse(type, value) : prepare(value);
+  };
+}
+
+export function plainKindOf(value: unknown): PlainKind {
+  if (value === null) return "null";
+  if (typeof value === "object") return Array.isArray(value) ? "array" : isBytes(value) ? "bytes" : "object";
+  return typeof value === "bigint" ? "number" : (typeof value as PlainKind);
+}
+
+function ofWrappedUnion(type: UnionType, records: Records): Prepare {
+  const branches = new Map(
+    type.branches.map((each) => [branchName(each), [libraryBranchName(each), preparerOf(each, records)] as const]),
+  );
+  return (value) => {
+    if (value === null && branches.has("null")) return null;
+    const [[name, inner] = [], second] = isRecord(value) ? Object.entries(value) : [];
+    const branch = name === undefined || second !== undefined ? undefined : branches.get(name);
+    if (branch === undefined) refuse(type, value);
+    return { [branch[0]]: within(name as string, branch[1], inner) };
+  };
+}

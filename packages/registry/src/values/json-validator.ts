@@ -1,0 +1,120 @@
+/**
+ * Validates values by a JSON Schema. Neither the schema nor the value can occupy the process for long: patterns run in
+ * linear time or with a timeout, and the steps through `$ref` are limited.
+ */
+// biome-ignore lint/style/noRestrictedImports: nothing else can interrupt a regular expression
+import { createContext, Script } from "node:vm";
+import type { Ajv } from "ajv";
+import formats from "ajv-formats";
+import { createAjv, linearPattern, mistakeOf, readSchema } from "../schemas/json/index.ts";
+import { isSchemaObject, type JsonSchema, valueKeywords } from "../schemas/json/json-documents.ts";
+import type { SchemaSource } from "../schemas/schema.ts";
+
+/** For schemas with patterns that need backtracking, such as lookahead. */
+const backtrackingMsMax = 1000;
+/** Shared definitions can double the steps at each level. */
+const freeSteps = 100_000;
+const stepsPerCharacter = 20;
+const stepKeyword = "samsa:step";
+
+/** Returns the reason if the value is invalid. `length` is that of its text. Throws if a limit is exceeded. */
+export type Validate = (value: unknown, length: number) => string | undefined;
+
+export function jsonValidator(source: SchemaSource): Validate {
+  let isBacktracking = false;
+  let stepsLeft = 0;
+  const regExp = (pattern: string) => {
+    const linear = linearPattern(pattern);
+    isBacktracking ||= linear === undefined;
+    // The validator tells patterns apart by their text.
+    return linear === undefined ? nativePattern(pattern) : { test: (text: string) => linear.test(text), toString: () => pattern };
+  };
+  const schema = readSchema(source.schema);
+  const code = { regExp: Object.assign(regExp, { code: "regExp" }) };
+  const ajv = withLinearKeywords(createAjv(schema, { validateFormats: true, validateSchema: false, code }));
+  ajv.addKeyword({
+    keyword: stepKeyword,
+    before: "$ref",
+    errors: false,
+    validate() {
+      if (--stepsLeft < 0) throw new Error(`the schema needs more than ${stepsPerCharacter} steps for each character`);
+      return true;
+    },
+  });
+  const id = isSchemaObject(schema) && typeof schema.$id === "string" ? schema.$id : undefined;
+  for (const [name, text] of source.dependencies) {
+    const names = new Set([name, (id !== undefined && URL.parse(name, id)?.href) || name]);
+    const dependency = prepared(readSchema(text)) as JsonSchema;
+    for (const each of names) if (ajv.getSchema(each) === undefined) ajv.addSchema(dependency, each);
+  }
+  const validate = ajv.compile(prepared(schema) as JsonSchema);
+  return (value, length) => {
+    stepsLeft = freeSteps + stepsPerCharacter * length;
+    const isValid = isBacktracking ? withTimeout(() => validate(value)) : validate(value);
+    return isValid ? undefined : mistakeOf(validate.errors?.[0]);
+  };
+}
+
+/** Without the flag `u`, more escapes are valid, as they are in Java. */
+function nativePattern(pattern: string): RegExp {
+  try {
+    return new RegExp(pattern, "u");
+  } catch {
+    return new RegExp(pattern);
+  }
+}
+
+function withLinearKeywords(ajv: Ajv): Ajv {
+  formats.default(ajv);
+  // The library's expression for this format backtracks, and JSON Schema does not define it.
+  ajv.addFormat("url", (text) => URL.canParse(text));
+  // `id` is an unknown keyword since draft-06, and the library's `uniqueItems` compares all pairs.
+  return ajv
+    .removeKeyword("id")
+    .removeKeyword("uniqueItems")
+    .addKeyword({
+      keyword: "uniqueItems",
+      type: "array",
+      errors: false,
+      error: { message: "must NOT have duplicate items" },
+      validate: (isUnique: boolean, items: readonly unknown[]) =>
+        !isUnique || new Set(items.map(sortedText)).size === items.length,
+    });
+}
+
+function sortedText(value: unknown): string {
+  return JSON.stringify(value, (_, each: unknown) => {
+    if (typeof each === "bigint") return Number(each);
+    return isSchemaObject(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each;
+  });
+}
+
+/** These keywords contain schemas by name. */
+const nameKeywords = /^(properties|patternProperties|definitions|\$defs|dependencies|dependentSchemas)$/;
+
+/** Counts each reference as a step, and removes the library's own keywords where they would prevent compilation. */
+function prepared(schema: unknown): unknown {
+  if (Array.isArray(schema)) return schema.map(prepared);
+  if (!isSchemaObject(schema)) return schema;
+  const entries = Object.entries(schema).flatMap(([keyword, each]): (readonly [string, unknown])[] => {
+    if (keyword === "$async" || (keyword === "nullable" && (each !== true || schema.type === undefined))) return [];
+    if (/^\$(ref|dynamicRef|recursiveRef)$/.test(keyword)) return [[stepKeyword, true], [keyword, each]];
+    if (valueKeywords.has(keyword)) return [[keyword, each]];
+    if (!nameKeywords.test(keyword) || !isSchemaObject(each)) return [[keyword, prepared(each)]];
+    return [[keyword, Object.fromEntries(Object.entries(each).map(([name, inner]) => [name, prepared(inner)]))]];
+  });
+  return Object.fromEntries(entries);
+}
+
+let sandbox: { readonly context: { run?: () => unknown }; readonly script: Script } | undefined;
+
+function withTimeout(run: () => unknown): unknown {
+  sandbox ??= { context: createContext({}), script: new Script("run()") };
+  sandbox.context.run = run;
+  try {
+    return sandbox.script.runInContext(sandbox.context, { timeout: backtrackingMsMax });
+  } catch (error) {
+    if ((error as { readonly code?: string }).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
+    throw new Error(`the patterns of the schema need more than ${backtrackingMsMax} ms for this value`);
+  }
+}
