@@ -7,8 +7,8 @@ export type IntegerKind = "int8" | "int16" | "int32" | "int64" | "uint32" | "uin
 
 export interface SimpleType {
   readonly kind: "boolean" | IntegerKind | "float32" | "float64" | "string" | "uuid";
-  /** `wrapper`: `{ value }`, as in Protobuf's `StringValue`. */
-  readonly encoding?: "wrapper" | undefined;
+  /** `wrapper`: `{ value }`, as in Protobuf's `StringValue`. `bytes`: the 16 bytes of a UUID. */
+  readonly encoding?: "wrapper" | "bytes" | undefined;
 }
 
 export interface BytesType {
@@ -34,6 +34,8 @@ export interface DecimalType {
   readonly scale: number;
   /** By default `text`. */
   readonly encoding?: DecimalEncoding | undefined;
+  /** The number of `bytes`, if it is fixed. */
+  readonly size?: number | undefined;
 }
 
 /** A decimal without a declared scale: each value has its own. */

@@ -93,7 +93,11 @@ export class SchemaStore {
   }
 
   /** The texts of the references, in order of their dependencies. `context` is that of the referring schema. */
-  async dependencies(references: readonly SchemaReference[], patience: Patience, context: string = this.#context): Promise<ReadonlyMap<string, string>> {
+  async dependencies(
+    references: readonly SchemaReference[],
+    patience: Patience,
+    context: string = this.#context,
+  ): Promise<ReadonlyMap<string, string>> {
     const texts = new Map<string, string>();
     const begun = new Set<string>();
     const add = async ({ name, subject: given, version }: SchemaReference, from: string): Promise<void> => {

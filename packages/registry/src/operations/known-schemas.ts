@@ -19,7 +19,11 @@ export class KnownSchemas {
   }
 
   /** Throws RegistryError if the schema is not valid. */
-  parse(context: string, { schemaType, schema, references }: SchemaContent, { isStored }: { readonly isStored: boolean }): ParsedSchema {
+  parse(
+    context: string,
+    { schemaType, schema, references }: SchemaContent,
+    { isStored }: { readonly isStored: boolean },
+  ): ParsedSchema {
     const dependencies = dependenciesOf(this.#state, context, references);
     try {
       return parseSchema({ schemaType, schema, references, dependencies }, { isStored });

@@ -48,7 +48,8 @@ function placesFor(subject: string): (string | undefined)[] {
 
 export function configFor(state: RegistryState, subject?: string): Config {
   const found = subject === undefined ? [state.config()] : placesFor(subject).map((place) => state.config(place));
-  const inherited = (name: string) => found.map((config) => config?.[name] ?? undefined).find((each) => each !== undefined);
+  const inherited = (name: string) =>
+    found.map((config) => config?.[name] ?? undefined).find((each) => each !== undefined);
   const normalize = inherited("normalize");
   const all: JsonObject = {
     ...found.find((config) => config !== undefined),

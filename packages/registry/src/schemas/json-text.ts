@@ -2,6 +2,7 @@
  * Parses and formats JSON schemas, with limits. Numbers keep their exact text, such as `1.0` or 2^63. Comments are
  * allowed, as in Java's Avro.
  */
+import { type ExactNumber, isExactNumber, parseExactJson } from "@samsa/values";
 import { InvalidSchema, type SchemaType } from "./schema.ts";
 
 /** More than the default maximum size of a record in `_schemas`. */
@@ -13,20 +14,9 @@ export type JsonValue = null | boolean | string | JsonNumber | readonly JsonValu
 export interface JsonObject {
   readonly [name: string]: JsonValue | undefined;
 }
-/** A number with its original text, which `JSON.stringify` writes unchanged. */
-export interface JsonNumber {
-  readonly rawJSON: string;
-}
+export type JsonNumber = ExactNumber;
 
-/** Not in TypeScript's declarations yet. */
-interface ExactJson {
-  parse(text: string, reviver: (key: string, value: unknown, context: { readonly source: string }) => unknown): unknown;
-  rawJSON(text: string): JsonNumber;
-  isRawJSON(value: unknown): value is JsonNumber;
-}
-const exact = JSON as unknown as ExactJson;
-
-export const isJsonNumber = (value: unknown): value is JsonNumber => exact.isRawJSON(value);
+export const isJsonNumber: (value: unknown) => value is JsonNumber = isExactNumber;
 
 export function isJsonObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value) && !isJsonNumber(value);
@@ -36,9 +26,7 @@ export function isJsonObject(value: unknown): value is JsonObject {
 export function readJson(text: string): JsonValue {
   const json = plainJson(text);
   try {
-    return exact.parse(json, (_key, value, { source }) =>
-      typeof value === "number" ? exact.rawJSON(source) : value,
-    ) as JsonValue;
+    return parseExactJson(json, "text") as JsonValue;
   } catch (error) {
     throw new InvalidSchema(`the schema is not JSON: ${(error as SyntaxError).message}`);
   }

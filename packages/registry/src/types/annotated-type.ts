@@ -6,7 +6,7 @@ type AnnotatedNestedType = AnnotatedList | AnnotatedMap | AnnotatedStruct | Anno
 
 interface Annotations {
   readonly connect?: ConnectAnnotations | undefined;
-  /** If `connect.name` determines the type: the type without that name, such as int64 for `MicroTimestamp`. */
+  /** The type without the name that determines it: int64 for `MicroTimestamp`, a list for Protobuf's `…Entry`. */
   readonly base?: AnnotatedType | undefined;
 }
 

@@ -60,7 +60,9 @@ function physicalTypeOf(type: SingleType, graph: Graph): AnnotatedType {
 /** Kafka Connect's representation of a map whose keys are nullable or not strings. */
 function isMapEntry(type: AvroType): boolean {
   if (type.kind !== "record") return false;
-  return type.properties["connect.internal.type"] === "MapEntry" || fullName(type) === "io.confluent.connect.avro.MapEntry";
+  return (
+    type.properties["connect.internal.type"] === "MapEntry" || fullName(type) === "io.confluent.connect.avro.MapEntry"
+  );
 }
 
 function fieldOf(field: Field, graph: Graph): AnnotatedField {
@@ -93,10 +95,7 @@ function unionOf(union: UnionType, graph: Graph): AnnotatedType {
       type: typeOfAvro(type, graph),
     })),
   );
-  if (isWrapped(union)) return { kind: "union", branches, encoding: "named" };
-  // A bare value belongs to the first branch that it fits, and every value fits JSON.
-  const isInline = ({ type }: AnnotatedField) => Number(type === inlineJson);
-  return { kind: "union", branches: branches.toSorted((one, other) => isInline(one) - isInline(other)) };
+  return { kind: "union", branches, encoding: isWrapped(union) ? "named" : undefined };
 }
 
 const digitsByUnit: Readonly<Record<string, TimeDigits>> = { millis: 3, micros: 6, nanos: 9 };

@@ -1,5 +1,5 @@
 /** Reads Kafka Connect's annotations, which all three formats have under the same names, and applies them. */
-import { type DecimalType, typeOfConnectName } from "@samsa/values";
+import { type DecimalType, decimalDigitsMax, typeOfConnectName } from "@samsa/values";
 import { isJsonNumber, isJsonObject } from "../schemas/json-text.ts";
 import type { AnnotatedType, ConnectAnnotations } from "./annotated-type.ts";
 
@@ -43,11 +43,9 @@ function canRepresent(base: AnnotatedType, named: AnnotatedType): boolean {
   return ("digits" in named || named.kind === "date") && (base.kind === "int32" || base.kind === "int64");
 }
 
-/** PostgreSQL's limit. Conversions compute powers of ten of this size. */
-const digitsMax = 1000;
-
 /** Undefined if the precision is missing, or a parameter is invalid. */
 export function decimalOf(precision: number | undefined, scale = 0): DecimalType | undefined {
-  if (precision === undefined || precision < 1 || precision > digitsMax || Math.abs(scale) > digitsMax) return undefined;
+  if (precision === undefined || precision < 1 || precision > decimalDigitsMax || Math.abs(scale) > decimalDigitsMax)
+    return undefined;
   return { kind: "decimal", precision: Math.max(precision, scale), scale };
 }

@@ -6,7 +6,7 @@ import { TypeGraph } from "./type-graph.ts";
 
 const formats: ReadonlyMap<unknown, AnnotatedType> = new Map<string, AnnotatedType>([
   ["date", { kind: "date", encoding: "text" }],
-  ["date-time", { kind: "timestamptz", digits: 9, encoding: "text" }],
+  ["date-time", { kind: "timestamptz", digits: 6, encoding: "text" }],
   ["uuid", { kind: "uuid" }],
 ]);
 
@@ -50,7 +50,11 @@ export class JsonTypes {
     return hasMore && type.kind === "struct" ? this.#withProperties(type.fields, alternatives, type) : type;
   }
 
-  #withProperties(fields: readonly AnnotatedField[], alternatives: readonly unknown[], type: AnnotatedType): AnnotatedType {
+  #withProperties(
+    fields: readonly AnnotatedField[],
+    alternatives: readonly unknown[],
+    type: AnnotatedType,
+  ): AnnotatedType {
     const all = new Map(fields.map((field) => [field.name, field]));
     for (const alternative of alternatives.map((each) => this.typeOf(each)))
       for (const { name } of alternative.kind === "struct" ? alternative.fields : [])
@@ -107,7 +111,9 @@ export class JsonTypes {
       case "boolean":
         return { kind: "boolean" };
       case "integer":
-        return { kind: connectType === "int8" || connectType === "int16" || connectType === "int32" ? "int32" : "int64" };
+        return {
+          kind: connectType === "int8" || connectType === "int16" || connectType === "int32" ? "int32" : "int64",
+        };
       case "number":
         return { kind: connectType === "float32" ? "float32" : "float64" };
       case "string":

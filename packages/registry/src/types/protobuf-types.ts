@@ -81,7 +81,8 @@ function typeOfField(field: Field, graph: Graph): AnnotatedType {
   }
   if (!field.repeated) return single;
   const map = field.resolvedType?.name.endsWith("Entry") ? mapOfEntries(single) : undefined;
-  return map ?? { kind: "list", items: single, areItemsRequired: true };
+  const list: AnnotatedType = { kind: "list", items: single, areItemsRequired: true };
+  return map === undefined ? list : { ...map, base: list };
 }
 
 function singleTypeOf(field: Field, graph: Graph): AnnotatedType {

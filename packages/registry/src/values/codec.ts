@@ -1,4 +1,5 @@
 /** Encodes and decodes the values of one schema. Each format has its own file. */
+import { isMap } from "@samsa/values";
 import type { Slab } from "./slab.ts";
 
 export interface Encoder {
@@ -50,19 +51,13 @@ export function isRecord(value: unknown): value is Properties {
 /** The entries of a Map or an object. Undefined for other values. */
 export function entriesOf(value: unknown): Iterable<readonly [unknown, unknown]> | undefined {
   if (isRecord(value)) return Object.entries(value);
-  return tagOf(value) === "[object Map]" ? (value as ReadonlyMap<unknown, unknown>) : undefined;
+  return isMap(value) ? value : undefined;
 }
 
 /** Returns a function that reads a property. Getters of classes count, but not what every object inherits. */
 export function propertyOf(name: string): (value: Properties) => unknown {
   if (!(name in Object.prototype)) return (value) => value[name];
   return (value) => (Object.hasOwn(value, name) ? value[name] : undefined);
-}
-
-/** An assignment to `__proto__` would change the prototype. */
-export function setProperty(target: Record<string, unknown>, name: string, value: unknown): void {
-  if (name !== "__proto__") target[name] = value;
-  else Object.defineProperty(target, name, { value, enumerable: true, writable: true, configurable: true });
 }
 
 /** False if 32 bits would make a finite number infinite. */

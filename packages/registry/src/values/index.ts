@@ -3,7 +3,7 @@ export { SchemaStore, type StoredSchema } from "../client/schema-store.ts";
 export { avroDecoder, avroEncoder } from "./avro/avro-codec.ts";
 export type { Decoder, Encoder } from "./codec.ts";
 export { jsonEncoder } from "./json-codec.ts";
-export { protobufDecoders, protobufEncoder } from "./protobuf-codec.ts";
+export { protobufDecoders, protobufEncoder } from "./protobuf/protobuf-codec.ts";
 export { registryValue } from "./registry-value.ts";
 export { Slab } from "./slab.ts";
 export { decodeIndexes, encodeIndexes, prefixBytes, schemaPlaceOf } from "./wire-format.ts";

@@ -2,24 +2,17 @@
  * Values of JSON Schemas. Integers beyond 2^53 are bigints, because numbers would lose digits. The validator does not
  * support bigints, so it gets them rounded.
  */
-import formats from "ajv-formats";
-import { createAjv, mistakeOf, readSchema } from "../schemas/json/index.ts";
+import { bufferOf, exactNumber, isMap, parseJson } from "@samsa/values";
 import type { SchemaSource } from "../schemas/schema.ts";
-import type { Decoder, Encoder } from "./codec.ts";
-
-/** Not in TypeScript's declarations yet. */
-interface ExactJson {
-  parse(text: string, reviver: (key: string, value: unknown, context: { readonly source: string }) => unknown): unknown;
-  rawJSON(text: string): unknown;
-}
-const exact = JSON as unknown as ExactJson;
+import { type Decoder, type Encoder, isBytes } from "./codec.ts";
+import { jsonValidator } from "./json-validator.ts";
 
 export function jsonEncoder(source: SchemaSource): Encoder {
   const check = checkOf(source);
   return {
     encode(value, prefix, slab) {
       const text = textOf(value);
-      check(value, text);
+      check(text);
       const length = prefix.length + Buffer.byteLength(text);
       return slab.write((bytes, at) => {
         const missing = at + length - bytes.length;
@@ -38,40 +31,39 @@ export function jsonDecoder(reader: SchemaSource | undefined): Decoder {
   return {
     decode(bytes, start) {
       const text = bytes.toString("utf8", start);
-      const value: unknown = JSON.parse(text);
-      check?.(value, text);
-      return /\d{16}/.test(text) ? exactValue(text) : value;
+      const value = parseJson(text);
+      check?.(text, value);
+      return value;
     },
   };
 }
 
-/** Integers beyond 2^53 are bigints. */
-export function exactValue(text: string): unknown {
-  return exact.parse(text, (_key, value, { source }) =>
-    typeof value === "number" && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? BigInt(source) : value,
-  );
-}
-
+/** `printJson` would turn NaN into a string, which a schema without types accepts. */
 function textOf(value: unknown): string {
-  const text = JSON.stringify(value, (_key, each: unknown) =>
-    typeof each === "bigint" ? exact.rawJSON(String(each)) : each,
-  );
+  const text = JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name, each: unknown) {
+    if (typeof each === "bigint") return exactNumber(String(each));
+    if (Object.is(each, -0)) return exactNumber("-0");
+    if (typeof each === "number" && !Number.isFinite(each))
+      throw new Error(`${name || "the value"} is ${each}, which JSON does not have`);
+    if (typeof each !== "object" || each === null) return each;
+    const original = this[name];
+    return isBytes(original)
+      ? bufferOf(original).toString("base64")
+      : isMap(each)
+        ? Object.fromEntries(each as Map<string, unknown>)
+        : each;
+  });
   if (text === undefined) throw new Error(`a ${typeof value} has no form in JSON`);
   return text;
 }
 
-function checkOf(source: SchemaSource): (value: unknown, text: string) => void {
-  const schema = readSchema(source.schema);
-  const ajv = formats.default(createAjv(schema, { validateFormats: true }));
-  const id = typeof schema === "object" && typeof schema.$id === "string" ? schema.$id : undefined;
-  for (const [name, dependency] of source.dependencies) {
-    const names = new Set([name, (id !== undefined && URL.parse(name, id)?.href) || name]);
-    for (const each of names) if (ajv.getSchema(each) === undefined) ajv.addSchema(readSchema(dependency), each);
-  }
-  const validate = ajv.compile(schema);
-  return (value, text) => {
-    // If the value itself is invalid, its JSON is checked: dates become strings there, and bigints numbers.
-    if (validate(value) || validate(JSON.parse(text))) return;
-    throw new Error(mistakeOf(validate.errors?.[0]));
+/** The text is what counts: dates are strings there. A `value` that was parsed from it saves parsing it again. */
+function checkOf(source: SchemaSource): (text: string, value?: unknown) => void {
+  const validate = jsonValidator(source);
+  return (text, value) => {
+    const problem = validate(value === undefined || longNumber.test(text) ? JSON.parse(text) : value, text.length);
+    if (problem !== undefined) throw new Error(problem);
   };
 }
+
+const longNumber = /\d{16}/;

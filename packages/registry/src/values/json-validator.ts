@@ -27,7 +27,9 @@ export function jsonValidator(source: SchemaSource): Validate {
     const linear = linearPattern(pattern);
     isBacktracking ||= linear === undefined;
     // The validator tells patterns apart by their text.
-    return linear === undefined ? nativePattern(pattern) : { test: (text: string) => linear.test(text), toString: () => pattern };
+    return linear === undefined
+      ? nativePattern(pattern)
+      : { test: (text: string) => linear.test(text), toString: () => pattern };
   };
   const schema = readSchema(source.schema);
   const code = { regExp: Object.assign(regExp, { code: "regExp" }) };
@@ -98,7 +100,11 @@ function prepared(schema: unknown): unknown {
   if (!isSchemaObject(schema)) return schema;
   const entries = Object.entries(schema).flatMap(([keyword, each]): (readonly [string, unknown])[] => {
     if (keyword === "$async" || (keyword === "nullable" && (each !== true || schema.type === undefined))) return [];
-    if (/^\$(ref|dynamicRef|recursiveRef)$/.test(keyword)) return [[stepKeyword, true], [keyword, each]];
+    if (/^\$(ref|dynamicRef|recursiveRef)$/.test(keyword))
+      return [
+        [stepKeyword, true],
+        [keyword, each],
+      ];
     if (valueKeywords.has(keyword)) return [[keyword, each]];
     if (!nameKeywords.test(keyword) || !isSchemaObject(each)) return [[keyword, prepared(each)]];
     return [[keyword, Object.fromEntries(Object.entries(each).map(([name, inner]) => [name, prepared(inner)]))]];

@@ -5,7 +5,7 @@ import type { SchemaSource } from "../schemas/schema.ts";
 import { avroDecoder } from "./avro/avro-codec.ts";
 import type { Decoder, Encoder } from "./codec.ts";
 import { jsonDecoder } from "./json-codec.ts";
-import { type ProtobufReader, protobufDecoders } from "./protobuf-codec.ts";
+import { type ProtobufReader, protobufDecoders } from "./protobuf/protobuf-codec.ts";
 import { Slab } from "./slab.ts";
 import { decodeIndexes, headerName, prefixBytes, schemaPlaceOf } from "./wire-format.ts";
 

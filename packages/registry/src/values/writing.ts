@@ -3,7 +3,7 @@ import type { StoredSchema } from "../client/schema-store.ts";
 import { avroEncoder } from "./avro/avro-codec.ts";
 import type { Encoder } from "./codec.ts";
 import { jsonEncoder } from "./json-codec.ts";
-import { protobufEncoder } from "./protobuf-codec.ts";
+import { protobufEncoder } from "./protobuf/protobuf-codec.ts";
 import type { Writing } from "./registry-value.ts";
 import { encodeIndexes, guidPrefix, idPrefix } from "./wire-format.ts";
 

@@ -2,7 +2,7 @@
 import { isPlainObject, type PlainObject } from "../json/exact-number.ts";
 import { Misfit } from "../misfit.ts";
 import { epochDayOf } from "../scalars/calendar.ts";
-import { type Integer, isInRange, multiplyAdd } from "../scalars/integers.ts";
+import { divide, type Integer, isInRange, multiplyAdd } from "../scalars/integers.ts";
 import { parseDate, parseTime, parseTimestamp, secondsPerDay, unitsPerSecond } from "../scalars/iso-times.ts";
 import type { DateType, TimeDigits, TimeType } from "../type.ts";
 import { typeName } from "../types/type-text.ts";
@@ -36,6 +36,9 @@ export function timeDecoder(type: DateType | TimeType): Decode {
 
 export function isValidTime(value: Integer, type: DateType | TimeType): boolean {
   if (type.kind === "time") return value >= 0 && value < secondsPerDay * unitsPerSecond[type.digits];
+  // A message counts seconds, so its nanoseconds are not limited to the years 1677 to 2262.
+  if (type.kind !== "date" && type.encoding === "message")
+    return isInRange(divide(value, unitsPerSecond[type.digits])[0], "int64");
   return isInRange(value, type.kind === "date" ? "int32" : "int64");
 }
 

@@ -134,6 +134,7 @@ function unionDecoder(type: UnionType, decoders: Decoders): Decode {
     const decode = (type.encoding === "named" ? decoders : strictDecoderOf)(branchType);
     return { index, name, property, type: branchType, decode };
   });
+  branches.sort((one, other) => leniency(one.type) - leniency(other.type));
   return (plain) => {
     if (type.encoding === "named" && isPlainObject(plain)) {
       const set = branches.filter(({ property }) => (fieldOf(plain, property) ?? null) !== null);
@@ -149,6 +150,12 @@ function unionDecoder(type: UnionType, decoders: Decoders): Decode {
     }
     return new Misfit(plain, "fits no branch of the union");
   };
+}
+
+/** Bytes also accept text, a map also an empty list, and inline JSON everything. Such branches are tried last. */
+function leniency(type: Type): number {
+  const encoding = "encoding" in type ? type.encoding : undefined;
+  return encoding === "inline" ? 2 : type.kind === "bytes" || type.kind === "map" || encoding === "bytes" ? 1 : 0;
 }
 
 /** Decoders accept "12" as a number and 12 as a string, but a union must tell them apart. */

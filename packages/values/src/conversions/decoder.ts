@@ -52,5 +52,9 @@ function narrowed(from: Type, to: Type): Type {
 
 function isText(type: Type): boolean {
   if (type.kind === "decimal" || type.kind === "numeric") return (type.encoding ?? "text") === "text";
-  return type.kind === "uuid" || type.kind === "bytes" || ("encoding" in type && type.encoding === "text");
+  return (
+    (type.kind === "uuid" && type.encoding !== "bytes") ||
+    type.kind === "bytes" ||
+    ("encoding" in type && type.encoding === "text")
+  );
 }

@@ -121,7 +121,10 @@ function scalarEncoder(type: ScalarType): Encode {
   switch (type.kind) {
     case "float32":
       return (value) => shortestFloat32(value as number);
+    case "uuid":
+      return (value) => (type.encoding === "bytes" ? Buffer.from((value as string).replaceAll("-", ""), "hex") : value);
     case "decimal":
+      if (type.encoding === "bytes" && type.size !== undefined) return fixedDecimalEncoder(type.scale, type.size);
       return (value) => plainDecimal({ digits: value as bigint, scale: type.scale }, type.encoding, type.precision);
     case "numeric":
       return (value) => {
@@ -152,6 +155,15 @@ function parsedJson(value: Value): unknown {
   } catch {
     return new Misfit(value, "is not valid JSON");
   }
+}
+
+function fixedDecimalEncoder(scale: number, size: number): Encode {
+  return (value) => {
+    const digits = value as bigint;
+    const bytes = twosComplementOf(digits);
+    if (bytes.length > size) return new Misfit(decimalText(digits, scale), `needs more than ${size} bytes`);
+    return Buffer.concat([Buffer.alloc(size - bytes.length, digits < 0n ? 255 : 0), bytes]);
+  };
 }
 
 function plainDecimal({ digits, scale }: Decimal, encoding: string | undefined, precision?: number): unknown {

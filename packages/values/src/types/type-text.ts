@@ -64,7 +64,7 @@ const aliases: ReadonlyMap<string, string> = new Map(
 const wrapper = ["wrapper"];
 const timeEncodings = ["debezium", "text", "message"];
 const encodings: Readonly<Record<Type["kind"], readonly string[]>> = {
-  ...{ boolean: wrapper, string: wrapper, uuid: wrapper, float32: wrapper, float64: wrapper },
+  ...{ boolean: wrapper, string: wrapper, uuid: ["wrapper", "bytes"], float32: wrapper, float64: wrapper },
   ...{ int8: wrapper, int16: wrapper, int32: wrapper, int64: wrapper, uint32: wrapper, uint64: wrapper },
   ...{ date: timeEncodings, time: timeEncodings, timestamp: timeEncodings, timestamptz: timeEncodings },
   bytes: ["hex", "base64", "base64url", "wrapper"],

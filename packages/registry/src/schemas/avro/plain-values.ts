@@ -67,7 +67,10 @@ function plainValue(type: AvroType, json: JsonValue, effort: Effort): unknown {
       );
     case "record":
       return Object.fromEntries(
-        type.fields.map((field) => [field.name, plainValue(field.type, fieldDefault(field, json as JsonObject) ?? null, effort)]),
+        type.fields.map((field) => [
+          field.name,
+          plainValue(field.type, fieldDefault(field, json as JsonObject) ?? null, effort),
+        ]),
       );
     case "union": {
       const branch = type.branches.find((each) => defaultFits(each, json, effort)) as AvroType;

@@ -12,10 +12,7 @@ export interface PrintOptions {
   readonly isResolved?: boolean;
 }
 
-export function printAvro(
-  type: AvroType,
-  { isNormal = false, isResolved = false }: PrintOptions = {},
-): string {
+export function printAvro(type: AvroType, { isNormal = false, isResolved = false }: PrintOptions = {}): string {
   const written = new Set<NamedType>();
 
   function tree(type: AvroType, namespace: string): unknown {

@@ -22,7 +22,9 @@ const texts: ReadonlyMap<string, string> = new Map([
     "confluent/type/decimal.proto",
     "package confluent.type; message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }",
   ],
-  ...Object.entries(googleTypes).map(([name, text]) => [`google/type/${name}.proto`, `package google.type; ${text}`] as const),
+  ...Object.entries(googleTypes).map(
+    ([name, text]) => [`google/type/${name}.proto`, `package google.type; ${text}`] as const,
+  ),
 ]);
 
 /** Adds the file to the root, and returns the files that it imports. Returns undefined if it is unknown. */

@@ -55,7 +55,10 @@ export function protobufIncompatibilities(
     if (reader === undefined) return removedField(message, writer, path);
     const [read, written] = [mapOf(reader), mapOf(writer)];
     if (read !== undefined && written !== undefined)
-      return [...compareTypes(read.keyType, written.keyType, path), ...compareFieldTypes(read.value, written.value, path)];
+      return [
+        ...compareTypes(read.keyType, written.keyType, path),
+        ...compareFieldTypes(read.value, written.value, path),
+      ];
     if (reader.map !== writer.map)
       return changedKind(reader.map ? "map" : kindOf(reader), writer.map ? "map" : kindOf(writer), path);
     return [...compareFieldTypes(reader, writer, path), ...compareRules(reader, writer, path)];

@@ -172,7 +172,7 @@ test("messages of references are compared by what their fields need", () => {
   const after = parse(sale, { "c.proto": customer.replace("int64", "string") });
   assert.deepEqual(
     incompatibilities(after, before).map(({ rule, path }) => [rule, path]),
-    [["FIELD_SCALAR_KIND_CHANGED", "#/shop/Customer/1"]],
+    [["FIELD_SCALAR_KIND_CHANGED", "#/Customer/1"]],
   );
 });
 

@@ -31,7 +31,9 @@ export function parseProtobuf(
     ? readFiles(mapsIn(text), new Map(Array.from(references, ([name, each]) => [name, mapsIn(each)])))
     : file;
   const packageName = file.package ?? "";
-  const messages = messagesOf(statements).map((name) => root.lookupType(packageName === "" ? `.${name}` : `.${packageName}.${name}`));
+  const messages = messagesOf(statements).map((name) =>
+    root.lookupType(packageName === "" ? `.${name}` : `.${packageName}.${name}`),
+  );
   if (!isStored) messages.forEach(checkNumbers);
   return {
     schemaType: "PROTOBUF",

@@ -34,7 +34,8 @@ export function avroDecoder(writer: SchemaSource, reader: SchemaSource | undefin
   const [problem] = isSame ? [] : incompatibilities(read, written);
   if (problem !== undefined) throw new Error(`the record cannot be read with this schema: ${problem.message}`);
   if (written.type.kind === "bytes" && read.type.kind === "bytes") return rawBytes;
-  const library = written.type.kind === "bytes" ? { read: rawBytes.decode, isRenamed: false } : libraryType(written.type);
+  const library =
+    written.type.kind === "bytes" ? { read: rawBytes.decode, isRenamed: false } : libraryType(written.type);
   if (isSame && !library.isRenamed) return { decode: library.read };
   const resolve = valueResolver(isSame ? written.type : read.type, written.type);
   return { decode: (bytes, start) => resolve(library.read(bytes, start)) };

@@ -2,10 +2,10 @@
  * The types of `avsc` that read and write the bytes of a schema. They know no defaults, aliases or other schemas, because
  * the library refuses some that are valid. Its longs, arrays, maps and records are corrected here.
  */
+import { setField } from "@samsa/values";
 import avsc from "avsc";
 import { type AvroType, fullName, isNamed, type NamedType } from "../../schemas/avro/avro-type.ts";
 import { branchName, isWrapped } from "../../schemas/avro/plain-values.ts";
-import { setProperty } from "../codec.ts";
 
 export interface LibraryType {
   /** Whether `libraryName` has replaced a name of the schema. */
@@ -128,7 +128,7 @@ class LimitedMap extends library.MapType {
     const entries = {};
     for (let left = blockLength(tap); left > 0; left = left - 1 || blockLength(tap)) {
       step(tap);
-      setProperty(entries, tap.readString(), this.valuesType._read(tap));
+      setField(entries, tap.readString(), this.valuesType._read(tap));
     }
     return entries;
   }

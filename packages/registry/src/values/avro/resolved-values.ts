@@ -1,8 +1,8 @@
 /** Converts what the library has read with the writer's schema to the reader's schema, by Avro's rules of resolution. */
+import { setField } from "@samsa/values";
 import { avroIncompatibilities } from "../../schemas/avro/avro-compatibility.ts";
 import type { AvroType, EnumType, Field, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
 import { branchName, defaultValue, isWrapped, plainKinds } from "../../schemas/avro/plain-values.ts";
-import { setProperty } from "../codec.ts";
 import { libraryBranchName, libraryName } from "./library-types.ts";
 import { plainKindOf } from "./written-values.ts";
 
@@ -29,7 +29,8 @@ function compile(reader: AvroType, writer: AvroType): Resolve {
   }
   if (reader.kind === "map" && writer.kind === "map") {
     const resolve = valueResolver(reader.values, writer.values);
-    return (value) => Object.fromEntries(Object.entries(value as Properties).map(([key, item]) => [key, resolve(item)]));
+    return (value) =>
+      Object.fromEntries(Object.entries(value as Properties).map(([key, item]) => [key, resolve(item)]));
   }
   const [read, written] = [unitOf(reader), unitOf(writer)];
   if (read !== undefined && written !== undefined && read !== written)
@@ -49,7 +50,10 @@ function unitOf({ properties: { logicalType, scale } }: Exclude<AvroType, UnionT
 function fromUnion(reader: AvroType, writer: UnionType): Resolve {
   const isNamed = isWrapped(writer);
   const branches = new Map(
-    writer.branches.map((each) => [isNamed ? libraryBranchName(each) : plainKinds[each.kind], valueResolver(reader, each)]),
+    writer.branches.map((each) => [
+      isNamed ? libraryBranchName(each) : plainKinds[each.kind],
+      valueResolver(reader, each),
+    ]),
   );
   return (value) => {
     const [name = "", inner] =
@@ -89,7 +93,7 @@ function ofRecord(reader: RecordType, writer: RecordType): Resolve {
   });
   return (value) => {
     const result = {};
-    for (const { name, read } of fields) setProperty(result, name, read(value as Properties));
+    for (const { name, read } of fields) setField(result, name, read(value as Properties));
     return result;
   };
 }

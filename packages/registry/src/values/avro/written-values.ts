@@ -1,7 +1,8 @@
 /** Checks a value against its schema, and returns it as the library writes it: with defaults, and Maps as objects. */
+import { setField } from "@samsa/values";
 import type { AvroType, Field, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
 import { branchName, defaultValue, isWrapped, type PlainKind, plainKinds } from "../../schemas/avro/plain-values.ts";
-import { described, entriesOf, fitsFloat, isBytes, isRecord, propertyOf, setProperty } from "../codec.ts";
+import { described, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "../codec.ts";
 import { libraryBranchName, libraryName } from "./library-types.ts";
 
 type Prepare = (value: unknown) => unknown;
@@ -55,7 +56,8 @@ const checks = {
   null: (value: unknown) => value === null,
   boolean: (value: unknown) => typeof value === "boolean",
   int: (value: unknown) => typeof value === "number" && value === (value | 0),
-  long: (value: unknown) => Number.isSafeInteger(value) || (typeof value === "bigint" && BigInt.asIntN(64, value) === value),
+  long: (value: unknown) =>
+    Number.isSafeInteger(value) || (typeof value === "bigint" && BigInt.asIntN(64, value) === value),
   float: fitsFloat,
   double: (value: unknown) => typeof value === "number",
   string: (value: unknown) => typeof value === "string" && value.isWellFormed(),
@@ -86,7 +88,7 @@ function preparerOf(type: AvroType, records: Records): Prepare {
         const result = {};
         for (const [key, item] of entriesOf(value) ?? refuse(type, value)) {
           if (!checks.string(key)) refuse({ kind: "string", properties: {} }, key);
-          setProperty(result, key as string, within(key as string, prepare, item));
+          setField(result, key as string, within(key as string, prepare, item));
         }
         return result;
       };

@@ -1,8 +1,8 @@
 /** Values of Protobuf schemas. Each record contains the indexes of its message in the file. */
 import protobuf from "protobufjs";
-import { messageAt, messageNamed, nestedIn, type ProtobufSchema, parseProtobuf } from "../schemas/protobuf/index.ts";
-import type { SchemaSource } from "../schemas/schema.ts";
-import type { Decoder, Encoder } from "./codec.ts";
+import { messageAt, messageNamed, nestedIn, type ProtobufSchema, parseProtobuf } from "../../schemas/protobuf/index.ts";
+import type { SchemaSource } from "../../schemas/schema.ts";
+import type { Decoder, Encoder } from "../codec.ts";
 import { messageOf, objectOf } from "./protobuf-fields.ts";
 
 export interface ProtobufEncoder extends Encoder {

@@ -3,8 +3,8 @@
  * beyond 2^53. Fields without presence have their defaults if they are missing, as in all languages.
  */
 import protobuf from "protobufjs";
-import { isMapEntry } from "../schemas/protobuf/index.ts";
-import { described, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "./codec.ts";
+import { isMapEntry } from "../../schemas/protobuf/index.ts";
+import { described, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "../codec.ts";
 
 /** The library's representation of a 64-bit integer. */
 interface Halves {
@@ -66,7 +66,8 @@ function checkPresence(type: protobuf.Type, message: Values, place: string): voi
       throw new Error(`${place}${name} is missing, and the schema requires it`);
   for (const { name, oneof } of type.oneofsArray) {
     const [first, second] = oneof.length > 1 ? oneof.filter((each) => Object.hasOwn(message, each)) : [];
-    if (second !== undefined) throw new Error(`${place}${first} and ${second} are both set; the oneof ${name} keeps one`);
+    if (second !== undefined)
+      throw new Error(`${place}${first} and ${second} are both set; the oneof ${name} keeps one`);
   }
 }
 
@@ -86,7 +87,8 @@ function mapOf(field: protobuf.Field, value: unknown, place: string, toMessage: 
 function isKey(keyType: string, key: unknown): boolean {
   if (keyType === "string") return checkOf(keyType)(key);
   if (keyType === "bool") return /^(true|false)$/.test(String(key));
-  if (!/^(0|-?[1-9]\d{0,19})$/.test(String(key)) || (typeof key === "number" && !Number.isSafeInteger(key))) return false;
+  if (!/^(0|-?[1-9]\d{0,19})$/.test(String(key)) || (typeof key === "number" && !Number.isSafeInteger(key)))
+    return false;
   const [bits, number] = [Number(keyType.slice(-2)), BigInt(String(key))];
   return (/^(u|fixed)/.test(keyType) ? BigInt.asUintN(bits, number) : BigInt.asIntN(bits, number)) === number;
 }

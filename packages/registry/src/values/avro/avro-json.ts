@@ -1,0 +1,67 @@
+/**
+ * Converts JSON that users write to a value of an Avro schema. It accepts what `samsa consume` prints, with bytes in
+ * base64, and the unions of Avro's own JSON encoding, such as `{"string": "Oslo"}`.
+ */
+import { isPlainObject, type PlainObject } from "@samsa/values";
+import { type AvroType, isNamed, type RecordType, type UnionType } from "../../schemas/avro/avro-type.ts";
+import { branchName, isWrapped, plainKinds } from "../../schemas/avro/plain-values.ts";
+import { bytesOfJson, floatOfJson, mapped } from "../json-forms.ts";
+import { plainKindOf } from "./written-values.ts";
+
+/** Throws for unknown fields and invalid base64. The encoder refuses all other mismatches. */
+export function avroOfJson(type: AvroType, json: unknown, path = ""): unknown {
+  if (json === null) return null;
+  switch (type.kind) {
+    case "union":
+      return ofUnion(type, json, path);
+    case "bytes":
+    case "fixed":
+      return bytesOfJson(json);
+    case "float":
+    case "double":
+      return floatOfJson(json);
+    case "array":
+      return Array.isArray(json) ? json.map((item, index) => avroOfJson(type.items, item, `${path}${index}.`)) : json;
+    case "map":
+      return isPlainObject(json) ? mapped(json, (key, item) => avroOfJson(type.values, item, `${path}${key}.`)) : json;
+    case "record":
+      return isPlainObject(json) ? ofRecord(type, json, path) : json;
+    default:
+      return json;
+  }
+}
+
+function ofRecord({ fields }: RecordType, json: PlainObject, path: string): unknown {
+  const types = new Map(fields.map((field) => [field.name, field.type]));
+  return mapped(json, (name, item) => {
+    const type = types.get(name);
+    if (type === undefined) throw new Error(`the schema has no field ${path}${name}`);
+    return avroOfJson(type, item, `${path}${name}.`);
+  });
+}
+
+function ofUnion(union: UnionType, json: unknown, path: string): unknown {
+  const [[name, inner] = [], second] = isPlainObject(json) ? Object.entries(json) : [];
+  const named =
+    second === undefined
+      ? union.branches.find((each) => branchName(each) === name || (isNamed(each) && each.name === name))
+      : undefined;
+  if (isWrapped(union)) return named === undefined ? json : { [branchName(named)]: avroOfJson(named, inner, path) };
+  const bare = bareBranchOf(union, json);
+  if (named !== undefined && !isBareValue(bare, name, inner)) return avroOfJson(named, inner, path);
+  return bare === undefined ? json : avroOfJson(bare, json, path);
+}
+
+/** Text is also base64, or a float such as "NaN". */
+function bareBranchOf({ branches }: UnionType, json: unknown): AvroType | undefined {
+  const kinds = typeof json === "string" ? ["string", "bytes", "number"] : [plainKindOf(json)];
+  return kinds.flatMap((kind) => branches.filter((each) => plainKinds[each.kind] === kind))[0];
+}
+
+/** Whether `{ name: inner }` is itself a value of the branch. That reading has precedence. */
+function isBareValue(branch: AvroType | undefined, name: string | undefined, inner: unknown): boolean {
+  if (branch?.kind === "record") return branch.fields.some((field) => field.name === name);
+  if (branch?.kind !== "map") return false;
+  const types = branch.values.kind === "union" ? branch.values.branches : [branch.values];
+  return bareBranchOf({ kind: "union", branches: types }, inner) !== undefined;
+}

@@ -1,0 +1,20 @@
+/** The forms of bytes and floats in JSON that users write. Other values are returned unchanged. */
+import { bytesOfText, floatOfText, type PlainObject } from "@samsa/values";
+
+export function bytesOfJson(json: unknown): unknown {
+  if (typeof json !== "string") return json;
+  const bytes = bytesOfText(json, "base64");
+  if (bytes !== undefined) return bytes;
+  throw new Error(`${JSON.stringify(json.slice(0, 60))} is not base64; the schema has bytes there`);
+}
+
+/** Doubles below 10^21 are printed as integers, which the parser returns as bigints. */
+export function floatOfJson(json: unknown): unknown {
+  const isSpecial = json === "NaN" || json === "Infinity" || json === "-Infinity";
+  const isDouble = typeof json === "bigint" && floatOfText(String(json), "float64") !== undefined;
+  return isSpecial || isDouble ? Number(json) : json;
+}
+
+export function mapped(json: PlainObject, convert: (name: string, item: unknown) => unknown): PlainObject {
+  return Object.fromEntries(Object.entries(json).map(([name, item]) => [name, convert(name, item)]));
+}
