@@ -208,6 +208,7 @@ const suites: readonly Suite[] = [
     soak: true,
   },
   { name: "connect-tools", needs: ["kafka", "python"], brokers: both, core: true },
+  { name: "connect-vectors", needs: ["kafka-connect"], brokers: ["samsa"] },
   { name: "connect-handover", needs: ["kafka-connect"], brokers: both },
   { name: "mirror-handover", needs: ["kafka-connect"], brokers: both },
   { name: "debezium-mariadb", needs: ["debezium", "mariadb"], brokers: ["samsa"] },

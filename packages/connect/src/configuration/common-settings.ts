@@ -125,6 +125,13 @@ export const sourceSettings = {
     group: "Topic Creation",
     doc: "Their replicas; -1: the broker's default.",
   },
+  "types.header": {
+    type: "boolean",
+    optional: true,
+    importance: "low",
+    group: "Common",
+    doc: "Whether records get the header samsa.types if their format loses types. By default true, except with a Java class as connector.class.",
+  },
   "exactly.once.support": {
     type: "string",
     default: "requested",

@@ -87,7 +87,7 @@ export async function readConfiguration(
   else if (!framework.mistakes.some(({ setting }) => setting === "topics.regex"))
     mistakes.push(...wrongTopics(framework.values), ...readsDeadLetters(framework.values));
   mistakes.push(...wrongNames(deadLetterTopic, framework.values[deadLetterTopic]));
-  const chain = recordChain(framework.values, given);
+  const chain = recordChain(framework.values, given, () => world.clock.nowMs());
   mistakes.push(...chain.mistakes);
   const used: Record<string, SettingDefinitions[string]> = {};
   const rules: SettingRules[] = [connector.rules ?? {}, commonRules(chain.definitions)];

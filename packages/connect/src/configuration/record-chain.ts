@@ -57,6 +57,7 @@ function transformNamed(written: string): Named | undefined {
 export function recordChain(
   wanted: { readonly transforms: readonly string[]; readonly predicates: readonly string[] },
   given: GivenSettings,
+  nowMs: () => number,
 ): RecordChain {
   const mistakes: SettingMistake[] = [];
   const definitions: Record<string, SettingDefinitions[string]> = {};
@@ -114,7 +115,7 @@ export function recordChain(
       mistakes.push({ setting: `${prefix}predicate`, message });
     }
     if (read.mistakes.length > 0) continue;
-    const transform = made(`${prefix}type`, () => plugin.create(read.values, side));
+    const transform = made(`${prefix}type`, () => plugin.create(read.values, side, nowMs));
     if (transform !== undefined)
       steps.push(
         condition === undefined ? transform : (record) => (condition(record) === negate ? record : transform(record)),

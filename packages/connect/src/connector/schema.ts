@@ -1,4 +1,5 @@
 /** Values with Connect's schemas, as converters, transforms and connectors exchange them. */
+import type { Type } from "@samsa/values";
 
 export type SchemaType =
   | "int8"
@@ -24,6 +25,11 @@ export interface Schema {
   readonly parameters?: Readonly<Record<string, string>> | undefined;
   readonly doc?: string | undefined;
   readonly default?: unknown;
+  /**
+   * The value's type and encoding, where `type` and `name` do not say them, such as a decimal in a string. Converters
+   * never serialize it. A transform that changes the value replaces it.
+   */
+  readonly logical?: Type | undefined;
   /** Of a struct. */
   readonly fields?: readonly SchemaField[] | undefined;
   /** Of an array. */
@@ -40,9 +46,12 @@ export interface SchemaField extends Schema {
 /**
  * `value` is plain JavaScript: int64 a number if it is safe, else a bigint; bytes a Buffer; a struct or a map an object;
  * a missing value null. Connect's Decimal is a decimal string, its Date a number of days, its Time and Timestamp a
- * number of milliseconds. Without a schema, converters infer what they need.
+ * number of milliseconds. Without a schema, converters infer what they need, and a JSON number that a double would
+ * round is a `JSON.rawJSON` object.
  */
 export interface Data {
   readonly schema?: Schema | undefined;
+  /** In a sink, the type of a value without a schema, if the record's header `samsa.types` has it. */
+  readonly logical?: Type | undefined;
   readonly value: unknown;
 }

@@ -1,13 +1,14 @@
 /** Headers as texts, as Connect's SimpleHeaderConverter has them: numbers, lists and objects become values again. */
+
+import { isExactNumber, parseLosslessJson } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { type Converter, converterPlugin } from "./converter.ts";
-import { parseJson } from "./json-text.ts";
-import { textOf } from "./simple-converters.ts";
+import { textBytesOf, timeTextOf } from "./value-text.ts";
 
 const maybeJson = /^(?:-?\d|[[{]|true$|false$|null$)/;
 
 export const simpleHeaderConverter: Converter = {
-  toBytes: (_, { schema, value }) => (value === null ? null : Buffer.from(textOf(schema, value))),
+  toBytes: (_, { schema, value }) => (value === null ? null : textBytesOf(schema, timeTextOf(schema, value) ?? value)),
   fromBytes: (_, bytes) => (bytes === null ? { value: null } : valueIn(bytes)),
 };
 
@@ -22,9 +23,9 @@ function valueIn(bytes: Buffer): Data {
   if (!Buffer.from(text).equals(bytes)) return { schema: { type: "bytes" }, value: bytes };
   if (maybeJson.test(text)) {
     try {
-      const value = parseJson(text);
+      const value = parseLosslessJson(text);
       // A text such as 007 or 1e3 would not be the same again.
-      if (typeof value === "object" || String(value) === text) return { value };
+      if (!isExactNumber(value) && (typeof value === "object" || String(value) === text)) return { value };
     } catch {
       // It only looks like JSON.
     }

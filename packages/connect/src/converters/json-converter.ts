@@ -1,9 +1,10 @@
 /** JSON, with the schema in each record or without schemas. */
-import type { Data, Schema } from "../connector/index.ts";
-import { objectIn } from "../storage/json-objects.ts";
+import { isPlainObject, parseLosslessJson, printJson } from "@samsa/values";
+import { cached } from "../connector/cached.ts";
+import type { Data } from "../connector/index.ts";
 import { type Converter, converterPlugin } from "./converter.ts";
-import { parseJson } from "./json-text.ts";
-import { type DecimalFormat, fromJsonValue, schemaText, toJsonValue } from "./json-values.ts";
+import { jsonDecoder, schemaOfJson, schemaText } from "./json-schemas.ts";
+import { type DecimalFormat, toJsonValue } from "./json-values.ts";
 
 export interface JsonOptions {
   /** Undefined: writes none, and reads both. */
@@ -11,17 +12,26 @@ export interface JsonOptions {
   readonly decimals: DecimalFormat;
   /** Whether a field that is null gets its default, as those that are missing. */
   readonly replacesNull: boolean;
+  /** The schema of all records that are read. They have only the payload then. */
+  readonly schemaContent?: string;
 }
+
+type Reader = (payload: unknown) => Data;
 
 /** Schemas in texts are parsed once. */
 const schemasMax = 1000;
 
 export class JsonConverter implements Converter {
+  readonly structs: NonNullable<Converter["structs"]>;
   readonly #options: JsonOptions;
-  readonly #schemas = new Map<string, Schema>();
+  readonly #readers = new Map<string, Reader>();
+  readonly #fixed: Reader | undefined;
 
   constructor(options: JsonOptions) {
+    const { hasSchemas, decimals, schemaContent } = options;
+    this.structs = { hasSchema: hasSchemas === true, decimals: decimals === "BASE64" ? "bytes" : "number" };
     this.#options = options;
+    this.#fixed = schemaContent ? this.#readerOf(parseLosslessJson(schemaContent)) : undefined;
   }
 
   toBytes(_: string, { schema, value }: Data): Buffer | null {
@@ -33,63 +43,40 @@ export class JsonConverter implements Converter {
   }
 
   fromBytes(_: string, bytes: Buffer | null): Data {
-    if (bytes === null) return { value: null };
-    const json = parseJson(bytes.toString());
-    const { hasSchemas, replacesNull } = this.#options;
+    if (bytes === null || bytes.length === 0) return { value: null };
+    const text = bytes.toString();
+    // The scanner refuses bytes that are not UTF-8.
+    const json = parseLosslessJson(text.includes("\ufffd") ? bytes : text);
+    const { hasSchemas } = this.#options;
     if (hasSchemas === false) return { value: json };
-    const { schema, payload, ...others } = objectIn(json);
-    const isEnvelope = schema !== undefined && payload !== undefined && Object.keys(others).length === 0;
-    if (!isEnvelope || (hasSchemas === undefined && typeof objectIn(schema).type !== "string")) {
+    if (this.#fixed !== undefined) return this.#fixed(json);
+    const { schema, payload } = isPlainObject(json) ? json : {};
+    const isEnvelope = schema !== undefined && payload !== undefined && Object.keys(json as object).length === 2;
+    if (!isEnvelope || (hasSchemas === undefined && !(isPlainObject(schema) && typeof schema.type === "string"))) {
       if (hasSchemas === undefined) return { value: json };
       throw new Error(
         'The record is not an object with "schema" and "payload" alone, as schemas.enable=true requires.',
       );
     }
     if (schema === null) return { value: payload };
-    const known = this.#known(schema);
-    return { schema: known, value: fromJsonValue(known, payload, replacesNull) };
+    if (this.#readers.size > schemasMax) this.#readers.clear();
+    return cached(this.#readers, textOfSchema(schema), () => this.#readerOf(schema))(payload);
   }
 
-  #known(schema: unknown): Schema {
-    const text = JSON.stringify(schema);
-    const known = this.#schemas.get(text);
-    if (known !== undefined) return known;
-    if (this.#schemas.size >= schemasMax) this.#schemas.clear();
-    const checked = checkedSchema(schema, 0);
-    this.#schemas.set(text, checked);
-    return checked;
+  #readerOf(json: unknown): Reader {
+    const schema = schemaOfJson(json);
+    const decode = jsonDecoder(schema, this.#options.replacesNull);
+    return (payload) => ({ schema, value: decode(payload) });
   }
 }
 
-const types: ReadonlySet<unknown> = new Set([
-  "int8",
-  "int16",
-  "int32",
-  "int64",
-  "float",
-  "double",
-  "boolean",
-  "string",
-  "bytes",
-  "struct",
-  "array",
-  "map",
-] satisfies Schema["type"][]);
-const depthMax = 100;
-
-function checkedSchema(schema: unknown, depth: number): Schema {
-  const { type, fields, items, keys, values } = objectIn(schema);
-  if (!types.has(type)) throw new Error(`The schema has the type ${JSON.stringify(type)}.`);
-  if (depth > depthMax) throw new Error(`The schema has more than ${depthMax} levels.`);
-  if (type === "struct") {
-    if (!Array.isArray(fields)) throw new Error("The schema has a struct without fields.");
-    for (const field of fields) {
-      if (typeof objectIn(field).field !== "string") throw new Error("The schema has a field without a name.");
-      checkedSchema(field, depth + 1);
-    }
+/** `JSON.stringify` is faster, but throws if a default is a bigint. */
+function textOfSchema(schema: unknown): string {
+  try {
+    return JSON.stringify(schema);
+  } catch {
+    return printJson(schema);
   }
-  for (const inner of [items, keys, values]) if (inner !== undefined) checkedSchema(inner, depth + 1);
-  return schema as Schema;
 }
 
 export const jsonConverter = converterPlugin({
@@ -101,6 +88,13 @@ export const jsonConverter = converterPlugin({
       importance: "high",
       group: "Schemas",
       doc: "Whether each record has its schema.",
+    },
+    "schema.content": {
+      type: "string",
+      default: "",
+      importance: "high",
+      group: "Schemas",
+      doc: "For sinks: the schema of all records, which then contain only the payload.",
     },
     "schemas.cache.size": { type: "int", default: 1000, importance: "high", group: "Schemas", doc: "Changes nothing." },
     "decimal.format": {
@@ -124,5 +118,6 @@ export const jsonConverter = converterPlugin({
       hasSchemas: config["schemas.enable"],
       decimals: config["decimal.format"].toUpperCase() as DecimalFormat,
       replacesNull: config["replace.null.with.default"],
+      schemaContent: config["schema.content"],
     }),
 });

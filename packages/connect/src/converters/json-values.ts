@@ -1,25 +1,36 @@
 /**
  * Values in JSON as Connect's JsonConverter writes them: bytes and decimals in Base64, 64-bit integers digit for digit.
- * Each schema is compiled once.
+ * Each schema is compiled once. Errors are MisfitErrors, with the path of the value.
  */
+import {
+  bufferOf,
+  exactNumber,
+  isExactNumber,
+  isMap,
+  parseLosslessJson,
+  setField,
+  shortestFloat32,
+} from "@samsa/values";
+import { cached } from "../connector/cached.ts";
 import type { Schema } from "../connector/index.ts";
-import { bytesToDecimal, decimalName, decimalToBytes, scaleOf } from "./decimals.ts";
+import { logicalNames } from "../connector/logical-names.ts";
+import { decimalNumber, decimalToBytes, scaleOf } from "./decimals.ts";
+import { type Change, entriesIn, listChange, misfit, structChange, timeChange } from "./value-changes.ts";
 
-type Change = (value: unknown) => unknown;
 export type DecimalFormat = "BASE64" | "NUMERIC";
 
-const rawJson = (text: string): unknown => (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(text);
 const depthMax = 100;
-
-/** By the rules in effect. */
-const encoders = new Map<string, WeakMap<Schema, Change>>();
-const decoders = new Map<boolean, WeakMap<Schema, Change>>();
-const schemaTexts = new WeakMap<Schema, string>();
 
 interface WritingRules {
   readonly decimals: DecimalFormat;
   readonly replacesNull: boolean;
 }
+
+/** Without and with `replacesNull`. */
+const encoders: Readonly<Record<DecimalFormat, readonly [WeakMap<Schema, Change>, WeakMap<Schema, Change>]>> = {
+  BASE64: [new WeakMap(), new WeakMap()],
+  NUMERIC: [new WeakMap(), new WeakMap()],
+};
 
 /**
  * Returns what JSON.stringify takes. `replacesNull`: a field that is null gets its default, as those that are missing.
@@ -31,188 +42,85 @@ export function toJsonValue(
   replacesNull = false,
 ): unknown {
   if (schema === undefined) return withoutSchema(value);
-  const compile = () => encoderOf(schema, { decimals, replacesNull });
-  return compiled(encoders, `${decimals} ${replacesNull}`, schema, compile)(value);
+  const compiled = encoders[decimals][replacesNull ? 1 : 0];
+  return cached(compiled, schema, () => encoderOf(schema, { decimals, replacesNull }))(value);
 }
 
-export function fromJsonValue(schema: Schema, value: unknown, replacesNull = false): unknown {
-  return compiled(decoders, replacesNull, schema, () => decoderOf(schema, replacesNull, 0))(value);
+/** JSON has no NaN and Infinity. Kafka Connect writes them as strings, too. */
+function jsonNumber(value: number): unknown {
+  if (!Number.isFinite(value)) return String(value);
+  return Object.is(value, -0) ? exactNumber("-0.0") : value;
 }
 
-function compiled<Rules>(
-  changes: Map<Rules, WeakMap<Schema, Change>>,
-  rules: Rules,
-  schema: Schema,
-  compile: () => Change,
-): Change {
-  const ofRules = changes.get(rules) ?? new WeakMap<Schema, Change>();
-  changes.set(rules, ofRules);
-  const change = ofRules.get(schema) ?? compile();
-  ofRules.set(schema, change);
-  return change;
-}
-
-/** The names are in the order in which Connect writes them. */
-export function schemaText(schema: Schema): string {
-  const known = schemaTexts.get(schema);
-  if (known !== undefined) return known;
-  const text = JSON.stringify(schemaJson(schema));
-  schemaTexts.set(schema, text);
-  return text;
-}
-
-function schemaJson(schema: Schema, field?: string): Record<string, unknown> {
-  const {
-    type,
-    fields,
-    items,
-    keys,
-    values,
-    optional = false,
-    name,
-    version,
-    doc,
-    parameters,
-    default: usual,
-  } = schema;
-  return {
-    type,
-    ...(fields && { fields: fields.map((each) => schemaJson(each, each.field)) }),
-    ...(items && { items: schemaJson(items) }),
-    ...(keys && { keys: schemaJson(keys) }),
-    ...(values && { values: schemaJson(values) }),
-    optional,
-    name,
-    version,
-    doc,
-    parameters,
-    default: usual === undefined ? undefined : toJsonValue(schema, usual, "BASE64"),
-    field,
-  };
-}
-
+/** A Date becomes ISO text, a Set a list, and a Map an object, or a list of pairs unless its keys are strings. */
 function withoutSchema(value: unknown, depth = 0): unknown {
-  if (typeof value === "bigint") return rawJson(String(value));
-  if (typeof value !== "object" || value === null) return value;
+  if (typeof value === "bigint") return exactNumber(String(value));
+  if (typeof value === "number") return jsonNumber(value);
+  if (typeof value !== "object" || value === null || isExactNumber(value)) return value;
   if (depth > depthMax) throw new Error(`The value has more than ${depthMax} levels.`);
-  if (Buffer.isBuffer(value)) return value.toString("base64");
-  if (Array.isArray(value)) return value.map((item) => withoutSchema(item, depth + 1));
-  const isPlain = Object.getPrototypeOf(value) !== null;
-  if (!isPlain) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, withoutSchema(each, depth + 1)]));
+  if (ArrayBuffer.isView(value)) return bufferOf(value).toString("base64");
+  const inner = (member: unknown): unknown => withoutSchema(member, depth + 1);
+  if (Array.isArray(value)) return value.map(inner);
+  if ("toJSON" in value && typeof value.toJSON === "function")
+    return inner(value.toJSON() ?? misfit(String(value), "cannot be written as JSON"));
+  const isObject = isMap(value)
+    ? [...value.keys()].every((key) => typeof key === "string")
+    : !(Symbol.iterator in value);
+  if (!isObject) return Array.from(value as Iterable<unknown>, inner);
+  const object: Record<string, unknown> = {};
+  for (const [name, member] of entriesIn(value)) setField(object, name as string, inner(member));
+  return object;
 }
 
-function encoderOf(schema: Schema, rules: WritingRules): Change {
+function encoderOf(schema: Schema | undefined, rules: WritingRules): Change {
+  if (schema === undefined) return (value) => withoutSchema(value);
   const change = presentEncoderOf(schema, rules);
-  const usual = schema.default;
+  const defaultValue = schema.default ?? null;
   return (value) => {
     if (value !== null && value !== undefined) return change(value);
     const isReplaced = value === undefined || rules.replacesNull || schema.optional !== true;
-    if (usual !== undefined && usual !== null && isReplaced) return change(usual);
-    if (schema.optional === true) return null;
-    throw new Error(`A value is missing that ${schema.name ?? schema.type} requires.`);
+    if (defaultValue !== null && isReplaced) return change(defaultValue);
+    return schema.optional === true
+      ? null
+      : misfit(null, `is not allowed for a required ${schema.name ?? schema.type}`);
   };
 }
 
 function presentEncoderOf(schema: Schema, rules: WritingRules): Change {
-  if (schema.name === decimalName) {
+  if (schema.name === logicalNames.decimal) {
     const scale = scaleOf(schema);
-    if (rules.decimals === "NUMERIC") return decimalNumber;
-    return (value) => decimalToBytes(value, scale).toString("base64");
+    return rules.decimals === "NUMERIC" ? decimalNumber : (value) => decimalToBytes(value, scale).toString("base64");
   }
   switch (schema.type) {
     case "bytes":
       return (value) => (Buffer.isBuffer(value) ? value : Buffer.from(value as Uint8Array)).toString("base64");
-    case "int64":
-      return (value) => (typeof value === "bigint" ? rawJson(String(value)) : value);
     case "float":
-    case "double":
-      // JSON has no NaN and Infinity. Kafka Connect writes them as strings, too.
-      return (value) => (typeof value === "number" && !Number.isFinite(value) ? String(value) : value);
-    case "array": {
-      const item = schema.items && encoderOf(schema.items, rules);
-      return (value) => (item === undefined ? value : listIn(value).map(item));
+      return (value) =>
+        withoutSchema(typeof value === "number" && Math.fround(value) === value ? shortestFloat32(value) : value);
+    case "array":
+      return listChange(encoderOf(schema.items, rules));
+    case "map":
+      return mapEncoderOf(schema, rules);
+    case "struct":
+      return structChange(
+        (schema.fields ?? []).map((field) => ({ from: field.field, change: encoderOf(field, rules) })),
+      );
+    default: {
+      const ofObject = timeChange(schema);
+      return (value) => (typeof value === "string" ? value : withoutSchema(ofObject(value)));
     }
-    case "map": {
-      const change = schema.values ? encoderOf(schema.values, rules) : withoutSchema;
-      if (schema.keys === undefined || schema.keys.type === "string")
-        return (value) =>
-          Object.fromEntries(Object.entries(value as object).map(([name, each]) => [name, change(each)]));
-      const key = schema.keys.type === "boolean" ? (name: string) => name === "true" : Number;
-      return (value) => Object.entries(value as object).map(([name, each]) => [key(name), change(each)]);
-    }
-    case "struct": {
-      const fields = (schema.fields ?? []).map((field) => ({ name: field.field, change: encoderOf(field, rules) }));
-      return (value) => {
-        if (typeof value !== "object") throw new Error(`${schema.name ?? "A struct"} is not an object.`);
-        const given = value as Record<string, unknown>;
-        const written: Record<string, unknown> = {};
-        for (const { name, change } of fields) written[name] = change(given[name]);
-        return written;
-      };
-    }
-    default:
-      return (value) => value;
   }
 }
 
-/** A decimal as a number in JSON, with all its digits. */
-export function decimalNumber(value: unknown): unknown {
-  const text = String(value);
-  if (/^-?(?:0|[1-9]\d*)(?:\.\d+)?$/.test(text)) return rawJson(text);
-  throw new Error(`${text.slice(0, 100)} is not a decimal.`);
-}
-
-function listIn(value: unknown): unknown[] {
-  if (Array.isArray(value)) return value;
-  throw new Error("An array is not a list.");
-}
-
-const same: Change = (value) => value;
-
-function decoderOf(schema: Schema, replacesNull: boolean, depth: number): Change {
-  if (depth > depthMax) throw new Error(`The schema has more than ${depthMax} levels.`);
-  const change = presentDecoderOf(schema, replacesNull, depth);
-  const usual = schema.default === undefined || schema.default === null ? null : change(schema.default);
-  if (change === same && usual === null) return (value) => value ?? null;
-  const forNull = replacesNull || schema.optional !== true ? usual : null;
-  return (value) => (value === null ? forNull : value === undefined ? usual : change(value));
-}
-
-function presentDecoderOf(schema: Schema, replacesNull: boolean, depth: number): Change {
-  if (schema.name === decimalName) {
-    const scale = scaleOf(schema);
-    return (value) => (typeof value === "string" ? bytesToDecimal(Buffer.from(value, "base64"), scale) : String(value));
-  }
-  switch (schema.type) {
-    case "bytes":
-      return (value) => Buffer.from(String(value), "base64");
-    case "float":
-    case "double":
-      return (value) => (value === "NaN" || value === "Infinity" || value === "-Infinity" ? Number(value) : value);
-    case "array": {
-      const item = schema.items ? decoderOf(schema.items, replacesNull, depth + 1) : same;
-      return (value) => listIn(value).map(item);
-    }
-    case "map": {
-      const change = schema.values ? decoderOf(schema.values, replacesNull, depth + 1) : same;
-      return (value) => {
-        const entries = Array.isArray(value) ? (value as [unknown, unknown][]) : Object.entries(value as object);
-        return Object.fromEntries(entries.map(([name, each]) => [String(name), change(each)]));
-      };
-    }
-    case "struct": {
-      const fields = (schema.fields ?? []).map((field) => ({
-        name: field.field,
-        change: decoderOf(field, replacesNull, depth + 1),
-      }));
-      return (value) => {
-        if (typeof value !== "object") throw new Error(`${schema.name ?? "A struct"} is not an object.`);
-        const given = value as Record<string, unknown>;
-        return Object.fromEntries(fields.map(({ name, change }) => [name, change(given[name])]));
-      };
-    }
-    default:
-      return same;
-  }
+/** In an object, a key that is not a string is its text, or its JSON if it is a struct or a list. */
+function mapEncoderOf({ keys = { type: "string" }, values }: Schema, rules: WritingRules): Change {
+  const change = encoderOf(values, rules);
+  if (keys.type === "string")
+    return (value) => Object.fromEntries(entriesIn(value).map(([name, each]) => [name, change(each)]));
+  const encodeKey = encoderOf(keys, rules);
+  const keyOf = (key: unknown): unknown => {
+    if (typeof key !== "string" || keys.name === logicalNames.decimal) return encodeKey(key);
+    return keys.type === "bytes" ? key : withoutSchema(parseLosslessJson(key));
+  };
+  return (value) => entriesIn(value).map(([key, each]) => [keyOf(key), change(each)]);
 }

@@ -2,6 +2,7 @@
  * For connectors that name no converter: texts and bytes as they are, everything else as JSON. It reads both, and JSON
  * with a schema in each record, too.
  */
+import { bufferOf } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { type Converter, converterPlugin } from "./converter.ts";
 import { JsonConverter } from "./json-converter.ts";
@@ -10,19 +11,26 @@ const json = new JsonConverter({ hasSchemas: undefined, decimals: "NUMERIC", rep
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 export const plainConverter: Converter = {
+  structs: json.structs,
   toBytes(topic, data) {
     const { value } = data;
     if (typeof value === "string") return Buffer.from(value);
-    return Buffer.isBuffer(value) ? value : json.toBytes(topic, data);
+    return ArrayBuffer.isView(value) ? bufferOf(value) : json.toBytes(topic, data);
   },
   fromBytes(topic, bytes) {
     // Only objects and lists: a text such as 007 or 1.50 would not be the same as a number.
-    if (bytes === null || isJson(bytes)) return json.fromBytes(topic, bytes);
-    return textIn(bytes);
+    if (bytes !== null && !beginsLikeJson(bytes)) return textIn(bytes);
+    try {
+      return json.fromBytes(topic, bytes);
+    } catch (error) {
+      // Such as the line `[INFO] started`.
+      if (bytes !== null && Error.isError(error) && error.name === "SyntaxError") return textIn(bytes);
+      throw error;
+    }
   },
 };
 
-function isJson(bytes: Buffer): boolean {
+function beginsLikeJson(bytes: Buffer): boolean {
   const first = bytes.find((byte) => byte !== 0x20 && byte !== 0x0a && byte !== 0x0d && byte !== 0x09);
   return first === 0x7b || first === 0x5b;
 }

@@ -1,17 +1,10 @@
 /** Text, bytes and single numbers, in the bytes that Kafka's own serializers write. */
-
-import type { Schema, SchemaType } from "../connector/index.ts";
+import { bufferOf, integerOf, shortestFloat32 } from "@samsa/values";
+import type { SchemaType } from "../connector/index.ts";
 import { type Converter, type ConverterPlugin, converterPlugin } from "./converter.ts";
-import { toJsonValue } from "./json-values.ts";
+import { textBytesOf } from "./value-text.ts";
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
-export function textOf(schema: Schema | undefined, value: unknown): string {
-  if (typeof value === "string") return value;
-  if (Buffer.isBuffer(value)) return value.toString();
-  if (typeof value === "object") return JSON.stringify(toJsonValue(schema, value, "NUMERIC"));
-  return String(value);
-}
 
 export const textConverter = converterPlugin({
   names: ["text", "org.apache.kafka.connect.storage.StringConverter"],
@@ -25,7 +18,8 @@ export const textConverter = converterPlugin({
     },
   },
   create: () => ({
-    toBytes: (_, { schema, value }) => (value === null ? null : Buffer.from(textOf(schema, value))),
+    structs: { hasSchema: false, decimals: "number" },
+    toBytes: (_, { schema, value }) => (value === null ? null : textBytesOf(schema, value)),
     fromBytes: (_, bytes) => ({
       schema: { type: "string", optional: true },
       value: bytes === null ? null : utf8.decode(bytes),
@@ -38,7 +32,8 @@ export const bytesConverter = converterPlugin({
   config: {},
   create: () => ({
     toBytes(_, { value }) {
-      if (value === null || Buffer.isBuffer(value)) return value;
+      if (value === null) return null;
+      if (ArrayBuffer.isView(value)) return bufferOf(value);
       throw new Error("The value is not bytes.");
     },
     fromBytes: (_, value) => ({ schema: { type: "bytes", optional: true }, value }),
@@ -49,11 +44,6 @@ interface NumberFormat {
   readonly size: number;
   write(bytes: Buffer, value: unknown): void;
   read(bytes: Buffer): unknown;
-}
-
-function safe(value: bigint): number | bigint {
-  const number = Number(value);
-  return Number.isSafeInteger(number) ? number : value;
 }
 
 const numbers: Readonly<Record<string, NumberFormat & { readonly type: SchemaType }>> = {
@@ -73,13 +63,13 @@ const numbers: Readonly<Record<string, NumberFormat & { readonly type: SchemaTyp
     type: "int64",
     size: 8,
     write: (to, value) => to.writeBigInt64BE(BigInt(value as number | bigint)),
-    read: (from) => safe(from.readBigInt64BE()),
+    read: (from) => integerOf(from.readBigInt64BE()),
   },
   Float: {
     type: "float",
     size: 4,
     write: (to, value) => to.writeFloatBE(Number(value)),
-    read: (from) => from.readFloatBE(),
+    read: (from) => shortestFloat32(from.readFloatBE()),
   },
   Double: {
     type: "double",
@@ -103,12 +93,17 @@ export const numberConverters: readonly ConverterPlugin[] = Object.entries(numbe
   }),
 );
 
+function isOfType(value: unknown, type: SchemaType): boolean {
+  if (type === "boolean") return typeof value === "boolean";
+  if (typeof value === "bigint") return true;
+  return typeof value === "number" && (type === "float" || type === "double" || Number.isInteger(value));
+}
+
 function numberConverter({ type, size, write, read }: NumberFormat & { readonly type: SchemaType }): Converter {
   return {
     toBytes(_, { value }) {
       if (value === null) return null;
-      if (typeof value !== (type === "boolean" ? "boolean" : "number") && typeof value !== "bigint")
-        throw new Error(`The value is not of the type ${type}.`);
+      if (!isOfType(value, type)) throw new Error(`The value is not of the type ${type}.`);
       const bytes = Buffer.alloc(size);
       write(bytes, value);
       return bytes;

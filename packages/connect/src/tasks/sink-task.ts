@@ -4,6 +4,7 @@
  * Invariant: an offset is committed only when all records before it are written or left out on purpose.
  */
 import type { ConsumedRecord, Consumer, KafkaError, OffsetToCommit, Producer } from "@samsa/client";
+import { typesHeaderName } from "@samsa/values";
 import type {
   OpenSink,
   PartitionOffset,
@@ -20,6 +21,7 @@ import { isRefusal } from "./refused-records.ts";
 import type { RecordForTopic } from "./send-records.ts";
 import { connectorContext, endMsMax, sleep, type TaskContext, unlessAborted } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
+import { DeclaredTypesReader } from "./types-header.ts";
 
 type Consumed = ConsumedRecord<Buffer | null, Buffer | null>;
 
@@ -182,6 +184,7 @@ class SinkTask {
   readonly #sink: OpenSink;
   readonly #bad: BadRecords;
   readonly #topics: KnownTopics;
+  readonly #types = new DeclaredTypesReader();
   #deadLetters: Producer<Uint8Array | null, Uint8Array | null> | undefined;
 
   constructor(context: TaskContext, sink: OpenSink) {
@@ -248,10 +251,11 @@ class SinkTask {
       const value = await converters.value.fromBytes(topic, consumed.value, header);
       stage = "HEADER_CONVERTER";
       const headers: ConnectRecord["headers"][number][] = [];
-      for (const header of consumed.headerList)
-        headers.push({ key: header.key, ...(await converters.header.fromBytes(topic, header.value)) });
+      for (const { key, value } of consumed.headerList)
+        if (key !== typesHeaderName) headers.push({ key, ...(await converters.header.fromBytes(topic, value)) });
+      const typed = this.#types.apply(header(typesHeaderName), topic, key, value);
       stage = "TRANSFORMATION";
-      const changed = transform({ topic, partition, offset, key, value, headers, timestampMs: timestamp });
+      const changed = transform({ topic, partition, offset, ...typed, headers, timestampMs: timestamp });
       if (changed === undefined) return undefined;
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
       const timestampMs = changed.timestampMs ?? timestamp;

@@ -5,9 +5,9 @@
  * predecessor is fenced, so nothing is read twice or left out.
  */
 import type { Kafka, Producer } from "@samsa/client";
+import { printJson } from "@samsa/values";
 import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
-import { toJsonValue } from "../converters/json-values.ts";
 import type { Offsets } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecords, type Stage, withoutData } from "./bad-records.ts";
@@ -17,6 +17,7 @@ import { ReportedLag } from "./source-lag.ts";
 import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
 import { aborted, connectorContext, endMsMax, type TaskContext } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
+import { TypesHeaders } from "./types-header.ts";
 
 export interface SourceStorage {
   readonly offsets: Offsets;
@@ -86,6 +87,7 @@ class SourceTask {
   readonly #bad: BadRecords;
   readonly #queue = new SourceQueue();
   readonly #lag: ReportedLag;
+  readonly #types: TypesHeaders | undefined;
   #hasEnded = false;
   #wake = (): void => {};
   #committed: (offset: SourceOffset, partition: SourcePartition) => void = () => {};
@@ -94,7 +96,7 @@ class SourceTask {
     this.#context = context;
     this.#options = options;
     this.#producer = producer;
-    const { framework, newTopicConfigs } = context.configuration;
+    const { framework, newTopicConfigs, written, plugin } = context.configuration;
     this.#topics = new KnownTopics(context.kafka, (topic) => ({
       partitions: framework["topic.creation.default.partitions"],
       replicationFactor: framework["topic.creation.default.replication.factor"],
@@ -103,6 +105,8 @@ class SourceTask {
     }));
     this.#bad = new BadRecords(context);
     this.#lag = new ReportedLag(context.counts);
+    const hasTypesHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;
+    this.#types = hasTypesHeader ? new TypesHeaders(context.configuration) : undefined;
   }
 
   async run(): Promise<void> {
@@ -305,6 +309,8 @@ class SourceTask {
       const headers: { key: string; value: Bytes }[] = [];
       for (const header of changed.headers)
         headers.push({ key: header.key, value: await converters.header.toBytes(changed.topic, header) });
+      const types = this.#types?.of(changed);
+      if (types !== undefined) headers.push(types);
       stage = "KAFKA_PRODUCE";
       const size = recordBytes({ key, value, headers });
       const sizeMax = framework["producer.override.max.request.size"];
@@ -345,7 +351,7 @@ function badRecord({ topic, partition, key, value, timestampMs, onRefused }: Giv
   const bytesOf = (data: ConnectRecord["value"]): Buffer | null => {
     if (data.value === null || data.value === undefined) return null;
     try {
-      return Buffer.from(JSON.stringify(toJsonValue(undefined, data.value, "NUMERIC")));
+      return Buffer.from(printJson(data.value));
     } catch {
       return Buffer.from(String(data.value));
     }

@@ -1,9 +1,9 @@
 /** Debezium's ByLogicalTableRouter, which joins the topics of several tables, and its outbox. */
+import { isPlainObject, parseLosslessJson } from "@samsa/values";
 import type { Data, Header, Schema } from "../connector/index.ts";
-import { parseJson } from "../converters/json-text.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
 import { patternOf, wrongPattern } from "./patterns.ts";
-import { ChangedSchemas, type Field, fieldAt, isStruct, schemaOfField, withFields } from "./structs.ts";
+import { ChangedSchemas, type Field, fieldAt, schemaOfField, withFields } from "./structs.ts";
 import { transformPlugin } from "./transform.ts";
 
 export const byLogicalTable = transformPlugin({
@@ -39,7 +39,7 @@ export const byLogicalTable = transformPlugin({
     return (record) => {
       const topic = topics.replaced(record.topic, config["topic.replacement"]);
       if (topic === undefined || topic === "") return record;
-      if (!config["key.enforce.uniqueness"] || !isStruct(record.key.value)) return { ...record, topic };
+      if (!config["key.enforce.uniqueness"] || !isPlainObject(record.key.value)) return { ...record, topic };
       const table = keys?.replaced(record.topic, config["key.field.replacement"]) ?? record.topic;
       const field: Field = { name: config["key.field.name"], schema: { type: "string" }, value: table };
       return { ...record, topic, key: withFields(record.key, [field], schemas) };
@@ -152,7 +152,7 @@ export const outbox = transformPlugin({
         else partition = Number(value);
       }
       const payload = payloadOf(column(config["table.field.event.payload"]), config["table.expand.json.payload"]);
-      const isEmpty = payload.value === null || String(payload.value).trim() === "";
+      const isEmpty = payload.value === null || (typeof payload.value === "string" && payload.value.trim() === "");
       const value = (): Data => {
         if (isEmpty && config["route.tombstone.on.empty.payload"]) return { value: null };
         if (!isEnveloped) return payload;
@@ -181,7 +181,7 @@ function structOf(parts: readonly (Data & { readonly name: string })[]): Schema 
 function payloadOf(payload: Data, isExpanded: boolean): Data {
   if (!isExpanded || typeof payload.value !== "string" || !/^\s*[[{]/.test(payload.value)) return payload;
   try {
-    return { value: parseJson(payload.value) };
+    return { value: parseLosslessJson(payload.value) };
   } catch {
     return payload;
   }

@@ -1,7 +1,8 @@
 /** Debezium's ExtractNewRecordState: the row instead of the event about it. */
+import { isPlainObject } from "@samsa/values";
 import type { Data, Header } from "../connector/index.ts";
 import { truncateHeader } from "../connector/truncate-header.ts";
-import { ChangedSchemas, type Field, fieldAt, isStruct, withFields } from "./structs.ts";
+import { ChangedSchemas, type Field, fieldAt, withFields } from "./structs.ts";
 import { type ConnectRecord, transformPlugin } from "./transform.ts";
 
 /** Fields of the event itself; all others are those of its source. */
@@ -29,7 +30,7 @@ function addedOf(text: string, prefix: string): Added {
 }
 
 export function isChangeEvent({ value }: Data): boolean {
-  return isStruct(value) && typeof value.op === "string" && isStruct(value.source) && "after" in value;
+  return isPlainObject(value) && typeof value.op === "string" && isPlainObject(value.source) && "after" in value;
 }
 
 /** Debezium has no such record. Without it, sinks would keep the rows of the earlier snapshot. */
@@ -78,7 +79,7 @@ export const unwrap = transformPlugin({
       const event = record.value;
       const added = fields.map(({ path, name }): Field => {
         const found = fieldAt(event, path);
-        return { name, schema: optional(found), value: found?.value ?? null };
+        return { name, schema: optional(found), logical: found?.logical, value: found?.value ?? null };
       });
       if (isRewriting)
         added.push({ name: "__deleted", schema: { type: "string", optional: true }, value: String(isDeleted) });

@@ -1,8 +1,10 @@
-import { castTransforms } from "./cast.ts";
+import { cast } from "./cast.ts";
 import { byLogicalTable, outbox } from "./debezium-routes.ts";
 import { unwrap } from "./debezium-unwrap.ts";
 import { fieldTransforms } from "./field-transforms.ts";
+import { maskField } from "./mask-field.ts";
 import { recordTransforms } from "./record-transforms.ts";
+import { timestampConverter } from "./timestamp-converter.ts";
 import type { TransformPlugin } from "./transform.ts";
 
 export { predicates } from "./predicates.ts";
@@ -11,7 +13,9 @@ export type { ConnectRecord, Predicate, Side, Transform, TransformPlugin } from 
 export const transforms: readonly TransformPlugin[] = [
   ...recordTransforms,
   ...fieldTransforms,
-  ...castTransforms,
+  maskField,
+  cast,
+  timestampConverter,
   unwrap,
   byLogicalTable,
   outbox,

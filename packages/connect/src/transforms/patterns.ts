@@ -3,7 +3,10 @@ import { RE2JS } from "re2js";
 
 export interface Pattern {
   matches(text: string): boolean;
-  /** Returns undefined if the expression does not match the whole text. `replacement` has `$1` and `${name}`. */
+  /**
+   * Returns undefined if the expression does not match the whole text. `replacement` has Java's syntax: `$0`, `$1`,
+   * `${name}` and `\$`. Throws if it names a group that does not exist.
+   */
   replaced(text: string, replacement: string): string | undefined;
 }
 
@@ -12,9 +15,29 @@ export function patternOf(expression: string): Pattern {
   const compiled = RE2JS.compile(expression);
   return {
     matches: (text) => compiled.matches(text),
-    replaced: (text, replacement) =>
-      compiled.matches(text) ? compiled.matcher(text).replaceFirst(replacement) : undefined,
+    replaced(text, replacement) {
+      const matcher = compiled.matcher(text);
+      // As in Kafka, the first match is replaced, which a lazy expression ends before the end of the text.
+      if (!compiled.matches(text) || !matcher.find()) return undefined;
+      const expanded = expand(replacement, compiled, (index) => matcher.group(index) ?? "");
+      return text.slice(0, matcher.start()) + expanded + text.slice(matcher.end());
+    },
   };
+}
+
+function expand(replacement: string, compiled: RE2JS, group: (index: number) => string): string {
+  const names = compiled.namedGroups();
+  const count = compiled.groupCount();
+  return replacement.replaceAll(/\\(.)|\$\{(\w+)\}|\$(\d+)|[$\\]/gs, (whole, escaped, name, digits = "") => {
+    if (escaped !== undefined) return escaped;
+    if (name !== undefined && Object.hasOwn(names, name)) return group(names[name] ?? 0);
+    // With two groups, `$21` is the second group and the digit 1.
+    for (let length = digits.length; length > 0; length--) {
+      const index = Number(digits.slice(0, length));
+      if (index <= count) return group(index) + digits.slice(length);
+    }
+    throw new Error(`${whole} in the replacement ${replacement} is not a group of the regular expression.`);
+  });
 }
 
 /** For `check` of a setting. */

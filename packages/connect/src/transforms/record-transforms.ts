@@ -1,8 +1,9 @@
 /** Kafka's transforms of topics, headers and schemas' names. */
 import type { Header, Schema } from "../connector/index.ts";
-import { formatTime } from "./date-format.ts";
+import { datePatternOf } from "./date-patterns/date-pattern.ts";
+import { formatTime } from "./date-patterns/format-time.ts";
 import { patternOf, wrongPattern } from "./patterns.ts";
-import { ChangedSchemas, fieldsOf, schemaOfField } from "./structs.ts";
+import { ChangedSchemas, fieldOf, fieldsOf, nullSetting, withRenamed } from "./structs.ts";
 import { kafkaTransforms, transformPlugin } from "./transform.ts";
 
 const regexRouter = transformPlugin({
@@ -22,14 +23,23 @@ const timestampRouter = transformPlugin({
   config: {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: Kafka's placeholders.
     "topic.format": { type: "string", default: "${topic}-${timestamp}", importance: "high", doc: "The new name." },
-    "timestamp.format": { type: "string", default: "yyyyMMdd", importance: "high", doc: "As in Java, in UTC." },
+    "timestamp.format": {
+      type: "string",
+      default: "yyyyMMdd",
+      importance: "high",
+      doc: "A pattern of Java's SimpleDateFormat, in UTC.",
+    },
   },
-  create: (config) => (record) => {
-    if (record.timestampMs === undefined) throw new Error("The record has no timestamp.");
-    const time = formatTime(record.timestampMs, config["timestamp.format"]);
-    // biome-ignore lint/suspicious/noTemplateCurlyInString: Kafka's placeholders.
-    const topic = config["topic.format"].replaceAll("${topic}", () => record.topic).replaceAll("${timestamp}", time);
-    return { ...record, topic };
+  create(config) {
+    const pattern = datePatternOf(config["timestamp.format"]);
+    return (record) => {
+      if (record.timestampMs === undefined) throw new Error("The record has no timestamp.");
+      const time = formatTime(record.timestampMs, pattern);
+      const topic = config["topic.format"].replaceAll(/\$\{(topic|timestamp)\}/g, (_, name) =>
+        name === "topic" ? record.topic : time,
+      );
+      return { ...record, topic };
+    };
   },
 });
 
@@ -61,32 +71,20 @@ const headerFrom = transformPlugin({
     fields: { type: "list", importance: "high", doc: "The fields to put into headers." },
     headers: { type: "list", importance: "high", doc: "The names of the headers, in the order of the fields." },
     operation: { type: "string", values: ["move", "copy"], importance: "high", doc: "Whether the fields are removed." },
-    "replace.null.with.default": { type: "boolean", default: true, importance: "medium", doc: "Changes nothing." },
+    ...nullSetting,
   },
-  create({ fields, headers, operation }, side) {
+  create({ fields, headers, operation, "replace.null.with.default": replacesNull }, side) {
     if (fields.length !== headers.length) throw new Error("There must be as many headers as fields.");
     const schemas = new ChangedSchemas();
     const isMoved = operation.toLowerCase() === "move";
+    const unlessMoved = (name: string) => (fields.includes(name) ? undefined : name);
     return (record) => {
       const data = record[side];
       if (data.value === null) return record;
-      const values = fieldsOf(data, "HeaderFrom");
-      const added = fields.map((field, index) => ({
-        key: headers[index] ?? field,
-        schema: schemaOfField(data.schema, field),
-        value: values[field] ?? null,
-      }));
+      const given = { ...data, value: fieldsOf(data, "HeaderFrom", replacesNull) };
+      const added = fields.map((field, index) => ({ key: headers[index] ?? field, ...fieldOf(given, field) }));
       const all = { ...record, headers: [...record.headers, ...added] };
-      if (!isMoved) return all;
-      const left = Object.fromEntries(Object.entries(values).filter(([name]) => !fields.includes(name)));
-      const { schema } = data;
-      const changed =
-        schema &&
-        schemas.of(schema, () => ({
-          ...schema,
-          ...(schema.fields && { fields: schema.fields.filter(({ field }) => !fields.includes(field)) }),
-        }));
-      return { ...all, [side]: { schema: changed, value: left } };
+      return isMoved ? { ...all, [side]: withRenamed(given, unlessMoved, schemas) } : all;
     };
   },
 });
@@ -103,17 +101,20 @@ const setSchemaMetadata = transformPlugin({
   config: {
     "schema.name": { type: "string", optional: true, importance: "high", doc: "The new name of the schema." },
     "schema.version": { type: "int", optional: true, importance: "high", doc: "Its new version." },
-    "replace.null.with.default": { type: "boolean", default: true, importance: "medium", doc: "Changes nothing." },
+    ...nullSetting,
   },
   create(config, side) {
     const schemas = new ChangedSchemas();
     const { "schema.name": name, "schema.version": version } = config;
     return (record) => {
-      const { schema, value } = record[side];
+      const data = record[side];
+      const { schema } = data;
       if (schema === undefined) {
-        if (value === null) return record;
+        if (data.value === null) return record;
         throw new Error("SetSchemaMetadata needs a record with a schema.");
       }
+      const isReplaced = config["replace.null.with.default"] && schema.type === "struct" && data.value !== null;
+      const value = isReplaced ? fieldsOf(data, "SetSchemaMetadata", true) : data.value;
       const change = (): Schema => ({
         ...schema,
         ...(name === undefined ? {} : { name }),

@@ -1,24 +1,39 @@
-/** Structs with their schemas, and objects without one, changed field by field. */
+/**
+ * Structs with their schemas, and objects without one, changed field by field.
+ *
+ * Invariant: a change of a value's fields is also made to its schema, or to its `logical` if it has no schema.
+ */
+import type { Type, Field as TypeField } from "@samsa/values";
+import { isPlainObject, type PlainObject, setField } from "@samsa/values";
+import { cached } from "../connector/cached.ts";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
+import { typeOfData } from "../connector/types.ts";
 
-export type Fields = Readonly<Record<string, unknown>>;
-
-export interface Field {
+export interface Field extends Data {
   readonly name: string;
-  readonly schema: Schema | undefined;
-  readonly value: unknown;
 }
 
-export function isStruct(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value) && !Buffer.isBuffer(value);
-}
+/** `replace.null.with.default`. Kafka's default is true, which turns NULL into the default of its column. */
+export const nullSetting = {
+  "replace.null.with.default": {
+    type: "boolean",
+    default: false,
+    importance: "medium",
+    doc: "Whether a field that is null gets its default. Unlike in Kafka, null stays null unless this is set.",
+  },
+} as const;
 
-/** Throws if the value has no fields. */
-export function fieldsOf({ value }: Data, what: string): Fields {
-  if (isStruct(value)) return value;
-  throw new Error(
-    `${what} needs a record with fields, and this one is ${value === null ? "null" : `a ${typeof value}`}.`,
-  );
+/** Throws if the value has no fields. `replacesNull`: fields that are null get their defaults. */
+export function fieldsOf({ schema, value }: Data, what: string, replacesNull = false): PlainObject {
+  if (!isPlainObject(value))
+    throw new Error(
+      `${what} needs a record with fields, and this one is ${value === null ? "null" : `a ${typeof value}`}.`,
+    );
+  if (!replacesNull) return value;
+  const replaced = { ...value };
+  for (const { field, default: defaultValue } of schema?.fields ?? [])
+    if (defaultValue !== undefined) setField(replaced, field, value[field] ?? defaultValue);
+  return replaced;
 }
 
 export function schemaOfField(schema: Schema | undefined, name: string): Schema | undefined {
@@ -38,41 +53,101 @@ function withoutField(field: SchemaField): Schema {
   return schema;
 }
 
-/** Returns the same schema for the same one, for transforms whose change depends on the schema alone. */
-export class ChangedSchemas {
-  readonly #changed = new WeakMap<Schema, Schema>();
-
-  of(schema: Schema, change: () => Schema): Schema {
-    const known = this.#changed.get(schema);
-    if (known !== undefined) return known;
-    const changed = change();
-    this.#changed.set(schema, changed);
-    return changed;
-  }
-}
-
-const unknownField: Schema = { type: "string", optional: true };
-
-/** Adds fields, or replaces those with the same names. */
-export function withFields(data: Data, added: readonly Field[], schemas: ChangedSchemas): Data {
-  const value = { ...(data.value as Fields) };
-  for (const field of added) value[field.name] = field.value;
-  const { schema } = data;
-  if (schema?.type !== "struct") return { schema, value };
-  const changed = schemas.of(schema, () => {
-    const fields = new Map<string, SchemaField>((schema.fields ?? []).map((field) => [field.field, field]));
-    for (const { name, schema: own = unknownField } of added) fields.set(name, { ...own, field: name });
-    return { ...schema, fields: [...fields.values()] };
-  });
-  return { schema: changed, value };
+/** The value is null if the field is missing. */
+export function fieldOf({ schema, logical, value }: Data, name: string): Data {
+  const found = isPlainObject(value) && Object.hasOwn(value, name) ? (value[name] ?? null) : null;
+  const type = logical?.kind === "struct" ? logical.fields.find((field) => field.name === name)?.type : undefined;
+  return { schema: schemaOfField(schema, name), value: found, ...(type && { logical: type }) };
 }
 
 /** A path such as `source.ts_ms`; undefined if a part of it is missing. */
 export function fieldAt(data: Data, path: readonly string[]): Data | undefined {
   let found: Data = data;
   for (const name of path) {
-    if (!isStruct(found.value) || !Object.hasOwn(found.value, name)) return undefined;
-    found = { schema: schemaOfField(found.schema, name), value: found.value[name] };
+    if (!isPlainObject(found.value) || !Object.hasOwn(found.value, name)) return undefined;
+    found = fieldOf(found, name);
   }
   return found;
+}
+
+export interface SchemaChange {
+  schema(schema: Schema): Schema;
+  /** For values without a schema. */
+  logical?(type: Type): Type;
+}
+
+/** Returns the same schema for the same one, for transforms whose change depends on the schema alone. */
+export class ChangedSchemas {
+  readonly #changed = new WeakMap<object, object>();
+
+  of<Described extends Schema | Type>(given: Described, change: () => Described): Described {
+    return cached(this.#changed, given, change) as Described;
+  }
+
+  /** Returns `value` with the changed schema or type of `data`. */
+  apply({ schema, logical }: Data, value: unknown, change: SchemaChange): Data {
+    if (schema !== undefined) return { schema: this.of(schema, () => change.schema(schema)), value };
+    if (logical === undefined || change.logical === undefined) return { schema, value };
+    return { schema, value, logical: this.of(logical, () => change.logical?.(logical) ?? logical) };
+  }
+}
+
+/** A struct with other fields no longer has the meaning of the original, such as a decimal. */
+export function structWith({ logical: _, ...schema }: Schema, fields: readonly SchemaField[]): Schema {
+  const names = new Set<string>();
+  for (const { field } of fields) {
+    if (names.has(field)) throw new Error(`The record would have two fields named ${field}.`);
+    names.add(field);
+  }
+  return { ...schema, fields };
+}
+
+export const typeFieldsOf = (type: Type): readonly TypeField[] => (type.kind === "struct" ? type.fields : []);
+
+const unknownField: Schema = { type: "string", optional: true };
+
+/** Adds fields, or replaces those with the same names, and so also their `logical`. */
+export function withFields(data: Data, added: readonly Field[], schemas: ChangedSchemas): Data {
+  const value = { ...(data.value as PlainObject) };
+  for (const field of added) setField(value, field.name, field.value);
+  return schemas.apply(data, value, {
+    schema(schema) {
+      if (schema.type !== "struct") return schema;
+      const fields = new Map<string, SchemaField>((schema.fields ?? []).map((field) => [field.field, field]));
+      for (const { name, schema: own = unknownField } of added) fields.set(name, { ...own, field: name });
+      return structWith(schema, [...fields.values()]);
+    },
+    logical(struct) {
+      const fields = new Map(typeFieldsOf(struct).map((field) => [field.name, field]));
+      for (const field of added) {
+        const type = typeOfData(field);
+        if (type === undefined) fields.delete(field.name);
+        else fields.set(field.name, { name: field.name, type });
+      }
+      return { kind: "struct", fields: [...fields.values()] };
+    },
+  });
+}
+
+/** Keeps the fields for which `rename` returns a name. */
+export function withRenamed(data: Data, rename: (name: string) => string | undefined, schemas: ChangedSchemas): Data {
+  const value: Record<string, unknown> = {};
+  for (const [name, each] of Object.entries(data.value as PlainObject)) {
+    const renamed = rename(name);
+    if (renamed !== undefined) setField(value, renamed, each);
+  }
+  const kept = <Each>(name: string, renamed: (name: string) => Each): Each[] => {
+    const found = rename(name);
+    return found === undefined ? [] : [renamed(found)];
+  };
+  return schemas.apply(data, value, {
+    schema(schema) {
+      const fields = schema.fields?.flatMap((each) => kept(each.field, (field) => ({ ...each, field })));
+      return fields === undefined ? schema : structWith(schema, fields);
+    },
+    logical: (struct) => ({
+      kind: "struct",
+      fields: typeFieldsOf(struct).flatMap((each) => kept(each.name, (name) => ({ ...each, name }))),
+    }),
+  });
 }

@@ -29,7 +29,7 @@ export interface TransformPlugin<Definitions extends SettingDefinitions = Settin
   /** True for transforms with the classes `…$Key` and `…$Value`. */
   readonly hasSides?: true;
   /** Throws if the settings contradict each other. */
-  readonly create: (config: Settings<Definitions>, side: Side) => Transform;
+  readonly create: (config: Settings<Definitions>, side: Side, nowMs: () => number) => Transform;
 }
 
 export interface PredicatePlugin<Definitions extends SettingDefinitions = SettingDefinitions>
@@ -47,6 +47,12 @@ export function predicatePlugin<const Definitions extends SettingDefinitions>(
   plugin: PredicatePlugin<Definitions>,
 ): PredicatePlugin {
   return plugin as unknown as PredicatePlugin;
+}
+
+export function pairOf(text: string, setting: string): readonly [string, string] {
+  const [from, to, ...others] = text.split(":");
+  if (from && to && others.length === 0) return [from.trim(), to.trim()];
+  throw new Error(`${text} in ${setting} is not a pair such as a:b.`);
 }
 
 export const kafkaTransforms = "org.apache.kafka.connect.transforms.";

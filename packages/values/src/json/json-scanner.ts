@@ -3,13 +3,15 @@
  *
  * Invariant: it accepts exactly the texts that `JSON.parse` accepts, up to `nestingMax`. All methods throw SyntaxError.
  */
+import { isPrintedEqual } from "../scalars/floats.ts";
 import { exactNumber, setField } from "./exact-number.ts";
 
 /**
  * `bigint`: integers beyond 2^53 become bigints, and other numbers doubles. `exact`: a number whose text JavaScript
- * would print differently becomes an ExactNumber. `text`: all numbers do.
+ * would print differently becomes an ExactNumber. `text`: all numbers do. `lossless`: like `bigint`, but a number that
+ * a double would round becomes an ExactNumber.
  */
-export type NumberMode = "bigint" | "exact" | "text";
+export type NumberMode = "bigint" | "exact" | "text" | "lossless";
 
 export type JsonKind = "object" | "array" | "string" | "number" | "boolean" | "null";
 
@@ -227,6 +229,7 @@ export class JsonScanner {
     const value = Number(text);
     const isLong = this.isInteger && !Number.isSafeInteger(value);
     if (numbers === "bigint") return isLong ? BigInt(text) : value;
+    if (numbers === "lossless") return isLong ? BigInt(text) : isPrintedEqual(value, text) ? value : exactNumber(text);
     return numbers === "exact" && !isLong && String(value) === text ? value : exactNumber(text);
   }
 

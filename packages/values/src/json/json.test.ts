@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { JsonScanner, parseExactJson, parseJson, printJson } from "../index.ts";
+import { JsonScanner, parseExactJson, parseJson, parseLosslessJson, printJson } from "../index.ts";
 
 const outcome = (parse: () => unknown): unknown => {
   try {
@@ -57,4 +57,11 @@ test("printJson keeps what JSON.stringify loses", () => {
     printJson(value),
     '{"a":["NaN",-0.0,18446744073709551616],"b":{"1":"aGk="},"c":"1970-01-01T00:00:00.000Z"}',
   );
+});
+
+test("parseLosslessJson returns an ExactNumber only where a double would be printed as another number", () => {
+  const kept = ["1234567890.123456789012", "12345678.123456789", "1e400", "1e-400"];
+  for (const text of kept) assert.equal(JSON.stringify(parseLosslessJson(`[${text}]`)), `[${text}]`);
+  const plain = parseLosslessJson("[12.30,1e3,0.30000000000000004,9007199254740993]");
+  assert.deepEqual(plain, [12.3, 1000, 0.1 + 0.2, 9007199254740993n]);
 });

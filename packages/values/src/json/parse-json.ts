@@ -1,4 +1,4 @@
-/** Parses JSON without the losses of `JSON.parse`. Both functions throw SyntaxError. */
+/** Parses JSON without the losses of `JSON.parse`. All functions throw SyntaxError. */
 import { bufferOf } from "../scalars/bytes.ts";
 import { JsonScanner, type NumberMode } from "./json-scanner.ts";
 
@@ -16,6 +16,14 @@ export function parseJson(json: string | Uint8Array): unknown {
 export function parseExactJson(json: string | Uint8Array, numbers: "exact" | "text" = "exact"): unknown {
   const isPlain = numbers === "exact" && typeof json === "string" && !changedNumber.test(json);
   return isPlain ? JSON.parse(json) : scan(json, numbers);
+}
+
+/** A double prints every number with at most 15 digits and an exponent of two digits as the same number. */
+const roundedNumber = new RegExp(`${"[\\d.]".repeat(16)}|\\d[eE][+-]?\\d\\d\\d`);
+
+/** Like `parseJson`, but a number that a double would round is an ExactNumber. `12.30` is the number 12.3. */
+export function parseLosslessJson(json: string | Uint8Array): unknown {
+  return typeof json === "string" && !roundedNumber.test(json) ? JSON.parse(json) : scan(json, "lossless");
 }
 
 /** Halves of surrogate pairs have no UTF-8, so they are escaped. */

@@ -25,6 +25,12 @@ export function floatOfText(text: string, kind: "float32" | "float64"): number |
   return texts.some((each) => significantDigits(each) === digits) ? value : undefined;
 }
 
+/** Whether JavaScript prints `value`, the double nearest to `text`, as the same number: true for `12.30` and `1e3`. */
+export function isPrintedEqual(value: number, text: string): boolean {
+  const printed = String(value);
+  return printed === text || (Number.isFinite(value) && significantDigits(printed) === significantDigits(text));
+}
+
 /** The shortest text that reads as this float again: 12.3, not 12.300000190734863. */
 export function floatText(value: number, kind: "float32" | "float64"): string {
   if (Object.is(value, -0)) return "-0.0";

@@ -4,7 +4,7 @@ import { stringify } from "csv-stringify/sync";
 import type { OpenSink, SinkConnector, SinkRecord } from "../../connector/index.ts";
 import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
-import { textOf } from "../../converters/simple-converters.ts";
+import { textOf } from "../../converters/value-text.ts";
 import { type CsvLayout, layoutOf } from "./csv-layout.ts";
 import { delimiterIn, type FileFormat, fileFormats, formatOf, wrongDelimiter } from "./file-formats.ts";
 import { chunkBytes } from "./followed-file.ts";

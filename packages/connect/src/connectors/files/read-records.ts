@@ -1,6 +1,7 @@
 /** Converts the text of a file to records: lines, JSON Lines or CSV rows. */
+
+import { parseLosslessJson } from "@samsa/values";
 import type { Schema, SourceRecord } from "../../connector/index.ts";
-import { parseJson } from "../../converters/json-text.ts";
 import { withKey } from "../record-key.ts";
 import { type CsvLayout, rowsIn } from "./csv-layout.ts";
 import type { FileFormat } from "./file-formats.ts";
@@ -72,7 +73,7 @@ function structOf(columns: readonly string[]): Schema {
 
 function jsonRecord(line: string, key: string): SourceRecord {
   try {
-    return withKey({ value: { value: parseJson(line) } }, key);
+    return withKey({ value: { value: parseLosslessJson(line) } }, key);
   } catch (error) {
     const reason = Error.isError(error) ? error.message : String(error);
     const refused = `The line is not JSON: ${reason}. Each line must be one value: jq -c '.[]' makes lines of a list.`;

@@ -3,9 +3,10 @@
  *
  * A request is answered when its record is committed. A sender without an answer sends again, so a record may come twice.
  */
+
+import { parseLosslessJson } from "@samsa/values";
 import { reasonOf } from "../../connect-error.ts";
 import { type Header, type Schema, type SourceRecord, source } from "../../connector/index.ts";
-import { parseJson } from "../../converters/json-text.ts";
 import { withKey } from "../record-key.ts";
 import { type WebhookRequest, type WebhookRules, WebhookServer } from "./webhook-server.ts";
 
@@ -135,7 +136,7 @@ function recordOf(request: WebhookRequest, { format, key, headers: names }: Reco
   try {
     const content = utf8.decode(body);
     if (format === "text") return { ...common, value: { schema: text, value: content } };
-    return withKey({ ...common, value: { value: parseJson(content) } }, key);
+    return withKey({ ...common, value: { value: parseLosslessJson(content) } }, key);
   } catch (error) {
     const refused = `The body is not ${format === "json" ? "JSON" : "UTF-8"}: ${reasonOf(error)}`;
     return { ...common, value: { schema: bytes, value: body }, refused };

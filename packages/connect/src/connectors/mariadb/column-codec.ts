@@ -1,7 +1,8 @@
 /** How the values of a column are written. They come as texts, numbers or bytes, from a query or from the binlog. */
+import { integerOf, shortestFloat32 } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import { bitsCodec, byteaCodec } from "../postgresql/values/binary.ts";
-import { type Codec, exactInteger, stringCodec, type ValueModes } from "../postgresql/values/codec.ts";
+import { type Codec, stringCodec, type ValueModes } from "../postgresql/values/codec.ts";
 import { enumCodec } from "../postgresql/values/composed.ts";
 import { numericCodec } from "../postgresql/values/numeric.ts";
 import { dateCodec, timeCodec, timestampCodec, zonedTimestampCodec } from "../postgresql/values/times.ts";
@@ -54,7 +55,11 @@ export function columnCodec({ text, labels }: ColumnType, modes: Modes, isNullab
       // The form of PostgreSQL's modifier.
       return ofText(numericCodec(((length << 16) | scale) + 4, modes), `numeric(${length},${scale})`);
     case "float":
-      return { schema: { type: "float" }, sqlType: "real", read: (value) => shortFloat(Number(value)) };
+      return {
+        schema: { type: "float" },
+        sqlType: "real",
+        read: (value) => shortestFloat32(Math.fround(Number(value))),
+      };
     case "double":
       return { schema: { type: "double" }, sqlType: "double precision", read: Number };
     case "year":
@@ -91,7 +96,11 @@ export function columnCodec({ text, labels }: ColumnType, modes: Modes, isNullab
     case "longtext":
       return ofText(stringCodec, "text");
     case "uuid":
-      return { ...ofText(stringCodec, "uuid"), read: (value) => (Buffer.isBuffer(value) ? uuidText(value) : value) };
+      return {
+        schema: { type: "string", logical: { kind: "uuid" } },
+        sqlType: "uuid",
+        read: (value) => (Buffer.isBuffer(value) ? uuidText(value) : value),
+      };
     default:
       return undefined;
   }
@@ -100,23 +109,14 @@ export function columnCodec({ text, labels }: ColumnType, modes: Modes, isNullab
 const longCodec: ColumnCodec = {
   schema: { type: "int64" },
   sqlType: "bigint",
-  read: (value) => exactInteger(BigInt(String(value))),
+  read: (value) => integerOf(BigInt(String(value))),
 };
 
 function unsignedCodec(modes: Modes): ColumnCodec {
   // Twenty digits without a fraction.
   if (modes["bigint.unsigned.handling.mode"] === "precise")
     return ofText(numericCodec((20 << 16) + 4, modes), "numeric(20,0)");
-  return { ...longCodec, read: (value) => exactInteger(BigInt.asIntN(64, BigInt(String(value)))) };
-}
-
-/** The shortest text that is the same number with 32 bits, as the server writes it. */
-function shortFloat(value: number): number {
-  for (let digits = 6; digits < 9; digits++) {
-    const short = Number(value.toPrecision(digits));
-    if (Math.fround(short) === Math.fround(value)) return short;
-  }
-  return value;
+  return { ...longCodec, read: (value) => integerOf(BigInt.asIntN(64, BigInt(String(value)))) };
 }
 
 /** 0000-00-00 is no date. As in Debezium, it becomes null, or the epoch if the column is NOT NULL. */
@@ -131,8 +131,9 @@ function ofDate(codec: Codec, sqlType: string, isNullable: boolean): ColumnCodec
 
 /** Times are durations here, and may be negative or longer than a day. */
 function ofTime(codec: Codec): ColumnCodec {
+  const kind = codec.schema.type as "string" | "int32" | "int64";
   return {
-    schema: codec.schema,
+    schema: { ...codec.schema, logical: { kind } },
     sqlType: "text",
     read(value) {
       const text = String(value);

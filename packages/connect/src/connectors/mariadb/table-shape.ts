@@ -1,5 +1,6 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
 import { ConfigurationRefused, type Schema, type SchemaField } from "../../connector/index.ts";
+import { withColumnType } from "../../connector/types.ts";
 import {
   columnTypesText,
   envelopeSchema,
@@ -84,7 +85,7 @@ export function shapeOfTable(
     const type = isUuid ? { text: "uuid", labels: [] } : column.type;
     const codec = isWritten ? columnCodec(type, modes, column.isNullable) : undefined;
     if (codec !== undefined) {
-      fields.push({ ...codec.schema, optional: column.isNullable, field: column.name });
+      fields.push({ ...withColumnType(codec.schema), optional: column.isNullable, field: column.name });
       types.push([column.name, codec.sqlType]);
     } else if (isWritten) warn(`The column ${name}.${column.name} is left out, because its type is ${type.text}.`);
     return { name: column.name, codec };

@@ -17,6 +17,7 @@ interface Reader {
 }
 
 export class RegistryConverter implements Converter {
+  readonly structs: NonNullable<Converter["structs"]>;
   readonly #part: RecordOrigin["part"];
   readonly #schemas: SchemaStore;
   readonly #values: ValueType<unknown>;
@@ -26,6 +27,7 @@ export class RegistryConverter implements Converter {
   constructor(options: Omit<SchemaWritersOptions, "isKey" | "schemas">, { isKey, world }: ConverterUse) {
     const logger = loggerOf({ logger: world.logger });
     const registry: RegistryOptions = { ...options.registry, world, logger };
+    this.structs = { hasSchema: true, decimals: options.format.rules.decimals === "NUMERIC" ? "number" : "bytes" };
     this.#part = isKey ? "key" : "value";
     this.#schemas = new SchemaStore(new RegistryApi(world, logger, optionsOf(registry, logger)), world.clock);
     this.#values = registryValue({ schemas: this.#schemas, reader: undefined }, undefined);

@@ -2,8 +2,8 @@
 import { LocalDate } from "@js-joda/core";
 import type { DataShape } from "@samsa/registry/shapes";
 import type { Schema } from "../../connector/index.ts";
-import { decimalToBytes } from "../decimals.ts";
-import { type DecimalFormat, decimalNumber } from "../json-values.ts";
+import { decimalNumber, decimalToBytes } from "../decimals.ts";
+import type { DecimalFormat } from "../json-values.ts";
 
 type Change = (value: unknown) => unknown;
 

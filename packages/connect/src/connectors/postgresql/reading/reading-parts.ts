@@ -65,7 +65,6 @@ export function readingParts(
       database: address.database,
       hasTombstones: config["tombstones.on.delete"],
       placeholder: config["unavailable.value.placeholder"],
-      onNulled: (column) => warn(`NaN or Infinity in ${column} is written as null: set decimal.handling.mode=string`),
       addDifference,
     },
     () => clock.nowMs(),

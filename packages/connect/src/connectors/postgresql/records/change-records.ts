@@ -1,10 +1,10 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
+import { integerOf, setField } from "@samsa/values";
 import type { SourceRecord } from "../../../connector/index.ts";
 import type { snapshotMarks } from "../../debezium/envelope-schema.ts";
 import { tableText } from "../catalog/table-catalog.ts";
 import type { Change, Tuple } from "../pgoutput.ts";
 import { unsentKey } from "../table-problems.ts";
-import { exactInteger } from "../values/codec.ts";
 import type { ShapedColumn, TableShape } from "./table-shape.ts";
 
 export interface RecordSettings {
@@ -15,8 +15,6 @@ export interface RecordSettings {
   readonly hasTombstones: boolean;
   /** Stands for large values that PostgreSQL leaves out, since the statement did not change them. */
   readonly placeholder: string;
-  /** Called with "schema.table.column" when its schema has no form for a value, such as NaN for a decimal. */
-  onNulled(column: string): void;
   /** Called when copies of a table will differ from it. */
   addDifference(text: string): void;
 }
@@ -37,6 +35,8 @@ type Operation = "r" | "c" | "u" | "d" | "t";
 export class ChangeRecords {
   readonly #settings: RecordSettings;
   readonly #nowMs: () => number;
+  /** Why a new row has null in the place of a value. Its record is a bad record. */
+  readonly #misfits = new WeakMap<Row, string>();
 
   constructor(settings: RecordSettings, nowMs: () => number) {
     this.#settings = settings;
@@ -118,6 +118,7 @@ export class ChangeRecords {
     return {
       topic: shape.topic,
       isOrdered: true,
+      refused: after === null ? undefined : this.#misfits.get(after),
       key: shape.keySchema && keyOf(shape, after ?? before ?? {}),
       value: { schema: isValid ? shape.envelope : shape.nullableEnvelope, value },
     };
@@ -133,12 +134,12 @@ export class ChangeRecords {
       snapshot,
       db: database,
       sequence: `[${lastCommitLsn === undefined ? "null" : `"${lastCommitLsn}"`},"${lsn}"]`,
-      ts_us: exactInteger(committedUs),
+      ts_us: integerOf(committedUs),
       ts_ns: committedUs * 1000n,
       schema: shape.schema,
       table: shape.table,
       txId: transactionId,
-      lsn: exactInteger(lsn),
+      lsn: integerOf(lsn),
       xmin: null,
       origin: null,
       origin_lsn: null,
@@ -150,7 +151,11 @@ export class ChangeRecords {
     const row: Row = {};
     for (const [index, column] of shape.columns.entries()) {
       if (column.codec === undefined) continue;
-      setField(row, column.name, this.#value(shape, column, tuple[index]));
+      const text = tuple[index];
+      const value = this.#value(shape, column, text);
+      setField(row, column.name, value);
+      const misfit = text && (value === null || Array.isArray(value)) ? column.codec.misfitOf?.(text) : undefined;
+      if (misfit !== undefined) this.#misfits.set(row, `The column ${tableText(shape)}.${column.name} has ${misfit}.`);
     }
     return row;
   }
@@ -175,7 +180,6 @@ export class ChangeRecords {
     if (text === undefined) return codec && this.#placeholderOf(codec.schema);
     if (text === null) return null;
     const value = codec?.read(text);
-    if (value === null) this.#settings.onNulled(`${tableText(shape)}.${name}`);
     const loss = codec?.lossOf?.(text);
     if (loss !== undefined) this.#settings.addDifference(`Values of ${tableText(shape)}.${name} ${loss}`);
     return value;
@@ -208,10 +212,4 @@ function keyOf(shape: TableShape, row: Row): { schema: TableShape["keySchema"]; 
   const value: Row = {};
   for (const { field } of shape.keySchema?.fields ?? []) setField(value, field, row[field]);
   return { schema: shape.keySchema, value };
-}
-
-/** A column may be called `__proto__`. */
-function setField(row: Row, name: string, value: unknown): void {
-  if (name === "__proto__") Object.defineProperty(row, name, { value, enumerable: true });
-  else row[name] = value;
 }

@@ -1,5 +1,6 @@
 /** How the rows of one table become records: topic, schemas, and a codec for each column. */
 import type { Schema, SchemaField } from "../../../connector/index.ts";
+import { withColumnType } from "../../../connector/types.ts";
 import {
   columnTypesText,
   envelopeSchema,
@@ -130,7 +131,7 @@ function fieldOf({ name, typeId, current }: RowColumn, codec: Codec, isRequired:
   const constant = current?.defaultText && current.typeId === typeId ? constantOf(current.defaultText) : undefined;
   const defaultValue = constant === undefined ? undefined : codec.read(constant);
   return {
-    ...codec.schema,
+    ...withColumnType(codec.schema),
     optional: !isRequired,
     ...(defaultValue === undefined || defaultValue === null ? {} : { default: defaultValue }),
     field: name,

@@ -1,20 +1,23 @@
 /** bytea, bit strings and points. */
-import { booleanCodec, type Codec, stringCodec, type ValueModes } from "./codec.ts";
+import { booleanCodec, type Codec, stringCodec, type ValueModes, withLogical } from "./codec.ts";
 
 /** The connection sets `bytea_output` to hex, so the text begins with \x. */
 const hexOf = (text: string): string => text.slice(2);
 const bytesOf = (text: string): Buffer => Buffer.from(hexOf(text), "hex");
+
+const asText = (encoding: "hex" | "base64" | "base64url", read: Codec["read"]): Codec =>
+  withLogical({ ...stringCodec, read }, { kind: "bytes", encoding });
 
 export function byteaCodec(modes: ValueModes): Codec {
   switch (modes["binary.handling.mode"]) {
     case "bytes":
       return { schema: { type: "bytes" }, read: bytesOf };
     case "hex":
-      return { ...stringCodec, read: hexOf };
+      return asText("hex", hexOf);
     case "base64":
-      return { ...stringCodec, read: (text) => bytesOf(text).toString("base64") };
+      return asText("base64", (text) => bytesOf(text).toString("base64"));
     case "base64-url-safe":
-      return { ...stringCodec, read: (text) => bytesOf(text).toString("base64url") };
+      return asText("base64url", (text) => bytesOf(text).toString("base64url"));
   }
 }
 

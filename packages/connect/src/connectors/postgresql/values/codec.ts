@@ -1,4 +1,5 @@
 /** How the values of one column are read: their Connect schema, and the function that makes them from PostgreSQL's text. */
+import { integerOf, type Type } from "@samsa/values";
 import type { Schema } from "../../../connector/index.ts";
 
 export interface Codec {
@@ -6,6 +7,8 @@ export interface Codec {
   readonly schema: Schema;
   /** Returns null for values that have no counterpart in the schema, such as numeric NaN. */
   read(text: string): unknown;
+  /** Continues "The column NAME has" if the value has no counterpart in the schema. */
+  misfitOf?(text: string): string | undefined;
   /** Continues "Values of COLUMN" if the result of `read` cannot be turned into this text again. */
   lossOf?(text: string): string | undefined;
 }
@@ -28,6 +31,9 @@ export interface ValueModes {
 
 const plain = (type: Schema["type"], read: Codec["read"]): Codec => ({ schema: { type }, read });
 
+/** The same codec with the column's type, where the schema alone does not say it. */
+export const withLogical = (codec: Codec, logical: Type): Codec => ({ ...codec, schema: { ...codec.schema, logical } });
+
 /** A string with the name of a semantic type. */
 export const named = (name: string, read: Codec["read"] = (text) => text): Codec => ({
   schema: { type: "string", name, version: 1 },
@@ -40,13 +46,7 @@ export const doubleCodec: Codec = plain("double", Number);
 export const floatCodec: Codec = plain("float", Number);
 export const intCodec = (type: "int16" | "int32"): Codec => plain(type, Number);
 
-/** A number where it is exact, else a bigint. */
-export function exactInteger(value: bigint): number | bigint {
-  const number = Number(value);
-  return Number.isSafeInteger(number) ? number : value;
-}
-
 const safeDigits = 15;
 export const longCodec: Codec = plain("int64", (text) =>
-  text.length <= safeDigits ? Number(text) : exactInteger(BigInt(text)),
+  text.length <= safeDigits ? Number(text) : integerOf(BigInt(text)),
 );

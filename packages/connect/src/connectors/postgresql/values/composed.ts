@@ -12,16 +12,13 @@ export function arrayCodec(element: Codec): Codec {
     schema: { type: "array", items: { ...element.schema, optional: true } },
     read: (text) => new ArrayReader(text, element).read(),
   };
-  if (element.lossOf === undefined) return codec;
-  const losses = (text: string): unknown[] =>
-    new ArrayReader(text, { ...element, read: (item) => element.lossOf?.(item) }).read();
-  return {
-    ...codec,
-    lossOf: (text) =>
-      losses(text)
-        .flat(dimensionsMax)
-        .find((loss) => typeof loss === "string"),
-  };
+  const firstOf = (check: (item: string) => string | undefined) => (text: string) =>
+    new ArrayReader(text, { ...element, read: check })
+      .read()
+      .flat(dimensionsMax)
+      .find((found) => typeof found === "string");
+  const { lossOf, misfitOf } = element;
+  return { ...codec, ...(lossOf && { lossOf: firstOf(lossOf) }), ...(misfitOf && { misfitOf: firstOf(misfitOf) }) };
 }
 
 /** Deeper arrays do not exist in PostgreSQL. */

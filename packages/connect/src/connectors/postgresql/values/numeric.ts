@@ -1,5 +1,7 @@
 /** numeric and money. */
-import { type Codec, doubleCodec, stringCodec, type ValueModes } from "./codec.ts";
+import { parseDecimal, type Type, twosComplementOf } from "@samsa/values";
+import { logicalNames } from "../../../connector/logical-names.ts";
+import { type Codec, doubleCodec, stringCodec, type ValueModes, withLogical } from "./codec.ts";
 
 const variableScaleSchema: Codec["schema"] = {
   type: "struct",
@@ -16,42 +18,49 @@ const variableScaleSchema: Codec["schema"] = {
 const headerBytes = 4;
 
 export function numericCodec(modifier: number, modes: ValueModes): Codec {
-  if (modes["decimal.handling.mode"] === "string") return stringCodec;
-  if (modes["decimal.handling.mode"] === "double") return doubleCodec;
-  if (modifier < headerBytes) return { schema: variableScaleSchema, read: variableScale };
+  const mode = modes["decimal.handling.mode"];
+  if (mode === "double") return doubleCodec;
+  if (modifier < headerBytes) {
+    if (mode === "string") return withLogical(stringCodec, { kind: "numeric", encoding: "text" });
+    return { schema: variableScaleSchema, read: variableScale, misfitOf };
+  }
   const precision = ((modifier - headerBytes) >> 16) & 0xffff;
   // Eleven bits with a sign, since PostgreSQL 15.
   const scale = (((modifier - headerBytes) & 0x7ff) ^ 1024) - 1024;
-  return decimal({ scale: String(scale), "connect.decimal.precision": String(precision) });
+  if (mode === "precise") return decimal({ scale: String(scale), "connect.decimal.precision": String(precision) });
+  return withLogical(stringCodec, decimalType(precision, scale));
 }
 
-/** The connection sets `lc_monetary` to C, so the text is like -$1,234.50. */
+/** PostgreSQL also allows a scale below 0 and above the precision. */
+const decimalType = (precision: number, scale: number): Type => ({
+  kind: "decimal",
+  precision: Math.max(precision - Math.min(scale, 0), scale),
+  scale: Math.max(scale, 0),
+  encoding: "text",
+});
+
+/** The connection sets `lc_monetary` to C, so the text is like -$1,234.50. It stands for an int64 of cents. */
 export function moneyCodec(modes: ValueModes): Codec {
   const amount = (text: string): string => text.replaceAll(/[^\d.-]/g, "");
-  if (modes["decimal.handling.mode"] === "string") return { ...stringCodec, read: amount };
-  if (modes["decimal.handling.mode"] === "double") return { ...doubleCodec, read: (text) => Number(amount(text)) };
-  return { ...decimal({ scale: "2" }), read: amount };
+  const mode = modes["decimal.handling.mode"];
+  if (mode === "double") return { ...doubleCodec, read: (text) => Number(amount(text)) };
+  const { schema } = mode === "string" ? stringCodec : decimal({ scale: "2" });
+  return withLogical({ schema, read: amount }, decimalType(19, 2));
 }
 
 const decimal = (parameters: Readonly<Record<string, string>>): Codec => ({
-  schema: { type: "bytes", name: "org.apache.kafka.connect.data.Decimal", version: 1, parameters },
+  schema: { type: "bytes", name: logicalNames.decimal, version: 1, parameters },
   read: (text) => (isNumber(text) ? text : null),
+  misfitOf,
 });
 
 /** False for NaN, Infinity and -Infinity. */
 const isNumber = (text: string): boolean => !/[a-z]/i.test(text);
 
-function variableScale(text: string): unknown {
-  if (!isNumber(text)) return null;
-  const [whole = "", fraction = ""] = text.split(".");
-  return { scale: fraction.length, value: twosComplement(BigInt(whole + fraction)) };
-}
+const misfitOf = (text: string): string | undefined =>
+  isNumber(text) ? undefined : `${text}, which is not a decimal. Set decimal.handling.mode=string or double`;
 
-/** The shortest big-endian two's complement, as Java's BigInteger has it. */
-function twosComplement(value: bigint): Buffer {
-  const magnitude = value < 0n ? -value - 1n : value;
-  const bits = magnitude === 0n ? 0 : magnitude.toString(2).length;
-  const length = (bits >> 3) + 1;
-  const hex = BigInt.asUintN(length * 8, value).toString(16);
-  return Buffer.from(hex.padStart(length * 2, "0"), "hex");
+function variableScale(text: string): unknown {
+  const parsed = parseDecimal(text);
+  return parsed === undefined ? null : { scale: parsed.scale, value: twosComplementOf(parsed.digits) };
 }

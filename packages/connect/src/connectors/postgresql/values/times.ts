@@ -2,14 +2,12 @@
  * Dates, times and intervals. The connections set DateStyle to ISO, IntervalStyle to iso_8601 and TimeZone to UTC, so
  * PostgreSQL's text has one form.
  */
-import { type Codec, exactInteger, named, type ValueModes } from "./codec.ts";
+import { epochDayOf, integerOf, isInRange, multiplyAdd, type TimeType } from "@samsa/values";
+import { type Codec, named, type ValueModes, withLogical } from "./codec.ts";
 
 /** What PostgreSQL has where no precision is declared, and at most. */
 const microsecondDigits = 6;
 const dayMs = 86_400_000;
-
-type Units = "days" | "milliseconds" | "microseconds" | "nanoseconds";
-const perMicrosecond = { microseconds: 1n, nanoseconds: 1000n } as const;
 
 const integer = (type: "int32" | "int64", name: string, read: Codec["read"]): Codec => ({
   schema: { type, name, version: 1 },
@@ -20,11 +18,14 @@ function precisionOf(modifier: number): number {
   return modifier < 0 ? microsecondDigits : modifier;
 }
 
+const asText = (name: string, kind: TimeType["kind"], modifier: number, read: Codec["read"]): Codec =>
+  withLogical(named(name, read), { kind, digits: precisionOf(modifier) <= 3 ? 3 : 6, encoding: "text" });
+
 export function dateCodec(modes: ValueModes): Codec {
   const mode = modes["time.precision.mode"];
   if (mode === "isostring") return named("io.debezium.time.IsoDate", (text) => isoDate(text));
   const name = mode === "connect" ? "org.apache.kafka.connect.data.Date" : "io.debezium.time.Date";
-  return integer("int32", name, daysOf);
+  return withLogical(integer("int32", name, daysOf), { kind: "date", encoding: "debezium" });
 }
 
 /** `infinity` and `-infinity` stay as they are. */
@@ -44,7 +45,7 @@ function daysOf(text: string): number {
 
 export function timeCodec(modifier: number, modes: ValueModes): Codec {
   const mode = modes["time.precision.mode"];
-  if (mode === "isostring") return named("io.debezium.time.IsoTime", (text) => `${text}Z`);
+  if (mode === "isostring") return asText("io.debezium.time.IsoTime", "time", modifier, (text) => `${text}Z`);
   if (mode === "connect") {
     return integer("int32", "org.apache.kafka.connect.data.Time", (text) => Math.floor(microsecondsOfDay(text) / 1000));
   }
@@ -77,16 +78,19 @@ export const zonedTimeCodec: Codec = named("io.debezium.time.ZonedTime", (text) 
 export function timestampCodec(modifier: number, modes: ValueModes): Codec {
   const mode = modes["time.precision.mode"];
   const precision = precisionOf(modifier);
-  if (mode === "isostring") return named("io.debezium.time.IsoTimestamp", (text) => isoTimestamp(text, 0));
-  if (mode === "connect") return epochCodec("org.apache.kafka.connect.data.Timestamp", "milliseconds");
-  if (mode === "microseconds") return epochCodec("io.debezium.time.MicroTimestamp", "microseconds");
-  if (mode === "nanoseconds") return epochCodec("io.debezium.time.NanoTimestamp", "nanoseconds");
-  if (precision <= 3) return epochCodec("io.debezium.time.Timestamp", "milliseconds");
-  return epochCodec("io.debezium.time.MicroTimestamp", "microseconds");
+  if (mode === "isostring")
+    return asText("io.debezium.time.IsoTimestamp", "timestamp", modifier, (text) => isoTimestamp(text, 0));
+  if (mode === "connect") return epochCodec("org.apache.kafka.connect.data.Timestamp", 3);
+  if (mode === "microseconds") return epochCodec("io.debezium.time.MicroTimestamp", 6);
+  if (mode === "nanoseconds") return epochCodec("io.debezium.time.NanoTimestamp", 9);
+  if (precision <= 3) return epochCodec("io.debezium.time.Timestamp", 3);
+  return epochCodec("io.debezium.time.MicroTimestamp", 6);
 }
 
 export function zonedTimestampCodec(modifier: number): Codec {
-  return named("io.debezium.time.ZonedTimestamp", (text) => isoTimestamp(text, precisionOf(modifier)));
+  return asText("io.debezium.time.ZonedTimestamp", "timestamptz", modifier, (text) =>
+    isoTimestamp(text, precisionOf(modifier)),
+  );
 }
 
 /** Writes at least `fractionDigits` digits behind the seconds. */
@@ -100,18 +104,24 @@ function isoTimestamp(text: string, fractionDigits: number): string {
 
 const longMax = 2n ** 63n - 1n;
 
-function epochCodec(name: string, unit: Exclude<Units, "days">): Codec {
-  return integer("int64", name, (text) => {
+function epochCodec(name: string, digits: TimeType["digits"]): Codec {
+  const unitsOf = (text: string): number | bigint => {
     if (text === "infinity") return longMax;
     if (text === "-infinity") return -longMax - 1n;
-    const { epochDay } = dateParts(text);
-    const clock = / ([\d:.]+)/.exec(text)?.[1] ?? "";
-    const us = microsecondsOfDay(clock);
-    if (unit === "milliseconds") return epochDay * dayMs + Math.floor(us / 1000);
-    const epochUs = epochDay * dayMs * 1000 + us;
-    if (unit === "microseconds" && Number.isSafeInteger(epochUs)) return epochUs;
-    return exactInteger((BigInt(epochDay * dayMs) * 1000n + BigInt(us)) * perMicrosecond[unit]);
-  });
+    const us = microsecondsOfDay(/ ([\d:.]+)/.exec(text)?.[1] ?? "");
+    const units = digits === 3 ? Math.floor(us / 1000) : us * 10 ** (digits - 6);
+    return multiplyAdd(dateParts(text).epochDay, dayMs * 10 ** (digits - 3), units);
+  };
+  const read = (text: string): unknown => {
+    const units = unitsOf(text);
+    return isInRange(units, "int64") ? units : null;
+  };
+  const misfitOf = (text: string): string | undefined =>
+    read(text) === null
+      ? `${text}, which is outside the range of ${name}. Set time.precision.mode=isostring`
+      : undefined;
+  const codec = { ...integer("int64", name, read), misfitOf };
+  return withLogical(codec, { kind: "timestamp", digits, encoding: "debezium" });
 }
 
 /** `HH:MM:SS` with up to six digits behind it. 24:00:00 is allowed. */
@@ -132,21 +142,11 @@ interface DateParts {
 
 function dateParts(text: string): DateParts {
   const [, years = "", month = "", day = ""] = /^(\d+)-(\d\d)-(\d\d)/.exec(text) ?? [];
-  if (years === "") throw new Error(`not a date: ${text}`);
   const year = text.endsWith(" BC") ? 1 - Number(years) : Number(years);
-  return { year, month, day, epochDay: epochDayOf(year, Number(month), Number(day)) };
-}
-
-/** The days from 0000-03-01 to 1970-01-01. */
-const epochOffsetDays = 719_468;
-
-/** Years begin in March, so that a leap day is the last one of its year. */
-function epochDayOf(year: number, month: number, day: number): number {
-  const marchYear = month > 2 ? year : year - 1;
-  const monthsSinceMarch = (month + 9) % 12;
-  const leapDays = Math.floor(marchYear / 4) - Math.floor(marchYear / 100) + Math.floor(marchYear / 400);
-  const dayOfYear = Math.floor((153 * monthsSinceMarch + 2) / 5) + day - 1;
-  return marchYear * 365 + leapDays + dayOfYear - epochOffsetDays;
+  // MariaDB's mode ALLOW_INVALID_DATES stores days such as 30 February, which continue into the next month.
+  const firstDay = epochDayOf(year, Number(month), 1);
+  if (firstDay === undefined) throw new Error(`not a date: ${text}`);
+  return { year, month, day, epochDay: firstDay + Number(day) - 1 };
 }
 
 const yearText = (year: number): string =>
@@ -178,6 +178,6 @@ export function intervalCodec(modes: ValueModes): Codec {
     const { years, months, days, hours, minutes, seconds } = readInterval(text);
     const wholeDays = (Number(years) * 12 + Number(months)) * daysPerMonth + Number(days);
     const clockSeconds = (Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds);
-    return exactInteger(BigInt(Math.round(wholeDays * dayMs)) * 1000n + BigInt(Math.round(clockSeconds * 1e6)));
+    return integerOf(BigInt(Math.round(wholeDays * dayMs)) * 1000n + BigInt(Math.round(clockSeconds * 1e6)));
   });
 }

@@ -1,0 +1,100 @@
+/** The types of Connect's values, in the model of the package `values`. */
+import {
+  type DecimalEncoding,
+  isEnvelope,
+  isNested,
+  isPlainObject,
+  type PlainObject,
+  rowTypeOfSourceColumns,
+  type Type,
+  typeOfConnectName,
+} from "@samsa/values";
+import { cached } from "./cached.ts";
+import { logicalNames } from "./logical-names.ts";
+import type { SinkRecord } from "./records.ts";
+import type { Data, Schema } from "./schema.ts";
+
+const anyJson: Type = { kind: "json", encoding: "inline" };
+
+export interface TypeOptions {
+  /** The encoding of Connect's Decimal, which each converter decides. */
+  readonly decimals: DecimalEncoding;
+  /** Returns what a reader of the serialized schema knows. */
+  readonly ignoresLogical?: boolean;
+}
+
+export function encodedTypeOf(schema: Schema | undefined, options: TypeOptions): Type {
+  if (schema === undefined) return anyJson;
+  const { type, name, parameters, logical } = schema;
+  const known = (options.ignoresLogical ? undefined : logical) ?? typeOfConnectName(name, parameters);
+  if (known?.kind === "decimal" && name === logicalNames.decimal) return { ...known, encoding: options.decimals };
+  if (known !== undefined) return known;
+  const typeOf = (member: Schema | undefined): Type => encodedTypeOf(member, options);
+  switch (type) {
+    case "struct":
+      return { kind: type, fields: (schema.fields ?? []).map((each) => ({ name: each.field, type: typeOf(each) })) };
+    case "array":
+      return { kind: "list", items: typeOf(schema.items) };
+    case "map":
+      return { kind: type, keys: typeOf(schema.keys ?? { type: "string" }), values: typeOf(schema.values) };
+    case "float":
+      return { kind: "float32" };
+    case "double":
+      return { kind: "float64" };
+    default:
+      return { kind: type };
+  }
+}
+
+const types = new WeakMap<Schema, Type>();
+
+/** The type and encoding of a `Data`'s value. It is the same object for the same schema. */
+export const typeOfSchema = (schema: Schema): Type =>
+  cached(types, schema, () => encodedTypeOf(schema, { decimals: "text" }));
+
+export const typeOfData = ({ schema, logical }: Data): Type | undefined => (schema ? typeOfSchema(schema) : logical);
+
+/** The schema of a database's column, with `logical` for itself or for its items. */
+export function withColumnType(schema: Schema): Schema {
+  if (schema.items !== undefined) return { ...schema, items: withColumnType(schema.items) };
+  const logical = typeOfSchema(schema);
+  return isNested(logical) ? schema : { ...schema, logical };
+}
+
+export interface SinkRecordTypes {
+  readonly key: Type | undefined;
+  /** For Debezium's envelope, the type of `before` and `after`. */
+  readonly value: Type | undefined;
+}
+
+/**
+ * The types from the header `samsa.types`, else from the schema, else from `source.columns`. A struct's type may lack
+ * fields of its value. Records with the same types get the same objects.
+ */
+export function typesOf({ key, value }: Pick<SinkRecord, "key" | "value">): SinkRecordTypes {
+  const type = typeOfData(value);
+  if (!isEnvelope(value.value)) return { key: typeOfData(key), value: type };
+  if (type?.kind === "struct")
+    return { key: typeOfData(key), value: type.fields.find(({ name }) => name === "after")?.type };
+  const listed = listedTypes(value.value, key.value);
+  return { key: typeOfData(key) ?? listed.key, value: listed.value };
+}
+
+const listedTypesMax = 1000;
+const listedByNames = new Map<string, SinkRecordTypes>();
+
+function listedTypes(envelope: PlainObject, key: unknown): SinkRecordTypes {
+  const columns = isPlainObject(envelope.source) ? envelope.source.columns : undefined;
+  if (typeof columns !== "string") return { key: undefined, value: undefined };
+  const namesOf = (row: unknown): string[] => (isPlainObject(row) ? Object.keys(row) : []);
+  const keyNames = namesOf(key);
+  const id = JSON.stringify([columns, namesOf(envelope.after ?? envelope.before), keyNames]);
+  const known = listedByNames.get(id);
+  if (known !== undefined) return known;
+  const value = rowTypeOfSourceColumns(envelope);
+  const fields = keyNames.flatMap((name) => value?.fields.find((field) => field.name === name) ?? []);
+  const listed: SinkRecordTypes = { key: fields.length === 0 ? undefined : { kind: "struct", fields }, value };
+  if (listedByNames.size >= listedTypesMax) listedByNames.clear();
+  listedByNames.set(id, listed);
+  return listed;
+}

@@ -1,0 +1,113 @@
+/** The schemas that JsonConverter writes into records, and the values that it reads with them. */
+import {
+  bytesOfText,
+  decimalText,
+  integerOfTwosComplement,
+  isExactNumber,
+  isPlainObject,
+  textOfPlain,
+} from "@samsa/values";
+import { cached } from "../connector/cached.ts";
+import type { Schema, SchemaField } from "../connector/index.ts";
+import { logicalNames } from "../connector/logical-names.ts";
+import { decimalAtScale, scaleOf } from "./decimals.ts";
+import { toJsonValue } from "./json-values.ts";
+import { type Change, entriesIn, listChange, misfit, structChange } from "./value-changes.ts";
+
+const schemaTexts = new WeakMap<Schema, string>();
+
+export const schemaText = (schema: Schema): string =>
+  cached(schemaTexts, schema, () => JSON.stringify(schemaJson(schema)));
+
+/** The names are in the order in which Connect writes them. */
+function schemaJson(schema: Schema, field?: string): Record<string, unknown> {
+  const { type, fields, items, keys, values, optional = false, name, version, doc, parameters } = schema;
+  return {
+    type,
+    ...(fields && { fields: fields.map((each) => schemaJson(each, each.field)) }),
+    ...(items && { items: schemaJson(items) }),
+    ...(keys && { keys: schemaJson(keys) }),
+    ...(values && { values: schemaJson(values) }),
+    ...{ optional, name, version, doc, parameters },
+    default: schema.default === undefined ? undefined : toJsonValue(schema, schema.default, "BASE64"),
+    field,
+  };
+}
+
+const types: ReadonlySet<unknown> = new Set([
+  ...(["int8", "int16", "int32", "int64", "float", "double", "boolean"] satisfies Schema["type"][]),
+  ...(["string", "bytes", "struct", "array", "map"] satisfies Schema["type"][]),
+]);
+const depthMax = 100;
+
+/** Throws if the schema is invalid. Its defaults are decoded, and a record cannot set `logical`. */
+export function schemaOfJson(json: unknown, depth = 0): Schema {
+  const { logical: _, fields, items, keys, values, default: given, ...rest } = isPlainObject(json) ? json : {};
+  if (!types.has(rest.type)) throw new Error(`The schema has the type ${textOfPlain(rest.type).slice(0, 100)}.`);
+  if (depth > depthMax) throw new Error(`The schema has more than ${depthMax} levels.`);
+  if (rest.type === "struct" && !Array.isArray(fields)) throw new Error("The schema has a struct without fields.");
+  const member = (each: unknown): Schema => schemaOfJson(each, depth + 1);
+  const field = (each: unknown): SchemaField => {
+    if (isPlainObject(each) && typeof each.field === "string") return { ...member(each), field: each.field };
+    throw new Error("The schema has a field without a name.");
+  };
+  const schema = {
+    ...rest,
+    type: rest.type,
+    ...(Array.isArray(fields) && { fields: fields.map(field) }),
+    ...(items !== undefined && { items: member(items) }),
+    ...(keys !== undefined && { keys: member(keys) }),
+    ...(values !== undefined && { values: member(values) }),
+  } as Schema;
+  return given === undefined || given === null ? schema : { ...schema, default: jsonDecoder(schema, false)(given) };
+}
+
+/** `replacesNull`: a field that is null gets its default, as those that are missing. Throws MisfitError. */
+export function jsonDecoder(schema: Schema | undefined, replacesNull: boolean): Change {
+  if (schema === undefined) return (value) => value ?? null;
+  const change = presentDecoder(schema, replacesNull);
+  const defaultValue = schema.default ?? null;
+  const forNull = replacesNull || schema.optional !== true ? defaultValue : null;
+  return (value) => (value === null ? forNull : value === undefined ? defaultValue : change(value));
+}
+
+const bytesIn = (value: unknown): Buffer =>
+  (typeof value === "string" ? bytesOfText(value, "base64") : undefined) ?? misfit(value, "is not base64");
+
+const specialFloats: ReadonlySet<unknown> = new Set(["NaN", "Infinity", "-Infinity"]);
+
+function presentDecoder(schema: Schema, replacesNull: boolean): Change {
+  if (schema.name === logicalNames.decimal) {
+    const scale = scaleOf(schema);
+    return (value) =>
+      typeof value === "string"
+        ? decimalText(integerOfTwosComplement(bytesIn(value)), scale)
+        : decimalAtScale(value, scale);
+  }
+  switch (schema.type) {
+    case "bytes":
+      return bytesIn;
+    case "float":
+    case "double":
+      return (value) =>
+        specialFloats.has(value) || typeof value === "bigint" || isExactNumber(value)
+          ? Number(textOfPlain(value))
+          : value;
+    case "array":
+      return listChange(jsonDecoder(schema.items, replacesNull));
+    case "map": {
+      const change = jsonDecoder(schema.values, replacesNull);
+      const keyOf = schema.keys?.name === logicalNames.decimal ? jsonDecoder(schema.keys, false) : textOfPlain;
+      return (value) => {
+        const entries = Array.isArray(value) ? (value as [unknown, unknown][]) : entriesIn(value);
+        return Object.fromEntries(entries.map(([key, each]) => [keyOf(key), change(each)]));
+      };
+    }
+    case "struct":
+      return structChange(
+        (schema.fields ?? []).map((field) => ({ from: field.field, change: jsonDecoder(field, replacesNull) })),
+      );
+    default:
+      return (value) => value;
+  }
+}

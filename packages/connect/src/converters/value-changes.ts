@@ -1,0 +1,79 @@
+/** The parts from which converters compile the change of a whole value. They throw MisfitError. */
+import {
+  fieldOf,
+  isMap,
+  Misfit,
+  MisfitError,
+  multiplyAdd,
+  type PlainObject,
+  setField,
+  typeOfConnectName,
+} from "@samsa/values";
+import type { Schema } from "../connector/index.ts";
+
+export type Change = (value: unknown) => unknown;
+
+export function misfit(value: unknown, reason: string): never {
+  throw new MisfitError(new Misfit(value, reason));
+}
+
+const within = (error: unknown, step: string | number): unknown =>
+  error instanceof MisfitError ? new MisfitError(error.misfit.within(step)) : error;
+
+export function listChange(change: Change): Change {
+  return (value) => {
+    if (!Array.isArray(value)) return misfit(value, "is not a list");
+    const items: unknown[] = [];
+    try {
+      for (const item of value) items.push(change(item));
+    } catch (error) {
+      throw within(error, items.length);
+    }
+    return items;
+  };
+}
+
+export interface FieldChange {
+  readonly from: string;
+  /** By default the same name. */
+  readonly to?: string;
+  readonly change: Change;
+}
+
+export function structChange(fields: readonly FieldChange[]): Change {
+  // Other names are read directly, so that the getters of a class work.
+  const steps = fields.map(({ from, to = from, change }) => ({ from, to, change, isInherited: from in {} }));
+  return (value) => {
+    if (typeof value !== "object" || Array.isArray(value)) return misfit(value, "is not an object");
+    const given = (isMap(value) ? Object.fromEntries(value) : value) as PlainObject;
+    const changed: Record<string, unknown> = {};
+    for (const { from, to, change, isInherited } of steps) {
+      try {
+        setField(changed, to, change(isInherited ? fieldOf(given, from) : given[from]));
+      } catch (error) {
+        throw within(error, from);
+      }
+    }
+    return changed;
+  };
+}
+
+export function entriesIn(value: unknown): (readonly [unknown, unknown])[] {
+  if (isMap(value)) return [...value];
+  return typeof value === "object" && value !== null ? Object.entries(value) : misfit(value, "is not a map");
+}
+
+const dayMs = 86_400_000;
+
+/** Turns a JavaScript Date into the number that the schema's name stands for. Other values stay as they are. */
+export function timeChange({ type, name }: Schema): Change {
+  const named = type === "string" ? undefined : typeOfConnectName(name);
+  return (value) => {
+    if (typeof value !== "object" || value === null || !("getTime" in value) || type === "string") return value;
+    const ms = Number(value);
+    if (Number.isNaN(ms)) return misfit(String(value), "is not a time");
+    if (named?.kind === "date") return ms % dayMs === 0 ? ms / dayMs : misfit(value, "is not midnight in UTC");
+    if (named === undefined || !("digits" in named)) return misfit(value, `does not fit ${type}`);
+    return multiplyAdd(ms, 10 ** (named.digits - 3), 0);
+  };
+}

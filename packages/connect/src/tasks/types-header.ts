@@ -1,0 +1,144 @@
+/** The header `samsa.types`: sources add it where a format would lose a type, and sinks get its types with the values. */
+import {
+  defaultPlaceholder,
+  envelopeType,
+  isNested,
+  isPlainObject,
+  printType,
+  printTypesHeader,
+  type RecordTypes,
+  rowTypeOfEnvelope,
+  type Type,
+  TypesHeaderReader,
+  typesHeaderName,
+} from "@samsa/values";
+import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
+import { cached } from "../connector/cached.ts";
+import type { Data, Schema } from "../connector/index.ts";
+import { logicalNames } from "../connector/logical-names.ts";
+import { encodedTypeOf } from "../connector/types.ts";
+import type { Converter } from "../converters/index.ts";
+import { plainName } from "../converters/registry/logical-names.ts";
+import type { ConnectRecord } from "../transforms/index.ts";
+
+interface WrittenHeader {
+  readonly key: string;
+  readonly value: Buffer;
+}
+
+/** A router can send the records of one schema to any number of topics. */
+const topicsMax = 1000;
+const noSchema: Schema = { type: "string" };
+
+/** Computes the header once for each topic and pair of schemas. */
+export class TypesHeaders {
+  readonly #converters: ConnectorConfiguration["converters"];
+  readonly #placeholder: string | undefined;
+  readonly #headers = new WeakMap<Schema, WeakMap<Schema, Map<string, WrittenHeader | null>>>();
+
+  constructor({ converters, own }: Pick<ConnectorConfiguration, "converters" | "own">) {
+    const placeholder = own["unavailable.value.placeholder"];
+    this.#converters = converters;
+    this.#placeholder = typeof placeholder === "string" && placeholder !== defaultPlaceholder ? placeholder : undefined;
+  }
+
+  /** Returns undefined if the formats lose no type. */
+  of({ topic, key, value }: Pick<ConnectRecord, "topic" | "key" | "value">): WrittenHeader | undefined {
+    const keySchema = structSchemaOf(key);
+    const valueSchema = structSchemaOf(value);
+    if (keySchema === noSchema && valueSchema === noSchema) return undefined;
+    const byKey = cached(this.#headers, valueSchema, () => new WeakMap());
+    const byTopic = cached(byKey, keySchema, () => new Map());
+    if (byTopic.size > topicsMax) byTopic.clear();
+    return cached(byTopic, topic, () => this.#header(topic, keySchema, valueSchema)) ?? undefined;
+  }
+
+  #header(topic: string, keySchema: Schema, valueSchema: Schema): WrittenHeader | null {
+    const key = writtenType(keySchema, this.#converters.key);
+    const value = writtenType(valueSchema, this.#converters.value);
+    if (key?.isLost !== true && value?.isLost !== true) return null;
+    const row = value && rowTypeOfEnvelope(value.type);
+    const envelope = row === undefined ? undefined : "debezium";
+    const types = {
+      topic,
+      envelope,
+      key: key?.type,
+      value: row ?? value?.type,
+      placeholder: this.#placeholder,
+    } as const;
+    return { key: typesHeaderName, value: Buffer.from(printTypesHeader(types)) };
+  }
+}
+
+/** Other values are not written as JSON by all converters, so a type would not describe their bytes. */
+const structSchemaOf = ({ schema, value }: Data): Schema =>
+  schema?.type === "struct" && value !== null && value !== undefined ? schema : noSchema;
+
+function writtenType(schema: Schema, { structs }: Converter): { type: Type; isLost: boolean } | undefined {
+  if (schema === noSchema || structs === undefined) return undefined;
+  const { decimals, hasSchema } = structs;
+  const type = encodedTypeOf(schema, { decimals });
+  if (!hasSchema) return { type, isLost: !isTextOnly(schema) };
+  return { type, isLost: printType(type) !== printType(encodedTypeOf(schema, { decimals, ignoresLogical: true })) };
+}
+
+/** Such as the rows of a CSV file. */
+function isTextOnly({ type, name, logical, fields = [] }: Schema): boolean {
+  if (logical !== undefined) return false;
+  return type === "struct" ? fields.every(isTextOnly) : type === "string" && name === undefined;
+}
+
+interface DeclaredTypes {
+  readonly key: DeclaredType | undefined;
+  readonly value: DeclaredType | undefined;
+}
+
+/** Adds the types of a record's header to its key and value. */
+export class DeclaredTypesReader {
+  readonly #reader = new TypesHeaderReader();
+  readonly #declared = new WeakMap<RecordTypes, DeclaredTypes>();
+
+  /** `header` is ignored if it is invalid, or if it was written for another topic. */
+  apply(header: Uint8Array | null | undefined, topic: string, key: Data, value: Data): { key: Data; value: Data } {
+    const types = this.#reader.read(header, topic);
+    if (types === undefined) return { key, value };
+    const declared = cached(this.#declared, types, () => ({
+      key: types.key && new DeclaredType(types.key),
+      value: types.value && new DeclaredType(types.envelope ? envelopeType(types.value) : types.value),
+    }));
+    return { key: declared.key?.apply(key) ?? key, value: declared.value?.apply(value) ?? value };
+  }
+}
+
+class DeclaredType {
+  readonly #type: Type;
+  readonly #schemas = new WeakMap<Schema, Schema>();
+
+  constructor(type: Type) {
+    this.#type = type;
+  }
+
+  apply(data: Data): Data {
+    const { schema, value } = data;
+    if (!isPlainObject(value)) return data;
+    if (schema === undefined) return { value, logical: this.#type };
+    return { schema: cached(this.#schemas, schema, () => withLogical(schema, this.#type)), value };
+  }
+}
+
+/** The schema decides the structure. Its names may be those that Avro and Protobuf allow. */
+function withLogical<Described extends Schema>(schema: Described, type: Type | undefined): Described {
+  const { fields, items, values, name } = schema;
+  if (type?.kind === "struct" && fields !== undefined) {
+    const types = new Map(
+      [plainName, String].flatMap((nameOf) => type.fields.map((each) => [nameOf(each.name), each.type])),
+    );
+    return { ...schema, fields: fields.map((field) => withLogical(field, types.get(field.field))) };
+  }
+  if (type?.kind === "list" && items !== undefined) return { ...schema, items: withLogical(items, type.items) };
+  if (type?.kind === "map" && values !== undefined) return { ...schema, values: withLogical(values, type.values) };
+  if (type === undefined || isNested(type) || (fields ?? items ?? values) !== undefined) return schema;
+  // The converter has turned a Decimal into its text.
+  if (name === logicalNames.decimal && type.kind !== "decimal") return schema;
+  return { ...schema, logical: name === logicalNames.decimal ? { ...type, encoding: "text" } : type };
+}

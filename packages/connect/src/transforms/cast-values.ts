@@ -1,0 +1,84 @@
+/** The conversions of Kafka's `Cast`, which are those of Java's number classes. */
+import { isExactNumber, shortestFloat32 } from "@samsa/values";
+import type { Data, SchemaType } from "../connector/index.ts";
+import { logicalNames } from "../connector/logical-names.ts";
+import { textOf, timeTextOf } from "../converters/value-text.ts";
+
+const integerBits: Partial<Record<SchemaType, number>> = { int8: 8, int16: 16, int32: 32, int64: 64 };
+
+/** An empty cell of a table is no zero. */
+export const isBlank = (value: unknown): boolean => typeof value === "string" && value.trim() === "";
+
+/** A bigint for integers, a number for floats, and `{ decimal }` for the text of a decimal. */
+type Operand = bigint | number | boolean | string | { readonly decimal: string };
+
+/** Throws if the value cannot be cast. */
+export function castTo(type: SchemaType, data: Data): unknown {
+  const { value } = data;
+  if (value === null || value === undefined) return null;
+  if (type === "string") return stringOf(data);
+  if (isBlank(value)) return null;
+  const operand = operandOf(data);
+  if (operand === undefined) throw new Error("Bytes, lists and structs can only be cast to string.");
+  const bits = integerBits[type];
+  if (bits !== undefined) {
+    const integer = integerOf(operand, bits);
+    return Number.isSafeInteger(Number(integer)) ? Number(integer) : integer;
+  }
+  if (type === "boolean")
+    return typeof operand === "string" ? operand.toLowerCase() === "true" : integerOf(operand, 64) !== 0n;
+  const number = floatOf(operand);
+  return type === "float" ? shortestFloat32(Math.fround(number)) : number;
+}
+
+function operandOf({ schema, value }: Data): Operand | undefined {
+  if (schema?.name === logicalNames.decimal) return { decimal: String(value) };
+  if (isExactNumber(value)) return Number(value.rawJSON);
+  if (typeof value !== "number") return typeof value === "object" ? undefined : (value as Operand);
+  if (schema?.type === "float") return Math.fround(value);
+  return schema?.type !== "double" && Number.isSafeInteger(value) ? BigInt(value) : value;
+}
+
+/** Text must fit. Integers and decimals wrap around. Floats first stop at the limits of int32 or int64. */
+function integerOf(operand: Operand, bits: number): bigint {
+  if (typeof operand === "object") return BigInt.asIntN(bits, BigInt(operand.decimal.replace(/\..*/, "")));
+  if (typeof operand === "number") {
+    if (Number.isNaN(operand)) return 0n;
+    const limit = 2n ** BigInt(Math.max(bits, 32) - 1);
+    return BigInt.asIntN(
+      bits,
+      operand >= limit ? limit - 1n : operand <= -limit ? -limit : BigInt(Math.trunc(operand)),
+    );
+  }
+  if (typeof operand !== "string") return BigInt.asIntN(bits, BigInt(operand));
+  const text = operand.trim();
+  if (!/^[+-]?\d+$/.test(text)) throw new Error(`${text.slice(0, 100)} is not a whole number.`);
+  const integer = BigInt(text);
+  if (BigInt.asIntN(bits, integer) === integer) return integer;
+  throw new Error(`${text.slice(0, 100)} is outside the range of int${bits}.`);
+}
+
+function floatOf(operand: Operand): number {
+  if (typeof operand !== "string") return Number(typeof operand === "object" ? operand.decimal : operand);
+  const [, special, digits] =
+    /^(?:([+-]?(?:NaN|Infinity))|([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)[fFdD]?)$/.exec(operand.trim()) ?? [];
+  if (special === undefined && digits === undefined) throw new Error(`${operand.slice(0, 100)} is not a number.`);
+  return Number(special ?? digits);
+}
+
+function stringOf(data: Data): string {
+  const { schema, value } = data;
+  if (ArrayBuffer.isView(value)) return Buffer.from(value as Uint8Array).toString("base64");
+  if (typeof value !== "number") return textOf(schema, value);
+  if (typeof operandOf(data) === "bigint") return timeTextOf(schema, value) ?? String(value);
+  return javaFloatText(schema?.type === "float" ? shortestFloat32(Math.fround(value)) : value);
+}
+
+/** Java prints a decimal point, and an exponent from 10^7 on and below 10^-3. */
+function javaFloatText(value: number): string {
+  if (!Number.isFinite(value)) return String(value);
+  const size = Math.abs(value);
+  if (size === 0) return Object.is(value, -0) ? "-0.0" : "0.0";
+  const [digits = "", exponent] = (size >= 1e-3 && size < 1e7 ? String(value) : value.toExponential()).split("e");
+  return `${digits}${digits.includes(".") ? "" : ".0"}${exponent === undefined ? "" : `E${Number(exponent)}`}`;
+}

@@ -1,0 +1,37 @@
+/** The patterns of Java's SimpleDateFormat, which Kafka's transforms use, with the names and weeks of the United States. */
+
+export interface PatternField {
+  readonly letter: string;
+  readonly count: number;
+  /** Three or more `S` after the decimal point of the seconds. Java would read `.123456` as two minutes. */
+  readonly isFraction: boolean;
+}
+
+/** A string is literal text. */
+export type DatePattern = readonly (PatternField | string)[];
+
+export const monthNames: readonly string[] =
+  "January February March April May June July August September October November December".split(" ");
+export const weekdayNames: readonly string[] = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");
+
+const letters = "GyYMLwWDdFEuaHkKhmsSzZX";
+
+/** Throws if the pattern is invalid. */
+export function datePatternOf(pattern: string): DatePattern {
+  const invalid = (reason: string): Error => new Error(`${pattern} is not a date format: ${reason}.`);
+  const parts: (PatternField | string)[] = [];
+  for (const match of pattern.matchAll(/([A-Za-z])\1*|''|'((?:[^']|'')*)'|./gs)) {
+    const [text, letter, quoted] = match;
+    if (text === "'") throw invalid("a quote is not closed");
+    if (letter === undefined) parts.push((quoted ?? text).replaceAll("''", "'"));
+    else if (!letters.includes(letter)) throw invalid(`the letter ${letter} has no meaning, so write '${letter}'`);
+    else if (letter === "X" && text.length > 3) throw invalid("there are more than three X");
+    else {
+      const count = text.length;
+      const isFraction = letter === "S" && count >= 3 && /s[.,]$/.test(pattern.slice(0, match.index));
+      // `uu` and `uuuu` are the years of java.time. A single `u` is the day of the week.
+      parts.push({ letter: letter === "u" && count > 1 ? "y" : letter, count, isFraction });
+    }
+  }
+  return parts;
+}

@@ -1,0 +1,52 @@
+/** Prints a time by a date pattern, in UTC. */
+import { type DatePattern, monthNames, type PatternField, weekdayNames } from "./date-pattern.ts";
+import { dayMs, hybridDate, hybridDays, weekdayOf, weekStart } from "./hybrid-calendar.ts";
+
+export function formatTime(timeMs: number, pattern: DatePattern): string {
+  const days = Math.floor(timeMs / dayMs);
+  const moment = { ...hybridDate(days), days, ms: timeMs - days * dayMs };
+  return pattern.map((part) => (typeof part === "string" ? part : fieldText(part, moment))).join("");
+}
+
+type Moment = ReturnType<typeof hybridDate> & { readonly days: number; readonly ms: number };
+
+function fieldText({ letter, count, isFraction }: PatternField, moment: Moment): string {
+  const { year, month, days, ms } = moment;
+  const name = (full = ""): string => (count >= 4 ? full : full.slice(0, 3));
+  if (isFraction) return `${ms % 1000}`.padStart(3, "0").padEnd(count, "0");
+  if ((letter === "M" || letter === "L") && count >= 3) return name(monthNames[month - 1]);
+  if (letter === "E") return name(weekdayNames[weekdayOf(days)]);
+  if (letter === "G") return year > 0 ? "AD" : "BC";
+  if (letter === "a") return ms < dayMs / 2 ? "AM" : "PM";
+  if (letter === "z") return count >= 4 ? "Coordinated Universal Time" : "UTC";
+  if (letter === "Z") return "+0000";
+  if (letter === "X") return "Z";
+  const digits = String(numbers[letter]?.(moment)).padStart(count, "0");
+  return count === 2 && (letter === "y" || letter === "Y") ? digits.slice(-2) : digits;
+}
+
+const hourOf = ({ ms }: Moment): number => Math.floor(ms / 3_600_000);
+const weeksSince = (first: number, days: number): number => Math.floor((days - weekStart(first)) / 7) + 1;
+/** The first week of a year is that of 1 January. */
+const weekYearOf = ({ year, days }: Moment): number =>
+  days >= weekStart(hybridDays(year + 1, 1, 1)) ? year + 1 : year;
+
+const numbers: Readonly<Record<string, (moment: Moment) => number>> = {
+  y: ({ year }) => (year > 0 ? year : 1 - year),
+  Y: weekYearOf,
+  M: ({ month }) => month,
+  L: ({ month }) => month,
+  w: (moment) => weeksSince(hybridDays(weekYearOf(moment), 1, 1), moment.days),
+  W: ({ year, month, days }) => weeksSince(hybridDays(year, month, 1), days),
+  D: ({ year, days }) => days - hybridDays(year, 1, 1) + 1,
+  d: ({ day }) => day,
+  F: ({ day }) => Math.ceil(day / 7),
+  u: ({ days }) => weekdayOf(days) || 7,
+  H: hourOf,
+  k: (moment) => hourOf(moment) || 24,
+  K: (moment) => hourOf(moment) % 12,
+  h: (moment) => hourOf(moment) % 12 || 12,
+  m: ({ ms }) => Math.floor(ms / 60_000) % 60,
+  s: ({ ms }) => Math.floor(ms / 1000) % 60,
+  S: ({ ms }) => ms % 1000,
+};

@@ -1,0 +1,121 @@
+/**
+ * Reads a time by a date pattern. As in Java, fields outside their range carry over, text after the last field is
+ * ignored, and a time without a zone is in UTC.
+ */
+import { type DatePattern, monthNames, type PatternField, weekdayNames } from "./date-pattern.ts";
+import { dayMs, hybridDate, hybridDays, modulo, weekdayOf, weekStart } from "./hybrid-calendar.ts";
+
+/** By pattern letter, in the order in which they were read. `z` is the offset in minutes. */
+type Fields = Map<string, number>;
+type Read = readonly [value: number, length: number] | undefined;
+
+const sameField: Readonly<Record<string, string>> = { L: "M", u: "E", k: "H", h: "K", Z: "z", X: "z" };
+
+/** `nowMs` decides the century of a two-digit year. Throws if the text does not have this format. */
+export function parseTime(text: string, pattern: DatePattern, nowMs: number): number {
+  const fields: Fields = new Map();
+  let rest = text;
+  for (const [index, part] of pattern.entries()) {
+    if (typeof part !== "string") rest = rest.replace(/^[ \t]+/, "");
+    const read =
+      typeof part === "string" ? literalIn(rest, part) : fieldIn(rest, part, isNumeric(pattern[index + 1]), nowMs);
+    if (read === undefined) {
+      const position = text.length - rest.length + 1;
+      throw new Error(`${text.slice(0, 100)} does not match the date format at character ${position}.`);
+    }
+    if (typeof part !== "string") fields.set(sameField[part.letter] ?? part.letter, read[0]);
+    rest = rest.slice(read[1]);
+  }
+  const timeMs = daysOf(fields) * dayMs + timeOfDayMs(fields);
+  if (Number.isSafeInteger(timeMs)) return timeMs;
+  throw new Error(`${text.slice(0, 100)} is outside the range of times.`);
+}
+
+const literalIn = (text: string, literal: string): Read => (text.startsWith(literal) ? [0, literal.length] : undefined);
+
+function isNumeric(part: DatePattern[number] | undefined): boolean {
+  if (typeof part !== "object") return false;
+  return "ML".includes(part.letter) ? part.count <= 2 : !"GEazZX".includes(part.letter);
+}
+
+/** `hasFixedWidth`: another number follows without a separator. */
+function fieldIn(text: string, field: PatternField, hasFixedWidth: boolean, nowMs: number): Read {
+  const { letter, count, isFraction } = field;
+  if (!isNumeric(field)) return namedIn(text, field);
+  if (hasFixedWidth && text.length < count) return undefined;
+  const [digits] = /^-?\d+/.exec(hasFixedWidth ? text.slice(0, count) : text) ?? [];
+  if (digits === undefined) return undefined;
+  let value = Number(isFraction ? digits.slice(0, 3).padEnd(3, "0") : digits);
+  if ((letter === "h" && value === 12) || (letter === "k" && value === 24)) value = 0;
+  if ((letter === "y" || letter === "Y") && count <= 2 && /^\d\d$/.test(digits)) {
+    const earliest = hybridDate(Math.floor(nowMs / dayMs)).year - 80;
+    value = earliest + modulo(value - earliest, 100);
+  }
+  return [letter === "u" ? modulo(value, 7) : value, digits.length];
+}
+
+/** The offsets of common zone names, in hours. */
+const zoneHours: Readonly<Record<string, number>> = {
+  ...{ UTC: 0, GMT: 0, WET: 0, WEST: 1, CET: 1, CEST: 2, EET: 2, EEST: 3, MSK: 3, JST: 9, KST: 9 },
+  ...{ AEST: 10, AEDT: 11, NZST: 12, NZDT: 13, HST: -10, AKST: -9, AKDT: -8 },
+  ...{ PST: -8, PDT: -7, MST: -7, MDT: -6, CST: -6, CDT: -5, EST: -5, EDT: -4 },
+  "COORDINATED UNIVERSAL TIME": 0,
+};
+const isoOffsets = [/^([+-])(\d\d)/, /^([+-])(\d\d)(\d\d)/, /^([+-])(\d\d):(\d\d)/] as const;
+
+function namedIn(text: string, { letter, count }: PatternField): Read {
+  const among = (names: readonly string[], valueAt: (index: number) => number): Read => {
+    const index = names.findIndex((name) => text.slice(0, name.length).toUpperCase() === name.toUpperCase());
+    return index < 0 ? undefined : [valueAt(index), names[index]?.length ?? 0];
+  };
+  const withShort = (names: readonly string[]): string[] => [...names, ...names.map((name) => name.slice(0, 3))];
+  if (letter === "G") return among(["BC", "AD"], (index) => index);
+  if (letter === "a") return among(["AM", "PM"], (index) => index);
+  if (letter === "E") return among(withShort(weekdayNames), (index) => index % 7);
+  if (letter === "M" || letter === "L") return among(withShort(monthNames), (index) => (index % 12) + 1);
+  if (letter === "X") return text.startsWith("Z") ? [0, 1] : offsetIn(text, isoOffsets[count - 1] ?? isoOffsets[0]);
+  if (/^GMT[+-]/i.test(text)) return offsetIn(text, /^GMT([+-])(\d\d?):(\d\d)/i);
+  const offset = offsetIn(text, isoOffsets[1]);
+  return offset ?? among(Object.keys(zoneHours), (index) => (Object.values(zoneHours)[index] ?? 0) * 60);
+}
+
+function offsetIn(text: string, form: RegExp): Read {
+  const [whole, sign, hours, minutes = "0"] = form.exec(text) ?? [];
+  if (whole === undefined || Number(hours) > 23 || Number(minutes) > 59) return undefined;
+  return [(Number(hours) * 60 + Number(minutes)) * (sign === "-" ? -1 : 1), whole.length];
+}
+
+/** Of several ways to name a day or an hour, the complete one that was read last counts. */
+function lastOf(fields: Fields, ways: readonly string[]): string | undefined {
+  const order = [...fields.keys()];
+  const position = (way: string): number => Math.max(...[...way].map((letter) => order.indexOf(letter)));
+  const complete = ways.filter((way) => [...way].every((letter) => fields.has(letter)));
+  return complete.toSorted((a, b) => position(b) - position(a))[0];
+}
+
+function daysOf(fields: Fields): number {
+  const get = (letter: string, otherwise = 1): number => fields.get(letter) ?? otherwise;
+  const inWeek = (first: number, week: number): number => weekStart(first) + (week - 1) * 7 + get("E", 0);
+  if (lastOf(fields, ["y", "Y"]) === "Y") return inWeek(hybridDays(get("Y"), 1, 1), get("w"));
+  const year = get("G") === 0 ? 1 - get("y", 1970) : get("y", 1970);
+  const first = hybridDays(year, get("M"), 1);
+  switch ((lastOf(fields, ["d", "WE", "FE", "D", "wE"]) ?? lastOf(fields, ["W", "F", "E", "w"]))?.[0]) {
+    case "W":
+      return inWeek(first, get("W"));
+    case "F":
+    case "E":
+      return first + modulo(get("E", 0) - weekdayOf(first), 7) + (get("F") - 1) * 7;
+    case "D":
+      return hybridDays(year, 1, get("D"));
+    case "w":
+      return inWeek(hybridDays(year, 1, 1), get("w"));
+    default:
+      return hybridDays(year, get("M"), get("d"));
+  }
+}
+
+function timeOfDayMs(fields: Fields): number {
+  const get = (letter: string): number => fields.get(letter) ?? 0;
+  const hours = lastOf(fields, ["H", "Ka"]) === "H" ? get("H") : get("K") + get("a") * 12;
+  return ((hours * 60 + get("m") - get("z")) * 60 + get("s")) * 1000 + get("S");
+}

@@ -1,0 +1,59 @@
+/** Kafka's `MaskField`. */
+import { isExactNumber, type Type } from "@samsa/values";
+import type { Data } from "../connector/index.ts";
+import { logicalNames } from "../connector/logical-names.ts";
+import { typeOfData } from "../connector/types.ts";
+import { castTo } from "./cast-values.ts";
+import { ChangedSchemas, type Field, fieldOf, fieldsOf, nullSetting, withFields } from "./structs.ts";
+import { kafkaTransforms, type TransformPlugin, transformPlugin } from "./transform.ts";
+
+export const maskField: TransformPlugin = transformPlugin({
+  names: ["MaskField", `${kafkaTransforms}MaskField`],
+  hasSides: true,
+  config: {
+    fields: { type: "list", importance: "high", doc: "The fields to mask." },
+    replacement: { type: "string", optional: true, importance: "low", doc: "Instead of an empty value." },
+    ...nullSetting,
+  },
+  create: ({ fields, replacement, "replace.null.with.default": replacesNull }, side) => {
+    const schemas = new ChangedSchemas();
+    return (record) => {
+      if (record[side].value === null) return record;
+      const value = fieldsOf(record[side], "MaskField", replacesNull);
+      const data = { ...record[side], value };
+      const masked = fields.flatMap((name): Field[] => {
+        const field = fieldOf(data, name);
+        if (!Object.hasOwn(value, name) && field.schema === undefined) return [];
+        return [{ name, ...maskedType(field), value: maskOf(field, replacement) }];
+      });
+      return { ...record, [side]: withFields(data, masked, schemas) };
+    };
+  },
+});
+
+/** A masked string is no longer a decimal, a time or a UUID. */
+function maskedType(field: Data): Omit<Data, "value"> {
+  const { schema, logical } = field;
+  // The type is kept for later records, so it must not depend on this value.
+  if (schema === undefined) return { logical: logical && isText(logical) ? { kind: "string" } : logical };
+  if (schema.type !== "string" || typeOfData(field)?.kind === "string") return { schema };
+  return { schema: { ...schema, logical: { kind: "string" } } };
+}
+
+function isText(type: Type): boolean {
+  const encoding = "encoding" in type ? type.encoding : undefined;
+  return ["uuid", "json", "bytes"].includes(type.kind) || encoding === "text" || encoding === "bytes";
+}
+
+function maskOf({ schema, value }: Data, replacement: string | undefined): unknown {
+  if (value === null) return null;
+  if (schema?.name === logicalNames.decimal) return replacement ?? "0";
+  if (typeof value === "string") return replacement ?? "";
+  if (typeof value === "number" || typeof value === "bigint" || isExactNumber(value)) {
+    if (replacement === undefined) return 0;
+    return castTo(schema?.type ?? (/^[+-]?\d+$/.test(replacement) ? "int64" : "double"), { value: replacement });
+  }
+  if (typeof value === "boolean") return false;
+  if (ArrayBuffer.isView(value)) return Buffer.alloc(0);
+  return Array.isArray(value) ? [] : {};
+}

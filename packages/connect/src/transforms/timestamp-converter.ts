@@ -1,0 +1,109 @@
+/** Kafka's `TimestampConverter`. */
+import { integerOf, printJson } from "@samsa/values";
+import type { Data, Schema } from "../connector/index.ts";
+import { dateSchema, logicalNames, timeSchema, timestampSchema } from "../connector/logical-names.ts";
+import { isBlank } from "./cast-values.ts";
+import { type DatePattern, datePatternOf } from "./date-patterns/date-pattern.ts";
+import { formatTime } from "./date-patterns/format-time.ts";
+import { dayMs, modulo } from "./date-patterns/hybrid-calendar.ts";
+import { parseTime } from "./date-patterns/parse-time.ts";
+import { ChangedSchemas, fieldOf, fieldsOf, nullSetting, withFields } from "./structs.ts";
+import { kafkaTransforms, type TransformPlugin, transformPlugin } from "./transform.ts";
+
+const nanosecondsPerMs = 1_000_000n;
+const unitNanoseconds: Readonly<Record<string, bigint>> = {
+  seconds: 1_000_000_000n,
+  milliseconds: nanosecondsPerMs,
+  microseconds: 1000n,
+  nanoseconds: 1n,
+};
+
+interface TimeForms {
+  readonly pattern: DatePattern;
+  /** The unit of numbers, in nanoseconds. */
+  readonly unit: bigint;
+  nowMs(): number;
+}
+
+const targets: Readonly<Record<string, readonly [Schema, (timeMs: number, forms: TimeForms) => unknown]>> = {
+  string: [{ type: "string" }, (timeMs, { pattern }) => formatTime(timeMs, pattern)],
+  unix: [{ type: "int64" }, (timeMs, { unit }) => int64Of((BigInt(timeMs) * nanosecondsPerMs) / unit)],
+  date: [dateSchema, (timeMs) => Math.floor(timeMs / dayMs)],
+  time: [timeSchema, (timeMs) => modulo(timeMs, dayMs)],
+  timestamp: [timestampSchema, (timeMs) => timeMs],
+};
+
+function int64Of(value: bigint): number | bigint {
+  if (BigInt.asIntN(64, value) !== value) throw new Error(`The time ${value} is outside the range of int64.`);
+  return integerOf(value);
+}
+
+const dateNames: ReadonlySet<unknown> = new Set([logicalNames.date, "io.debezium.time.Date"]);
+
+/** Throws if the value is not a time. */
+function timeMsOf({ schema, logical, value }: Data, { pattern, unit, nowMs }: TimeForms): number {
+  if (typeof value === "string") {
+    if (pattern.length === 0) throw new Error("TimestampConverter needs format for texts.");
+    return parseTime(value, pattern, nowMs());
+  }
+  const notTime = (): Error => new Error(`${printJson(value).slice(0, 100)} is not a time.`);
+  if (typeof value !== "bigint" && !(typeof value === "number" && Number.isFinite(value))) throw notTime();
+  let timeMs: number;
+  if (dateNames.has(schema?.name) || logical?.kind === "date") timeMs = Number(value) * dayMs;
+  else if (schema?.name === logicalNames.time || schema?.name === logicalNames.timestamp) timeMs = Number(value);
+  else if (typeof value === "bigint" || Number.isInteger(value))
+    timeMs = Number((BigInt(value) * unit) / nanosecondsPerMs);
+  else timeMs = Math.floor((value * Number(unit)) / Number(nanosecondsPerMs));
+  if (!Number.isSafeInteger(timeMs)) throw notTime();
+  return timeMs;
+}
+
+export const timestampConverter: TransformPlugin = transformPlugin({
+  names: ["TimestampConverter", `${kafkaTransforms}TimestampConverter`],
+  hasSides: true,
+  config: {
+    field: { type: "string", default: "", importance: "high", doc: "The field; without it the whole key or value." },
+    "target.type": {
+      type: "string",
+      values: ["string", "unix", "Date", "Time", "Timestamp"],
+      importance: "high",
+      doc: "What the time becomes.",
+    },
+    format: {
+      type: "string",
+      default: "",
+      importance: "medium",
+      doc: "The format of texts: a pattern of Java's SimpleDateFormat, in UTC.",
+    },
+    "unix.precision": {
+      type: "string",
+      default: "milliseconds",
+      values: Object.keys(unitNanoseconds),
+      importance: "low",
+      doc: "The unit of numbers.",
+    },
+    ...nullSetting,
+  },
+  create(config, side, nowMs) {
+    const { field, format } = config;
+    const target = config["target.type"].toLowerCase();
+    const [targetSchema, write] = targets[target] ?? [timestampSchema, Number];
+    if (target === "string" && format === "") throw new Error("TimestampConverter needs format for texts.");
+    const unit = unitNanoseconds[config["unix.precision"].toLowerCase()] ?? nanosecondsPerMs;
+    const forms = { pattern: datePatternOf(format), unit, nowMs };
+    // Also for a required field, since an empty cell becomes null.
+    const schema: Schema = { ...targetSchema, optional: true };
+    const converted = (data: Data): unknown =>
+      data.value === null || isBlank(data.value) ? null : write(timeMsOf(data, forms), forms);
+    const schemas = new ChangedSchemas();
+    return (record) => {
+      const given = record[side];
+      if (given.value === null) return record;
+      if (field === "") return { ...record, [side]: { schema: given.schema && schema, value: converted(given) } };
+      const data = { ...given, value: fieldsOf(given, "TimestampConverter", config["replace.null.with.default"]) };
+      const found = fieldOf(data, field);
+      if (data.schema !== undefined && found.schema === undefined) return record;
+      return { ...record, [side]: withFields(data, [{ name: field, schema, value: converted(found) }], schemas) };
+    };
+  },
+});
