@@ -7,7 +7,6 @@ export { metadataPartition } from "./metadata/metadata-partition.ts";
 export { RemoteLog } from "./metadata/remote-log.ts";
 export { decodeRemoteLogRecord, encodeRemoteLogRecord, type RemoteLogRecord } from "./metadata/remote-log-record.ts";
 export { type RemoteSegment, segmentState } from "./metadata/remote-segment.ts";
-export { FolderStore } from "./objects/folder-store.ts";
 export { PacedStore, type StoreQuotas } from "./objects/paced-store.ts";
 export { ObjectCache } from "./reading/object-cache.ts";
 export { type RemoteRead, RemoteReader } from "./reading/remote-reader.ts";

@@ -6,7 +6,7 @@ import { Deadline } from "@samsa/client/internals";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { type RecoverTopicsResponse, recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
-import { FolderStore } from "@samsa/tiered";
+import { FolderStore } from "@samsa/stores";
 import { writeRecorded } from "@samsa/tiered/testing";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { createNode } from "../node/node.ts";

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
 import { type Logger, type ObjectContent, ObjectStoreError } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
-import { FolderStore } from "@samsa/tiered";
+import { FolderStore } from "@samsa/stores";
 import { writeRecorded } from "@samsa/tiered/testing";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { createNode, type Node } from "../node/node.ts";

@@ -6,11 +6,9 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { RemoteStorageConfig } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
-import type { ObjectStore, World } from "@samsa/env";
+import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { type BrokerConfig, remoteStorageManager } from "@samsa/metadata/configuration";
-import { s3PlaceOf, storePlaceIn } from "@samsa/servers/s3-place";
-import { S3Store } from "@samsa/servers/s3-store";
-import { FolderStore } from "@samsa/tiered";
+import { locateStore, type S3Settings, type StoreLocation } from "@samsa/stores";
 import { segmentDecryption } from "../remote-storage/segment-decryption.ts";
 
 const folderBackend = "io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage";
@@ -26,20 +24,12 @@ export function remoteStorageSettings(place: string): ReadonlyMap<string, string
     // A new replica need not copy what is in the store.
     ["follower.fetch.last.tiered.offset.enable", "true"],
   ]);
-  const inStore = storePlaceIn(place);
-  if (inStore === undefined) {
-    if (place.trim() === "") throw new StartError("--remote-storage requires a folder or s3://BUCKET/PREFIX.");
-    settings.set("rsm.config.storage.backend.class", folderBackend);
-    settings.set("rsm.config.storage.root", resolve(place));
-    return settings;
-  }
-  const { scheme, bucket, folders } = inStore;
-  if (scheme !== "s3" || bucket === "") {
-    throw new StartError(`--remote-storage ${place}: only folders and s3://BUCKET/PREFIX are supported.`);
-  }
-  settings.set("rsm.config.storage.backend.class", s3Backend);
-  settings.set("rsm.config.storage.s3.bucket.name", bucket);
-  if (folders.length > 0) settings.set("rsm.config.key.prefix", `${folders.join("/")}/`);
+  if (place.trim() === "") throw new StartError("--remote-storage requires a folder or s3://BUCKET/PREFIX.");
+  const { folder, bucket = "", prefix } = located("--remote-storage ", place, { environment: {} });
+  settings.set("rsm.config.storage.backend.class", folder === undefined ? s3Backend : folderBackend);
+  if (folder === undefined) settings.set("rsm.config.storage.s3.bucket.name", bucket);
+  else settings.set("rsm.config.storage.root", folder);
+  if (prefix !== "") settings.set("rsm.config.key.prefix", prefix);
   return settings;
 }
 
@@ -75,11 +65,12 @@ function openerOf(
   if (backend === folderBackend) {
     const folder = text("storage.root");
     if (folder === undefined) throw missing("storage.root");
-    return (world) => new FolderStore(world.files, resolve(folder));
+    return locateStore(resolve(folder), { environment }).open;
   }
   if (backend === s3Backend) {
-    const place = s3PlaceOf(text, environment);
-    return () => new S3Store(place);
+    const bucket = text("storage.s3.bucket.name");
+    if (bucket === undefined) throw missing("storage.s3.bucket.name");
+    return located("", `s3://${bucket}`, { environment, s3: () => ({ ...s3SettingsOf(text), bucket }) }).open;
   }
   const known = `${s3Backend} and ${folderBackend}`;
   if (backend === undefined)
@@ -87,6 +78,26 @@ function openerOf(
       `${enabledKey}=true requires rsm.config.storage.backend.class: ${known} are supported. --remote-storage sets it.`,
     );
   throw new StartError(`rsm.config.storage.backend.class=${backend} is not supported: ${known} are.`);
+}
+
+/** `subject` begins the message of the `StartError`. */
+function located(subject: string, ...request: Parameters<typeof locateStore>): StoreLocation {
+  try {
+    return locateStore(...request);
+  } catch (error) {
+    throw error instanceof ObjectStoreError ? new StartError(`${subject}${error.message}.`) : error;
+  }
+}
+
+function s3SettingsOf(text: (key: string) => string | undefined): S3Settings {
+  const pathStyle = text("storage.s3.path.style.access.enabled");
+  return {
+    endpoint: text("storage.s3.endpoint.url"),
+    region: text("storage.s3.region"),
+    isPathStyle: pathStyle === undefined ? undefined : pathStyle.toLowerCase() === "true",
+    accessKeyId: text("storage.aws.access.key.id"),
+    secretAccessKey: text("storage.aws.secret.access.key"),
+  };
 }
 
 /** The private keys are read at the start, so that a wrong path is noticed then. */

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
-import { FolderStore } from "@samsa/tiered";
+import { FolderStore } from "@samsa/stores";
 import { startNode } from "samsa";
 import { clusterLogin } from "../http-security/cluster-login.ts";
 import { People } from "../http-security/people.ts";

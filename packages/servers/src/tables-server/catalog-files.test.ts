@@ -7,7 +7,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { tablesCatalogOf } from "../settings/tables-catalog.ts";
 import { openCatalogFiles } from "./catalog-files.ts";
 
-const { files } = createRealWorld({ logger: silentLogger });
+const world = createRealWorld({ logger: silentLogger });
 
 test("the store gets the keys that the catalog gave last, or else those of the user", async (context) => {
   const seen: IncomingMessage[] = [];
@@ -24,7 +24,7 @@ test("the store gets the keys that the catalog gave last, or else those of the u
   const environment = { AWS_ACCESS_KEY_ID: "own", AWS_SECRET_ACCESS_KEY: "x", AWS_SESSION_TOKEN: "own-token" };
   let config: Record<string, string> = { "s3.endpoint": endpoint, "client.region": "eu-north-1" };
   const location = "s3://lake/wh/orders-1";
-  const warehouse = openCatalogFiles(location, () => config, { files, isLocal: false, environment });
+  const warehouse = openCatalogFiles(location, () => config, { world, isLocal: false, environment });
   await warehouse.write(`${location}/data/a.parquet`, Buffer.from("a"));
   config = { ...config, "s3.access-key-id": "given", "s3.secret-access-key": "y", "s3.session-token": "given-token" };
   await warehouse.write(`${location}/data/b.parquet`, Buffer.from("b"));
@@ -43,7 +43,7 @@ test("the store gets the keys that the catalog gave last, or else those of the u
 });
 
 test("a catalog on another machine chooses no folder on this one", () => {
-  const open = (location: string) => () => openCatalogFiles(location, () => ({}), { files, isLocal: false });
+  const open = (location: string) => () => openCatalogFiles(location, () => ({}), { world, isLocal: false });
   assert.throws(open("file:///etc"), /keeps the table in file:\/\/\/etc\. Only s3:/);
   assert.throws(open("gs://lake/orders"), /Only s3:/);
 });

@@ -16,7 +16,7 @@ export function openCatalog(settings: CatalogSettings, world: World): (table: st
   return (table) =>
     new CatalogVersions({
       ...{ catalog, table },
-      openFiles: (location, config) => openCatalogFiles(location, config, { files: world.files, isLocal }),
+      openFiles: (location, config) => openCatalogFiles(location, config, { world, isLocal }),
     });
 }
 

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
+import { createRealWorld, silentLogger } from "@samsa/env";
 import { Warehouse } from "@samsa/lake";
-import { S3Store } from "../remote-storage/s3-store.ts";
 import { tablesPlaceOf } from "../settings/tables-place.ts";
 import { ExplainedStore } from "./explained-store.ts";
 
@@ -16,13 +16,13 @@ async function complaintOf(answer: (response: ServerResponse) => void): Promise<
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   try {
-    const { bucket, url, prefix } = tablesPlaceOf("s3://lake/shop", {
+    const { open, url, prefix } = tablesPlaceOf("s3://lake/shop", {
       AWS_ACCESS_KEY_ID: "key",
       AWS_SECRET_ACCESS_KEY: "secret",
       AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     });
-    assert(bucket !== undefined);
-    const warehouse = new Warehouse({ store: new ExplainedStore(new S3Store(bucket)), url, prefix });
+    const store = open(createRealWorld({ logger: silentLogger }));
+    const warehouse = new Warehouse({ store: new ExplainedStore(store), url, prefix });
     return await warehouse.check().then(
       () => "",
       (error: Error) => error.message,

@@ -8,7 +8,7 @@ import { Kafka } from "@samsa/client";
 import { createRealWorld, ObjectStoreError, silentLogger } from "@samsa/env";
 import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
 import { rowsOf } from "@samsa/lake/testing";
-import { FolderStore } from "@samsa/tiered";
+import { FolderStore } from "@samsa/stores";
 import { type StartNodeOptions, startNode } from "samsa";
 import { clusterLogin } from "../http-security/cluster-login.ts";
 import { People } from "../http-security/people.ts";

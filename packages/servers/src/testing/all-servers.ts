@@ -9,7 +9,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
 import { openRegistry } from "@samsa/registry/server";
 import { openService } from "@samsa/sql";
-import { FolderStore } from "@samsa/tiered";
+import { FolderStore } from "@samsa/stores";
 import type { FastifyInstance } from "fastify";
 import type { RunningNode } from "samsa";
 import { createConnectServer } from "../connect-server/server.ts";

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
-import { contentOf, ObjectStoreError } from "@samsa/env";
+import { contentOf, createRealWorld, ObjectStoreError, silentLogger } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
 import { S3Store } from "./s3-store.ts";
 
@@ -94,11 +94,12 @@ async function withServer(
   const server = createServer((request, response) => void memory.answer(request, response));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const credentials = { accessKeyId: "key", secretAccessKey: "secret" };
+  const credentials = async () => ({ accessKeyId: "key", secretAccessKey: "secret" });
+  const world = createRealWorld({ logger: silentLogger });
   try {
     await body(
       memory,
-      (bucket) => new S3Store({ bucket, endpoint, region: "eu-north-1", isPathStyle: true, credentials }),
+      (bucket) => new S3Store(world, { bucket, endpoint, region: "eu-north-1", isPathStyle: true, credentials }),
     );
   } finally {
     server.closeAllConnections();

@@ -2,7 +2,7 @@
  * An object store in a bucket of an S3 server. Large objects are sent in parts, each with its CRC-32C, which the server
  * checks; a part that failed is read and sent again.
  */
-import { type ObjectContent, type ObjectStore, ObjectStoreError, type StoredObject } from "@samsa/env";
+import { type ObjectContent, type ObjectStore, ObjectStoreError, type StoredObject, type World } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
 import { elementsOf, type S3Place, S3Requests } from "./s3-requests.ts";
 
@@ -15,9 +15,9 @@ export class S3Store implements ObjectStore {
   readonly place: string;
   readonly #requests: S3Requests;
 
-  constructor(place: S3Place) {
+  constructor(world: World, place: S3Place) {
     this.place = `s3://${place.bucket}`;
-    this.#requests = new S3Requests(place);
+    this.#requests = new S3Requests(world, place);
   }
 
   async put(key: string, content: ObjectContent): Promise<void> {

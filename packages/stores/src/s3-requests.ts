@@ -1,12 +1,5 @@
-/**
- * Signed requests to an S3 server, with retries.
- *
- * `aws4fetch` signs and `node:http` sends: with `fetch`, a copied or read gigabyte takes almost twice the CPU time.
- */
-import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from "node:http";
-import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
-import { setTimeout as pause } from "node:timers/promises";
-import { checkObjectKey, ObjectStoreError } from "@samsa/env";
+/** Signed requests to an S3 server, with retries. */
+import { checkObjectKey, type HttpPool, type HttpResponse, ObjectStoreError, type World } from "@samsa/env";
 import { AwsV4Signer } from "aws4fetch";
 
 export interface S3Credentials {
@@ -22,8 +15,8 @@ export interface S3Place {
   readonly endpoint: string | undefined;
   /** The bucket is part of the path, not of the host name. */
   readonly isPathStyle: boolean;
-  /** The function is called for each request, and rejects with `ObjectStoreError`. */
-  readonly credentials: S3Credentials | (() => Promise<S3Credentials>);
+  /** Called for each request. Rejects with `ObjectStoreError`. */
+  readonly credentials: () => Promise<S3Credentials>;
 }
 
 export interface S3Request {
@@ -37,35 +30,31 @@ export interface S3Request {
   readonly accepts?: number;
 }
 
-export interface S3Response {
-  readonly status: number;
-  readonly headers: IncomingMessage["headers"];
-  readonly body: Buffer;
-}
-
 const triesMax = 4;
 const firstPauseMs = 200;
-const silentMsMax = 30_000;
+const idleTimeoutMs = 30_000;
+/** An object is read whole, into one buffer. */
+const responseBytesMax = 4 * 1024 ** 3;
 const connectionsMax = 32;
 
 export class S3Requests {
+  readonly #world: World;
   readonly #place: S3Place;
   readonly #base: URL;
-  readonly #http = new HttpAgent({ keepAlive: true, maxSockets: connectionsMax });
-  readonly #https = new HttpsAgent({ keepAlive: true, maxSockets: connectionsMax });
+  readonly #pool: HttpPool = { connectionsMax };
   /** The signing keys of the last days. */
   readonly #keys = new Map<string, ArrayBuffer>();
 
-  constructor(place: S3Place) {
+  constructor(world: World, place: S3Place) {
+    this.#world = world;
     this.#place = place;
     this.#base = baseOf(place);
   }
 
   /** Rejects with `ObjectStoreError` unless the status is 2xx or accepted. */
-  async send(request: S3Request): Promise<S3Response> {
+  async send(request: S3Request): Promise<HttpResponse> {
     checkObjectKey(request.key);
-    const { credentials: given } = this.#place;
-    const credentials = typeof given === "function" ? await given() : given;
+    const credentials = await this.#place.credentials();
     for (let tries = 1; ; tries++) {
       const problem = await this.#sendOnce(request, credentials).catch((error: unknown) =>
         Error.isError(error) ? error : new Error(String(error)),
@@ -77,14 +66,15 @@ export class S3Requests {
       } else if (tries === triesMax) {
         throw new ObjectStoreError("unavailable", `${this.#base.host}: ${problem.message}`, { cause: problem });
       }
-      await pause(firstPauseMs * 2 ** (tries - 1), undefined, { ref: false });
+      const pauseMs = firstPauseMs * 2 ** (tries - 1);
+      await new Promise<void>((resolve) => void this.#world.clock.setTimer(pauseMs, resolve, { background: true }));
     }
   }
 
   async #sendOnce(
     { method, key, query = {}, headers = {}, body }: S3Request,
     credentials: S3Credentials,
-  ): Promise<S3Response> {
+  ): Promise<HttpResponse> {
     const url = new URL(this.#base);
     url.pathname += key.split("/").map(encodeURIComponent).join("/");
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
@@ -96,23 +86,10 @@ export class S3Requests {
       ...(credentials.sessionToken === undefined ? {} : { sessionToken: credentials.sessionToken }),
     });
     const signed = await signer.sign();
-    const isEncrypted = signed.url.protocol === "https:";
-    const options = {
-      method,
+    return this.#world.http.request({
+      ...{ method, url: signed.url, body, idleTimeoutMs, responseBytesMax },
       headers: { ...Object.fromEntries(signed.headers), "content-length": String(body?.length ?? 0) },
-      agent: isEncrypted ? this.#https : this.#http,
-      timeout: silentMsMax,
-    };
-    return new Promise((resolve, reject) => {
-      const sent = (isEncrypted ? httpsRequest : httpRequest)(signed.url, options, (response) => {
-        readBody(response).then(
-          (content) => resolve({ status: response.statusCode ?? 0, headers: response.headers, body: content }),
-          reject,
-        );
-      });
-      sent.on("timeout", () => sent.destroy(new Error(`no answer in ${silentMsMax / 1000} s`)));
-      sent.on("error", reject);
-      sent.end(body);
+      pool: this.#pool,
     });
   }
 }
@@ -125,21 +102,11 @@ function baseOf({ bucket, region, endpoint, isPathStyle }: S3Place): URL {
   return url;
 }
 
-async function readBody(response: IncomingMessage): Promise<Buffer> {
-  const length = Number(response.headers["content-length"]);
-  if (!Number.isSafeInteger(length)) return Buffer.concat(await response.toArray());
-  const content = Buffer.allocUnsafe(length);
-  let position = 0;
-  for await (const part of response as AsyncIterable<Buffer>) position += part.copy(content, position);
-  if (position < length) throw new Error(`the answer ended after ${position} of ${length} bytes`);
-  return content;
-}
-
 /** The second is the answer while another conditional request changes the same object. */
 const passingCodes: ReadonlySet<string> = new Set(["RequestTimeout", "ConditionalRequestConflict"]);
 
 /** The store's own words, which name the wrong setting. */
-function failureOf({ status, body }: S3Response, { method, key }: S3Request, place: S3Place): ObjectStoreError {
+function failureOf({ status, body }: HttpResponse, { method, key }: S3Request, place: S3Place): ObjectStoreError {
   const text = body.toString("utf8", 0, 10_000);
   const code = elementsOf(text, "Code")[0] ?? "";
   const message = elementsOf(text, "Message")[0] ?? "";

@@ -1,0 +1,42 @@
+/** The location of a store, from its URL, settings and AWS's variables. No request is sent. */
+import assert from "node:assert/strict";
+import { resolve } from "node:path";
+import { test } from "node:test";
+import { locateStore } from "./locate-store.ts";
+import { s3PlaceOf } from "./s3-place.ts";
+
+test("the scheme of a URL chooses a folder or a bucket, and other schemes are refused", () => {
+  const locate = (text: string) => {
+    const { open: _, ...location } = locateStore(text, { environment: {} });
+    return location;
+  };
+  assert.deepEqual(locate("tables"), { url: `file://${resolve("tables")}`, folder: resolve("tables"), prefix: "" });
+  assert.equal(locate("file:///a/b").folder, resolve("/a/b"));
+  assert.deepEqual(locate("S3://lake//shop/"), { url: "s3://lake/shop", bucket: "lake", prefix: "shop/" });
+  for (const text of ["gs://lake", "s3://", "file://host/a"]) assert.throws(() => locate(text), /only folders and s3:/);
+});
+
+test("an endpoint without http:// or https:// is refused", () => {
+  for (const AWS_ENDPOINT_URL of ["localhost:9000", "127.0.0.1:9000", "s3://events"])
+    assert.throws(() => locateStore("s3://events", { environment: { AWS_ENDPOINT_URL } }), /must begin with http/);
+});
+
+test("an empty variable counts as not set", () => {
+  const environment = { AWS_ENDPOINT_URL_S3: "", AWS_REGION: "", AWS_ENDPOINT_URL: "http://127.0.0.1:9000" };
+  const { endpoint, region } = s3PlaceOf("events", {}, environment);
+  assert.deepEqual([endpoint, region], ["http://127.0.0.1:9000", "us-east-1"]);
+});
+
+test("the session token of the environment is only sent with its own key", async () => {
+  const environment = { AWS_ACCESS_KEY_ID: "key", AWS_SECRET_ACCESS_KEY: "secret", AWS_SESSION_TOKEN: "token" };
+  assert.equal((await s3PlaceOf("events", {}, environment).credentials()).sessionToken, "token");
+  assert.equal(
+    (await s3PlaceOf("events", { accessKeyId: "other" }, environment).credentials()).sessionToken,
+    undefined,
+  );
+});
+
+test("a bucket with a dot in its name is addressed by path", () => {
+  assert.equal(s3PlaceOf("events", {}, {}).isPathStyle, false);
+  assert.equal(s3PlaceOf("shop.events", {}, {}).isPathStyle, true);
+});

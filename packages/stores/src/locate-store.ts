@@ -1,0 +1,48 @@
+/** Chooses an object store by the scheme of its URL. A text without a scheme is the path of a folder. */
+// biome-ignore lint/style/noRestrictedImports: the URL of a folder must stay valid for readers in other directories
+import { resolve } from "node:path";
+import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
+import { FolderStore } from "./folder-store.ts";
+import { type Environment, type S3Settings, s3PlaceOf } from "./s3-place.ts";
+import { S3Store } from "./s3-store.ts";
+
+export interface StoreLocation {
+  /** `file://FOLDER` with an absolute path, or `s3://BUCKET/PREFIX`. */
+  readonly url: string;
+  /** Undefined for a bucket. */
+  readonly folder?: string;
+  /** Undefined for a folder. */
+  readonly bucket?: string;
+  /** What the caller puts before its keys: empty, or with a slash at its end. */
+  readonly prefix: string;
+  open(world: World): ObjectStore;
+}
+
+export interface LocateOptions {
+  /** Has the variables of AWS's tools. */
+  readonly environment: Environment;
+  /** Has precedence over the variables. It is called again for the keys of each request, which may expire. */
+  readonly s3?: () => S3Settings;
+}
+
+/** Throws `ObjectStoreError` for another scheme, and for invalid settings. Sends no request. */
+export function locateStore(text: string, { environment, s3 = () => ({}) }: LocateOptions): StoreLocation {
+  const [, written = "file", rest = text] = /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(text) ?? [];
+  const scheme = written.toLowerCase();
+  if (scheme === "file" && (rest === text || rest.startsWith("/"))) {
+    const folder = resolve(rest);
+    return { url: `file://${folder}`, folder, prefix: "", open: ({ files }) => new FolderStore(files, folder) };
+  }
+  const [bucket = "", ...path] = rest.split("/");
+  if (scheme !== "s3" || bucket === "")
+    throw new ObjectStoreError("refused", `${text}: only folders and s3://BUCKET/PREFIX are supported`);
+  const folders = path.filter((folder) => folder !== "");
+  const place = s3PlaceOf(bucket, s3(), environment);
+  const credentials = () => s3PlaceOf(bucket, s3(), environment).credentials();
+  return {
+    url: ["s3:/", bucket, ...folders].join("/"),
+    bucket,
+    prefix: folders.map((folder) => `${folder}/`).join(""),
+    open: (world) => new S3Store(world, { ...place, credentials }),
+  };
+}

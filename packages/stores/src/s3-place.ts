@@ -1,0 +1,46 @@
+/** The address of a bucket and its credentials, from settings and from the variables that AWS's tools read. */
+import { ObjectStoreError } from "@samsa/env";
+import type { S3Place } from "./s3-requests.ts";
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+export interface S3Settings {
+  /** Instead of the name in the URL. With path-style access it may have a slash, and so name a folder. */
+  readonly bucket?: string | undefined;
+  readonly endpoint?: string | undefined;
+  readonly region?: string | undefined;
+  /** The bucket is part of the path, not of the host name. */
+  readonly isPathStyle?: boolean | undefined;
+  readonly accessKeyId?: string | undefined;
+  readonly secretAccessKey?: string | undefined;
+  readonly sessionToken?: string | undefined;
+}
+
+/** Throws `ObjectStoreError` if the endpoint is invalid. */
+export function s3PlaceOf(name: string, settings: S3Settings, environment: Environment): S3Place {
+  const { bucket = name } = settings;
+  // An empty variable counts as not set, as in AWS's tools.
+  const variable = (name: string): string | undefined => environment[name]?.trim() || undefined;
+  const endpoint = settings.endpoint ?? variable("AWS_ENDPOINT_URL_S3") ?? variable("AWS_ENDPOINT_URL");
+  if (endpoint !== undefined && !/^https?:$/.test(URL.parse(endpoint)?.protocol ?? ""))
+    throw new ObjectStoreError(
+      "refused",
+      `${endpoint} is not a URL of an S3 server: it must begin with http:// or https://`,
+    );
+  const accessKeyId = settings.accessKeyId ?? variable("AWS_ACCESS_KEY_ID");
+  const secretAccessKey = settings.secretAccessKey ?? variable("AWS_SECRET_ACCESS_KEY");
+  // The variable's token belongs to the key of the environment. Other keys may be for another server.
+  const sessionToken =
+    settings.sessionToken ??
+    (accessKeyId === variable("AWS_ACCESS_KEY_ID") ? variable("AWS_SESSION_TOKEN") : undefined);
+  return {
+    ...{ bucket, endpoint },
+    region: settings.region ?? variable("AWS_REGION") ?? variable("AWS_DEFAULT_REGION") ?? "us-east-1",
+    // Few servers but AWS's have a host name for each bucket, and its certificates do not cover names with more dots.
+    isPathStyle: settings.isPathStyle ?? (endpoint !== undefined || bucket.includes(".")),
+    credentials: async () =>
+      accessKeyId !== undefined && secretAccessKey !== undefined
+        ? { accessKeyId, secretAccessKey, sessionToken }
+        : (await import("./aws-credentials.ts")).findCredentials(),
+  };
+}
