@@ -59,7 +59,7 @@ export interface File {
    * they are sent; their connection is then closed.
    */
   range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange | undefined;
-  /** The end of the last range, including those of earlier processes. */
+  /** The end of the last range, including those of earlier processes; the size if it is unknown. Throws `FileSystemError`. */
   sentUpTo(): number;
   /** Makes written data durable (fdatasync). */
   sync(done: (error: FileSystemError | undefined) => void): void;

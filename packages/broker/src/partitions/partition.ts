@@ -340,6 +340,7 @@ export class Partition {
       this.log.read(request, done);
       return;
     }
+    const isReplicatedOnly = request.upTo <= this.log.highWatermark;
     this.log.read(request, (result) => {
       if (result.error !== errorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
         done(result);
@@ -350,8 +351,10 @@ export class Partition {
         this.remoteArrivals++;
         this.#wakeWaiters();
       };
-      // A truncation during the local read can have opened a transaction again.
-      const upTo = request.includeAborted === true ? Math.min(request.upTo, this.log.lastStableOffset) : request.upTo;
+      // A truncation during the local read can have lowered the high watermark, and opened a transaction again.
+      let { upTo } = request;
+      if (request.includeAborted === true) upTo = Math.min(upTo, this.log.lastStableOffset);
+      else if (isReplicatedOnly) upTo = Math.min(upTo, this.log.highWatermark);
       if (request.offset >= upTo && upTo < request.upTo) {
         done(emptyRead(errorCode.NONE));
         return;

@@ -10,6 +10,7 @@ import fs from "node:fs";
 import type { File, FileRange, FileSystemError } from "../file-system.ts";
 import { RealFileRange } from "./file-range.ts";
 import { fileSystemError } from "./file-system-error.ts";
+import { SentMark } from "./sent-mark.ts";
 import { systemCalls } from "./system-calls.ts";
 import { readLane } from "./thread-pool.ts";
 
@@ -37,7 +38,7 @@ export class RealFile implements File {
   readonly #calls: Call[] = [];
   /** The ranges that are not sent yet. */
   #ranges: Set<RealFileRange> | undefined;
-  #sentUpTo: number | undefined;
+  #sentMark: SentMark | undefined;
   #closed: Promise<void> | undefined;
   #idle: (() => void) | undefined;
 
@@ -158,10 +159,8 @@ export class RealFile implements File {
   }
 
   range(position: number, length: number, failed: (error: FileSystemError) => void): FileRange | undefined {
-    if (position + length > this.sentUpTo()) {
-      if (!systemCalls()?.setSentMark(this.#descriptor, position + length)) return undefined;
-      this.#sentUpTo = position + length;
-    }
+    this.#assertOpen();
+    if (!this.#now("status", () => this.#mark.raise(position + length))) return undefined;
     this.#ranges ??= new Set();
     return new RealFileRange(
       { file: this, descriptor: this.#descriptor, ranges: this.#ranges },
@@ -173,8 +172,12 @@ export class RealFile implements File {
 
   sentUpTo(): number {
     this.#assertOpen();
-    this.#sentUpTo ??= systemCalls()?.sentMark(this.#descriptor) ?? 0;
-    return this.#sentUpTo;
+    return this.#now("status", () => this.#mark.read());
+  }
+
+  get #mark(): SentMark {
+    this.#sentMark ??= new SentMark(this.#descriptor);
+    return this.#sentMark;
   }
 
   sync(done: (error: FileSystemError | undefined) => void): void {

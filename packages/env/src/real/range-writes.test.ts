@@ -15,6 +15,7 @@ import { silentLogger } from "../logger.ts";
 import type { Connection, WritePart } from "../network.ts";
 import { realFileSystem } from "./file-system.ts";
 import { RealNetwork } from "./network.ts";
+import { systemCalls } from "./system-calls.ts";
 
 const megabyte = 1024 * 1024;
 /** More than the buffers of two sockets hold. */
@@ -166,9 +167,41 @@ test("a range that is not in the page cache is read ahead on the thread pool", a
 test("the end of the last range is known when the file is opened again", (context) => {
   const { path, range } = fileOf(context, "/var/tmp");
   for (const each of [range(100, 5000), range(0, 10)]) each.release();
+  assert.equal(sentUpToOf(path), 5100);
+});
+
+function sentUpToOf(path: string): number {
   const again = realFileSystem.openNow(path, "write");
-  assert.equal(again.sentUpTo(), 5100);
+  const position = again.sentUpTo();
   again.closeNow();
+  return position;
+}
+
+test("a sent file counts as sent to its end if its attribute cannot be read, and other files as unsent", (context) => {
+  const [sent, unsent] = [fileOf(context), fileOf(context)];
+  sent.range(100, 5000).release();
+  const program = `const { realFileSystem } = await import(${JSON.stringify(import.meta.resolve("./file-system.ts"))});
+    console.log(process.argv.slice(1).map((path) => realFileSystem.openNow(path, "write").sentUpTo()).join())`;
+  const withoutFfi = ["--no-experimental-ffi", "--input-type=module", "--eval", program, sent.path, unsent.path];
+  assert.equal(String(execFileSync(process.execPath, withoutFfi)), `${content.length},0\n`);
+
+  const failing = context.mock.method(systemCalls() ?? assert.fail(), "sentAttribute", () => undefined);
+  assert.deepEqual([sentUpToOf(sent.path), sentUpToOf(unsent.path)], [content.length, 0]);
+  const again = realFileSystem.openNow(sent.path, "write");
+  again.range(0, 9000, assert.ifError)?.release();
+  again.closeNow();
+  failing.mock.restore();
+  assert.equal(sentUpToOf(sent.path), content.length);
+});
+
+test("a file gives no range if its file system stores no extended attributes, or no sticky bit", (context) => {
+  const { path, file } = fileOf(context);
+  const refusing = context.mock.method(systemCalls() ?? assert.fail(), "setSentAttribute", () => false);
+  assert.equal(file.range(0, 5000, assert.ifError), undefined);
+  assert.deepEqual([file.sentUpTo(), sentUpToOf(path)], [0, 0]);
+  refusing.mock.restore();
+  context.mock.method(fs, "fchmodSync", () => {});
+  for (const length of [5000, 10]) assert.equal(file.range(0, length, assert.ifError), undefined);
 });
 
 test("a file that another program has truncated fails its range and closes the connection", async (context) => {

@@ -8,10 +8,10 @@ export interface SystemCalls {
   sendFile(socket: number, file: number, position: number, length: number): number;
   /** Like `sendFile`, for bytes that should share a packet with what is sent next. */
   sendAhead(socket: number, bytes: Buffer): number;
-  /** Returns what `setSentMark` has stored with the file; 0 if there is nothing. */
-  sentMark(file: number): number;
+  /** Returns what `setSentAttribute` has stored; undefined if there is nothing, and after any error. */
+  sentAttribute(file: number): number | undefined;
   /** Stores a position as an extended attribute of the file; returns false if that fails. */
-  setSentMark(file: number, position: number): boolean;
+  setSentAttribute(file: number, position: number): boolean;
   /** Fills `target` from the page cache. Returns false if bytes are missing there, or the file system cannot tell. */
   readWithoutWaiting(file: number, target: Buffer, position: number): boolean;
   /** Whether all these bytes are in the page cache; false if that cannot be determined. */
@@ -24,7 +24,7 @@ const MSG_MORE = 0x8000;
 const RWF_NOWAIT = 8;
 const PROT_READ = 1;
 const MAP_SHARED = 1;
-const sentAttribute = "user.samsa.sent";
+const attributeName = "user.samsa.sent";
 const MAP_FAILED = 2n ** 64n - 1n;
 
 let loaded: { readonly calls: SystemCalls | undefined } | undefined;
@@ -72,10 +72,10 @@ function bind(ffi: typeof import("node:ffi")): SystemCalls {
       return Math.max(0, Number(libc.sendfile(socket, file, offset, BigInt(length))));
     },
     sendAhead: (socket, bytes) => Math.max(0, Number(libc.send(socket, bytes, BigInt(bytes.length), MSG_MORE))),
-    sentMark: (file) => (libc.fgetxattr(file, sentAttribute, mark, 6n) === 6n ? mark.readUIntBE(0, 6) : 0),
-    setSentMark(file, position) {
+    sentAttribute: (file) => (libc.fgetxattr(file, attributeName, mark, 6n) === 6n ? mark.readUIntBE(0, 6) : undefined),
+    setSentAttribute(file, position) {
       mark.writeUIntBE(position, 0, 6);
-      return libc.fsetxattr(file, sentAttribute, mark, 6n, 0) === 0;
+      return libc.fsetxattr(file, attributeName, mark, 6n, 0) === 0;
     },
     readWithoutWaiting(file, target, position) {
       vector[0] = ffi.getRawPointer(target);

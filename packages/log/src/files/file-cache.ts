@@ -113,6 +113,10 @@ export class CachedFile {
     return `${this.#directory}/${this.#name}`;
   }
 
+  get directory(): string {
+    return this.#directory;
+  }
+
   get pinned(): boolean {
     return this.#pins > 0;
   }

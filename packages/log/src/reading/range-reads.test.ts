@@ -148,17 +148,65 @@ test("a truncation of sent batches that fails on a full disk leaves no copy, and
   assert.deepEqual([await t.values(), t.log.logEndOffset], [before.slice(0, 2), 2]);
 });
 
-test("batches that an earlier process has sent are not changed by a truncation", async () => {
+const firstSegment = "/data/t-0/00000000000000000000.log";
+
+/** Each removes all batches but the first. `damage` inverts a byte of the second batch. */
+const truncations: Record<string, (t: TestLog, damage: () => void) => Promise<void>> = {
+  async "a truncation"(t) {
+    await t.reopen();
+    await t.settle(t.log.truncateTo(2));
+  },
+  async "the recovery of a damaged batch"(t, damage) {
+    damage();
+    await t.reopen();
+  },
+};
+
+for (const [name, truncate] of Object.entries(truncations)) {
+  test(`batches that an earlier process has sent are not changed by ${name}`, async () => {
+    const t = await opened(smallConfig);
+    await appendBatches(t, [500, 500, 500, 500]);
+    const sent = bytesOf(await t.read({ offset: 0, rangeBytesMin: 1 }));
+    t.killOnly();
+    const pagesInSocket = t.world.files.openNow(firstSegment, "write");
+    await truncate(t, () => {
+      const position = sent.length / 4 + 100;
+      sent.writeUInt8(sent.readUInt8(position) ^ 0xff, position);
+      pagesInSocket.writeNow([sent], 0);
+    });
+    assert.equal(t.log.logEndOffset, 2);
+    await appendBatches(t, [500, 500, 500], "w");
+    const unread = Buffer.alloc(sent.length);
+    pagesInSocket.readNow(unread, 0);
+    assert.deepEqual(unread, sent);
+    assert.equal((await t.values()).length, 8);
+  });
+}
+
+test("the recovery of a torn batch behind the sent ones does not copy the segment", async () => {
   const t = await opened(smallConfig);
-  await appendBatches(t, [500, 500, 500, 500]);
-  const sent = bytesOf(await t.read({ offset: 0, rangeBytesMin: 1 }));
-  await t.kill();
-  const pagesInSocket = t.world.files.openNow("/data/t-0/00000000000000000000.log", "read");
+  await appendBatches(t, [500, 500]);
+  const { sizeInBytes } = await t.read({ offset: 0, rangeBytesMin: 1 });
+  t.killOnly();
+  const file = t.world.files.openNow(firstSegment, "write");
+  file.writeNow([batchOf({ values: ["torn"] }).subarray(0, 65)], sizeInBytes);
+  await t.reopen();
+  assert.equal(file.sizeNow(), sizeInBytes);
+});
+
+test("a read_uncommitted read that outlasts a truncation returns nothing above the new high watermark", async (context) => {
+  const t = await opened(smallConfig, { isSlow: true });
+  await appendBatches(t, [10, 10, 10, 10]);
+  const file = t.world.files.openNow(firstSegment, "read");
+  const delayed = context.mock.method(Object.getPrototypeOf(file) as typeof file, "read", () => {}, { times: 1 });
+  const request = { offset: 0, upTo: t.log.highWatermark, bytesMax: 10_000, minOneBatch: true };
+  const reading = new Promise<ReadResult>((resolve) => t.log.read(request, resolve));
+  while (delayed.mock.callCount() === 0) await t.simulation.step();
   await t.settle(t.log.truncateTo(2));
-  await appendBatches(t, [500, 500, 500], "w");
-  const unread = Buffer.alloc(sent.length);
-  pagesInSocket.readNow(unread, 0);
-  assert.deepEqual(unread, sent);
+  await t.append(batchOf({ values: ["not replicated"] }));
+  const [call] = delayed.mock.calls;
+  Reflect.apply(file.read, call?.this, call?.arguments ?? []);
+  assert.deepEqual(bytesOf(await t.settle(reading)), bytesOf(await t.read({ offset: 0, upTo: 2 })));
 });
 
 for (const isAborted of [false, true]) {

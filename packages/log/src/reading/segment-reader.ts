@@ -23,6 +23,11 @@ const readBytesMax = 4 * 1024 * 1024;
 /** Headers are read in blocks of this size, which covers an index interval of small batches. */
 const headerBlockBytes = 4096;
 
+interface SegmentRead extends ReadRequest {
+  /** The bound was not above the high watermark when the read began, and must not be when it restarts. */
+  readonly isReplicatedOnly: boolean;
+}
+
 type Done = (result: ReadResult) => void;
 
 /** Without an error and a batch, the search has reached the end of the segment. */
@@ -51,10 +56,14 @@ export class SegmentReader {
 
   /** `request.offset` must be in the log and below `request.upTo`. */
   read(request: ReadRequest, done: Done): void {
+    this.#read({ ...request, isReplicatedOnly: !this.#isBackground && request.upTo <= this.#state.highWatermark }, done);
+  }
+
+  #read(request: SegmentRead, done: Done): void {
     this.#readFrom(Math.max(0, this.#state.segments.floorIndex(request.offset)), request, done);
   }
 
-  #readFrom(index: number, request: ReadRequest, done: Done): void {
+  #readFrom(index: number, request: SegmentRead, done: Done): void {
     const segment = this.#state.segments.at(index);
     if (segment === undefined) {
       done(emptyRead(errorCode.NONE));
@@ -83,17 +92,19 @@ export class SegmentReader {
   }
 
   /** After a truncation the offset may no longer exist; after a deletion its segment may be gone. */
-  #again(request: ReadRequest, done: Done): void {
-    // A truncation can open a transaction again.
-    const upTo = request.includeAborted === true ? Math.min(request.upTo, this.#state.lastStableOffset) : request.upTo;
+  #again(request: SegmentRead, done: Done): void {
+    // A truncation can lower the high watermark, and open a transaction again.
+    let { upTo } = request;
+    if (request.includeAborted === true) upTo = Math.min(upTo, this.#state.lastStableOffset);
+    else if (request.isReplicatedOnly) upTo = Math.min(upTo, this.#state.highWatermark);
     if (this.#state.isClosed) done(emptyRead(errorCode.KAFKA_STORAGE_ERROR));
     else if (request.offset < this.#state.logStartOffset) done(emptyRead(errorCode.OFFSET_OUT_OF_RANGE));
     else if (request.offset < this.#state.localStartOffset) done(emptyRead(errorCode.OFFSET_MOVED_TO_TIERED_STORAGE));
-    else if (request.offset < Math.min(upTo, this.#state.logEndOffset)) this.read({ ...request, upTo }, done);
+    else if (request.offset < Math.min(upTo, this.#state.logEndOffset)) this.#read({ ...request, upTo }, done);
     else done(emptyRead(errorCode.NONE));
   }
 
-  #failed(error: FileSystemError | ProtocolError, request: ReadRequest, done: Done): void {
+  #failed(error: FileSystemError | ProtocolError, request: SegmentRead, done: Done): void {
     if (error instanceof FileSystemError && isLetGo(error)) {
       this.#again(request, done);
     } else if (error instanceof FileSystemError) {
@@ -172,7 +183,7 @@ export class SegmentReader {
     }
   }
 
-  #readFound(segment: Segment, first: FoundBatch, request: ReadRequest, done: Done): void {
+  #readFound(segment: Segment, first: FoundBatch, request: SegmentRead, done: Done): void {
     if (first.sizeInBytes > request.bytesMax && !request.minOneBatch) {
       done(emptyRead(errorCode.NONE, this.#cutShort(segment, first.position, request.offset, request.upTo)));
       return;
@@ -189,7 +200,7 @@ export class SegmentReader {
    * Returns the same batches as `#readBatches`, which also takes over if anything is irregular. A range ends below the
    * high watermark, so that only an unclean election truncates it.
    */
-  #readRange(segment: Segment, first: FoundBatch, bytesMax: number, request: ReadRequest, done: Done): void {
+  #readRange(segment: Segment, first: FoundBatch, bytesMax: number, request: SegmentRead, done: Done): void {
     const state = this.#state;
     const { truncations } = state;
     const { upTo, rangeBytesMin = 0 } = request;
@@ -227,7 +238,7 @@ export class SegmentReader {
     return { error: 0, parts: [], range, nextOffset, sizeInBytes, cutShort, abortedTransactions: [], release };
   }
 
-  #readBatches(segment: Segment, first: FoundBatch, bytesMax: number, request: ReadRequest, done: Done): void {
+  #readBatches(segment: Segment, first: FoundBatch, bytesMax: number, request: SegmentRead, done: Done): void {
     const { truncations } = this.#state;
     const buffer = this.#state.context.pool.take(bytesMax);
     this.#readInto(segment.log, buffer.bytes, first.position, request, (error, bytesRead) => {

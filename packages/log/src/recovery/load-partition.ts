@@ -38,9 +38,9 @@ import { type LoadedPartition, newSegment, rollJitterMs, writeSnapshotNow } from
 import { loadProducerState } from "../producers/load-producer-state.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
 import { ProducerState } from "../producers/producer-state.ts";
-import { sync } from "../segments/flusher.ts";
 import { Segment, segmentFileNames } from "../segments/segment.ts";
 import { Segments } from "../segments/segments.ts";
+import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { recoverSegment, takeIn } from "./recover-segment.ts";
 
@@ -350,8 +350,7 @@ async function readLogEndOffset(load: PartitionLoad): Promise<number> {
       bytesLost,
       problem: scanned.problem ?? "",
     });
-    segment.log.now().truncateNow(scanned.position);
-    await sync(segment.log);
+    await truncateLogFile(context, segment, scanned.position);
     segment.sizeInBytes = scanned.position;
   }
   return logEndOffset;

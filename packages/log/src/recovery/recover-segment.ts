@@ -4,8 +4,8 @@ import { batchProblem } from "../batches/batch-check.ts";
 import { hasProducerId, lastOffsetOf, leaderEpochOf, maxTimestampOf } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
 import { changeOf } from "../producers/producer-state.ts";
-import { sync } from "../segments/flusher.ts";
 import type { Segment } from "../segments/segment.ts";
+import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { PartitionLoad } from "./load-partition.ts";
 
 /**
@@ -38,8 +38,7 @@ export async function recoverSegment(
       bytesLost,
       problem: scanned.problem ?? "",
     });
-    segment.log.now().truncateNow(scanned.position);
-    await sync(segment.log);
+    await truncateLogFile(context, segment, scanned.position);
   }
   // The last segment remains active; its index entries are written later.
   if (segment !== load.segments.active) segment.finishNow();

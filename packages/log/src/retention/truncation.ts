@@ -11,9 +11,8 @@ import { scanBatches, stopScan } from "../batches/batch-scanner.ts";
 import type { RemoteBeginning } from "../partition-log-api.ts";
 import type { PartitionState } from "../partition-state.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
-import { sync } from "../segments/flusher.ts";
 import type { Segment } from "../segments/segment.ts";
-import { truncateByCopy } from "./segment-copy.ts";
+import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { SegmentRemoval } from "./segment-removal.ts";
 
 /** Rejects with `FileSystemError`. */
@@ -39,6 +38,8 @@ async function whileTruncating(state: PartitionState, truncate: () => Promise<vo
   // After a failure the transactions stay incomplete, until a truncation succeeds or the log is loaded again.
   await truncate();
   state.isTruncating = false;
+  // Reads that began meanwhile have the old high watermark as their bound.
+  forgetReads(state);
   state.onOtherChange();
 }
 
@@ -154,13 +155,10 @@ async function truncateSegment(state: PartitionState, segment: Segment, offset: 
     endOffset = Math.min(offset, recordBatch.baseOffset(b, at));
     return stopScan;
   });
-  const truncate = (): void => {
+  await truncateLogFile(state.context, segment, cutAt, () => {
     segment.truncateNow(offset, cutAt);
     forgetReads(state);
-  };
-  if (cutAt < segment.log.now().sentUpTo()) await truncateByCopy(state, segment, cutAt, truncate);
-  else truncate();
-  await sync(segment.log);
+  });
   const known = segment.offsetIndex.lookup(segment.timeIndex.lastOffset);
   await scanBatches(state.context.pool, segment.log, { from: known, to: cutAt }, (b, at) => {
     segment.noteKept(maxTimestampOf(b, at), lastOffsetOf(b, at));

@@ -253,8 +253,8 @@ export class Segment {
 
   /**
    * Truncates the log file and the indexes to the batches below `offset`, which end at `position`. The largest
-   * timestamp is then that of the last time index entry; the caller must add the batches after it (`noteKept`). Throws
-   * `FileSystemError`.
+   * timestamp is then that of the last time index entry; the caller must add the batches after it (`noteKept`). Only
+   * for `truncateLogFile`. Throws `FileSystemError`.
    */
   truncateNow(offset: number, position: number): void {
     this.offsetIndex.truncateToOffset(offset);

@@ -95,6 +95,21 @@ test("a clean stop leaves Kafka's files, and the next start skips recovery", asy
   assert.strictEqual((await t.list("/data")).includes(".kafka_cleanshutdown"), false);
 });
 
+test("a clean start that truncates sent batches at a damaged header does not change their file", async () => {
+  const t = new TestStore(["/data"]);
+  await t.open();
+  const log = await t.create("a", 0);
+  for (const value of ["a", "b"]) await t.append(log, value);
+  const { sizeInBytes } = log;
+  await t.settle(t.store.close());
+  const path = `/data/a-0/${"0".repeat(20)}.log`;
+  const sent = t.world.files.openNow(path, "write");
+  sent.writeNow([Buffer.of(0xff)], sizeInBytes / 2 + 8);
+  sent.range(0, sizeInBytes, assert.ifError);
+  assert.strictEqual((await t.open()).get("a", 0)?.logEndOffset, 1);
+  assert.deepStrictEqual([sent.sizeNow(), (await t.text(path)).length < sizeInBytes], [sizeInBytes, true]);
+});
+
 test("after a kill the store knows that nothing is missing, and claims it in no other case", async () => {
   const t = new TestStore(["/one", "/two"]);
   const files = () => t.simulation.files("disk");
