@@ -13,6 +13,7 @@ export {
   writeMetaProperties,
 } from "./files/meta-properties.ts";
 export { defaultLogConfig, type LogConfig } from "./log-config.ts";
+export { SharedWork } from "./long-work/shared-work.ts";
 export { someAtOnce } from "./long-work/some-at-once.ts";
 export { Throttle } from "./long-work/throttle.ts";
 export { TimeSlice } from "./long-work/time-slice.ts";
@@ -20,7 +21,7 @@ export { openPartitionLog, type PartitionLogOptions } from "./open-partition-log
 export { type PartitionLog, remoteStorageHolder } from "./partition-log.ts";
 export type * from "./partition-log-api.ts";
 export { emptyRead, refusedAppend } from "./partition-log-api.ts";
-export { withOnlyOpenTransactions } from "./producers/open-transactions.ts";
+export { openTransactionsOf, withOnlyOpenTransactions } from "./producers/open-transactions.ts";
 export type { ClosedSegment } from "./segments/closed-segment.ts";
 export type { LogDirectory } from "./store/log-directory.ts";
 export {

@@ -1,11 +1,16 @@
 /** Segments in an object store: what is there, reading it, and copying to it. */
 
 export { firstStoredOffset } from "./copying/log-start.ts";
-export { copiedUpTo, keepUp, removeSegments, type UpkeepOptions } from "./copying/partition-upkeep.ts";
+export { copiedUpTo, keepUp, removeSegments, type UpkeepOptions, writeFence } from "./copying/partition-upkeep.ts";
 export type { TieredPartition } from "./layout/object-names.ts";
 export { metadataPartition } from "./metadata/metadata-partition.ts";
 export { RemoteLog } from "./metadata/remote-log.ts";
-export { decodeRemoteLogRecord, encodeRemoteLogRecord, type RemoteLogRecord } from "./metadata/remote-log-record.ts";
+export {
+  decodeRemoteLogRecord,
+  encodeRemoteLogRecord,
+  headersOfRemoteLogRecord,
+  type RemoteLogRecord,
+} from "./metadata/remote-log-record.ts";
 export { type RemoteSegment, segmentState } from "./metadata/remote-segment.ts";
 export { PacedStore, type StoreQuotas } from "./objects/paced-store.ts";
 export { ObjectCache } from "./reading/object-cache.ts";
@@ -13,6 +18,7 @@ export { type RemoteRead, RemoteReader } from "./reading/remote-reader.ts";
 export type { Decryption } from "./reading/stored-segment.ts";
 export { logBehindCopies, type OpenTransactions, replacementMarkers } from "./recovery/lost-log.ts";
 export { Recoveries, type RecoveryAnswer, type RecoveryState } from "./recovery/recoveries.ts";
+export { type SavedSchemas, writeSchemas } from "./recovery/saved-schemas.ts";
 export { StoreClaims } from "./recovery/store-claims.ts";
 export type { TopicToCreate } from "./recovery/topic-recovery.ts";
 export type { RemotePartition } from "./remote-partition.ts";

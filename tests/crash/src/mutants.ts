@@ -53,7 +53,11 @@ export const mutants: readonly Mutant[] = [
   {
     name: "skip the truncation at start",
     changes: [
-      { file: `${log}/recovery/recover-segment.ts`, from: "segment.log.now().truncateNow(scanned.position);", to: "" },
+      {
+        file: `${log}/recovery/recover-segment.ts`,
+        from: "await truncateLogFile(context, segment, scanned.position);",
+        to: "",
+      },
     ],
     caughtBy: "after a kill garbage at the end is cut",
   },

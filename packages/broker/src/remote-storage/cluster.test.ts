@@ -83,6 +83,22 @@ class TieredCluster {
     return found?.offset ?? -1;
   }
 
+  /** Loses all disks, and recovers the topic through broker 2. Resolves to the end of the copied records. */
+  async loseAndRecover(): Promise<number> {
+    const { cluster, kafka } = this;
+    for (const id of cluster.ids) cluster.kill(id);
+    for (const id of cluster.ids) cluster.loseDisk(id);
+    await cluster.start();
+    await this.until(() => cluster.isWhole);
+    const deadline = new Deadline(kafka.cluster.world.clock, 30_000);
+    for (;;) {
+      const { topics } = await kafka.cluster.ask({ broker: 2 }, recoverApi, () => ({ topics: ["orders"] }), {
+        deadline,
+      });
+      if (topics[0]?.state === 3) return Number(topics[0].partitions[0]?.endOffset);
+    }
+  }
+
   /** The keys of all segments' objects. */
   get segments(): string[] {
     return [...this.bucket.objects.keys()].filter((key) => !key.endsWith(".json"));
@@ -285,16 +301,7 @@ test("a topic comes back on other brokers when all disks are lost", async () => 
   await t.run(async () => {
     await t.send(200);
     await t.until(async () => (await t.offset("latest-tiered")) > 150);
-    // The note is written after the first copies.
-    await t.until(() => [...t.bucket.objects.keys()].some((key) => key.endsWith("/samsa-topic.json")));
-    const copied = (await t.offset("latest-tiered")) + 1;
-    for (const id of t.cluster.ids) t.cluster.kill(id);
-    for (const id of t.cluster.ids) t.cluster.loseDisk(id);
-    await t.cluster.start();
-    await t.until(() => t.cluster.isWhole);
-    const deadline = new Deadline(t.kafka.cluster.world.clock, 30_000);
-    const ask = () => t.kafka.cluster.ask({ broker: 2 }, recoverApi, () => ({ topics: ["orders"] }), { deadline });
-    await t.until(async () => (await ask()).topics[0]?.state === 3);
+    const copied = await t.loseAndRecover();
     t.sent.splice(copied);
     await t.send(10);
     await t.readAll();
@@ -306,20 +313,77 @@ test("a follower of a recovered topic does not take new producers for the old on
   await t.run(async () => {
     // The only batch of each producer has the sequence number 0.
     for (let count = 0; count < 30; count++) await t.send(1);
-    await t.until(() => [...t.bucket.objects.keys()].some((key) => key.endsWith("/samsa-topic.json")));
-    const copied = (await t.offset("latest-tiered")) + 1;
-    for (const id of t.cluster.ids) t.cluster.kill(id);
-    for (const id of t.cluster.ids) t.cluster.loseDisk(id);
-    await t.cluster.start();
-    await t.until(() => t.cluster.isWhole);
-    const deadline = new Deadline(t.kafka.cluster.world.clock, 30_000);
-    const recover = () => t.kafka.cluster.ask({ broker: 2 }, recoverApi, () => ({ topics: ["orders"] }), { deadline });
-    await t.until(async () => (await recover()).topics[0]?.state === 3);
+    await t.until(async () => (await t.offset("latest-tiered")) > 0);
+    const copied = await t.loseAndRecover();
     await t.kafka.admin().partitions.reassign([{ topic: "orders", partition: 0, replicas: [1, 2, 3] }]);
     await t.until(() => t.cluster.isWhole && [1, 2, 3].every((id) => t.replica(id)?.localStartOffset === copied));
     const { leader } = t;
     t.cluster.kill(leader);
     await t.until(() => t.leader !== leader && t.leader >= 0);
     assert.equal((await t.kafka.producer().send("orders", { value: "next" })).offset, copied);
+  });
+});
+
+test("each broker saves the schemas before it copies a segment, and waits for them for two minutes", async () => {
+  const t = new TieredCluster(
+    { "remote.log.manager.task.interval.ms": "2000" },
+    { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] },
+  );
+  await t.run(async () => {
+    await t.until(() => t.leader >= 0);
+    const other = (t.leader % 3) + 1;
+    const assignments = [[other]];
+    await t.kafka.admin().topics.create([{ name: "_schemas", assignments, configs: { "cleanup.policy": "compact" } }]);
+    const producer = t.kafka.producer();
+    for (const [key, value] of [
+      ["a", "1"],
+      ["b", "2"],
+      ["c", "3"],
+      ["a", "4"],
+      ["b", null],
+    ] as const)
+      await producer.send("_schemas", { key, value });
+    const saved = () => [...t.bucket.objects].filter(([key]) => key.startsWith("samsa-schemas/"));
+    let failures = 3;
+    t.bucket.troubleOf = ({ kind, key }) => {
+      if (key.startsWith("samsa-schemas/")) return failures-- > 0 ? "refused" : undefined;
+      if (kind === "put" && key.endsWith(".log")) assert.equal(saved().length, 1);
+      return undefined;
+    };
+    await t.send(30);
+    await t.until(async () => (await t.offset("latest-tiered")) > 0);
+    const records = [
+      { key: "c", value: "3" },
+      { key: "a", value: "4" },
+    ];
+    assert.deepEqual(JSON.parse(String(saved()[0]?.[1])).records, records);
+
+    t.cluster.kill(other);
+    const { clock } = t.simulation.world("client");
+    const killedMs = clock.monotonicMs();
+    await t.send(30);
+    await t.until(() => t.segments.length > 3);
+    assert(clock.monotonicMs() - killedMs >= 120_000);
+  });
+});
+
+test("when remote storage is enabled again, each replica writes a fence and then releases its files", async () => {
+  const t = new TieredCluster();
+  await t.run(async () => {
+    const alter = (set: Record<string, string>) =>
+      t.kafka.admin().configs.alter([{ type: "topic", name: "orders", set }]);
+    await alter({ "local.retention.bytes": "-1" });
+    await t.send(100);
+    await t.until(() => t.segments.length >= 9);
+    await alter({ "remote.storage.enable": "false", "remote.log.delete.on.disable": "true" });
+    await t.until(() => t.segments.length < 9);
+    await alter({ "remote.storage.enable": "true", "local.retention.bytes": "1" });
+    await t.until(() => t.cluster.ids.every((id) => (t.replica(id)?.localStartOffset ?? 0) > 50));
+    await t.readAll();
+    const fences = new Set<string>();
+    for await (const { headers } of t.kafka.consumer({ topics: "__remote_log_metadata", from: "earliest" })) {
+      if (headers["samsa.fence"]?.length) fences.add(String(headers["samsa.fence"]));
+      if (fences.size === 3) break;
+    }
   });
 });

@@ -63,6 +63,15 @@ export class LostLogs {
     this.#isClosed = true;
   }
 
+  /** Resolves to the first offsets of the transactions that an empty log would abort without knowing their outcome. */
+  async unknownTransactions(partition: TieredPartition): Promise<readonly number[]> {
+    const { remoteLogOf, reader } = this.#options;
+    const remote = await remoteLogOf(partition);
+    const behind = logBehindCopies(remote);
+    const last = behind && remote.at(behind.offset - 1, behind);
+    return (last && (await reader.openTransactions(partition, last)))?.unknown ?? [];
+  }
+
   async #settle(partition: Partition): Promise<void> {
     const { nodeId, clock, logger } = this.#options;
     const isOver = () => this.#isClosed || partition.isGone || partition.leaderId !== nodeId;
@@ -101,6 +110,10 @@ export class LostLogs {
     if (change === undefined) return false;
     const fields = { logStartOffset, offset, transactionsEnded: await change };
     logger.warn(`${log.name} was empty and continues behind its copies in remote storage`, fields);
+    if (open !== undefined && open.unknown.length > 0) {
+      const sentence = `Transactions of ${log.name} are aborted because their outcome is not in remote storage`;
+      logger.warn(sentence, { firstOffsets: open.unknown.join() });
+    }
     return true;
   }
 

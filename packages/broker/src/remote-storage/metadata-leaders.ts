@@ -1,6 +1,6 @@
 /**
- * The other brokers that lead partitions of `__remote_log_metadata`: reads and writes these as a client. One fetch at a
- * time goes to each broker, for all partitions that are being read from it.
+ * The other brokers that lead partitions of `__remote_log_metadata` or `_schemas`: reads and writes these as a client.
+ * One fetch at a time goes to each broker, for all partitions that are being read from it.
  */
 import type { ConnectionPurpose } from "@samsa/client/connections";
 import type { Clock } from "@samsa/env";
@@ -14,7 +14,6 @@ import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { batchesToFollow } from "@samsa/protocol/records";
 import { BrokerBatches } from "../other-nodes/broker-batches.ts";
 import type { OtherBrokers } from "../other-nodes/other-brokers.ts";
-import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 
 /** From the first version with topic ids. */
 const fetchApi = { request: fetchRequest, response: fetchResponse, lowestVersion: 13, highestVersion: 17 };
@@ -34,8 +33,9 @@ const latest = -1;
 const earliest = -2;
 const allInSync = -1;
 
-/** A partition of the topic, with the id and the leader that it has now. */
+/** A partition, with the id and the leader that it has now. */
 export interface LedElsewhere {
+  readonly topic: string;
   readonly topicId: string;
   readonly index: number;
   readonly leader: number;
@@ -110,10 +110,10 @@ export class MetadataLeaders {
     return { from: await this.#offset(place, earliest), to: await this.#offset(place, latest) };
   }
 
-  async #offset({ leader, index }: LedElsewhere, timestamp: number): Promise<number> {
+  async #offset({ topic, leader, index }: LedElsewhere, timestamp: number): Promise<number> {
     const { topics } = await this.#brokers.call(leader, "requests", listOffsetsApi, {
       replicaId: consumer,
-      topics: [{ name: remoteLogMetadataTopic, partitions: [{ partitionIndex: index, timestamp }] }],
+      topics: [{ name: topic, partitions: [{ partitionIndex: index, timestamp }] }],
     });
     const answer = topics[0]?.partitions[0];
     const code = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
@@ -122,12 +122,12 @@ export class MetadataLeaders {
   }
 
   /** Resolves to the end offset of the batch when all in-sync replicas have it. */
-  async append({ leader, index }: LedElsewhere, records: Buffer, timeoutMs: number): Promise<number> {
+  async append({ topic, leader, index }: LedElsewhere, records: Buffer, timeoutMs: number): Promise<number> {
     const { responses } = await this.#brokers.call(leader, writing, produceApi, {
       transactionalId: null,
       acks: allInSync,
       timeoutMs,
-      topicData: [{ name: remoteLogMetadataTopic, partitionData: [{ index, records }] }],
+      topicData: [{ name: topic, partitionData: [{ index, records }] }],
     });
     const answer = responses[0]?.partitionResponses[0];
     const code = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;

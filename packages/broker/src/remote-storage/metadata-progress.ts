@@ -52,9 +52,9 @@ export class MetadataProgress {
   replay(batches: Buffer): void {
     for (let at = 0; at < batches.length; at += recordBatch.sizeInBytes(batches, at)) {
       this.#decoding(this.nextOffset, () =>
-        forEachRecord(batches, at, { decompressedBytesMax: batchBytesMax }, ({ offset, value }) => {
+        forEachRecord(batches, at, { decompressedBytesMax: batchBytesMax }, ({ offset, value, headers }) => {
           if (offset < this.nextOffset) return;
-          this.#decoding(offset, () => this.#options.replay(decodeRemoteLogRecord(value ?? Buffer.alloc(0))));
+          this.#decoding(offset, () => this.#options.replay(decodeRemoteLogRecord(value ?? Buffer.alloc(0), headers)));
         }),
       );
       this.nextOffset = Math.max(this.nextOffset, recordBatch.lastOffset(batches, at) + 1);

@@ -8,7 +8,13 @@ import type { ControllerRequests } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { buildRecordBatch } from "@samsa/protocol/records";
-import { encodeRemoteLogRecord, metadataPartition, type RemoteLogRecord, type TieredPartition } from "@samsa/tiered";
+import {
+  encodeRemoteLogRecord,
+  headersOfRemoteLogRecord,
+  metadataPartition,
+  type RemoteLogRecord,
+  type TieredPartition,
+} from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
 import type { Partitions } from "../partitions/partitions.ts";
 import { type LedElsewhere, type MetadataLeaders, OffsetOutsideError } from "./metadata-leaders.ts";
@@ -107,7 +113,8 @@ export class MetadataTopic {
     if (index === undefined) throw new Error(`${remoteLogMetadataTopic} is not available`);
     const progress = this.#progressOf(index);
     const value = encodeRemoteLogRecord(record);
-    const records = buildRecordBatch({ records: [{ timestamp: clock.nowMs(), key: null, value }] });
+    const headers = headersOfRemoteLogRecord(record);
+    const records = buildRecordBatch({ records: [{ timestamp: clock.nowMs(), key: null, value, headers }] });
     await progress.reached(await this.#append(index, records));
   }
 
@@ -139,7 +146,7 @@ export class MetadataTopic {
     const topic = this.#options.partitions.visible.topics.topic(remoteLogMetadataTopic);
     const leader = topic?.partitions.get(index)?.leader ?? -1;
     if (topic === undefined || leader < 0) throw new Error(`${remoteLogMetadataTopic}-${index} has no leader`);
-    return { topicId: topic.id, index, leader };
+    return { topic: remoteLogMetadataTopic, topicId: topic.id, index, leader };
   }
 
   /** Creates the topic if it does not exist. Resolves to the reason if that failed. */
@@ -245,7 +252,8 @@ function flushed({ log }: Partition): Promise<void> {
   return new Promise((resolve, reject) => log.flush((error) => (error === undefined ? resolve() : reject(error))));
 }
 
-function readOnce({ log }: Partition, offset: number): Promise<ReadResult> {
+/** Reads the next committed batches. */
+export function readOnce({ log }: Partition, offset: number): Promise<ReadResult> {
   const request = { offset, bytesMax: readBytesMax, minOneBatch: true, upTo: log.highWatermark };
   return new Promise((resolve) => log.read(request, resolve));
 }

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
+import { contentOf } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { type RecoverTopicsResponse, recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
@@ -106,7 +107,7 @@ async function writeOrders(simulation: Simulation, kafka: Kafka): Promise<number
     return (found?.offset ?? -1) + 1;
   };
   while ((await copied()) < 350) await passed(simulation, 100);
-  // The note is written after the first copies.
+  // The last closed segment is copied, too.
   await passed(simulation, 1000);
   return copied();
 }
@@ -238,7 +239,10 @@ for (const lost of ["cluster", "directory"])
         [7, "last"],
       ];
       await withCluster(simulation, host, async ({ kafka }) => {
-        if (lost === "cluster") assert.equal((await recover(kafka, ["orders"])).topics[0]?.errorMessage, null);
+        if (lost === "cluster") {
+          const [recovered] = (await recover(kafka, ["orders"])).topics;
+          assert.deepEqual([recovered?.errorMessage, recovered?.unknownTransactions], [null, []]);
+        }
         // These producers have the ids of the old ones.
         const producer = kafka.producer({ transactionalId: "commits" });
         await producer.transaction((transaction) => transaction.send("orders", { value: "next" }));
@@ -249,3 +253,21 @@ for (const lost of ["cluster", "directory"])
         assert.deepEqual(await readAll(kafka, "orders", 3), expected);
       });
     }));
+
+test("a recovery reports the open transactions of a segment whose manifest lacks their outcome", () =>
+  run(async (simulation) => {
+    await withCluster(simulation, "first", ({ kafka }) => writeTransactions(simulation, kafka));
+    const store = new FolderStore(simulation.world(bucketHost).files, "/bucket");
+    for await (const { key } of store.list("shop/")) {
+      if (!key.endsWith(".rsm-manifest")) continue;
+      const manifest = String(await store.get(key)).replace(/,"samsaCommittedLater":\[.*?\]/, "");
+      await store.put(key, contentOf(Buffer.from(manifest)));
+    }
+    await withCluster(simulation, "second", async ({ kafka }) => {
+      const [recovered] = (await recover(kafka, ["orders"])).topics;
+      const reported = recovered?.unknownTransactions.map(
+        ({ partitionIndex, firstOffset }) => `${partitionIndex}@${firstOffset}`,
+      );
+      assert.deepEqual(reported?.toSorted(), ["0@0", "0@1"]);
+    });
+  }));

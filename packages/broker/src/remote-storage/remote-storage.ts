@@ -35,6 +35,7 @@ import { LostLogs } from "./lost-logs.ts";
 import { MetadataTopic, type MetadataTopicOptions } from "./metadata-topic.ts";
 import { recoveredTopics } from "./recovered-topics.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
+import { SchemasBackup } from "./schemas-backup.ts";
 import { endOfCopies, searchByTime, searchFiles } from "./stored-offsets.ts";
 import type { RemoteTopicFigures } from "./topic-figures.ts";
 import { UpkeepSchedule, type UpkeepScheduleOptions } from "./upkeep-schedule.ts";
@@ -90,11 +91,13 @@ export class RemoteStorage implements RemoteRecords {
     const place = { store, prefix, clusterId: options.clusterId, clock: world.clock, logger: options.logger };
     this.#claims = new StoreClaims({ ...place, brokerId: nodeId });
     const shared = { store, topic: this.#topic, known: this.#known, claims: this.#claims };
-    this.#upkeep = new UpkeepSchedule({ ...options, ...shared });
+    const schemas = new SchemasBackup({ ...options, ...place });
+    this.#upkeep = new UpkeepSchedule({ ...options, ...shared, schemas });
     this.recoveries = new Recoveries({
       ...place,
       ...recoveredTopics(options),
       write: (...record) => this.#record(...record),
+      unknownTransactions: (partition) => this.#lostLogs.unknownTransactions(partition),
     });
     this.#lostLogs = new LostLogs({
       ...{ nodeId, clock: world.clock, logger: options.logger, reader: this.#reader },

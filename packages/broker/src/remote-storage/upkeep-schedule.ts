@@ -5,7 +5,7 @@
  * Invariant: nothing is copied, released or removed before all earlier records of the partition were replayed.
  */
 import { DiskTimeLeft, type Logger, ObjectStoreError, type Timer, type World } from "@samsa/env";
-import { remoteStorageHolder } from "@samsa/log";
+import { type PartitionLog, remoteStorageHolder } from "@samsa/log";
 import { isTiered } from "@samsa/metadata/configuration";
 import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
@@ -19,6 +19,7 @@ import {
   type StoreClaims,
   type TieredPartition,
   type UpkeepOptions,
+  writeFence,
 } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
 import type { Partitions } from "../partitions/partitions.ts";
@@ -26,9 +27,10 @@ import { identityOf, type KnownPartition, type KnownPartitions } from "./known-p
 import type { MetadataTopic } from "./metadata-topic.ts";
 import { PartitionTasks } from "./partition-tasks.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
+import type { SchemasBackup } from "./schemas-backup.ts";
 import { RemoteTopicFigures } from "./topic-figures.ts";
 
-export interface UpkeepScheduleOptions extends Omit<UpkeepOptions, "write" | "copied" | "brokerId"> {
+export interface UpkeepScheduleOptions extends Omit<UpkeepOptions, "write" | "beforeCopy" | "copied" | "brokerId"> {
   readonly world: World;
   readonly logger: Logger;
   readonly nodeId: number;
@@ -36,10 +38,9 @@ export interface UpkeepScheduleOptions extends Omit<UpkeepOptions, "write" | "co
   readonly topic: MetadataTopic;
   readonly known: KnownPartitions;
   readonly claims: StoreClaims;
+  readonly schemas: SchemasBackup;
   /** `remote.log.manager.task.interval.ms` */
   readonly taskIntervalMs: number;
-  /** How long a record for `__remote_log_metadata` may be on its way. */
-  readonly requestTimeoutMs: number;
   /** `remote.log.manager.copier.thread.pool.size` */
   readonly tasksMax: () => number;
   /** Resolves when this node has all metadata that was committed before the call. Rejects if it cannot tell. */
@@ -54,10 +55,10 @@ export class UpkeepSchedule {
   /** The partitions that this node was the last to lead, as far as it knows. */
   readonly #led = new Set<KnownPartition>();
   /**
-   * Until when the copies of a partition must not replace its files, in monotonic time. When remote storage is disabled
-   * and enabled again, any broker may have begun to remove one more segment.
+   * The logs whose copies must not replace their files, with the fence that is being written. While remote storage was
+   * disabled, any broker may have decided to remove a segment, and its record may arrive at any later time.
    */
-  readonly #removableUntilMs = new WeakMap<KnownPartition, number>();
+  readonly #unfenced = new WeakMap<PartitionLog, Promise<boolean> | undefined>();
   #configurations: ConfigurationsImage | undefined;
   /** The counters of each topic since the start; gauges are computed for each page of metrics. */
   readonly #counts = new Map<string, RemoteTopicFigures>();
@@ -76,7 +77,11 @@ export class UpkeepSchedule {
       counts.copyBytes += sizeInBytes;
       this.#tasks.forget(partition);
     };
-    this.#upkeep = { world, store, prefix, brokerId: nodeId, write, copied };
+    const beforeCopy: UpkeepOptions["beforeCopy"] = async (partition) => {
+      await options.schemas.save();
+      await this.#writeNote(partition).catch(unlessOfStore);
+    };
+    this.#upkeep = { world, store, prefix, brokerId: nodeId, write, beforeCopy, copied };
     const failed = (partition: TieredPartition, error: unknown, delayMs: number): void =>
       this.#failed(partition, error, delayMs);
     this.#tasks = new PartitionTasks({ clock: world.clock, tasksMax, failed });
@@ -142,8 +147,21 @@ export class UpkeepSchedule {
     const identity = identityOf(partition);
     if (!log.isTiered || log.config.remoteLogCopyDisable || !this.#options.topic.isLoaded(identity)) return;
     const known = this.#options.known.of(identity);
-    const isRemovable = this.#options.world.clock.monotonicMs() < (this.#removableUntilMs.get(known) ?? 0);
-    log.holdRetention(remoteStorageHolder, isRemovable ? 0 : copiedUpTo({ ...known, log }));
+    const isUnfenced = this.#unfenced.has(log);
+    log.holdRetention(remoteStorageHolder, isUnfenced ? 0 : copiedUpTo({ ...known, log }));
+    if (isUnfenced) void this.#fence(log, known);
+  }
+
+  /** The next `release` frees the files, or repeats a failed write. */
+  async #fence(log: PartitionLog, known: KnownPartition): Promise<void> {
+    if (this.#isClosed || this.#unfenced.get(log) !== undefined || this.#isUnwanted(known)) return;
+    const writing = writeFence(this.#upkeep, known).catch(() => false);
+    this.#unfenced.set(log, writing);
+    const isWritten = await writing;
+    // Remote storage may have been disabled again meanwhile.
+    if (this.#unfenced.get(log) !== writing) return;
+    if (isWritten) this.#unfenced.delete(log);
+    else this.#unfenced.set(log, undefined);
   }
 
   /** Returns the offset below which the records were deleted. A leader raises its log start offset to it. */
@@ -168,14 +186,10 @@ export class UpkeepSchedule {
   }
 
   #noteRemovable(): void {
-    const { known: all, claims, world, requestTimeoutMs } = this.#options;
-    for (const known of all) {
-      if (this.#isUnwanted(known)) {
-        claims.expectRemoval(known);
-        if (!known.remote.isEmpty) this.#removableUntilMs.set(known, Number.POSITIVE_INFINITY);
-      } else if (this.#removableUntilMs.get(known) === Number.POSITIVE_INFINITY)
-        this.#removableUntilMs.set(known, world.clock.monotonicMs() + requestTimeoutMs);
-    }
+    const { known: all, claims, partitions } = this.#options;
+    for (const known of all) if (this.#isUnwanted(known)) claims.expectRemoval(known);
+    for (const partition of partitions.all())
+      if (!partition.log.isTiered || this.#isUnwanted(partition)) this.#unfenced.set(partition.log, undefined);
   }
 
   /** Does what is due now, and again after each interval. */
@@ -197,6 +211,8 @@ export class UpkeepSchedule {
       this.#copy(partition, this.#options.known.of(identity));
     }
     if (isNeeded) void this.createTopic();
+    // For segments that were copied without their schemas. The next copy reports a failure.
+    if ([...this.#led].some(({ remote }) => !remote.isEmpty)) this.#options.schemas.save().catch(() => {});
     for (const known of this.#options.known) {
       if (this.#isUnwanted(known)) this.#clear(known);
       else if (partitions.getById(known.topicId, known.partition)?.isLeader !== true) {
@@ -223,12 +239,23 @@ export class UpkeepSchedule {
   }
 
   /** A topic without segments in the store needs no note. */
-  async #keepNote({ topic: name, topicId, remote }: KnownPartition): Promise<void> {
-    const { topics, configurations } = this.#options.partitions.visible;
+  async #keepNote(known: KnownPartition): Promise<void> {
+    if (!known.remote.isEmpty) await this.#writeNote(known);
+  }
+
+  async #writeNote({ topic: name, topicId }: TieredPartition): Promise<void> {
+    const { partitions, claims, schemas } = this.#options;
+    const { topics, configurations } = partitions.visible;
     const topic = topics.topicById(topicId);
-    if (topic === undefined || remote.isEmpty) return;
+    if (topic === undefined) return;
     const settings = Object.fromEntries(configurations.properties(configResourceType.topic, name));
-    await this.#options.claims.keep({ topic: name, topicId, partitions: topic.partitions.size, settings });
+    await claims.keep({
+      topic: name,
+      topicId,
+      partitions: topic.partitions.size,
+      settings,
+      schemasTopicId: schemas.topicId,
+    });
   }
 
   /** The topic is created when the first tiered topic is there: by then the cluster has its brokers. */
@@ -255,7 +282,6 @@ export class UpkeepSchedule {
     const isDeleted = (): boolean => partitions.visible.topics.topicById(known.topicId) === undefined;
     if (known.remote.isEmpty) {
       if (isDeleted()) this.#options.known.forget(known);
-      this.#removableUntilMs.delete(known);
       this.#led.delete(known);
       return;
     }

@@ -14,9 +14,11 @@ import { print } from "../terminal/output.ts";
 import { readableSize, readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { recoverSchemas } from "./recover-schemas.ts";
 
 export interface RecoverOptions extends ClusterOptions {
   readonly all?: true;
+  readonly withoutSchemas?: true;
 }
 
 /** The pause between two lines about the progress. */
@@ -45,6 +47,8 @@ interface StoredTopic {
   readonly hasSettings: boolean;
   readonly segments: number;
   readonly segmentsDamaged: number;
+  /** Transactions that were aborted because their outcome is not in the store. */
+  readonly unknownTransactions: readonly { readonly partition: number; readonly firstOffset: number }[];
   readonly records: number;
   readonly sizeInBytes: number;
   readonly upToMs: number;
@@ -57,6 +61,17 @@ export async function recover(terminal: Terminal, names: readonly string[], opti
   const validateOnly = options.all !== true && names.length === 0;
   await withAdmin(options, async (admin, kafka) => {
     const request = { topics: names.length === 0 ? null : [...names], validateOnly };
+    let withSchemas: ReadonlySet<string> = new Set();
+    if (!validateOnly && options.withoutSchemas !== true) {
+      const { topics, schemas } = await repeat(
+        terminal,
+        kafka,
+        { ...request, validateOnly: true, includeSchemas: true },
+        options,
+      );
+      const recoverable = topics.filter(({ state }) => states[state] === "recoverable");
+      withSchemas = await recoverSchemas(terminal, kafka, { topics: recoverable, schemas });
+    }
     const answer = await repeat(terminal, kafka, request, options);
     const topics = answer.topics.map(topicOf);
     const recovered = topics.filter(({ state }) => state === "recovered");
@@ -71,7 +86,7 @@ export async function recover(terminal: Terminal, names: readonly string[], opti
       else if (state === "present" && options.all !== true) terminal.writeError(`${topic}: ${presentText}.`);
     }
     for (const message of new Set(offsets.flatMap(({ error }) => error?.message ?? []))) terminal.writeError(message);
-    for (const remark of remarksOn(recovered)) terminal.writeMessage(remark);
+    for (const remark of remarksOn(recovered, withSchemas)) terminal.writeMessage(remark);
   });
 }
 
@@ -79,7 +94,7 @@ export async function recover(terminal: Terminal, names: readonly string[], opti
 async function repeat(
   terminal: Terminal,
   kafka: Kafka,
-  request: { readonly topics: string[] | null; readonly validateOnly: boolean },
+  request: { readonly topics: string[] | null; readonly validateOnly: boolean; readonly includeSchemas?: boolean },
   { timeout = 0 }: ClusterOptions,
 ): Promise<RecoverTopicsResponse> {
   const { cluster } = kafka;
@@ -144,6 +159,10 @@ function topicOf(topic: RecoverTopicsResponseRecoveredTopic): StoredTopic {
     hasSettings: topic.hasSettings,
     segments: topic.segmentCount,
     segmentsDamaged: topic.segmentsDamaged,
+    unknownTransactions: topic.unknownTransactions.map(({ partitionIndex, firstOffset }) => ({
+      partition: partitionIndex,
+      firstOffset: Number(firstOffset),
+    })),
     records: partitions.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0),
     sizeInBytes: partitions.reduce((sum, each) => sum + each.sizeInBytes, 0),
     upToMs: Math.max(-1, ...partitions.map(({ upToMs }) => upToMs)),
@@ -168,9 +187,13 @@ function shown(topics: readonly StoredTopic[], validateOnly: boolean): string {
   return isAnyRecoverable ? `${rows}\nTo recover topics: samsa remote-storage recover NAME…, or --all\n` : rows;
 }
 
-function remarksOn(recovered: readonly StoredTopic[]): string[] {
+function remarksOn(recovered: readonly StoredTopic[], withSchemas: ReadonlySet<string>): string[] {
   const remarks: string[] = [];
-  for (const { topic, hasSettings, segmentsDamaged, partitions } of recovered) {
+  for (const { topic, hasSettings, segmentsDamaged, unknownTransactions, partitions } of recovered) {
+    for (const { partition, firstOffset } of unknownTransactions)
+      remarks.push(
+        `${topic}-${partition}: the transaction that begins at offset ${firstOffset} is aborted, because its outcome is not in remote storage. It may have been committed; only read_uncommitted consumers get its records.`,
+      );
     if (segmentsDamaged > 0)
       remarks.push(`${topic}: ${segmentsDamaged} segments without a valid manifest are missing.`);
     if (!hasSettings)
@@ -178,10 +201,14 @@ function remarksOn(recovered: readonly StoredTopic[]): string[] {
         `${topic}: its settings are not in remote storage. It has ${partitions.length} partitions and keeps all records; samsa topics alter changes that.`,
       );
   }
+  const withoutSchemas = recovered.map(({ topic }) => topic).filter((topic) => !withSchemas.has(topic));
+  if (withoutSchemas.length > 0)
+    remarks.push(
+      `No schemas were restored for ${withoutSchemas.join(", ")}. If their records have schemas, restore these with their old ids from a copy of the registry's topic before any other is registered: otherwise the records are decoded with wrong schemas.`,
+    );
   if (recovered.length > 0)
     remarks.push(
-      "Schemas are not in remote storage. Before any other schema is registered, restore them with their old ids from a copy of the topic _schemas: otherwise the ids are given out again, and the recovered records are decoded with wrong schemas.",
-      "These are not recovered either: records that were not copied yet, topics without remote storage, ACLs, users, quotas, dynamic settings of brokers, connectors with their offsets, SQL statements and the state of streams applications.",
+      "These are not recovered: records that were not copied yet, topics without remote storage, ACLs, users, quotas, dynamic settings of brokers, connectors with their offsets, SQL statements and the state of streams applications.",
       "The offsets of consumer groups are not in remote storage. To continue at a time: samsa groups reset-offsets GROUP --topic TOPIC --to-datetime TIME --execute",
     );
   return remarks;

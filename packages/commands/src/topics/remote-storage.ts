@@ -18,12 +18,18 @@ const tieredKey = "remote.storage.enable";
 export function define(command: Command, terminal: Terminal): void {
   const words = new Argument("[topics...]", "the topics; by default all that use remote storage");
   words.argChoices = [recoverWord];
-  command.addArgument(words).option("--all", "recover: all topics").addHelpText("after", recoverHelp);
+  command
+    .addArgument(words)
+    .option("--all", "recover: all topics")
+    .option("--without-schemas", "recover: does not restore the saved schemas")
+    .addHelpText("after", recoverHelp);
   addClusterOptions(command);
   addAnswerOptions(command);
   command.action(async (names: readonly string[], options: RecoverOptions) => {
     if (names[0] === recoverWord) return recover(terminal, names.slice(1), options);
     if (options.all === true) throw new StartError("--all is only for samsa remote-storage recover.");
+    if (options.withoutSchemas === true)
+      throw new StartError("--without-schemas is only for samsa remote-storage recover.");
     await withAdmin(options, async (admin, kafka) => {
       const partitions = await tieredPartitions(terminal, admin, names);
       const rows = await stateOf(kafka, admin, partitions);

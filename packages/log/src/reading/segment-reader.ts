@@ -56,7 +56,10 @@ export class SegmentReader {
 
   /** `request.offset` must be in the log and below `request.upTo`. */
   read(request: ReadRequest, done: Done): void {
-    this.#read({ ...request, isReplicatedOnly: !this.#isBackground && request.upTo <= this.#state.highWatermark }, done);
+    this.#read(
+      { ...request, isReplicatedOnly: !this.#isBackground && request.upTo <= this.#state.highWatermark },
+      done,
+    );
   }
 
   #read(request: SegmentRead, done: Done): void {

@@ -30,8 +30,11 @@ export interface ClosedSegment {
   readonly transactionIndex: Buffer;
   /** The producers at the end of the segment. */
   readonly producerSnapshot: Buffer;
-  /** The first offsets of the transactions that are open at the end of the segment, and committed in a later one. */
-  readonly committedLater: readonly number[];
+  /**
+   * The first offsets of the transactions that are open at the end of the segment, and committed in a later one.
+   * Undefined if none is open.
+   */
+  readonly committedLater: readonly number[] | undefined;
   /** All leader epochs up to the end of the segment, as in a checkpoint file. */
   readonly epochCheckpoint: Buffer;
   /** Fills `target` from `position` on. Rejects with `FileSystemError`. */
@@ -71,7 +74,7 @@ export async function openClosedSegment(
       timeIndex: await contentOf(segment.timeIndex),
       transactionIndex: await contentOf(segment.transactionIndex),
       producerSnapshot,
-      committedLater: open.filter((firstOffset) => !uncommitted.has(firstOffset)),
+      committedLater: open.length === 0 ? undefined : open.filter((firstOffset) => !uncommitted.has(firstOffset)),
       epochCheckpoint: Buffer.from(formatEpochEntries(epochs)),
       read: (target, position) =>
         new Promise((resolve, reject) => {

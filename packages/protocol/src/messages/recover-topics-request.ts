@@ -8,6 +8,7 @@ import { messageCodec } from "../codec.ts";
 export interface RecoverTopicsRequest {
   topics: string[] | null;
   validateOnly: boolean;
+  includeSchemas: boolean;
 }
 
 export const recoverTopicsRequest: MessageCodec<RecoverTopicsRequest> = messageCodec({
@@ -25,10 +26,24 @@ function readRecoverTopicsRequest(reader: Reader, _version: number): RecoverTopi
   const topicsLength = reader.compactNullableArrayLength(1, "topics");
   const topics = topicsLength < 0 ? null : reader.compactStringElements(topicsLength, "topics");
   const validateOnly = reader.bool("validateOnly");
-  reader.skipTaggedFields();
+  let includeSchemas: boolean = false;
+  for (let left = reader.uvarint("tagged fields"); left > 0; left--) {
+    const tag = reader.uvarint("tag");
+    const end = reader.taggedFieldEnd();
+    switch (tag) {
+      case 0: {
+        includeSchemas = reader.bool("includeSchemas");
+        reader.checkTaggedFieldEnd(end, "includeSchemas");
+        break;
+      }
+      default:
+        reader.position = end;
+    }
+  }
   return {
     topics,
     validateOnly,
+    includeSchemas,
   };
 }
 
@@ -41,5 +56,12 @@ function writeRecoverTopicsRequest(writer: Writer, _version: number, message: En
   }
   const validateOnly = message.validateOnly ?? false;
   writer.bool(validateOnly);
-  writer.uvarint(0);
+  const includeSchemas = message.includeSchemas ?? false;
+  const hasIncludeSchemas = includeSchemas;
+  writer.uvarint((hasIncludeSchemas ? 1 : 0));
+  if (hasIncludeSchemas) {
+    writer.uvarint(0);
+    writer.uvarint(1);
+    writer.bool(includeSchemas);
+  }
 }

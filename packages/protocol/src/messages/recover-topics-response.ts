@@ -8,12 +8,25 @@ import { messageCodec } from "../codec.ts";
 import { readElements, writeElements } from "../structs.ts";
 import { zeroUuid } from "../uuid.ts";
 
+const emptyBuffer = Buffer.alloc(0);
+
 export interface RecoverTopicsResponse {
   errorCode: number;
   errorMessage: string | null;
   isReading: boolean;
   objectsRead: Int64;
   topics: RecoverTopicsResponseRecoveredTopic[];
+  schemas: RecoverTopicsResponseSavedSchemas[];
+}
+
+export interface RecoverTopicsResponseSavedSchemas {
+  topicId: string;
+  records: RecoverTopicsResponseSchemaRecord[];
+}
+
+export interface RecoverTopicsResponseSchemaRecord {
+  key: Buffer;
+  value: Buffer;
 }
 
 export interface RecoverTopicsResponseRecoveredTopic {
@@ -27,6 +40,13 @@ export interface RecoverTopicsResponseRecoveredTopic {
   segmentsRead: number;
   segmentsDamaged: number;
   partitions: RecoverTopicsResponseRecoveredPartition[];
+  schemasTopicId: string;
+  unknownTransactions: RecoverTopicsResponseUnknownTransaction[];
+}
+
+export interface RecoverTopicsResponseUnknownTransaction {
+  partitionIndex: number;
+  firstOffset: Int64;
 }
 
 export interface RecoverTopicsResponseRecoveredPartition {
@@ -55,13 +75,28 @@ function readRecoverTopicsResponse(reader: Reader, version: number): RecoverTopi
   const objectsRead = reader.int64("objectsRead");
   const topicsLength = reader.compactArrayLength(36, "topics");
   const topics = readElements(reader, version, topicsLength, readRecoveredTopic, "topics");
-  reader.skipTaggedFields();
+  let schemas: RecoverTopicsResponseSavedSchemas[] = [];
+  for (let left = reader.uvarint("tagged fields"); left > 0; left--) {
+    const tag = reader.uvarint("tag");
+    const end = reader.taggedFieldEnd();
+    switch (tag) {
+      case 0: {
+        const length = reader.compactArrayLength(18, "schemas");
+        schemas = readElements(reader, version, length, readSavedSchemas, "schemas");
+        reader.checkTaggedFieldEnd(end, "schemas");
+        break;
+      }
+      default:
+        reader.position = end;
+    }
+  }
   return {
     errorCode,
     errorMessage,
     isReading,
     objectsRead,
     topics,
+    schemas,
   };
 }
 
@@ -77,7 +112,27 @@ function readRecoveredTopic(reader: Reader, version: number): RecoverTopicsRespo
   const segmentsDamaged = reader.int32("segmentsDamaged");
   const partitionsLength = reader.compactArrayLength(37, "partitions");
   const partitions = readElements(reader, version, partitionsLength, readRecoveredPartition, "partitions");
-  reader.skipTaggedFields();
+  let schemasTopicId: string = zeroUuid;
+  let unknownTransactions: RecoverTopicsResponseUnknownTransaction[] = [];
+  for (let left = reader.uvarint("tagged fields"); left > 0; left--) {
+    const tag = reader.uvarint("tag");
+    const end = reader.taggedFieldEnd();
+    switch (tag) {
+      case 0: {
+        schemasTopicId = reader.uuid("schemasTopicId");
+        reader.checkTaggedFieldEnd(end, "schemasTopicId");
+        break;
+      }
+      case 1: {
+        const length = reader.compactArrayLength(13, "unknownTransactions");
+        unknownTransactions = readElements(reader, version, length, readUnknownTransaction, "unknownTransactions");
+        reader.checkTaggedFieldEnd(end, "unknownTransactions");
+        break;
+      }
+      default:
+        reader.position = end;
+    }
+  }
   return {
     name,
     topicId,
@@ -89,6 +144,8 @@ function readRecoveredTopic(reader: Reader, version: number): RecoverTopicsRespo
     segmentsRead,
     segmentsDamaged,
     partitions,
+    schemasTopicId,
+    unknownTransactions,
   };
 }
 
@@ -108,6 +165,37 @@ function readRecoveredPartition(reader: Reader, _version: number): RecoverTopics
   };
 }
 
+function readUnknownTransaction(reader: Reader, _version: number): RecoverTopicsResponseUnknownTransaction {
+  const partitionIndex = reader.int32("partitionIndex");
+  const firstOffset = reader.int64("firstOffset");
+  reader.skipTaggedFields();
+  return {
+    partitionIndex,
+    firstOffset,
+  };
+}
+
+function readSavedSchemas(reader: Reader, version: number): RecoverTopicsResponseSavedSchemas {
+  const topicId = reader.uuid("topicId");
+  const recordsLength = reader.compactArrayLength(3, "records");
+  const records = readElements(reader, version, recordsLength, readSchemaRecord, "records");
+  reader.skipTaggedFields();
+  return {
+    topicId,
+    records,
+  };
+}
+
+function readSchemaRecord(reader: Reader, _version: number): RecoverTopicsResponseSchemaRecord {
+  const key = reader.compactBytes("key");
+  const value = reader.compactBytes("value");
+  reader.skipTaggedFields();
+  return {
+    key,
+    value,
+  };
+}
+
 function writeRecoverTopicsResponse(writer: Writer, version: number, message: Encodable<RecoverTopicsResponse>): void {
   const errorCode = message.errorCode ?? 0;
   writer.int16(errorCode, "errorCode");
@@ -120,7 +208,15 @@ function writeRecoverTopicsResponse(writer: Writer, version: number, message: En
   const topics = message.topics ?? [];
   writer.compactArrayLength(topics.length);
   writeElements(writer, version, topics, writeRecoveredTopic, "topics");
-  writer.uvarint(0);
+  const schemas = message.schemas ?? [];
+  const hasSchemas = schemas.length !== 0;
+  writer.uvarint((hasSchemas ? 1 : 0));
+  if (hasSchemas) {
+    const begin = writer.beginTaggedField(0);
+    writer.compactArrayLength(schemas.length);
+    writeElements(writer, version, schemas, writeSavedSchemas, "schemas");
+    writer.endTaggedField(begin);
+  }
 }
 
 function writeRecoveredTopic(
@@ -149,7 +245,22 @@ function writeRecoveredTopic(
   const partitions = message.partitions ?? [];
   writer.compactArrayLength(partitions.length);
   writeElements(writer, version, partitions, writeRecoveredPartition, "partitions");
-  writer.uvarint(0);
+  const schemasTopicId = message.schemasTopicId ?? zeroUuid;
+  const unknownTransactions = message.unknownTransactions ?? [];
+  const hasSchemasTopicId = schemasTopicId !== zeroUuid;
+  const hasUnknownTransactions = unknownTransactions.length !== 0;
+  writer.uvarint((hasSchemasTopicId ? 1 : 0) + (hasUnknownTransactions ? 1 : 0));
+  if (hasSchemasTopicId) {
+    writer.uvarint(0);
+    writer.uvarint(16);
+    writer.uuid(schemasTopicId, "schemasTopicId");
+  }
+  if (hasUnknownTransactions) {
+    const begin = writer.beginTaggedField(1);
+    writer.compactArrayLength(unknownTransactions.length);
+    writeElements(writer, version, unknownTransactions, writeUnknownTransaction, "unknownTransactions");
+    writer.endTaggedField(begin);
+  }
 }
 
 function writeRecoveredPartition(
@@ -167,5 +278,42 @@ function writeRecoveredPartition(
   writer.int64(sizeInBytes, "sizeInBytes");
   const maxTimestamp = message.maxTimestamp ?? 0;
   writer.int64(maxTimestamp, "maxTimestamp");
+  writer.uvarint(0);
+}
+
+function writeUnknownTransaction(
+  writer: Writer,
+  _version: number,
+  message: Encodable<RecoverTopicsResponseUnknownTransaction>,
+): void {
+  const partitionIndex = message.partitionIndex ?? 0;
+  writer.int32(partitionIndex, "partitionIndex");
+  const firstOffset = message.firstOffset ?? 0;
+  writer.int64(firstOffset, "firstOffset");
+  writer.uvarint(0);
+}
+
+function writeSavedSchemas(
+  writer: Writer,
+  version: number,
+  message: Encodable<RecoverTopicsResponseSavedSchemas>,
+): void {
+  const topicId = message.topicId ?? zeroUuid;
+  writer.uuid(topicId, "topicId");
+  const records = message.records ?? [];
+  writer.compactArrayLength(records.length);
+  writeElements(writer, version, records, writeSchemaRecord, "records");
+  writer.uvarint(0);
+}
+
+function writeSchemaRecord(
+  writer: Writer,
+  _version: number,
+  message: Encodable<RecoverTopicsResponseSchemaRecord>,
+): void {
+  const key = message.key ?? emptyBuffer;
+  writer.compactBytes(key, "key");
+  const value = message.value ?? emptyBuffer;
+  writer.compactBytes(value, "value");
   writer.uvarint(0);
 }

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { deleteSubject, deleteVersion } from "../operations/delete-schemas.ts";
 import { registerSchema, type SchemaRequest } from "../operations/register-schema.ts";
+import { restoreSchemas } from "../operations/restore-schemas.ts";
 import { deleteConfig, setConfig } from "../operations/settings.ts";
 import type { StoredRecord } from "../records/stored-record.ts";
 import { ModelTopic } from "../testing/model-topic.ts";
@@ -33,6 +34,30 @@ function keysOf(topic: ModelTopic): string[] {
   topic.compact();
   return topic.records.map(({ key }) => key);
 }
+
+test("restored schemas keep their ids and settings, and no old id is used again, also after a conflict", async () => {
+  const saved = new ModelTopic();
+  await using lost = await openTestRegistry(saved);
+  for (const subject of ["orders", "retired", "removed"]) await register(lost, subject, order(subject));
+  await lost.change(({ state }) => setConfig(state, "orders", { level: "FULL" }));
+  for (const subject of ["retired", "removed"]) await deleteAll(lost, subject, false);
+  await deleteAll(lost, "removed", true);
+  saved.compact();
+  const restore = (registry: Registry) => registry.change(({ state }) => restoreSchemas(state, saved.records));
+
+  await using empty = await openTestRegistry(new ModelTopic());
+  assert.deepEqual([(await restore(empty)).versions, (await restore(empty)).versions], [2, 0]);
+  for (const subject of ["orders", "retired"]) {
+    assert.deepEqual(empty.parts.state.versionsOf(subject), lost.parts.state.versionsOf(subject));
+    assert.deepEqual(empty.parts.state.config(subject), lost.parts.state.config(subject));
+  }
+  assert.equal((await register(empty, "users", order("age"))).id, 4);
+
+  await using used = await openTestRegistry(new ModelTopic());
+  await register(used, "users", order("age"));
+  assert.match((await restore(used)).conflict ?? "", /^id 1 was version 1 of orders/);
+  assert.equal((await register(used, "clicks", order("url"))).id, 4);
+});
 
 test("the topic that Karapace has written is taken over, and its schemas keep their ids", async () => {
   const topic = new ModelTopic();

@@ -1,14 +1,76 @@
-/** `samsa remote-storage recover` with a bucket that Apache Kafka has written. */
+/** `samsa remote-storage recover` with a bucket that Apache Kafka has written, and with saved schemas. */
 import assert from "node:assert/strict";
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import { Kafka, text } from "@samsa/client";
 import { callCommand } from "@samsa/commands/testing";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { writeRecorded } from "@samsa/tiered/testing";
 import { startNode } from "../start/start-node.ts";
+
+function startTiered(folder: string): ReturnType<typeof startNode> {
+  return startNode({
+    logger: silentLogger,
+    properties: {
+      "remote.log.storage.system.enable": "true",
+      "remote.log.manager.task.interval.ms": "50",
+      "rlmm.config.remote.log.metadata.topic.num.partitions": "1",
+      "transaction.state.log.num.partitions": "1",
+      "rsm.config.storage.backend.class": "io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage",
+      "rsm.config.storage.root": folder,
+    },
+  });
+}
+
+async function recoverAt(brokers: string, ...args: string[]) {
+  const { code, output, complaint } = await callCommand({ brokers }, ["remote-storage", "recover", ...args]);
+  return { code, complaint, text: output.toString() };
+}
+
+/** Stores the schema with id 1, as a registry does. */
+async function register(kafka: Kafka, subject: string, type: string): Promise<void> {
+  await kafka.admin().topics.create([{ name: "_schemas", partitions: 1, configs: { "cleanup.policy": "compact" } }]);
+  const key = JSON.stringify({ keytype: "SCHEMA", subject, version: 1, magic: 1 });
+  const value = JSON.stringify({ subject, version: 1, id: 1, schema: JSON.stringify(type) });
+  await kafka.producer().send("_schemas", { key, value });
+}
+
+test("schemas are restored with their ids, and no topic is recovered if an id means another schema", async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), "samsa-recover-"));
+  context.after(() => rmSync(folder, { recursive: true }));
+  {
+    await using lost = await startTiered(folder);
+    await using kafka = new Kafka({ brokers: lost.bootstrapServers });
+    await register(kafka, "orders-value", "long");
+    const configs = { "remote.storage.enable": "true", "retention.ms": "-1", "segment.ms": "1" };
+    await kafka.admin().topics.create(["orders", "clicks"].map((name) => ({ name, partitions: 1, configs })));
+    for (const topic of ["orders", "clicks"])
+      for (const timestamp of [1000, 2000]) await kafka.producer().send(topic, { value: "v", timestamp });
+    while (globSync("**/*.rsm-manifest", { cwd: folder }).length < 2) await setImmediate();
+  }
+  await using node = await startTiered(folder);
+  await using kafka = new Kafka({ brokers: node.bootstrapServers });
+  await register(kafka, "users-value", "string");
+  const refused = await recoverAt(node.bootstrapServers, "--all");
+  assert.equal(refused.code, 1);
+  assert.match(refused.complaint, /id 1 was version 1 of orders-value.* the records of orders would be decoded/);
+  const alone = await recoverAt(node.bootstrapServers, "clicks", "--without-schemas");
+  assert.match(alone.complaint, /^No schemas were restored for clicks\./);
+
+  await kafka.admin().topics.delete(["_schemas"]);
+  const restored = await recoverAt(node.bootstrapServers, "orders");
+  assert.match(restored.text, /^orders .* recovered$/m);
+  assert.match(restored.complaint, /^Schema versions restored with their old ids: 1\.\nThese are not recovered/);
+  for await (const { key, value } of kafka.consumer({ topics: "_schemas", from: "earliest", value: text })) {
+    if (!String(key).includes("SCHEMA")) continue;
+    assert.match(value ?? "", /"subject":"orders-value","version":1,"id":1,.*long/);
+    break;
+  }
+});
 
 test("topics are listed and recovered, and each refusal has its reason", async () => {
   const folder = await mkdtemp(join(tmpdir(), "samsa-recover-"));
@@ -18,19 +80,8 @@ test("topics are listed and recovered, and each refusal has its reason", async (
     const manifest = readFileSync(join(folder, name), "utf8");
     writeFileSync(join(folder, name), manifest.replace(/"eventTimestampMs":\d+/, '"eventTimestampMs":1'));
   }
-  const node = await startNode({
-    logger: silentLogger,
-    properties: {
-      "remote.log.storage.system.enable": "true",
-      "rsm.config.storage.backend.class": "io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage",
-      "rsm.config.storage.root": folder,
-    },
-  });
-  const recover = async (...args: string[]) => {
-    const call = { brokers: node.bootstrapServers };
-    const { code, output, complaint } = await callCommand(call, ["remote-storage", "recover", ...args]);
-    return { code, complaint, text: output.toString() };
-  };
+  const node = await startTiered(folder);
+  const recover = (...args: string[]) => recoverAt(node.bootstrapServers, ...args);
   try {
     const listed = await recover();
     assert.match(listed.text, /^orders +2 +884 .* recoverable$/m);
@@ -40,7 +91,7 @@ test("topics are listed and recovered, and each refusal has its reason", async (
     assert.match(complaint, /nothing: .* has no segments of it\./);
     assert.match(complaint, /packed: its settings are not in remote storage/);
     assert.match(complaint, /offsets of consumer groups are not in remote storage/);
-    assert.match(complaint, /Schemas are not in remote storage.*ACLs, users/s);
+    assert.match(complaint, /No schemas were restored for packed.*ACLs, users/s);
     const all = await recover("--all", "--json");
     assert.equal(all.code, 0);
     const states = JSON.parse(all.text).map(({ topic, state }: Record<string, string>) => `${topic} ${state}`);

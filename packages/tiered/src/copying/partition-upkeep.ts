@@ -28,6 +28,8 @@ export interface UpkeepOptions {
   readonly brokerId: number;
   /** Resolves when the record is in `__remote_log_metadata` and was replayed. */
   readonly write: (partition: TieredPartition, record: RemoteLogRecord) => Promise<void>;
+  /** Writes what a recovery of the next segment needs. If it rejects, the segment is not copied. */
+  readonly beforeCopy: (partition: TieredPartition) => Promise<void>;
   /** Called for each segment that was copied. */
   readonly copied: (partition: TieredPartition, sizeInBytes: number) => void;
 }
@@ -47,6 +49,7 @@ export async function keepUp(options: UpkeepOptions, partition: RemotePartition,
       const segment = isOver() ? undefined : await log.openClosedSegment(copiedUpTo(partition));
       if (segment === undefined) break;
       try {
+        await options.beforeCopy(partition);
         await copyOne(options, partition, { segment, isOver });
       } finally {
         segment.release();
@@ -65,7 +68,7 @@ export async function keepUp(options: UpkeepOptions, partition: RemotePartition,
 interface Removal {
   readonly segments: readonly RemoteSegment[];
   readonly isOver: () => boolean;
-  /** Brings the result of `isOver` up to date. */
+  /** Brings the result of `isOver` up to date. A fence that is written after its start cancels the removal. */
   readonly beforeEach?: () => Promise<void>;
 }
 
@@ -78,11 +81,24 @@ export async function removeSegments(
   const steps = new Steps(isOver);
   for (const segment of segments) {
     await steps.run(async () => {
+      const fence = beforeEach && partition.remote.fence;
       await beforeEach?.();
-      if (!isOver()) await removeSegment(options, partition, segment);
+      if (!isOver()) await removeSegment(options, partition, { segment, fence });
     });
   }
   steps.end();
+}
+
+/**
+ * Cancels the removals that were decided while remote storage was disabled. Resolves to false if there is no copy yet,
+ * which the record needs; otherwise, when all earlier records were replayed. Rejects with the error of `write`.
+ */
+export async function writeFence(options: UpkeepOptions, partition: KnownSegments): Promise<boolean> {
+  const last = [...partition.remote.all].findLast(({ state }) => state === segmentState.copied);
+  if (last === undefined) return false;
+  const fence = randomUuid(options.world.random.bytes(16));
+  await options.write(partition, stateRecord(options, partition, { id: last.id, state: last.state, fence }));
+  return true;
 }
 
 /** Runs steps that do not need each other, so that one object that the store refuses does not keep the others waiting. */
@@ -162,15 +178,20 @@ async function copyOne(
   else await removeObjects(options, identity, described);
 }
 
-async function removeSegment(options: UpkeepOptions, partition: KnownSegments, segment: RemoteSegment): Promise<void> {
-  const change = (state: number): Promise<void> =>
-    options.write(partition, stateRecord(options, partition, { id: segment.id, state }));
+async function removeSegment(
+  options: UpkeepOptions,
+  partition: KnownSegments,
+  { segment, fence }: { readonly segment: RemoteSegment; readonly fence: string | undefined },
+): Promise<void> {
+  const { id } = segment;
+  const change = (update: Omit<StateUpdate, "id">): Promise<void> =>
+    options.write(partition, stateRecord(options, partition, { id, ...update }));
   const stateNow = (): number => partition.remote.get(segment.id)?.state ?? segmentState.deleted;
-  if (stateNow() < segmentState.deleting) await change(segmentState.deleting);
+  if (stateNow() < segmentState.deleting) await change({ state: segmentState.deleting, fence });
   // Without that record, readers would still look for the objects.
   if (stateNow() < segmentState.deleting) throw new Error(`the deletion of segment ${segment.id} was not recorded`);
   await removeObjects(options, partition, segment);
-  await change(segmentState.deleted);
+  await change({ state: segmentState.deleted });
 }
 
 async function removeObjects(
@@ -218,13 +239,20 @@ export function recordOf(segment: DescribedSegment): RemoteLogRecord {
   };
 }
 
+interface StateUpdate {
+  readonly id: string;
+  readonly state: number;
+  readonly fence?: string | undefined;
+}
+
 function stateRecord(
   { brokerId, world }: UpkeepOptions,
   { topic, topicId, partition }: TieredPartition,
-  { id, state }: { readonly id: string; readonly state: number },
+  { id, state, fence }: StateUpdate,
 ): RemoteLogRecord {
   return {
     type: "update",
+    fence,
     message: {
       remoteLogSegmentId: { topicIdPartition: { name: topic, id: topicId, partition }, id },
       brokerId,

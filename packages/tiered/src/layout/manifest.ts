@@ -19,8 +19,8 @@ export interface SegmentManifest {
   readonly isCompressed: boolean;
   /** Undefined if the segment is not encrypted. */
   readonly encryption: SegmentEncryption | undefined;
-  /** See `ClosedSegment.committedLater`. Empty if Apache Kafka has copied the segment. */
-  readonly committedLater: readonly number[];
+  /** See `ClosedSegment.committedLater`. Also undefined if Apache Kafka or an earlier release has copied the segment. */
+  readonly committedLater: readonly number[] | undefined;
 }
 
 export interface SegmentEncryption {
@@ -56,7 +56,7 @@ const committedLaterField = "samsaCommittedLater";
 export function formatManifest(
   segment: DescribedSegment,
   indexes: ReadonlyMap<IndexName, Buffer>,
-  committedLater: readonly number[] = [],
+  committedLater?: readonly number[],
 ): string {
   const { sizeInBytes, partition } = segment;
   let position = 0;
@@ -92,7 +92,7 @@ export function formatManifest(
       eventTimestampMs: segment.createdMs,
       segmentLeaderEpochs: Object.fromEntries(segment.epochs.map(({ epoch, startOffset }) => [epoch, startOffset])),
       txnIdxEmpty: !segment.hasAbortedTransactions,
-      ...(committedLater.length > 0 && { [committedLaterField]: committedLater }),
+      [committedLaterField]: committedLater,
     },
   });
 }
@@ -120,9 +120,10 @@ export function parseManifest(text: string): SegmentManifest {
   };
 }
 
-function committedLaterOf(manifest: Fields): readonly number[] {
-  if ((manifest.get("remoteLogSegmentMetadata") ?? undefined) === undefined) return [];
-  const offsets = manifest.fields("remoteLogSegmentMetadata").get(committedLaterField) ?? [];
+function committedLaterOf(manifest: Fields): readonly number[] | undefined {
+  if ((manifest.get("remoteLogSegmentMetadata") ?? undefined) === undefined) return undefined;
+  const offsets = manifest.fields("remoteLogSegmentMetadata").get(committedLaterField) ?? undefined;
+  if (offsets === undefined) return undefined;
   if (Array.isArray(offsets) && offsets.every(Number.isSafeInteger)) return offsets;
   throw new ProtocolError(`manifest.remoteLogSegmentMetadata.${committedLaterField}`, "is not a list of offsets");
 }

@@ -15,15 +15,25 @@ import {
   type RemotePartitionDeleteMetadataRecord,
   remotePartitionDeleteMetadataRecord,
 } from "@samsa/protocol/messages/remote-partition-delete-metadata-record";
+import type { RecordHeader } from "@samsa/protocol/records";
 
 const frameVersion = 1;
 const messageVersion = 0;
+/** Apache Kafka ignores headers. */
+const fenceHeader = "samsa.fence";
 
 export type RemoteLogRecord =
   /** A new segment. */
   | { readonly type: "segment"; readonly message: RemoteLogSegmentMetadataRecord }
-  /** Another state of a segment. */
-  | { readonly type: "update"; readonly message: RemoteLogSegmentMetadataUpdateRecord }
+  /**
+   * Another state of a segment. With `fence`, the state "copied" sets that fence, and any other state only applies if
+   * it is still the latest one (`RemoteLog.fence`).
+   */
+  | {
+      readonly type: "update";
+      readonly message: RemoteLogSegmentMetadataUpdateRecord;
+      readonly fence?: string | undefined;
+    }
   /** The deletion of a whole partition. */
   | { readonly type: "partition"; readonly message: RemotePartitionDeleteMetadataRecord };
 
@@ -42,8 +52,13 @@ export function encodeRemoteLogRecord({ type, message }: RemoteLogRecord): Buffe
   return writer.toBuffer();
 }
 
+export function headersOfRemoteLogRecord(record: RemoteLogRecord): RecordHeader[] {
+  const fence = record.type === "update" ? record.fence : undefined;
+  return fence === undefined ? [] : [{ key: fenceHeader, value: Buffer.from(fence) }];
+}
+
 /** Throws `ProtocolError`. */
-export function decodeRemoteLogRecord(value: Buffer): RemoteLogRecord {
+export function decodeRemoteLogRecord(value: Buffer, headers: readonly RecordHeader[] = []): RemoteLogRecord {
   const reader = new Reader(value);
   const frame = reader.uvarint();
   if (frame !== frameVersion) throw new ProtocolError("RemoteLogRecord.frameVersion", `unknown frame version ${frame}`);
@@ -53,8 +68,9 @@ export function decodeRemoteLogRecord(value: Buffer): RemoteLogRecord {
     if (codecs[type].apiKey !== apiKey) continue;
     const message = codecs[type].decode(reader, version);
     if (reader.remaining > 0) throw new ProtocolError(type, `${reader.remaining} bytes after the record`);
+    const fence = headers.find(({ key }) => key === fenceHeader)?.value?.toString();
     // The cast is safe because the table pairs each type with its own codec.
-    return { type, message } as RemoteLogRecord;
+    return { type, message, ...(fence !== undefined && { fence }) } as RemoteLogRecord;
   }
   throw new ProtocolError("RemoteLogRecord.type", `unknown record type ${apiKey}`);
 }

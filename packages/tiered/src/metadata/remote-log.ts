@@ -33,6 +33,15 @@ export class RemoteLog {
   readonly #segments = new Map<string, RemoteSegment>();
   #readable: Readable | undefined;
   #deletedUpTo = 0;
+  #fence = "";
+
+  /**
+   * The id of the latest fence. A replica writes one when remote storage is enabled again, so that deletions which were
+   * decided before that have no effect if their records arrive later.
+   */
+  get fence(): string {
+    return this.#fence;
+  }
 
   /** The highest end (exclusive) of a complete copy whose deletion has begun. */
   get deletedUpTo(): number {
@@ -71,6 +80,9 @@ export class RemoteLog {
       this.#segments.set(segment.id, segment);
     } else {
       const { remoteLogSegmentId, remoteLogSegmentState: state, eventTimestampMs } = record.message;
+      const { fence = this.#fence } = record;
+      if (state === segmentState.copied) this.#fence = fence;
+      else if (fence !== this.#fence) return false;
       const known = this.#segments.get(remoteLogSegmentId.id);
       if (known === undefined || nextStates[known.state]?.includes(state) !== true) return known?.state === state;
       const changed = { ...known, state, changedMs: Number(eventTimestampMs) };

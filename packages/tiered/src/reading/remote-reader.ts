@@ -6,6 +6,7 @@ import { type Clock, type Logger, ObjectStoreError, type World } from "@samsa/en
 import {
   type AbortedTransaction,
   emptyRead,
+  openTransactionsOf,
   parseEpochEntries,
   type ReadRequest,
   type ReadResult,
@@ -108,7 +109,13 @@ export class RemoteReader {
     const stored = new StoredSegment(this.#options, partition, segment);
     try {
       const { manifest, producerSnapshot } = await loaded(() => stored.head());
-      return { producerSnapshot: withOnlyOpenTransactions(producerSnapshot), committedLater: manifest.committedLater };
+      const { committedLater } = manifest;
+      const unknown = committedLater === undefined ? openTransactionsOf(producerSnapshot) : [];
+      return {
+        producerSnapshot: withOnlyOpenTransactions(producerSnapshot),
+        committedLater: committedLater ?? [],
+        unknown: unknown.map(({ transactionFirstOffset }) => transactionFirstOffset),
+      };
     } catch (error) {
       if (!(error instanceof UnreadableObjectError)) throw error;
       const sentence = `The open transactions of ${nameOf(partition)} are unknown, so aborted records may be read as committed`;

@@ -22,6 +22,8 @@ export interface OpenTransactions {
   readonly producerSnapshot: Buffer;
   /** The first offsets of those that are known to be committed. */
   readonly committedLater: readonly number[];
+  /** The first offsets of those whose outcome is not in the store. They are aborted. */
+  readonly unknown: readonly number[];
 }
 
 /** Returns undefined if nothing was copied. */

@@ -73,6 +73,7 @@ async function withStore(
       if (!validateOnly) created.push(topic);
       return undefined;
     },
+    unknownTransactions: async () => [],
     write: async (_, record) => void records.push(record),
   });
   const ask = async (request: Partial<RecoveryRequest>): Promise<RecoveryAnswer> => {

@@ -5,6 +5,7 @@
 import { type Clock, type Logger, ObjectStoreError } from "@samsa/env";
 import { someAtOnce } from "@samsa/log";
 import { ProtocolError } from "@samsa/protocol";
+import { readSchemas, type SavedSchemas } from "./saved-schemas.ts";
 import { otherWriter, type StoredTopicState, storedTopicState } from "./stored-topic-state.ts";
 import { findStoredTopics, type StoredTopic } from "./stored-topics.ts";
 import { topicNoteKey } from "./topic-note.ts";
@@ -22,6 +23,8 @@ export interface RecoveryRequest {
   readonly names: readonly string[] | undefined;
   /** Only shows what can be recovered. */
   readonly validateOnly: boolean;
+  /** Also reads the saved schemas of the topics that can be recovered. */
+  readonly includeSchemas?: boolean;
 }
 
 /** `present`: this cluster has the topic. */
@@ -40,11 +43,13 @@ export interface RecoveryAnswer {
   readonly isReading: boolean;
   readonly objectsRead: number;
   readonly topics: readonly TopicRecovery[];
+  readonly schemas: readonly SavedSchemas[];
 }
 
 interface Recovery {
   objectsRead: number;
   topics: readonly TopicRecovery[] | undefined;
+  schemas: readonly SavedSchemas[];
   failure: unknown;
   isOver: boolean;
   askedMs: number;
@@ -74,7 +79,7 @@ export class Recoveries {
   /** Rejects with `ObjectStoreError`, or with an `Error` that says why the store cannot be searched. */
   async ask(request: RecoveryRequest): Promise<RecoveryAnswer> {
     const { clock } = this.#options;
-    const key = JSON.stringify([request.validateOnly, request.names?.toSorted()]);
+    const key = JSON.stringify([request.validateOnly, request.includeSchemas, request.names?.toSorted()]);
     const recovery = this.#running.get(key) ?? this.#begin(key, request);
     recovery.askedMs = clock.monotonicMs();
     await new Promise<void>((resolve) => {
@@ -87,8 +92,8 @@ export class Recoveries {
     // The result is told once; the next request begins anew.
     if (recovery.isOver) this.#running.delete(key);
     if (recovery.failure !== undefined) throw recovery.failure;
-    const { objectsRead, topics } = recovery;
-    return { isReading: topics === undefined, objectsRead, topics: topics ?? [] };
+    const { objectsRead, topics, schemas } = recovery;
+    return { isReading: topics === undefined, objectsRead, topics: topics ?? [], schemas };
   }
 
   #begin(key: string, request: RecoveryRequest): Recovery {
@@ -97,7 +102,7 @@ export class Recoveries {
       if (isOver && nowMs - askedMs > forgottenMs) this.#running.delete(each);
     if (this.#running.size >= recoveriesMax) throw new Error("Too many topics are being recovered: try again later.");
     const recovery: Recovery = {
-      ...{ objectsRead: 0, topics: undefined, failure: undefined, isOver: false, askedMs: nowMs },
+      ...{ objectsRead: 0, topics: undefined, schemas: [], failure: undefined, isOver: false, askedMs: nowMs },
       done: Promise.resolve().then(() =>
         this.#run(recovery, request)
           .catch((error: unknown) => {
@@ -112,7 +117,7 @@ export class Recoveries {
     return recovery;
   }
 
-  async #run(recovery: Recovery, { names, validateOnly }: RecoveryRequest): Promise<void> {
+  async #run(recovery: Recovery, { names, validateOnly, includeSchemas }: RecoveryRequest): Promise<void> {
     const { store, prefix } = this.#options;
     const progress = (objects: number) => {
       recovery.objectsRead = objects;
@@ -131,11 +136,21 @@ export class Recoveries {
       if (topics.some((each) => each.name === name || folderOf(each) === name)) continue;
       topics.push(refused(name, `${store.place} has no segments of it`));
     }
+    const recoverable = topics.filter(({ state }) => state === "recoverable");
+    if (includeSchemas === true) recovery.schemas = await this.#schemasOf(recoverable);
     recovery.topics = topics.sort((one, other) => (one.name < other.name ? -1 : 1));
     if (validateOnly) return;
-    const wanted = topics.filter(({ state }) => state === "recoverable");
-    for (const topic of wanted) topic.state = "waiting";
-    await someAtOnce(topicsAtOnce, wanted, (topic) => this.#recover(topic));
+    for (const topic of recoverable) topic.state = "waiting";
+    await someAtOnce(topicsAtOnce, recoverable, (topic) => this.#recover(topic));
+  }
+
+  async #schemasOf(topics: readonly TopicRecovery[]): Promise<SavedSchemas[]> {
+    const schemas: SavedSchemas[] = [];
+    for (const topicId of new Set(topics.flatMap(({ found }) => found?.note?.schemasTopicId ?? []))) {
+      const saved = await readSchemas(this.#options, topicId);
+      if (saved !== undefined) schemas.push(saved);
+    }
+    return schemas;
   }
 
   #unreadable(topic: StoredTopic, error: unknown): string {
@@ -152,7 +167,7 @@ export class Recoveries {
   ): Promise<TopicRecovery> {
     const { clusterId, clock, existing } = this.#options;
     const { topic, topicId } = found.stored;
-    const result = { name: topic, found, segmentsRead: 0, segmentsDamaged: 0 };
+    const result = { name: topic, found, ...noProgress() };
     const present = existing(found.stored);
     if (present === "same") return { ...result, state: "present", problem: undefined };
     const isAmbiguous = all.some((each) => each.topic === topic && each.topicId !== topicId);
@@ -191,5 +206,9 @@ function folderOf({ found }: TopicRecovery): string {
 }
 
 function refused(name: string, problem: string): TopicRecovery {
-  return { name, found: undefined, state: "refused", problem, segmentsRead: 0, segmentsDamaged: 0 };
+  return { name, found: undefined, state: "refused", problem, ...noProgress() };
+}
+
+function noProgress(): RecoveryProgress {
+  return { segmentsRead: 0, segmentsDamaged: 0, unknownTransactions: [] };
 }

@@ -5,6 +5,7 @@
  * Invariant: only the cluster that the note names deletes the topic's objects.
  */
 import { contentOf, type ObjectStore, ObjectStoreError } from "@samsa/env";
+import { ProtocolError } from "@samsa/protocol";
 import { Fields } from "../layout/json-fields.ts";
 
 export interface TopicNote {
@@ -13,6 +14,8 @@ export interface TopicNote {
   readonly partitions: number;
   /** The topic's own settings. */
   readonly settings: Readonly<Record<string, string>>;
+  /** The id under which the cluster's schemas are saved; undefined if it has none. */
+  readonly schemasTopicId?: string | undefined;
   /** The cluster that has the topic. */
   readonly clusterId: string;
   /** The cluster is recovering the topic and may not have it yet. */
@@ -39,9 +42,17 @@ function parseTopicNote(text: string): TopicNote {
     topicId: note.text("topicId"),
     partitions: note.wholeNumber("partitions"),
     settings: Object.fromEntries(Array.from(settings.entries(), ([name]) => [name, settings.text(name)])),
+    schemasTopicId: note.get("schemasTopicId") === undefined ? undefined : schemasTopicIdOf(note),
     clusterId: note.text("clusterId"),
     isBeingRecovered: note.get("isBeingRecovered") === true,
   };
+}
+
+/** It becomes a part of a key. */
+function schemasTopicIdOf(note: Fields): string {
+  const id = note.text("schemasTopicId");
+  if (!/^[\w-]{22}$/.test(id)) throw new ProtocolError("topic.schemasTopicId", "is not a topic id");
+  return id;
 }
 
 /** Rejects with `ObjectStoreError`. */

@@ -32,12 +32,16 @@ export interface RecoveryTools extends StorePlace {
   readonly create: (topic: TopicToCreate, options: { readonly validateOnly: boolean }) => Promise<string | undefined>;
   /** Resolves when the record is in `__remote_log_metadata` and was replayed. */
   readonly write: (partition: TieredPartition, record: RemoteLogRecord) => Promise<void>;
+  /** Resolves to `OpenTransactions.unknown` at the end of the partition's written segments. */
+  readonly unknownTransactions: (partition: TieredPartition) => Promise<readonly number[]>;
 }
 
 export interface RecoveryProgress {
   segmentsRead: number;
   /** Segments without a valid manifest. */
   segmentsDamaged: number;
+  /** Transactions that are aborted because their outcome is not in the store. */
+  readonly unknownTransactions: { readonly partition: number; readonly firstOffset: number }[];
 }
 
 /** Without a note, the topic's settings are unknown, and no retention may delete what has just been recovered. */
@@ -58,7 +62,14 @@ export async function recoverTopic(
   const wanted = { topic, topicId, partitions, settings, leaderEpoch: 0 };
   const refusal = await tools.create(wanted, { validateOnly: true });
   if (refusal !== undefined) return refusal;
-  const claim = { topic, topicId, partitions, settings, clusterId: tools.clusterId };
+  const claim = {
+    topic,
+    topicId,
+    partitions,
+    settings,
+    schemasTopicId: note?.schemasTopicId,
+    clusterId: tools.clusterId,
+  };
   await writeTopicNote(tools.store, tools.prefix, { ...claim, isBeingRecovered: true });
   let latestEpoch = 0;
   for (const partition of stored.partitions) {
@@ -68,6 +79,9 @@ export async function recoverTopic(
       await tools.write(segment.partition, recordOf({ ...segment, brokerId: brokerOfLostCluster }));
       await tools.write(segment.partition, copiedRecord(segment));
     }
+    const identity = { topic, topicId, partition: partition.partition };
+    for (const firstOffset of await tools.unknownTransactions(identity))
+      progress.unknownTransactions.push({ partition: partition.partition, firstOffset });
   }
   const leaderEpoch = Math.max(latestEpoch + 1, epochAt(tools.clock.nowMs()));
   const problem = await tools.create({ ...wanted, leaderEpoch }, { validateOnly: false });

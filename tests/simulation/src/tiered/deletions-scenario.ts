@@ -17,8 +17,6 @@ const brokers = [2, 3, 4];
 const rounds = 8;
 /** A task that is due has sent a request to the store by then. */
 const taskMsMax = 1500;
-/** How long the brokers keep their files when remote storage is enabled again. */
-const releaseDelayMs = 30_000;
 /** `retention.bytes`, and the number of records that it keeps in any case. */
 const retained = { bytes: "3000", recordsMin: 6 };
 const settings = {
@@ -136,7 +134,6 @@ export class DeletionsScenario {
     await log.alter({ ...enabled, "local.retention.bytes": "1" });
     await this.#cluster.start();
     await this.#disturbTasks({ changesMax: 2 });
-    if (this.#random.integer(2) === 0) await log.sleep(releaseDelayMs);
     await this.#settle();
   }
 

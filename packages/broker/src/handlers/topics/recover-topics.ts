@@ -8,6 +8,7 @@ import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-re
 import { type RecoverTopicsResponse, recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
 import type { RecoveryAnswer, RecoveryState } from "@samsa/tiered";
 import { clusterResource } from "../../authorization/authorizer.ts";
+import { schemasTopic } from "../../remote-storage/schemas-backup.ts";
 import { defineHandler } from "../handler.ts";
 
 const states: Readonly<Record<RecoveryState, number>> = {
@@ -29,14 +30,20 @@ export const recoverTopics = defineHandler({
   authorize: () => [{ operation: "CREATE", resource: clusterResource }],
   refuse: (_, refusal) => refusal,
   async handle(exchange, { recoveries }) {
-    const { topics: names, validateOnly } = exchange.request;
+    const { topics: names, validateOnly, includeSchemas } = exchange.request;
     if (recoveries === undefined) {
       const errorMessage = "This broker has no remote storage.";
       exchange.answer({ errorCode: errorCode.INVALID_REQUEST, errorMessage });
       return;
     }
     try {
-      exchange.answer(answerOf(await recoveries.ask({ names: names ?? undefined, validateOnly })));
+      const recovery = await recoveries.ask({ names: names ?? undefined, validateOnly, includeSchemas });
+      if (recovery.schemas.length === 0 || exchange.connection.allows("READ", { type: "TOPIC", name: schemasTopic })) {
+        exchange.answer(answerOf(recovery));
+        return;
+      }
+      const errorMessage = `The saved schemas need READ for the topic ${schemasTopic}.`;
+      exchange.answer({ errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage });
     } catch (error) {
       const errorMessage = Error.isError(error) ? error.message : String(error);
       exchange.answer({ errorCode: errorCode.KAFKA_STORAGE_ERROR, errorMessage });
@@ -44,16 +51,25 @@ export const recoverTopics = defineHandler({
   },
 });
 
-function answerOf({ isReading, objectsRead, topics }: RecoveryAnswer): Partial<RecoverTopicsResponse> {
+function answerOf({ isReading, objectsRead, topics, schemas }: RecoveryAnswer): Partial<RecoverTopicsResponse> {
   return {
     isReading,
     objectsRead,
-    topics: topics.map(({ name, found, state, problem, segmentsRead, segmentsDamaged }) => ({
+    schemas: schemas.map(({ topicId, records }) => ({
+      topicId,
+      records: records.map(({ key, value }) => ({ key: Buffer.from(key), value: Buffer.from(value) })),
+    })),
+    topics: topics.map(({ name, found, state, problem, segmentsRead, segmentsDamaged, unknownTransactions }) => ({
       ...{ name, topicId: found?.stored.topicId ?? noTopicId, segmentsRead, segmentsDamaged },
       state: states[state],
       errorCode: state === "refused" ? errorCode.INVALID_REQUEST : errorCode.NONE,
       errorMessage: problem ?? null,
       hasSettings: found?.note !== undefined,
+      schemasTopicId: found?.note?.schemasTopicId ?? noTopicId,
+      unknownTransactions: unknownTransactions.map(({ partition, firstOffset }) => ({
+        partitionIndex: partition,
+        firstOffset,
+      })),
       segmentCount: found?.stored.partitions.reduce((sum, { segments }) => sum + segments.length, 0) ?? 0,
       partitions: (found?.partitions ?? []).map(({ partition: partitionIndex, ...offsets }) => ({
         partitionIndex,

@@ -1,0 +1,39 @@
+/** Writes the schemas of a lost registry to `_schemas`, whether or not a registry is running. */
+import type { Kafka } from "@samsa/client";
+import { type Restored, restoreSchemas } from "../operations/restore-schemas.ts";
+import type { StoredRecord } from "../records/stored-record.ts";
+import { RegistryLog } from "../storage/registry-log.ts";
+import { kafkaSchemasTopic } from "../storage/schemas-topic.ts";
+
+/** Far below the default of `max.message.bytes`. A larger record gets a batch of its own. */
+const batchBytesMax = 256 * 1024;
+
+/** Fences the primary meanwhile, so that it cannot give out an old id. After an error it may be called again. */
+export async function restoreRegistry(kafka: Kafka, saved: readonly StoredRecord[]): Promise<Restored> {
+  const { clock, logger } = kafka.cluster.world;
+  const log = new RegistryLog({ topic: kafkaSchemasTopic(kafka, "_schemas"), clock, logger });
+  try {
+    await log.open();
+    await log.becomeWriter();
+    const { records, answer } = restoreSchemas(log.state, saved);
+    for (const batch of batchesOf(records)) await log.write(batch);
+    return answer;
+  } finally {
+    await log.close();
+  }
+}
+
+function batchesOf(records: readonly StoredRecord[]): StoredRecord[][] {
+  const batches: StoredRecord[][] = [];
+  let bytesLeft = 0;
+  for (const record of records) {
+    const bytes = Buffer.byteLength(record.key + (record.value ?? ""));
+    if (bytes > bytesLeft) {
+      batches.push([]);
+      bytesLeft = batchBytesMax;
+    }
+    batches.at(-1)?.push(record);
+    bytesLeft -= bytes;
+  }
+  return batches;
+}

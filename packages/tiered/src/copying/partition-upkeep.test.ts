@@ -1,0 +1,55 @@
+/** Removals of a topic whose remote storage is disabled, and enabled again while their records are in flight. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createSimulation, SimulatedBucket } from "@samsa/env/simulated";
+import { segmentObjects } from "../layout/object-names.ts";
+import { RemoteLog } from "../metadata/remote-log.ts";
+import {
+  decodeRemoteLogRecord,
+  encodeRemoteLogRecord,
+  headersOfRemoteLogRecord,
+  type RemoteLogRecord,
+} from "../metadata/remote-log-record.ts";
+import { segmentState } from "../metadata/remote-segment.ts";
+import { recordOf, removeSegments, type UpkeepOptions, writeFence } from "./partition-upkeep.ts";
+
+const identity = { topic: "orders", topicId: "k6EFdqF1SeSUB4lpgtoMyw", partition: 0 };
+const segment = { id: "xrD4nxuVRc2F5uBXhC7pTg", startOffset: 0, endOffset: 9, maxTimestamp: 1, sizeInBytes: 1 };
+
+test("a removal that was decided before a fence has no effect, however late its record arrives", async () => {
+  const simulation = createSimulation({ seed: 1 });
+  const world = simulation.world("node");
+  const bucket = new SimulatedBucket();
+  bucket.objects.set(segmentObjects("", identity, segment).log, Buffer.of(1));
+  const partition = { ...identity, remote: new RemoteLog() };
+  const replay = (record: RemoteLogRecord): void => {
+    const decoded = decodeRemoteLogRecord(encodeRemoteLogRecord(record), headersOfRemoteLogRecord(record));
+    if (decoded.type !== "partition") partition.remote.replay(decoded);
+  };
+  const options: UpkeepOptions = {
+    ...{ world, store: bucket.from(world.clock), prefix: "", brokerId: 1, copied() {}, beforeCopy: async () => {} },
+    write: async (_, record) => replay(record),
+  };
+  const copying = { ...segment, partition: identity, brokerId: 1, createdMs: 1, hasAbortedTransactions: false };
+  replay(recordOf({ ...copying, epochs: [] }));
+  assert.equal(await writeFence(options, partition), false);
+  const remoteLogSegmentId = {
+    topicIdPartition: { name: "orders", id: identity.topicId, partition: 0 },
+    id: segment.id,
+  };
+  const message = { remoteLogSegmentId, brokerId: 1, eventTimestampMs: 1, customMetadata: null };
+  replay({ type: "update", message: { ...message, remoteLogSegmentState: segmentState.copied } });
+
+  const removal = { segments: [...partition.remote.all], isOver: () => false, beforeEach: async () => {} };
+  const late: UpkeepOptions["write"] = async (_, record) => {
+    assert.equal(await writeFence(options, partition), true);
+    replay(record);
+  };
+  await assert.rejects(
+    simulation.settle(removeSegments({ ...options, write: late }, partition, removal), { eventsMax: 100 }),
+    /not recorded/,
+  );
+  assert.deepEqual([partition.remote.get(segment.id)?.state, bucket.objects.size], [segmentState.copied, 1]);
+  await simulation.settle(removeSegments(options, partition, removal), { eventsMax: 100 });
+  assert.deepEqual([partition.remote.isEmpty, bucket.objects.size], [true, 0]);
+});
