@@ -77,11 +77,11 @@ const suites: readonly Suite[] = [
     environment: { SAMSA_CONNECT_KILLS: "50" },
     soak: true,
   },
-  { name: "database-setups", needs: ["postgres-server"], brokers: ["samsa"], core: true },
+  { name: "database-setups", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"], core: true },
   { name: "database-events", needs: ["postgres-server"], brokers: ["samsa"], core: true },
   {
     name: "long-database-setups",
-    needs: ["postgres-server"],
+    needs: ["postgres-server", "redis", "search"],
     brokers: ["samsa"],
     file: "database-setups",
     environment: { SAMSA_SETUPS: "40" },
@@ -120,6 +120,14 @@ const suites: readonly Suite[] = [
     brokers: ["samsa"],
     file: "route-guards",
     environment: { SAMSA_ROUNDS: "20" },
+    soak: true,
+  },
+  {
+    name: "long-planted-settings",
+    needs: [],
+    brokers: ["samsa"],
+    file: "planted-settings",
+    environment: { SAMSA_SEEDS: "30" },
     soak: true,
   },
   {

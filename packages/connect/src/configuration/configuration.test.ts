@@ -7,6 +7,7 @@ import { builtInConnectors } from "../connectors/built-in.ts";
 import type { Texts } from "../storage/configurations.ts";
 import { type ConnectorConfiguration, readConfiguration } from "./connector-configuration.ts";
 import { withoutSecrets } from "./hidden-secrets.ts";
+import { readsDeadLetters, withCreationDefaults } from "./new-connectors.ts";
 import { Plugins } from "./plugins.ts";
 
 const context = {
@@ -47,15 +48,26 @@ test("topic.creation.default has the settings of topics, and no others", async (
   );
 });
 
-test("a sink is refused if it would read its own dead letters, or if topics.regex is not valid", async () => {
+test("a new sink is refused if it would read its own dead letters, and any if topics.regex is not valid", async () => {
   const letters = { "errors.deadletterqueue.topic.name": "dead", "errors.tolerance": "all" };
-  assert.deepEqual(await refused({ ...letters, topics: "dead", "errors.tolerance": "none" }), []);
-  assert.deepEqual(await refused(letters), []);
-  assert.deepEqual(await refused({ ...letters, topics: "orders,dead" }), ["topics"]);
-  assert.deepEqual(await refused({ ...letters, topics: "", "topics.regex": "d.*" }), ["topics.regex"]);
-  assert.deepEqual(await refused({ ...letters, topics: "", "topics.regex": "o.*" }), []);
+  const looping = async (config: Texts) => readsDeadLetters((await read(config)).framework).map(({ setting }) => setting);
+  assert.deepEqual(await looping({ ...letters, topics: "dead", "errors.tolerance": "none" }), []);
+  assert.deepEqual(await looping(letters), []);
+  assert.deepEqual(await looping({ ...letters, topics: "orders,dead" }), ["topics"]);
+  assert.deepEqual(await looping({ ...letters, topics: "", "topics.regex": "d.*" }), ["topics.regex"]);
+  assert.deepEqual(await looping({ ...letters, topics: "", "topics.regex": "o.*" }), []);
+  assert.deepEqual(await refused({ ...letters, topics: "orders,dead" }), [], "a stored one continues");
   const { mistakes } = await read({ ...letters, topics: "", "topics.regex": "(?!dead).*" });
   assert.match(mistakes.map(({ message }) => message).join(), /RE2, which has no lookaround/);
+});
+
+test("defaults that change records are stored with new connectors, and stored ones do not get them", async () => {
+  const config = { "connector.class": "postgresql" };
+  const created = withCreationDefaults(config, undefined);
+  assert.equal(created["snapshot.on.alter"], "true");
+  assert.deepEqual(withCreationDefaults(config, created), created);
+  assert.deepEqual(withCreationDefaults(config, config), config);
+  assert.equal((await read(config)).own["snapshot.on.alter"], false);
 });
 
 test("secrets are hidden in a message, also parts of a setting and encoded ones", async () => {

@@ -19,7 +19,6 @@ import {
 } from "../converters/index.ts";
 import type { Texts } from "../storage/configurations.ts";
 import type { Transform } from "../transforms/index.ts";
-import { patternOf } from "../transforms/patterns.ts";
 import { commonSettings, overrides, sinkSettings, sourceSettings } from "./common-settings.ts";
 import { type Hide, secretHider } from "./hidden-secrets.ts";
 import { didYouMean } from "./nearest-name.ts";
@@ -85,7 +84,7 @@ export async function readConfiguration(
   mistakes.push(...framework.mistakes, ...own.mistakes);
   if (plugin.type === "source") mistakes.push(...wrongNames("topic", own.values.topic));
   else if (!framework.mistakes.some(({ setting }) => setting === "topics.regex"))
-    mistakes.push(...wrongTopics(framework.values), ...readsDeadLetters(framework.values));
+    mistakes.push(...wrongTopics(framework.values));
   mistakes.push(...wrongNames(deadLetterTopic, framework.values[deadLetterTopic]));
   const chain = recordChain(framework.values, given, () => world.clock.nowMs());
   mistakes.push(...chain.mistakes);
@@ -216,16 +215,6 @@ function wrongTopics({ topics, "topics.regex": regex }: FrameworkSettings): Sett
 }
 
 const deadLetterTopic = "errors.deadletterqueue.topic.name";
-
-/** Each dead letter would be refused again, until the disk is full (KAFKA-9985). */
-function readsDeadLetters(framework: FrameworkSettings): SettingMistake[] {
-  const { topics, "topics.regex": regex, [deadLetterTopic]: letters } = framework;
-  // A setting with an invalid value is undefined.
-  if (framework["errors.tolerance"]?.toLowerCase() !== "all") return [];
-  if (letters === "" || !(regex === "" ? topics.includes(letters) : patternOf(regex).matches(letters))) return [];
-  const message = `It includes ${letters}, the topic of the connector's own dead letters, which would be read in a loop.`;
-  return [{ setting: regex === "" ? "topics" : "topics.regex", message }];
-}
 
 /** `topic`: not a text if there is none. */
 function wrongNames(setting: string, topic: unknown): SettingMistake[] {

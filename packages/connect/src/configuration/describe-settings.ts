@@ -3,6 +3,7 @@ import type { SettingDefinitions, SettingMistake } from "../connector/index.ts";
 import type { Texts } from "../storage/configurations.ts";
 import { commonSettings, sinkSettings, sourceSettings } from "./common-settings.ts";
 import type { ConnectorConfiguration } from "./connector-configuration.ts";
+import { creationDefaults } from "./new-connectors.ts";
 import { ownDefaults } from "./own-defaults.ts";
 import type { Plugins } from "./plugins.ts";
 import { definitionOf, isRequired } from "./read-settings.ts";
@@ -57,7 +58,7 @@ export async function describePlugin(plugins: Plugins, written: string): Promise
     ...(plugin.type === "source" ? sourceSettings : sinkSettings),
     ...config,
   });
-  const defaults = written === plugin.name ? ownDefaults(plugin, config, "NAME") : {};
+  const defaults = written === plugin.name ? { ...ownDefaults(plugin, config, "NAME"), ...creationDefaults(written) } : {};
   return described.map((setting) => ({ ...setting, default_value: defaults[setting.name] ?? setting.default_value }));
 }
 

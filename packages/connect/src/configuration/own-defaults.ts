@@ -15,10 +15,6 @@ const readableValues: Texts = {
   "binary.handling.mode": "hex",
   // So that a sink creates columns with their types.
   "column.propagate.source.type": ".*",
-  // So that a copy equals its source.
-  "include.unknown.datatypes": "true",
-  "reselect.generated.columns": "true",
-  "snapshot.on.alter": "true",
 };
 
 /** Returns the configuration with these defaults. */

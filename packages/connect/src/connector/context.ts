@@ -69,7 +69,7 @@ export interface SinkContext<Definitions extends SettingDefinitions> extends Con
   commitOffsets(offsets: readonly PartitionOffset[]): Promise<void>;
   /** For sinks that retry within `write`. The task is RESTARTING with this reason until `write` has succeeded. */
   retrying(reason: string): void;
-  /** Says what the target lacks although the task runs, and what to do. The status shows it until the task restarts. */
+  /** Says what the target lacks although the task runs, and what to do. The status shows it until a user restarts it. */
   reportProblem(problem: string): void;
 }
 

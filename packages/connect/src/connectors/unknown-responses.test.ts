@@ -66,6 +66,9 @@ seeded("a statement that may change rows is never harmless, and an unlisted even
     ["ANALYZE DELETE FROM t", "write"],
     ["ALTER TABLE t DROP PARTITION p", "moveRows"],
     ["ALTER TABLE t ADD c int COMMENT 'drop partition'", "harmless"],
+    ["ALTER TABLE t ADD c int DEFAULT 5", "changeValues"],
+    ["ALTER TABLE t MODIFY c int", "changeValues"],
+    ["ALTER TABLE t ALTER c SET DEFAULT 5, ADD d int DEFAULT NULL", "harmless"],
     ["SELECT f()", "unknown"],
     ["MERGE INTO t", "unknown"],
   ] as const);

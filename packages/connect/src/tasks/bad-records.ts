@@ -70,7 +70,8 @@ export class BadRecords {
       const where = framework["errors.log.include.messages"] ? { topic, partition, offset } : {};
       logger.warn(`A record is left out: ${reason}`, { stage, ...where });
     }
-    if (deadLetterTopic === "") return undefined;
+    // A sink that reads its own dead letters would refuse them again, until the disk is full.
+    if (deadLetterTopic === "" || (offset !== undefined && topic === deadLetterTopic)) return undefined;
     const context = framework["errors.deadletterqueue.context.headers.enable"]
       ? this.#headers(record, stage, error, reason)
       : [];

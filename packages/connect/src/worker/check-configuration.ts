@@ -1,6 +1,7 @@
 /** Checks a connector's name and configuration before they are stored, also at the other system. */
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { messageOf } from "../configuration/describe-settings.ts";
+import { readsDeadLetters } from "../configuration/new-connectors.ts";
 import { ConnectError, reasonOf } from "../connect-error.ts";
 import type { SettingMistake } from "../connector/index.ts";
 import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
@@ -15,7 +16,10 @@ export async function mistakesOf(
   name: string,
   configuration: ConnectorConfiguration,
 ): Promise<readonly SettingMistake[]> {
-  const { mistakes, connector, hide } = configuration;
+  const { connector, framework, hide } = configuration;
+  if (configuration.mistakes.length > 0) return configuration.mistakes;
+  const isNewSink = connector.type === "sink" && setup.storage.configurations.get(name) === undefined;
+  const mistakes = isNewSink ? readsDeadLetters(framework).map((each) => ({ ...each, message: hide(each.message) })) : [];
   if (mistakes.length > 0 || connector.check === undefined) return mistakes;
   const late = new AbortController();
   const timer = setup.kafka.cluster.world.clock.setTimer(checkMsMax, () => late.abort());

@@ -22,6 +22,7 @@ import { RunningTask } from "../tasks/running-task.ts";
 import { fence } from "../tasks/source-task.ts";
 import { aborted, atMost, connectorContext, sleep, unlessAborted } from "../tasks/task-context.ts";
 import { type ConnectorSetup, reportState, storedTask, transactionalIdOf } from "./connector-setup.ts";
+import { clearProblems } from "./sink-problems.ts";
 
 const removalMsMax = 10_000;
 /** More than a task may take to stop. */
@@ -37,6 +38,7 @@ export class ConnectorLead {
   #dividing: RunningTask | undefined;
   /** What the work was divided for; undefined if the connector is deleted, and null before the first look. */
   #current: string | undefined | null = null;
+  #changes = 0;
   #configuration: ConnectorConfiguration | undefined;
   #written = Promise.withResolvers<void>();
   #settled = Promise.withResolvers<void>();
@@ -56,7 +58,12 @@ export class ConnectorLead {
     const current = wanted && canonicalJson([wanted.config, wanted.target]);
     if (current === this.#current) return;
     this.#current = current;
-    this.#replace(() => (wanted === undefined ? this.#remove() : this.#begin(wanted)));
+    const change = ++this.#changes;
+    this.#replace(async () => {
+      if (wanted === undefined) await this.#remove();
+      // A later change could not stop what has not begun, so both would write tasks and states.
+      else if (change === this.#changes && !this.#closing.signal.aborted) this.#begin(wanted);
+    });
   }
 
   restart(onlyFailed: boolean): void {
@@ -194,6 +201,7 @@ export class ConnectorLead {
     const late = new AbortController();
     try {
       await this.#ended(0, this.#closing.signal);
+      await clearProblems(this.#setup, this.#name);
       await storage.storeStatuses([
         statusRecord(this.#name, undefined, undefined),
         ...storage.statuses.topics(this.#name).map((topic) => topicRecord(this.#name, topic, undefined)),

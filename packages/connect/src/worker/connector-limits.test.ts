@@ -13,6 +13,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import type { ObjectStore } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "samsa";
@@ -23,6 +25,8 @@ import { openTestWorker, type TestWorker, until } from "../testing/open-worker.t
 const seed = Number(process.env.SAMSA_SEED ?? randomInt(2 ** 31));
 const totalBytes = Number(process.env.SAMSA_MEGABYTES ?? 12) * 1_000_000;
 const recordBytesMax = 900_000;
+/** The queue of a source, its transaction, the fetches and the batch of a sink, and the buffers of the node. */
+const heldBytesMax = 128_000_000;
 const { random } = createSimulation({ seed }).world("sizes");
 const digest = (line: string): string => createHash("sha1").update(line).digest("hex");
 
@@ -103,6 +107,40 @@ const mirrored = {
   "source.cluster.alias": "here",
   "replication.factor": "1",
 };
+
+test(`a source that is faster than Kafka, and a slow sink, hold a limited number of bytes (SAMSA_SEED=${seed})`, async () => {
+  setFlagsFromString("--expose-gc");
+  const collectGarbage = runInNewContext("gc") as () => void;
+  const liveBytes = (): number => {
+    collectGarbage();
+    const { heapUsed, arrayBuffers } = process.memoryUsage();
+    return heapUsed + arrayBuffers;
+  };
+  const recordBytes = recordBytesMax - random.integer(400_000);
+  const count = Math.ceil(Math.max(totalBytes, 2 * heldBytesMax) / recordBytes);
+  let [written, peakBytes, measuredAt] = [0, 0, 0];
+  const large = source({
+    config: { topic: "string" },
+    async *read() {
+      for (let id = 0; id < count; id++)
+        yield { records: [{ value: { value: Buffer.alloc(recordBytes, "x") } }], offset: { id } };
+    },
+  });
+  const slow = sink({
+    config: {},
+    write(records) {
+      if (written >= measuredAt) [peakBytes, measuredAt] = [Math.max(peakBytes, liveBytes()), written + count / 4];
+      written += records.length;
+    },
+  });
+  await using node = await startNode({ topics: { large: 1 } });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { large, slow } });
+  const startBytes = liveBytes();
+  await opened.worker.configure("slow", { "connector.class": "slow", topics: "large" });
+  await opened.worker.configure("large", { "connector.class": "large", topic: "large" });
+  await finished(opened, "large", () => written === count);
+  assert(peakBytes - startBytes < heldBytesMax, `${peakBytes - startBytes} bytes are held`);
+});
 
 test("each of 40 tasks of a source and each of their partitions gets its turn", async () => {
   const count = 40;

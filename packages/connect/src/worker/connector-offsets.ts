@@ -9,6 +9,7 @@ import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
 import { invalid } from "./check-configuration.ts";
 import type { ConnectorSetup } from "./connector-setup.ts";
 import { type SinkLag, sinkLag } from "./sink-lag.ts";
+import { clearProblems } from "./sink-problems.ts";
 
 const resetMsMax = 20_000;
 
@@ -81,6 +82,7 @@ export class ConnectorOffsets {
     ];
     for (const { error } of outcomes) if (error !== undefined) throw error;
     await this.#resetInTarget(connector, wanted);
+    if (entries === undefined) await clearProblems(this.#setup, name);
   }
 
   /** Offsets that a sink has stored in its target would override those of the group. */

@@ -17,6 +17,7 @@ import { runSink } from "../tasks/sink-task.ts";
 import { runSource } from "../tasks/source-task.ts";
 import { aborted, noCounts, type TaskContext, type TaskCounts } from "../tasks/task-context.ts";
 import { type ConnectorSetup, readStoredTask, reportState, transactionalIdOf } from "./connector-setup.ts";
+import { clearProblems, withStoredProblems } from "./sink-problems.ts";
 
 interface Started {
   readonly task: RunningTask;
@@ -57,6 +58,7 @@ export class ConnectorTasks {
     this.#isStale = true;
     this.#working ??= this.#work().finally(() => {
       this.#working = undefined;
+      if (this.#isStale && !this.#isClosed) this.refresh();
     });
   }
 
@@ -67,7 +69,9 @@ export class ConnectorTasks {
   }
 
   async restartTask(task: number): Promise<void> {
+    const hasFailed = this.#tasks.get(task)?.task.hasFailed;
     await this.#stop([task]);
+    if (hasFailed === false) await clearProblems(this.#setup, this.#name, task);
     this.refresh();
   }
 
@@ -105,10 +109,12 @@ export class ConnectorTasks {
     // Only now may another worker start them.
     if (given.length > 0) group.assignAnew();
     if (wanted === undefined) return;
+    // Only the connector is STOPPED, once its tasks are gone. Until then it is still RUNNING.
+    const idle = wanted.target === "PAUSED" ? "PAUSED" : "UNASSIGNED";
     for (const task of own) {
       if (this.#tasks.has(task)) continue;
       if (wanted.target === "STARTED") await this.#start(wanted, task);
-      else if (this.#reports.get(task)?.state !== wanted.target) this.#report(task, wanted.target, undefined);
+      else if (this.#reports.get(task)?.state !== idle) this.#report(task, idle, undefined);
     }
   }
 
@@ -158,7 +164,10 @@ export class ConnectorTasks {
           confirmed: () => group.confirmed(signal),
           usesTopic: (topic) => this.#usesTopic(task, topic),
         };
-        if (connector.type === "sink") return runSink(context, connector);
+        if (connector.type === "sink") {
+          const own = { connector: this.#name, task, hide };
+          return runSink({ ...context, progress: withStoredProblems(this.#setup, own, progress) }, connector);
+        }
         const transactionalId = transactionalIdOf(this.#setup, this.#name, task);
         const stillCurrent = async (): Promise<void> => {
           await storage.configurationsCaughtUp();

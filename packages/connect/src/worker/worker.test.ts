@@ -6,7 +6,8 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { SmallRegistry } from "@samsa/registry/testing";
 import { type RunningNode, startNode } from "samsa";
 import { sink, source } from "../connector/index.ts";
-import { openTestWorker, until } from "../testing/open-worker.ts";
+import { targetRecord } from "../storage/configurations.ts";
+import { openTestWorker, type TestWorker, until } from "../testing/open-worker.ts";
 
 let node: RunningNode;
 before(async () => {
@@ -41,6 +42,54 @@ test("a source writes each record once, also over restarts of its worker", async
   const records = await second.read("counts", 7);
   assert.deepEqual(records.map(({ value }) => value).slice(4), ['{"count":4}', '{"count":5}', '{"count":6}']);
   await second.worker.delete("numbers");
+});
+
+test("a connector that is resumed and stopped in quick succession ends without tasks", async () => {
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { counter } });
+  const { worker } = opened;
+  await worker.configure("quick", { "connector.class": "counter", topic: "quick" });
+  await opened.reaches("quick", "RUNNING", 0);
+  const { statuses } = worker.storage;
+  const replay = statuses.replay.bind(statuses);
+  const states: string[] = [];
+  statuses.replay = (key, text) => {
+    replay(key, text);
+    states.push((statuses.tasks("quick").get(0) ?? statuses.connector("quick"))?.state ?? "");
+  };
+  const targets = (["PAUSED", "STARTED", "STOPPED"] as const).map((target) => targetRecord("quick", target));
+  await worker.storage.configure((write) => write(targets));
+  await opened.reaches("quick", "STOPPED");
+  await worker.offsets.change(worker.connector("quick"), "source", undefined);
+  assert.deepEqual(worker.connector("quick").tasks, []);
+  assert.doesNotMatch(states.join(), /STOPPED.*(?:RUNNING|PAUSED)/);
+  await worker.delete("quick");
+});
+
+test("a sink's problem remains after a restart of its worker, until a user restarts the connector", async () => {
+  let problem: string | undefined = "A row is missing.";
+  const lossy = sink({
+    config: {},
+    open({ reportProblem }) {
+      if (problem !== undefined) reportProblem(problem);
+      return { write() {} };
+    },
+  });
+  const traceAt = ({ worker }: TestWorker, port: number): string | undefined => {
+    const { state, trace = "", workerId } = worker.storage.statuses.tasks("lossy").get(0) ?? {};
+    return state === "RUNNING" && workerId?.endsWith(`:${port}`) ? trace : undefined;
+  };
+  {
+    await using first = await openTestWorker(node.bootstrapServers, { connectors: { lossy } });
+    await first.worker.configure("lossy", { "connector.class": "lossy", topics: "connect-status" });
+    await until(first.kafka, () => first.worker.storage.offsets.of("lossy").length > 0);
+  }
+  problem = undefined;
+  await using second = await openTestWorker(node.bootstrapServers, { connectors: { lossy }, port: 8084 });
+  await until(second.kafka, () => traceAt(second, 8084) !== undefined);
+  assert.match(traceAt(second, 8084) ?? "", /^A row is missing/);
+  await second.worker.restart({ connector: "lossy", includeTasks: true, onlyFailed: false });
+  await until(second.kafka, () => traceAt(second, 8084) === "");
+  await second.worker.delete("lossy");
 });
 
 test("while the schema registry is down no record counts as bad, and all arrive once it answers", async () => {

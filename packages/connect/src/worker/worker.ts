@@ -7,6 +7,7 @@
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import type { Logger, LoggerLevel, World } from "@samsa/env";
 import { type ConnectorConfiguration, readConfiguration } from "../configuration/connector-configuration.ts";
+import { withCreationDefaults } from "../configuration/new-connectors.ts";
 import type { Plugins } from "../configuration/plugins.ts";
 import type { Secrets } from "../configuration/secrets.ts";
 import { ConnectError } from "../connect-error.ts";
@@ -145,7 +146,7 @@ export class Worker {
     if (config.name !== undefined && config.name !== name)
       throw new ConnectError(400, `Connector name configuration (${config.name}) doesn't match connector name ${name}`);
     await this.group.requireLeader();
-    const complete = { ...config, name };
+    const complete = withCreationDefaults({ ...config, name }, this.storage.configurations.get(name)?.config);
     const configuration = await readConfiguration(complete, this.#setup);
     const mistakes = await mistakesOf(this.#setup, name, configuration);
     if (mistakes.length > 0) throw new ConnectError(400, invalid(mistakes));
@@ -168,8 +169,10 @@ export class Worker {
     readonly configuration: ConnectorConfiguration;
     readonly mistakes: readonly SettingMistake[];
   }> {
-    const configuration = await readConfiguration(config, this.#setup);
-    return { configuration, mistakes: await mistakesOf(this.#setup, config.name ?? "", configuration) };
+    const { name = "" } = config;
+    const complete = withCreationDefaults(config, this.storage.configurations.get(name)?.config);
+    const configuration = await readConfiguration(complete, this.#setup);
+    return { configuration, mistakes: await mistakesOf(this.#setup, name, configuration) };
   }
 
   setTarget(name: string, target: TargetState): Promise<void> {

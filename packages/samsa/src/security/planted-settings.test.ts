@@ -1,24 +1,37 @@
-/** A secret and `..` in every setting of every connector: no response and no log has the one, no file follows the other. */
+/**
+ * A secret and `..` in every setting of every connector: no response and no log has the one, no file follows the other.
+ * `SAMSA_SEEDS=30` runs that many seeds, `SAMSA_SEED=7` one.
+ */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: references to secrets
 import assert from "node:assert/strict";
+import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { describeValidation } from "@samsa/connect";
 import { openTestWorker, until } from "@samsa/connect/testing";
 import { createRealWorld } from "@samsa/env";
 import { allowedPathIn } from "@samsa/servers/allowed-files";
 import { objectStoresOf } from "@samsa/servers/object-stores";
+import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "../start/start-node.ts";
 import { SecretSearch } from "./secret-search.ts";
 
-const secret = "Planted/secret+1";
+const { SAMSA_SEED: one, SAMSA_SEEDS: many = 1 } = process.env;
+const seeds = one === undefined ? Array.from({ length: Number(many) }, () => randomInt(2 ** 31)) : [Number(one)];
 
-test("planted secrets are in no response and no log, and planted paths stay in the folder of connectors", async (context) => {
+for (const seed of seeds)
+  test(`planted secrets are in no response and no log, and planted paths stay in their folder (SAMSA_SEED=${seed})`, (context) =>
+    plant(context, seed));
+
+async function plant(context: TestContext, seed: number): Promise<void> {
+  const { random } = createSimulation({ seed }).world("planted");
+  const pick = (items: readonly string[]): string => items[random.integer(items.length)] ?? "";
+  const secret = ["Planted", "secret", "1"].reduce((text, word) => text + pick([..."/+=&%:@#.$(["]) + word, "My");
   const root = mkdtempSync(join(tmpdir(), "samsa-planted-"));
   context.after(() => rmSync(root, { recursive: true }));
   const files = join(root, "files");
@@ -62,7 +75,9 @@ test("planted secrets are in no response and no log, and planted paths stay in t
     const connector = await worker.plugins.connector(name)?.load();
     for (const setting of Object.keys(connector?.config ?? assert.fail(name))) {
       const own = `planted-${count++}`;
-      const path = setting === "file" || setting === "url" ? "../outside" : "/../../../outside-";
+      const path = setting === "file" || setting === "url"
+          ? pick(["../outside", "./../outside", "a/../../outside", `${files}/../outside`])
+          : `${pick(["/", "a/", "a/./"])}../../../${pick(["outside-", "outside-/"])}`;
       const refusal = await worker.configure(own, { "connector.class": name, ...base, [setting]: path }).catch(String);
       if (refusal !== true) continue;
       const hasWorked = () => worker.counts(own).some(({ records, skipped }) => records + skipped > 0);
@@ -82,4 +97,4 @@ test("planted secrets are in no response and no log, and planted paths stay in t
   await opened.reaches("quoted", "RESTARTING", 0);
   assert.match(traceOf("quoted") ?? "", /"x-key":"\$\{env:SECRET\}","x-other":"\[hidden\]"/);
   search.mustNotBeIn("the log", lines.join("\n"));
-});
+}

@@ -140,6 +140,42 @@ cases.set(
   },
 );
 
+cases.set("the status names dropped tables and partitions, also one that no survey has seen", async (create) => {
+  const parted = (table: string): string => `CREATE TABLE ${table} (id int PRIMARY KEY) PARTITION BY RANGE (id);
+    CREATE TABLE ${table}_low PARTITION OF ${table} FOR VALUES FROM (0) TO (100); INSERT INTO ${table} VALUES (1);`;
+  const shop = await create(`${parted("a")} ${parted("b")} ${items}`);
+  await shop.configure({ "table.include.list": "public.a,public.b,public.items" });
+  await shop.operations("items", "r2");
+  await shop.sql.unsafe("INSERT INTO a VALUES (2)");
+  await shop.operations("a", "c2");
+  assert.doesNotMatch(await shop.status(), /trace/);
+  await shop.stop();
+  await shop.sql.unsafe("CREATE TABLE b_high PARTITION OF b DEFAULT; INSERT INTO b VALUES (100)");
+  await shop.sql.unsafe("DROP TABLE b_high, items; ALTER TABLE a DETACH PARTITION a_low");
+  await shop.request("PUT", "/resume");
+  for (const text of ["partition of public.a was", "partition of public.b was", "public.items was dropped"])
+    await shop.untilStatus(new RegExp(text));
+});
+
+cases.set("the status names what the settings of the first release leave out", async (create) => {
+  const shop = await create(`${items}; ALTER TABLE items ADD area polygon, ADD twice int GENERATED ALWAYS AS (id * 2) STORED`);
+  await shop.configure({ "include.unknown.datatypes": "false", "reselect.generated.columns": "false", "snapshot.on.alter": "false" });
+  await shop.operations("items", "r2");
+  await shop.sql.unsafe("ALTER TABLE items ADD n int DEFAULT 7; INSERT INTO items VALUES (3)");
+  for (const text of ["items.area is left out", "lack the generated columns twice", "column n was added"])
+    await shop.untilStatus(new RegExp(text));
+});
+
+cases.set("the status names a slot that begins after Debezium's position", async (create) => {
+  const shop = await create(items);
+  await shop.configure();
+  await shop.operations("items", "r2");
+  await shop.stop();
+  await shop.request("PATCH", "/offsets", { offsets: [{ partition: { server: shop.name }, offset: { lsn: 1000 } }] });
+  await shop.request("PUT", "/resume");
+  await shop.untilStatus(/RUNNING.*begins after Debezium's position/);
+});
+
 cases.set("a position of another database fails the connector", async (create) => {
   const shop = await create(items);
   await shop.configure();

@@ -1,6 +1,7 @@
 /**
- * Copies a PostgreSQL database with random roles, publications and replica identities into a second one. Rows and tables
- * change while the connector runs, is stopped or takes its snapshot. The copy must end equal to the source.
+ * Copies a PostgreSQL database with random roles, publications and replica identities into a second one, Redis and
+ * OpenSearch. Rows and tables change while the connector runs, is stopped or takes its snapshot. Each copy must end equal
+ * to the source. Redis and OpenSearch get the tables with a key.
  *
  * `SAMSA_SEED` chooses other setups, `SAMSA_SETUPS` their number.
  */
@@ -10,6 +11,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import type { Sql } from "postgres";
+import { OtherCopies } from "./other-copies.ts";
 import { PostgresServer } from "./postgres-server.ts";
 import { type ConnectWorker, openPlace } from "./workers.ts";
 
@@ -17,6 +19,7 @@ const seed = Number(process.env.SAMSA_SEED ?? 1);
 const setupCount = Number(process.env.SAMSA_SETUPS ?? 1);
 const timeoutMs = 40_000;
 const tables = ["keyed", "keyless", "parted", "late"];
+const keyedTables = ["keyed", "parted"];
 const large = "(SELECT string_agg(md5(i::text), '') FROM generate_series(1, 300) i)";
 
 /** `step` is unique, so new keys and columns are, too. */
@@ -72,7 +75,24 @@ async function rowsOf(sql: Sql, table: string): Promise<string[]> {
   return rows.map(({ row }) => row);
 }
 
-async function copy(server: PostgresServer, worker: ConnectWorker, name: string, setup: Setup): Promise<void> {
+type Document = Readonly<Record<string, unknown>>;
+
+/** Documents have decimals as text and years in ISO 8601, and lack columns that were added as null. */
+function comparable(documents: readonly Document[]): string[] {
+  const textOf = ({ v, 2024: day, ...others }: Document): string => {
+    const fields = { ...others, v: Number(v), day: day === "0044-03-15 BC" ? "-0043-03-15" : day };
+    return JSON.stringify(Object.entries(fields).filter(([, value]) => value !== null).toSorted());
+  };
+  return documents.map(textOf).toSorted();
+}
+
+interface Services {
+  readonly server: PostgresServer;
+  readonly others: OtherCopies;
+  readonly worker: ConnectWorker;
+}
+
+async function copy({ server, others, worker }: Services, name: string, setup: Setup): Promise<void> {
   const [shop, target] = [server.connect(name), server.connect(`${name}_copy`)];
   try {
     await createTables(shop, setup);
@@ -97,28 +117,43 @@ async function copy(server: PostgresServer, worker: ConnectWorker, name: string,
       url: server.url(`${name}_copy`),
       topics: tables.map((table) => `${name}.public.${table}`).join(),
     });
+    const topics = keyedTables.map((table) => `${name}.public.${table}`).join();
+    for (const [kind, settings] of Object.entries({
+      redis: { url: others.redisUrl, "key.format": `${name}_\${table}:\${key}` },
+      opensearch: { url: others.searchUrl, "index.format": `${name}_\${table}` },
+    }))
+      await worker.ask("PUT", `/connectors/${name}-${kind}/config`, { "connector.class": kind, topics, ...settings });
     const endMs = Date.now() + timeoutMs;
-    for (const table of tables) {
-      const expected = await rowsOf(shop, table);
-      const copied = (): Promise<string[]> => rowsOf(target, table).catch((error: Error) => [error.message]);
+    const untilEqual = async (copy: string, copied: () => Promise<string[]>, expected: string[]): Promise<void> => {
       while (Date.now() < endMs && !isDeepStrictEqual(await copied(), expected)) await sleep(200);
       const found = await copied();
       const status = JSON.stringify(await worker.ask("GET", "/connectors?expand=status"));
       const difference = [found.find((row) => !expected.includes(row)), expected.find((row) => !found.includes(row))];
       assert(
         isDeepStrictEqual(found, expected),
-        `${table} has ${found.length} of ${expected.length} rows: ${difference}\n${status}`,
+        `${copy} has ${found.length} of ${expected.length} rows: ${difference.join().replace(/\w{100,}/g, "…")}\n${status}`,
       );
+    };
+    for (const table of tables) {
+      const copied = (): Promise<string[]> => rowsOf(target, table).catch((error: Error) => [error.message]);
+      await untilEqual(table, copied, await rowsOf(shop, table));
     }
-    for (const connector of [name, `${name}-copy`]) await worker.ask("DELETE", `/connectors/${connector}`);
+    for (const table of keyedTables) {
+      const rows = await shop.unsafe<{ row: Document }[]>(`SELECT to_jsonb(t) AS row FROM ${table} t`);
+      const [expected, own] = [comparable(rows.map(({ row }) => row)), `${name}_${table}`];
+      await untilEqual(`${table} in Redis`, async () => comparable(await others.documentsInRedis(own)), expected);
+      await untilEqual(`${table} in OpenSearch`, async () => comparable(await others.documentsInSearch(own)), expected);
+    }
+    for (const suffix of ["", "-copy", "-redis", "-opensearch"]) await worker.ask("DELETE", `/connectors/${name}${suffix}`);
   } finally {
     await Promise.all([shop.end({ timeout: 0 }), target.end({ timeout: 0 })]);
   }
 }
 
-test("the copy equals a database with a random setup and DDL", { timeout: setupCount * 300_000 }, async (context) => {
+test("each copy equals a database with a random setup and DDL", { timeout: setupCount * 300_000 }, async (context) => {
   context.diagnostic(`SAMSA_SEED=${seed}`);
-  const server = await PostgresServer.start();
+  const [server, others] = await Promise.all([PostgresServer.start(), OtherCopies.start()]);
+  context.after(() => others.close());
   const admin = server.connect("postgres");
   context.after(() => admin.end({ timeout: 0 }).then(() => server.close()));
   await admin.unsafe("CREATE ROLE reader LOGIN REPLICATION");
@@ -126,6 +161,6 @@ test("the copy equals a database with a random setup and DDL", { timeout: setupC
   for (const [index, setup] of fc.sample(setups, { seed, numRuns: setupCount }).entries()) {
     context.diagnostic(JSON.stringify({ ...setup, steps: undefined }));
     for (const name of [`shop${index}`, `shop${index}_copy`]) await admin.unsafe(`CREATE DATABASE ${name}`);
-    await copy(server, worker, `shop${index}`, setup);
+    await copy({ server, others, worker }, `shop${index}`, setup);
   }
 });

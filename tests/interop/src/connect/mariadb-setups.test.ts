@@ -84,20 +84,36 @@ const keyed = (table: string, id: number): string =>
   `CREATE TABLE ${table} (id int PRIMARY KEY); INSERT INTO ${table} VALUES (${id});`;
 
 const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> = {
-  async "the check refuses a wrong database, an empty list and missing privileges"(context) {
+  async "the check refuses a wrong database and missing privileges"(context) {
     const users = "CREATE USER blind@localhost, half@localhost, app@localhost; CREATE ROLE copier;";
     const grants = `GRANT REPLICATION SLAVE ON *.* TO blind@localhost, copier; GRANT SELECT ON checked.* TO half@localhost, copier;
       GRANT copier TO app@localhost; SET DEFAULT ROLE copier FOR app@localhost`;
     const shop = await Shop.create(context, "checked", `${keyed("t", 1)} ${users} ${grants}`);
     const as = (user: string): Fields => ({ url: server.url("checked").replace("root", user) });
     await assert.rejects(shop.add({ url: server.url("chequed") }), /sees no database chequed/);
-    await assert.rejects(shop.add({ "table.include.list": "t" }), /matches no table/);
     await assert.rejects(shop.add(as("blind")), /GRANT SELECT ON checked\.\* TO 'blind'@'localhost'/);
     await assert.rejects(shop.add(as("half")), /GRANT REPLICATION SLAVE/);
     await shop.add(as("app"));
     const changes = await shop.follow("t");
     await shop.sql.query("INSERT INTO t VALUES (2)");
     await becomes(() => changes().map((change) => change.slice(1)), ["(id)1", "(id)2"]);
+  },
+
+  async "the status names an empty list, and DDL that changes rows, also after a restart"(context) {
+    const shop = await Shop.create(context, "early", "DO 1");
+    await shop.add({ "table.include.list": "early.t" });
+    await statusMatches(worker, shop.name, /^RUNNING No table matches/);
+    await shop.sql.query(keyed("t", 1));
+    await becomes(await shop.follow("t"), ["c(id)1"]);
+    await statusMatches(worker, shop.name, /^RUNNING$/);
+    await shop.sql.query("ALTER TABLE t ADD n int DEFAULT 7; CREATE OR REPLACE TABLE t (id int); DROP TABLE t");
+    const all = /^RUNNING early.t was dropped.*early.t was truncated or replaced.*may have changed values/s;
+    await statusMatches(worker, shop.name, all);
+    const offsets = async () => JSON.stringify(await shop.request("GET", "offsets")).includes("was dropped");
+    await becomes(offsets, true);
+    await shop.stop();
+    await shop.request("PUT", "resume");
+    await statusMatches(worker, shop.name, all);
   },
 
   async "a logged statement fails the connector only if it changes a table that is read"(context) {

@@ -46,13 +46,22 @@ export class OtherCopies {
   }
 
   async rowsInRedis(table: string): Promise<string[]> {
-    const keys = await this.#redis.keys(`${table}:*`);
-    const texts = keys.length === 0 ? [] : await this.#redis.mget(keys);
-    return texts.map((text) => textOf(JSON.parse(text ?? "{}") as Row)).sort();
+    return (await this.documentsInRedis<Row>(table)).map(textOf).sort();
   }
 
   async rowsInSearch(table: string): Promise<string[]> {
-    const rows: string[] = [];
+    return (await this.documentsInSearch<Row>(table)).map(textOf).sort();
+  }
+
+  async documentsInRedis<Document>(table: string): Promise<Document[]> {
+    const keys = await this.#redis.keys(`${table}:*`);
+    const texts = keys.length === 0 ? [] : await this.#redis.mget(keys);
+    return texts.map((text) => JSON.parse(text ?? "{}") as Document);
+  }
+
+  /** The documents must have a field `id`. Returns none until the index has that field. */
+  async documentsInSearch<Document>(table: string): Promise<Document[]> {
+    const rows: Document[] = [];
     await fetch(`${this.searchUrl}/${table}/_refresh`, { method: "POST" });
     for (let after: unknown[] | undefined; ; ) {
       const response = await fetch(`${this.searchUrl}/${table}/_search`, {
@@ -60,12 +69,12 @@ export class OtherCopies {
         headers: { "content-type": "application/json" },
         body: JSON.stringify({ size: hitsMax, sort: [{ id: "asc" }], ...(after && { search_after: after }) }),
       });
-      const { hits } = (await response.json()) as {
-        readonly hits: { readonly hits: readonly { readonly _source: Row; readonly sort: unknown[] }[] };
+      const { hits = { hits: [] } } = (await response.json()) as {
+        readonly hits?: { readonly hits: readonly { readonly _source: Document; readonly sort: unknown[] }[] };
       };
-      rows.push(...hits.hits.map(({ _source }) => textOf(_source)));
+      rows.push(...hits.hits.map(({ _source }) => _source));
       after = hits.hits.at(-1)?.sort;
-      if (hits.hits.length < hitsMax) return rows.sort();
+      if (hits.hits.length < hitsMax) return rows;
     }
   }
 

@@ -10,6 +10,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 interface Change {
   readonly op?: string;
+  readonly partition?: number;
   readonly key?: Fields;
   readonly after?: Fields;
   /** The SQL types, joined by `|`. */
@@ -23,14 +24,14 @@ let kafka: Kafka;
 async function send(topic: string, changes: readonly Change[]): Promise<void> {
   await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
   const producer = kafka.producer();
-  for (const { op = "c", key, after = null, columns } of changes) {
+  for (const { op = "c", key, after = null, columns, partition = 0 } of changes) {
     const value = JSON.stringify({ op, before: null, after, source: { columns } });
-    await producer.send(topic, { key: key === undefined ? null : JSON.stringify(key), value });
+    await producer.send(topic, { key: key === undefined ? null : JSON.stringify(key), value, partition });
   }
   await producer.close();
 }
 
-const row = (id: number): Change => ({ key: { id }, after: { id, changes: 0 } });
+const row = (id: number, changes = 0): Change => ({ key: { id }, after: { id, changes } });
 
 function add(name: string, kind: "redis" | "opensearch", topics: string, settings: Fields = {}): Promise<unknown> {
   const url = kind === "redis" ? copies.redisUrl : copies.searchUrl;
@@ -105,19 +106,34 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     assert.deepEqual(await fieldTypes("kept"), { a: "text", b: "text", price: "text", weight: "double" });
   },
 
-  async "shards with different keys are merged, and the status names a row that two topics have"() {
-    await send("a.users", [row(1), row(3), { op: "d", key: { id: 3 } }]);
-    await send("b.users", [row(2)]);
+  async "the status names topics that share a table, and the last write of a row counts"() {
+    await send("a.users", [row(3), { op: "d", key: { id: 3 } }, row(1)]);
     const kinds = ["redis", "opensearch"] as const;
-    for (const kind of kinds) await add(kind, kind, "a.users,b.users");
-    await becomes(() => copies.rowsInRedis("users"), ["1 0", "2 0"]);
-    await becomes(async () => Object.keys(await documents("users")).sort(), ["1", "2"]);
-    for (const kind of kinds) assert.equal(await statusOf(worker, kind), "RUNNING");
-    await send("b.users", [row(3), row(1)]);
-    for (const kind of kinds) await statusMatches(worker, kind, /^RUNNING .* both have the row users[:/]1,/);
+    for (const kind of kinds) await add(`${kind}-a`, kind, "a.users");
+    await becomes(() => copies.rowsInRedis("users"), ["1 0"]);
+    await becomes(() => copies.rowsInSearch("users"), ["1 0"]);
+    for (const kind of kinds) assert.equal(await statusOf(worker, `${kind}-a`), "RUNNING");
+    await send("b.users", [row(1, 5), row(2)]);
+    for (const kind of kinds) await add(kind, kind, "b.users");
+    await becomes(() => copies.rowsInRedis("users"), ["1 5", "2 0"]);
+    await becomes(() => copies.rowsInSearch("users"), ["1 5", "2 0"]);
+    for (const kind of kinds) await statusMatches(worker, kind, /^RUNNING The topics a.users and b.users write to/);
+    await send("a.users", [{ op: "t" }]);
+    await statusMatches(worker, "redis-a", /^RUNNING .* the topic b.users may have such keys/);
+    assert.deepEqual(await copies.rowsInRedis("users"), ["1 5", "2 0"]);
   },
 
-  async "a truncate record deletes only its own documents, and Redis reports it"() {
+  async "a row that moves to a new partition with lower offsets is still written"() {
+    await send("db.grown", [row(2), row(1)]);
+    await add("grown", "opensearch", "db.grown");
+    await becomes(async () => Object.keys(await documents("grown")).length, 2);
+    await kafka.admin().topics.addPartitions([{ name: "db.grown", count: 2 }]);
+    await send("db.grown", [{ ...row(1, 5), partition: 1 }, { op: "d", key: { id: 2 }, partition: 1 }]);
+    await worker.ask("POST", "/connectors/grown/restart?includeTasks=true");
+    await becomes(() => copies.rowsInSearch("grown"), ["1 5"]);
+  },
+
+  async "a truncate record deletes only its own documents and keys"() {
     await send("db.keyless", [{ after: { id: 1 } }, { op: "t" }, { after: { id: 2 } }]);
     await send("db.keyed", [row(7)]);
     await add("mixed", "opensearch", "db.keyed", { "index.format": "mixed" });
@@ -127,8 +143,8 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await send("db.emptied", [row(1), { op: "t" }, row(2)]);
     for (const kind of ["redis", "opensearch"] as const) await add(`emptied-${kind}`, kind, "db.emptied");
     await becomes(async () => Object.keys(await documents("emptied")), ["2"]);
-    await becomes(() => copies.rowsInRedis("emptied"), ["1 0", "2 0"]);
-    await statusMatches(worker, "emptied-redis", /^RUNNING .* delete the keys emptied:\*/);
+    await becomes(() => copies.rowsInRedis("emptied"), ["2 0"]);
+    assert.equal(await statusOf(worker, "emptied-redis"), "RUNNING");
   },
 };
 

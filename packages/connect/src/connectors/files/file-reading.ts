@@ -21,6 +21,10 @@ export const unchangedMsMin = 5000;
 const chunksMax = 64;
 /** When a file has grown, all that was read is compared up to this size; of larger files only the tail. */
 const comparedBytesMax = 4 * 1024 * 1024;
+/** The rest of larger files is compared later, at this average rate. */
+const comparedBytesPerMs = 1000;
+/** A log that the source has never seen growing is complete after so long. */
+const staticLogMsMin = 300_000;
 
 export interface ReadingOptions {
   readonly format: string;
@@ -36,7 +40,7 @@ export interface ReadingOptions {
   readonly recordsMax: number;
 }
 
-type Context = Pick<SourceContext<never>, "signal" | "clock" | "files">;
+type Context = Pick<SourceContext<never>, "signal" | "clock" | "files"> & { addDifference(text: string): void };
 type Batches = AsyncGenerator<SourceBatch, void, undefined>;
 
 export class FileReading {
@@ -49,23 +53,33 @@ export class FileReading {
   isMissing: boolean;
   /** The offset has changed without records, and is not yielded yet. */
   isOffsetDue: boolean;
+  /** The file is gone, and its end was read or its loss reported. */
+  isGone: boolean;
+  /** This run of the task has found the file. */
+  wasSeen = false;
+  /** The file had unread bytes when it was last seen. */
+  isBehind: boolean;
+  /** Whether the source has seen the file grow. */
+  hasGrown: boolean;
+  /** The file's time when it was last seen, while nothing of it is read. */
+  unreadSinceMs: number | undefined;
   readonly #options: ReadingOptions;
   readonly #context: Context;
   readonly #format: FileFormat;
   readonly #recordsOf: ReadRecords;
   #at: FilePosition;
-  #hasGrown: boolean;
   #file: FollowedFile | undefined;
   /** The file when its content was last compared. */
   #compared: ListedFile | undefined;
+  #comparedAllMs = 0;
+  #isPartlyCompared = false;
   #size: number | undefined;
   #unchangedSinceMs = 0;
   #waiting: string | undefined;
-  #split: string | undefined;
 
   /** `stored`: the committed offset. */
   constructor(filename: string, stored: SourceOffset | undefined, options: ReadingOptions, context: Context) {
-    const { position = 0, tail, checksum, id, origin, hasGrown } = stored ?? {};
+    const { position = 0, tail, checksum, id, origin, hasGrown, isGone, isBehind, unreadSinceMs } = stored ?? {};
     this.filename = filename;
     this.origin = typeof origin === "string" ? origin : filename;
     this.id = typeof id === "string" ? id : undefined;
@@ -75,7 +89,10 @@ export class FileReading {
     this.#context = context;
     this.#format = formatOf(options.format, this.origin);
     this.#recordsOf = readers[this.#format](options.key);
-    this.#hasGrown = hasGrown === true;
+    this.hasGrown = hasGrown === true;
+    this.isGone = isGone === true;
+    this.isBehind = isBehind === true;
+    this.unreadSinceMs = typeof unreadSinceMs === "number" ? unreadSinceMs : undefined;
     this.#at = {
       position: Number(position),
       tail: typeof tail === "string" ? tail : undefined,
@@ -111,7 +128,7 @@ export class FileReading {
   }
 
   get problem(): string | undefined {
-    return this.#split ?? this.#waiting;
+    return this.#waiting;
   }
 
   /** Whether this is still the reading's file, with the bytes that were read. */
@@ -127,16 +144,25 @@ export class FileReading {
     if (this.position === 0) return fileStart;
     const before = this.#compared;
     const isSame = file.id === this.id;
-    if (isSame && file.size === before?.size && file.modifiedMs === before.modifiedMs) return this.#at;
-    const isRewritten = before !== undefined && file.size <= before.size;
+    const nowMs = this.#context.clock.monotonicMs();
+    const isDue = this.#isPartlyCompared && nowMs - this.#comparedAllMs >= this.position / comparedBytesPerMs;
+    if (isSame && !isDue && file.size === before?.size && file.modifiedMs === before.modifiedMs) return this.#at;
+    const isAppended = isSame && before !== undefined && file.size > before.size;
+    const comparesAll = !isAppended || isDue || this.position <= comparedBytesMax;
     const opened = await FollowedFile.open(this.#context.files, file);
-    const comparesAll = !isSame || isRewritten || this.position <= comparedBytesMax;
-    return opened.verified(this.#at, comparesAll).finally(() => opened.close());
+    const at = await opened.verified(this.#at, comparesAll).finally(() => opened.close());
+    this.#isPartlyCompared = !comparesAll;
+    if (comparesAll) this.#comparedAllMs = nowMs;
+    return at;
   }
 
   /** `at`: the result of `positionIn`. */
   moveTo(file: ListedFile, at: FilePosition): void {
-    this.isOffsetDue ||= file.id !== this.id;
+    this.isOffsetDue ||= file.id !== this.id || this.isGone;
+    this.isGone = false;
+    this.wasSeen = true;
+    this.isBehind = file.size > at.position;
+    this.unreadSinceMs ??= file.modifiedMs;
     this.filename = file.filename;
     this.id = file.id;
     this.isMissing = false;
@@ -149,7 +175,13 @@ export class FileReading {
     this.isMissing = true;
     this.#compared = undefined;
     this.#waiting = undefined;
-    if ((await this.#file?.verified(this.#at, this.position <= comparedBytesMax)) === undefined) await this.close();
+    if ((await this.#file?.verified(this.#at, true)) === undefined) await this.close();
+  }
+
+  /** The offset says so, because a later run would take the missing file for a loss. */
+  setGone(): void {
+    this.isOffsetDue ||= !this.isGone && this.id !== undefined;
+    this.isGone = true;
   }
 
   /** Yields what is in the file now. `listed`: undefined if the file is missing. */
@@ -168,11 +200,16 @@ export class FileReading {
   /** Returns the records with the current offset. */
   batchOf(records: readonly SourceRecord[]): SourceBatch {
     this.isOffsetDue = false;
+    const size = this.#compared?.size ?? this.#size;
+    if (size !== undefined) this.isBehind = size > this.position;
     const offset = {
       ...this.#at,
       ...(this.id === undefined ? {} : { id: this.id }),
       ...(this.isRotated ? { origin: this.origin } : {}),
-      ...(this.#hasGrown ? { hasGrown: true } : {}),
+      ...(this.hasGrown ? { hasGrown: true } : {}),
+      ...(this.isGone ? { isGone: true } : {}),
+      ...(this.isBehind ? { isBehind: true } : {}),
+      ...(this.position === 0 && this.unreadSinceMs !== undefined ? { unreadSinceMs: this.unreadSinceMs } : {}),
     };
     return { partition: { filename: this.filename }, records, offset };
   }
@@ -188,7 +225,7 @@ export class FileReading {
     const size = this.#compared?.size ?? (await file.size());
     const nowMs = this.#context.clock.monotonicMs();
     if (size !== this.#size) this.#unchangedSinceMs = nowMs;
-    this.#hasGrown ||= this.#size !== undefined && this.#size > 0 && size > this.#size;
+    this.hasGrown ||= this.#size !== undefined && this.#size > 0 && size > this.#size;
     this.#size = size;
     this.#waiting = undefined;
     const isStill = nowMs - this.#unchangedSinceMs >= unchangedMsMin;
@@ -199,7 +236,9 @@ export class FileReading {
       this.#at = (await file.verified({ position: size }, true)) ?? this.#at;
       yield this.batchOf([{ value: { value: this.filename }, refused: error.message }]);
     }
-    if (this.isMissing && isStill) await this.close();
+    if (!this.isMissing || !isStill) return;
+    await this.close();
+    this.setGone();
   }
 
   async *#read(file: FollowedFile, path: string, size: number, isStill: boolean): Batches {
@@ -225,7 +264,7 @@ export class FileReading {
       const records = this.#recordsIn(read, ends, layout, path);
       if (isLast && !isEnded && lastLine === "auto" && this.#waitsFor(read.text, records, layout)) return;
       if (read.isInLine && this.#format !== "json" && !/^[\r\n]/.test(read.text))
-        this.#split = `A line of ${path} is split into two records at byte ${this.position}, because it was continued after a pause. Set last.line=wait.`;
+        this.#context.addDifference(`A line of ${path} is split into two records at byte ${this.position}, because it was continued after a pause. Set last.line=wait.`);
       chunks = 1;
       this.#at = read.after(ends.at(-1) ?? 0);
       yield this.batchOf(records);
@@ -233,9 +272,10 @@ export class FileReading {
   }
 
   #waitsFor(text: string, records: readonly SourceRecord[], layout: CsvLayout | undefined): boolean {
-    const line = { text, records, layout, format: this.#format, filename: this.filename, hasGrown: this.#hasGrown };
+    const line = { text, records, layout, format: this.#format, filename: this.filename, hasGrown: this.hasGrown };
     if (text.endsWith("\r") && layout === undefined) return false;
-    if (seemsComplete(line)) return false;
+    const unchangedMs = this.#context.clock.monotonicMs() - this.#unchangedSinceMs;
+    if (seemsComplete(line) || (!this.hasGrown && unchangedMs >= staticLogMsMin)) return false;
     this.#waiting = `The last line of ${this.filename} has no line break yet, and the source waits for it. With last.line=read it is read as it is.`;
     return true;
   }

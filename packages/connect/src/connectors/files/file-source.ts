@@ -102,7 +102,7 @@ function fileSourceFor(usualFormat: "auto" | FileFormat): SourceConnector {
             report({ behindBytes: readings.behindBytes });
             yield batch;
           }
-          report({ behindBytes: readings.behindBytes, problem: readings.problem });
+          report({ behindBytes: readings.behindBytes });
           if (!signal.aborted) await sleep(pollMs);
         }
       } finally {

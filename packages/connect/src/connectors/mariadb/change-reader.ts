@@ -138,7 +138,10 @@ export class ChangeReader {
       case "rollbackTo":
         return;
       case "create":
-        for (const table of this.#readAmong([statement.table])) this.#create(fullName(table), statement.isEmpty);
+        for (const table of this.#readAmong([statement.table])) {
+          if (statement.isReplacement && this.#hasRows(fullName(table))) await this.#truncate(table, at);
+          this.#create(fullName(table), statement.isEmpty);
+        }
         return yield* reading.storeTables();
       case "truncate":
         for (const table of this.#readAmong([statement.table])) await this.#truncate(table, at);
@@ -148,14 +151,24 @@ export class ChangeReader {
       case "moveRows":
         for (const name of this.#readAmong(statement.tables).map(fullName)) {
           this.haveTablesChanged = true;
-          reading.reportProblem(
+          reading.status.addDifference(
             `ALTER TABLE has added or removed rows of ${name} without a change each. ${resetAdvice}`,
           );
         }
         return;
+      case "changeValues":
+        for (const name of this.#readAmong(statement.tables).map(fullName))
+          if (this.#hasRows(name))
+            reading.status.addDifference(`ALTER TABLE may have changed values or keys of ${name} without a change each. ${resetAdvice}`);
+        return this.#writes.clear();
       case "dropOrRename":
         return this.#dropOrRename(statement, at);
-      case "dropDatabase":
+      case "dropDatabase": {
+        const prefix = this.#stored([{ database: statement.database, table: "" }]).map(fullName).join();
+        for (const name of reading.tables.keys()) if (name.startsWith(prefix)) this.#reportDropped(name);
+        this.haveTablesChanged = true;
+        return;
+      }
       case "grant":
         this.haveTablesChanged = true;
         return;
@@ -178,15 +191,24 @@ export class ChangeReader {
     { tables, targets }: Extract<Statement, { type: "dropOrRename" }>,
     at: TransactionEvent,
   ): Promise<void> {
-    const reading = this.#reading;
     const replaced = new Set(this.#readAmong(targets).map(fullName));
     this.#writes.clear();
     for (const [name, table] of new Map(this.#readAmong(tables).map((each) => [fullName(each), each]))) {
       this.haveTablesChanged = true;
-      if (!reading.tables.has(name) || reading.position.unfinished.includes(name)) continue;
-      if (replaced.has(name)) await this.#replace(table, at);
-      else reading.warn(`${name} was dropped or renamed. Its topic keeps the earlier rows.`);
+      if (!replaced.has(name)) this.#reportDropped(name);
+      else if (this.#hasRows(name)) await this.#replace(table, at);
     }
+  }
+
+  /** Whether the table's topic may have rows. */
+  #hasRows(name: string): boolean {
+    const { tables, position } = this.#reading;
+    return tables.has(name) && (!position.unfinished.includes(name) || position.begun.includes(name));
+  }
+
+  #reportDropped(name: string): void {
+    if (!this.#hasRows(name)) return;
+    this.#reading.status.addDifference(`${name} was dropped or renamed. Its rows get no deletions, so delete them in the sinks.`);
   }
 
   /** The binlog does not have the rows of a table that takes the name of another one. */
@@ -196,14 +218,15 @@ export class ChangeReader {
     const name = fullName(table);
     const fact = `RENAME has replaced ${name} by another table`;
     if (!config["snapshot.on.alter"] || !takesSnapshots(config))
-      return reading.reportProblem(
+      return reading.status.addDifference(
         `${fact}. If its rows differ, the topic is outdated. With snapshots and snapshot.on.alter=true, such tables are read again. ${resetAdvice}`,
       );
     reading.tables.set(name, {});
+    reading.finish(name);
     const { unfinished, begun } = reading.position;
     reading.position = { ...reading.position, unfinished: [...unfinished, name], begun: [...begun, name] };
     if (!this.#skipsTruncations) return this.#truncate(table, at);
-    reading.reportProblem(
+    reading.status.addDifference(
       `${fact}, which is read again. Keys that only the earlier table had get no deletions. With skipped.operations=none, a truncate record deletes them in sinks.`,
     );
   }
@@ -223,7 +246,7 @@ export class ChangeReader {
   async #truncate(table: TableName, at: TransactionEvent): Promise<void> {
     const reading = this.#reading;
     if (this.#skipsTruncations)
-      return reading.warn(`TRUNCATE ${fullName(table)} gets no record. With skipped.operations=none it gets one.`);
+      return reading.status.addDifference(`${fullName(table)} was truncated or replaced, and sinks keep its rows. With skipped.operations=none they delete them.`);
     const columns = await readColumns(reading.database, table);
     const settings = { ...reading.shapeSettings, keyColumnsOf: () => [] };
     reading.records.addTruncate(shapeOfTable(table, columns, {}, settings), this.#originOf(at, 0));
@@ -238,7 +261,7 @@ export class ChangeReader {
   }
 
   #reportPossibleLoss(subject: string, { gtid }: TransactionEvent): void {
-    this.#reading.reportProblem(
+    this.#reading.status.addDifference(
       `${subject} is logged without its rows in the transaction ${gtid}. If it has changed a table that is read, that change is missing, and its session needs binlog_format=ROW. ${resetAdvice}`,
     );
   }

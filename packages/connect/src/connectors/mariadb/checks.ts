@@ -65,16 +65,8 @@ async function tableMistakes(server: Database, config: MariadbSettings): Promise
   const databases = (await server.query("SHOW DATABASES")).map((row) => row.Database);
   if (database !== undefined && !databases.includes(database))
     return [{ setting, message: `The user sees no database ${database}. There are: ${databases.join(", ")}.` }];
-  if (config["table.include.list"].length > 0)
-    return [matchesNothing("table.include.list", "table, as DATABASE.TABLE")];
-  const isListed = (name: unknown): boolean => isRead({ database: String(name), table: "samsa_check" });
-  if (config["database.include.list"].length > 0 && !databases.some(isListed))
-    return [matchesNothing("database.include.list", "database")];
+  // The tables of a list may be created later. Until then the status says that there are none.
   return [];
-}
-
-function matchesNothing(setting: string, what: string): SettingMistake {
-  return { setting, message: `The list matches no ${what}, on which the user has SELECT.` };
 }
 
 async function userOf(server: Database): Promise<string> {

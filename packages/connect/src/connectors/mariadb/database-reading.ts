@@ -40,14 +40,34 @@ export async function* readDatabase(context: Context, database: Database, versio
     version,
     stored?.position ?? startingAt(await database.beginSnapshot()),
   );
-  await warnOfMissingChanges(reading);
+  if (context.config["include.schema.changes"]) reading.warn("DDL statements get no topic of their own.");
+  const cascades = await cascadeProblems(reading);
+  let hadTables: boolean | undefined;
+  for await (const batch of readRowsAndChanges(reading, stored)) {
+    // The first batch precedes the first list of tables.
+    const hasTables = reading.tables.size > 0 || (hadTables === undefined && !reading.hasStoredTables);
+    if (hasTables !== hadTables) reading.status.setProblems(hasTables ? cascades : [noTables]);
+    hadTables = hasTables;
+    yield* reading.status.store();
+    yield batch;
+  }
+}
+
+const noTables =
+  "No table matches the lists yet on which the user has SELECT. The entries of table.include.list are DATABASE.TABLE.";
+
+async function* readRowsAndChanges(reading: Reading, stored: StoredPosition | undefined): Batches {
+  const { database, context } = reading;
+  const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
   const open = await streamOpener(reading);
-  // Without changes, the user may lack the privilege to read the binlog.
-  if (!isSnapshotOnly)
-    reading.position = {
-      ...reading.position,
-      identity: await checkedIdentity(database, open, stored?.position.identity),
-    };
+  // No stream may be open, because the server allows one for each id.
+  const checkBinlog = async (): Promise<void> => {
+    // Without changes, the user may lack the privilege to read the binlog.
+    if (isSnapshotOnly) return;
+    const identity = await checkedIdentity(database, open, reading.position.identity);
+    reading.position = { ...reading.position, identity };
+  };
+  await checkBinlog();
   if (stored === undefined) {
     reading.tables.clear();
     const tables = await listTables(reading);
@@ -55,6 +75,7 @@ export async function* readDatabase(context: Context, database: Database, versio
     yield* writeSnapshot(reading, tables, reading.position);
     await database.query("ROLLBACK");
     if (isSnapshotOnly) return;
+    await checkBinlog();
   } else await takeOver(reading, stored);
   const transactions = new CommittedTransactions(open, reading.position, heldBytesMax);
   const changes = new ChangeReader(reading, transactions, {
@@ -63,7 +84,7 @@ export async function* readDatabase(context: Context, database: Database, versio
   });
   try {
     for (;;) {
-      yield* updateTables(reading, changes, transactions);
+      if (yield* updateTables(reading, changes, transactions)) await checkBinlog();
       if (isSnapshotOnly) return;
       yield* changes.follow();
     }
@@ -112,14 +133,17 @@ function* addTables(reading: Reading, tables: readonly CatalogTable[]): Generato
   yield* reading.storeTables();
 }
 
-/** Takes the snapshots that are missing, such as of a table that was added to the list or renamed. */
-async function* updateTables(reading: Reading, changes: ChangeReader, transactions: CommittedTransactions): Batches {
+/**
+ * Takes the snapshots that are missing, such as of a table that was added to the list or renamed.
+ * Returns whether it has closed the stream for that.
+ */
+async function* updateTables(reading: Reading, changes: ChangeReader, transactions: CommittedTransactions): Batches<boolean> {
   changes.haveTablesChanged = false;
   const tables = await listTables(reading);
   yield* addTables(reading, tables);
   const current = new Set(tables.map(fullName));
   const gone = [...reading.tables.keys()].filter((name) => !current.has(name));
-  if (gone.length === 0 && reading.position.unfinished.length === 0) return;
+  if (gone.length === 0 && reading.position.unfinished.length === 0) return false;
   const end = await beginLaterSnapshot(reading);
   const isSnapshotNeeded = reading.position.unfinished.length > 0;
   if (!isSnapshotNeeded) await reading.database.query("ROLLBACK");
@@ -128,10 +152,12 @@ async function* updateTables(reading: Reading, changes: ChangeReader, transactio
   for (const name of gone) if (!created.has(name)) reading.tables.delete(name);
   yield* reading.storeTables();
   // A table that was replaced on the way gets its snapshot in the next call.
-  if (!isSnapshotNeeded) return;
-  if (reading.position.unfinished.length > 0) transactions.stop();
+  if (!isSnapshotNeeded) return false;
+  const isStopped = reading.position.unfinished.length > 0;
+  if (isStopped) transactions.stop();
   yield* writeSnapshot(reading, tables, end);
   await reading.database.query("ROLLBACK");
+  return isStopped;
 }
 
 /** The binlog has a transaction a moment before snapshots have it. */
@@ -162,13 +188,12 @@ async function* commit(reading: Reading): Batches {
   while (!isCommitted) await reading.context.sleep(pollMs);
 }
 
-async function warnOfMissingChanges(reading: Reading): Promise<void> {
-  if (reading.context.config["include.schema.changes"]) reading.warn("DDL statements get no topic of their own.");
+async function cascadeProblems(reading: Reading): Promise<readonly string[]> {
   const cascading = (await readCascadingTables(reading.database)).filter((table) => reading.isRead(table));
-  if (cascading.length > 0)
-    reading.reportProblem(
-      `MariaDB does not log what ON DELETE and ON UPDATE of foreign keys change in ${cascading.slice(0, 10).map(fullName).join(", ")}. Change such rows with statements or triggers.`,
-    );
+  if (cascading.length === 0) return [];
+  return [
+    `MariaDB does not log what ON DELETE and ON UPDATE of foreign keys change in ${cascading.slice(0, 10).map(fullName).join(", ")}. Change such rows with statements or triggers.`,
+  ];
 }
 
 /** The same for each start, so that the server ends what is left of the connection before. */

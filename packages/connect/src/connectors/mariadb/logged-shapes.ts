@@ -21,7 +21,7 @@ export async function shapeOfLogged(reading: Reading, table: LoggedTable): Promi
   const [listed] = await readTables(database, table);
   if (listed === undefined && !tables.has(name) && takesSnapshots(context.config)) {
     if ((await database.access(table)) === "denied")
-      reading.reportProblem(`The user may not read ${name}, so its topic has only changes. Grant SELECT on it.`);
+      reading.status.addDifference(`The user may not read ${name}, so its topic has only changes. Grant SELECT on it.`);
   }
   const stored = tables.get(name) ?? {};
   const roles = rolesOf(columns, await readColumns(database, table), currentRoles(listed?.roles ?? {}, stored), stored);

@@ -2,6 +2,8 @@
 import type { SourceBatch, SourceContext } from "../../connector/index.ts";
 import { KnownTables } from "../debezium/known-tables.ts";
 import { keyColumns, matcherOf } from "../debezium/table-names.ts";
+import { SourceStatus } from "../source-status.ts";
+import { warnOnce } from "../warn-once.ts";
 import type { TableName } from "./binlog/statements.ts";
 import type { ColumnRoles } from "./catalog.ts";
 import { ChangeRecords } from "./change-records.ts";
@@ -13,8 +15,6 @@ import type { ShapeSettings } from "./table-shape.ts";
 
 export type Context = SourceContext<typeof definitions>;
 export type Batches<Result = void> = AsyncGenerator<SourceBatch, Result, undefined>;
-
-const warningsMax = 1000;
 
 export const prefixOf = ({ config, name }: Context): string => config["topic.prefix"] ?? name;
 
@@ -30,8 +30,10 @@ export class Reading {
   readonly tables: Map<string, ColumnRoles>;
   /** Whether a run has stored them. */
   readonly hasStoredTables: boolean;
+  readonly status: SourceStatus;
+  /** Logs each text once. */
+  readonly warn: (text: string) => void;
   readonly #known: KnownTables<ColumnRoles>;
-  readonly #warnings = new Set<string>();
 
   /** `version`: the connector's, for the records. */
   constructor(context: Context, database: Database, version: string, position: Position) {
@@ -40,6 +42,9 @@ export class Reading {
     this.context = context;
     this.database = database;
     this.position = position;
+    this.warn = warnOnce(context.logger);
+    const owner = { server: prefix };
+    this.status = new SourceStatus(context, { owner, warn: this.warn, isFirst: context.offsetOf(owner) === undefined });
     this.isRead = isTableRead(config);
     this.shapeSettings = {
       prefix,
@@ -48,7 +53,7 @@ export class Reading {
       namesTypes: config["column.propagate.source.type"] !== "",
       isIncluded: matcherOf(config["column.include.list"], config["column.exclude.list"]),
       keyColumnsOf: keyColumns(config["message.key.columns"]),
-      warn: (message) => this.warn(message),
+      warn: (message) => this.status.addDifference(message),
     };
     const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
     const { "tombstones.on.delete": hasTombstones, "max.batch.size": batchRecordsMax } = config;
@@ -72,19 +77,5 @@ export class Reading {
     const without = (tables: readonly string[]): string[] => tables.filter((each) => each !== table);
     const { unfinished, begun } = this.position;
     this.position = { ...this.position, unfinished: without(unfinished), begun: without(begun) };
-  }
-
-  /** Logs a message only once. */
-  warn(message: string): void {
-    if (this.#warnings.has(message)) return;
-    if (this.#warnings.size === warningsMax) this.#warnings.clear();
-    this.#warnings.add(message);
-    this.context.logger.warn(message);
-  }
-
-  /** Some rows or changes are not in the topics. The status shows the latest such problem. */
-  reportProblem(problem: string): void {
-    this.warn(problem);
-    this.context.report({ problem });
   }
 }

@@ -11,8 +11,10 @@ export interface BulkAction {
 }
 
 export type BulkResult =
-  /** `outdated`: the index has this version of the document, or a later one. */
-  { readonly type: "written" | "outdated" } | { readonly type: "refused"; readonly reason: string };
+  | { readonly type: "written"; readonly hasReplaced: boolean }
+  /** The index has this version of the document, or a later one. */
+  | { readonly type: "outdated"; readonly version: number }
+  | { readonly type: "refused"; readonly reason: string };
 
 interface Item {
   readonly status?: unknown;
@@ -39,12 +41,15 @@ export function bulkResults(actions: readonly BulkAction[], response: unknown): 
   return actions.map((action, at) => resultOf(action, items[at]?.[action.action] ?? {}));
 }
 
-function resultOf({ action, index }: BulkAction, { status, result, error }: Item): BulkResult {
+function resultOf({ action, index, version }: BulkAction, { status, result, error }: Item): BulkResult {
   if (error === undefined) {
-    if (status === 200 || status === 201) return { type: "written" };
-    if (status === 404 && action === "delete" && result === "not_found") return { type: "written" };
+    if (status === 200 || status === 201) return { type: "written", hasReplaced: result === "updated" };
+    if (status === 404 && action === "delete" && result === "not_found") return { type: "written", hasReplaced: false };
   }
-  if (status === 409 && error?.type === "version_conflict_engine_exception") return { type: "outdated" };
+  if (status === 409 && error?.type === "version_conflict_engine_exception") {
+    const [, current = version] = /current version \[(\d+)\]/.exec(String(error.reason)) ?? [];
+    return { type: "outdated", version: Number(current) };
+  }
   const reason = error ? `${error.type}: ${error.reason}` : "no reason";
   const isOfDocument =
     documentErrors.has(error?.type) ||

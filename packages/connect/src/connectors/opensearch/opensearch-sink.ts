@@ -3,13 +3,13 @@
  * The connector `opensearch`: a document for each row, in OpenSearch or Elasticsearch.
  *
  * A record may be written again after a failure. Its offset is the document's version, so an old record never replaces a
- * newer one.
+ * newer one of its partition.
  */
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { wrongWebUrl } from "../http/web-target.ts";
 import { defaultPlaceholder } from "../row-changes/document.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
-import { Collisions, canCollide, tablesMerge } from "../row-names/collisions.ts";
+import { canCollide, sharedTable, tablesMerge } from "../row-names/collisions.ts";
 import {
   isOfOtherRow,
   type NamedChange,
@@ -21,6 +21,7 @@ import {
 } from "../row-names/row-writes.ts";
 import { formatted } from "../row-names/table-names.ts";
 import { trustedCertificates } from "../trusted-certificates.ts";
+import { warnOnce } from "../warn-once.ts";
 import type { BulkAction } from "./bulk-items.ts";
 import { documentId, documentName, indexName, keylessId, partitionInId, splitName } from "./document-names.ts";
 import { SearchApi } from "./search-api.ts";
@@ -49,6 +50,13 @@ const definitions = {
 
 type Context = SinkContext<typeof definitions>;
 
+interface VersionedWrite extends RowWrite {
+  readonly version: number;
+}
+
+/** Other tasks may write the same documents meanwhile. */
+const overwritesMax = 5;
+
 export const opensearchSink = sink({
   config: definitions,
   doc: "Keeps rows as documents in OpenSearch or Elasticsearch.",
@@ -63,15 +71,13 @@ class SearchWriter {
   readonly #api: SearchApi;
   readonly #store: RowStore;
   readonly #indexes = new Map<string, SearchIndex>();
-  /** Undefined if topics cannot collide, or may. */
-  readonly #collisions: Collisions | undefined;
+  readonly #warn: (text: string) => void;
 
   constructor(context: Context) {
     const { config } = context;
     this.#context = context;
     this.#api = new SearchApi(config.url, config["ssl.truststore.certificates"], context);
-    const isChecked = canCollide(config["index.format"], config["tables.merge"]);
-    this.#collisions = isChecked ? new Collisions(context, "index.format") : undefined;
+    this.#warn = warnOnce(context.logger);
     this.#store = {
       placeholder: config["unavailable.value.placeholder"],
       keepsFields: false,
@@ -97,18 +103,26 @@ class SearchWriter {
     const { key, record } = change;
     const generation = await index.generationOf(record);
     if (key === undefined) return { change, name: nameOf(keylessId(record, generation)), escapedName: undefined };
-    this.#collisions?.addTopic(`the index ${index.name}`, index.firstTopic ?? "", record.originalTopic);
     return namedChange(change, key, nameOf);
   }
 
   async #writeRows(changes: readonly NamedChange[]): Promise<void> {
     const all = await rowWrites(changes, this.#store);
-    this.#collisions?.addWrites(all);
     // Of several writes of a document in one request only the last one counts.
     const writes = [...new Map(all.map((write) => [write.name, write])).values()];
-    for (const [index, own] of Map.groupBy(writes, ({ change }) => this.#indexOf(change))) await index.addFields(own);
+    for (const [index, own] of Map.groupBy(writes, ({ change }) => this.#indexOf(change))) {
+      await index.addFields(own);
+      this.#reportSharing(index, own);
+    }
+    const versioned: VersionedWrite[] = [];
+    for (const write of writes) {
+      const { record } = write.change;
+      const version = versionOf(await this.#indexOf(write.change).generationOf(record), record.offset);
+      versioned.push({ ...write, version });
+    }
+    const outdated = await this.#send(versioned);
     // The later version can be that of another row with the same text of its key, even of a deleted one.
-    const contested = (await this.#send(writes)).filter(
+    const contested = [...outdated.keys()].filter(
       ({ name, escapedName = name, document }) => escapedName !== name && document !== undefined,
     );
     const stored = await readAll(
@@ -118,21 +132,48 @@ class SearchWriter {
     const displaced = contested.filter(
       ({ name, change }) => !stored.has(name) || isOfOtherRow(stored.get(name), change),
     );
-    await this.#send(displaced.map((write) => ({ ...write, name: write.escapedName ?? write.name })));
+    for (const write of displaced) outdated.delete(write);
+    const escaped = displaced.map((write) => ({ ...write, name: write.escapedName ?? write.name }));
+    await this.#overwrite(new Map([...outdated, ...(await this.#send(escaped))]));
   }
 
-  /** Returns the writes that are outdated. */
-  async #send(writes: readonly RowWrite[]): Promise<RowWrite[]> {
-    const actions: BulkAction[] = [];
-    for (const { change, name, document } of writes) {
-      const version = versionOf(await this.#indexOf(change).generationOf(change.record), change.record.offset);
-      const action = document === undefined ? "delete" : "index";
-      actions.push({ action, ...splitName(name), version, document: document && JSON.stringify(document) });
+  /** A later version only proves that a record is repeated if it is an offset of the same partition. */
+  async #overwrite(outdated: ReadonlyMap<VersionedWrite, number>): Promise<void> {
+    let due: VersionedWrite[] = [];
+    const groups = Map.groupBy(outdated, ([{ change }]) => `${change.record.originalTopic} ${this.#indexOf(change).name}`);
+    for (const group of groups.values()) {
+      let isOwn: ((version: number) => boolean) | undefined;
+      for (const [write, version] of group) {
+        isOwn ??= await this.#indexOf(write.change).ownVersions(write.change.record);
+        if (!isOwn(version)) due.push({ ...write, version: version + 1 });
+      }
     }
-    const results = await this.#api.bulk(actions);
-    for (const [at, result] of results.entries())
-      if (result.type === "refused") throw new RecordRefused(writes[at]?.change.record, result.reason);
-    return writes.filter((_, at) => results[at]?.type === "outdated");
+    for (let attempt = 0; due.length > 0; attempt++) {
+      if (attempt === overwritesMax) throw new Error(`The document ${due[0]?.name} is written by others all the time.`);
+      due = Array.from(await this.#send(due), ([write, version]) => ({ ...write, version: version + 1 }));
+    }
+  }
+
+  /** Returns the writes that are outdated, with the versions of their documents. */
+  async #send(writes: readonly VersionedWrite[]): Promise<Map<VersionedWrite, number>> {
+    const results = await this.#api.bulk(
+      writes.map(({ name, version, document }) => {
+        const action = document === undefined ? "delete" : "index";
+        return { action, ...splitName(name), version, document: document && JSON.stringify(document) };
+      }),
+    );
+    const outdated = new Map<VersionedWrite, number>();
+    for (const [at, write] of writes.entries()) {
+      const result = results[at];
+      if (result?.type === "refused") throw new RecordRefused(write.change.record, result.reason);
+      if (result?.type === "outdated") outdated.set(write, result.version);
+      else if (result?.hasReplaced && write.isContested && write.name !== write.escapedName) {
+        this.#report(
+          `Two tasks have written the new document ${write.name.slice(0, 200)} at the same moment. If their keys differ, one row is missing: change it again in its source, and set tasks.max=1.`,
+        );
+      }
+    }
+    return outdated;
   }
 
   /** Deletes the documents that the topic has written before this record. */
@@ -163,13 +204,23 @@ class SearchWriter {
     // If the table has no key, documents with a key belong to other tables.
     if (hasKeyless || !hasUnknown) return;
     const problem = `The table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because several topics or partitions write to it. Delete the documents of rows that no longer exist.`;
-    this.#context.logger.warn(problem);
+    this.#report(problem);
+  }
+
+  #reportSharing({ name, knownTopics }: SearchIndex, writes: readonly RowWrite[]): void {
+    const { "index.format": format, "tables.merge": isMerged } = this.#context.config;
+    if (knownTopics.length > 1 && canCollide(format, isMerged) && writes.some(({ change }) => change.key !== undefined))
+      this.#report(sharedTable(`the index ${name}`, knownTopics.slice(0, 2), "index.format"));
+  }
+
+  #report(problem: string): void {
+    this.#warn(problem);
     this.#context.reportProblem(problem);
   }
 
   #indexOf(change: RowChange): SearchIndex {
     const name = indexName(formatted(this.#context.config["index.format"], change));
-    const index = this.#indexes.get(name) ?? new SearchIndex(name, this.#api, this.#context.logger);
+    const index = this.#indexes.get(name) ?? new SearchIndex(name, this.#api, this.#context);
     this.#indexes.set(name, index);
     return index;
   }

@@ -4,16 +4,21 @@
  * The versions of documents are offsets, which grow with every change of a row. A topic that is deleted and created anew
  * begins at offset 0, and OpenSearch would refuse all its records as old. So each new topic gets a generation, which the
  * index keeps in its `_meta`, and which counts more than any offset.
+ *
+ * Offsets of different topics and partitions cannot be compared. Where a row can come from several, the last write counts.
  */
-import type { Logger } from "@samsa/env";
-import type { SinkRecord } from "../../connector/index.ts";
+import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import type { Fields, RowWrite } from "../row-names/row-writes.ts";
 import { fieldType } from "./field-types.ts";
 import type { Mapping, SearchApi } from "./search-api.ts";
 
+type Context = Pick<SinkContext<SettingDefinitions>, "logger" | "kafka" | "clock">;
+
 interface Generation {
   readonly topicId: string;
   readonly number: number;
+  /** The number of partitions when the topic was first written. The first release did not store it. */
+  readonly partitions?: number;
 }
 
 type Generations = Readonly<Record<string, Generation>>;
@@ -21,6 +26,8 @@ type Generations = Readonly<Record<string, Generation>>;
 /** Above every offset. 2,000 generations fit into an exact number. */
 const offsetsPerGeneration = 2 ** 42;
 const metaName = "samsa_topics";
+/** Another task can overwrite `_meta`, and the index can be deleted. So it is read again after this time. */
+const metaAgeMsMax = 10_000;
 
 /** A version must be above 0. */
 export const versionOf = (generation: number, offset: number): number => generation * offsetsPerGeneration + offset + 1;
@@ -28,34 +35,54 @@ export const versionOf = (generation: number, offset: number): number => generat
 export class SearchIndex {
   readonly name: string;
   readonly #api: SearchApi;
-  readonly #logger: Logger;
+  readonly #context: Context;
   #generations: Generations = {};
+  #readMs = 0;
   /** Fields that have a type, or that are left to the server. */
   readonly #fields = new Set<string>();
 
-  constructor(name: string, api: SearchApi, logger: Logger) {
+  constructor(name: string, api: SearchApi, context: Context) {
     this.name = name;
     this.#api = api;
-    this.#logger = logger;
+    this.#context = context;
   }
 
   /** Creates the index if it is missing. */
   async generationOf({ originalTopic: topic, topicId }: SinkRecord): Promise<number> {
     const cached = this.#generations[topic];
-    if (cached?.topicId === topicId) return cached.number;
+    const nowMs = this.#context.clock.monotonicMs();
+    if (cached?.topicId === topicId && nowMs - this.#readMs < metaAgeMsMax) return cached.number;
     const { _meta: meta = {} } = await this.#mapping();
     const generations = generationsIn(meta);
-    const known = generations[topic];
-    const number = known === undefined ? 0 : known.number + (known.topicId === topicId ? 0 : 1);
-    const all = { ...generations, [topic]: { topicId, number } };
-    if (known?.topicId !== topicId) await this.#api.setMeta(this.name, { ...meta, [metaName]: all });
+    const known = generations[topic] ?? cached;
+    const isSame = known?.topicId === topicId;
+    const number = known === undefined ? 0 : known.number + (isSame ? 0 : 1);
+    const partitions = (isSame ? known.partitions : undefined) ?? (await this.#partitionsOf(topic));
+    const all = { ...generations, [topic]: { topicId, number, partitions } };
+    if (!isSame || generations[topic]?.partitions === undefined)
+      await this.#api.setMeta(this.name, { ...meta, [metaName]: all });
     this.#generations = all;
+    this.#readMs = nowMs;
     return number;
   }
 
-  /** The topic that has written to the index before any other, as of the last `generationOf`. */
-  get firstTopic(): string | undefined {
-    return Object.keys(this.#generations)[0];
+  /** The topics that have written to the index, as of the last `generationOf`. */
+  get knownTopics(): readonly string[] {
+    return Object.keys(this.#generations);
+  }
+
+  /** Returns a test whether a document's version is an offset of the partition that has its row in this topic. */
+  async ownVersions({ originalTopic: topic }: SinkRecord): Promise<(version: number) => boolean> {
+    const { number, partitions } = this.#generations[topic] ?? {};
+    const isAlone = (await this.topics()).every((each) => each === topic);
+    const isStable = isAlone && partitions === (await this.#partitionsOf(topic));
+    return (version) => isStable && Math.floor(version / offsetsPerGeneration) === number;
+  }
+
+  async #partitionsOf(topic: string): Promise<number> {
+    const [described] = await this.#context.kafka.admin().topics.describe([topic]);
+    if (described === undefined || described.error !== undefined) throw described?.error ?? new Error(`${topic} is unknown.`);
+    return described.partitions.length;
   }
 
   /** All topics that have written to the index. */
@@ -80,7 +107,7 @@ export class SearchIndex {
       // The user's own rules for new fields take precedence.
       if (added.length > 0 && String(dynamic) === "true" && templates.length === 0) {
         const refusal = await this.#api.addFields(this.name, Object.fromEntries(added));
-        if (refusal !== undefined) this.#logger.warn(`The index ${this.name} chooses its own types: ${refusal}`);
+        if (refusal !== undefined) this.#context.logger.warn(`The index ${this.name} chooses its own types: ${refusal}`);
       }
     }
     for (const field of types.keys()) this.#fields.add(field);

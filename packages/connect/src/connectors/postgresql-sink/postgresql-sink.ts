@@ -4,7 +4,7 @@ import type { Sql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
 import { type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
 import { addressOfUrl, connectionOptions, withCertificates } from "../postgresql/connections/address.ts";
-import { warnOnce } from "../postgresql/warn-once.ts";
+import { warnOnce } from "../warn-once.ts";
 import { defaultPlaceholder } from "../row-changes/document.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
 import { StoredOffsets } from "./stored-offsets.ts";

@@ -38,3 +38,9 @@ export function publishProblem(table: TableState, { settings, user, publication 
   if (table.isOwned) return undefined;
   return `${user} does not own ${tableText(table)} and cannot publish it: as its owner, ${statement}, or ALTER TABLE ${quotedTable(table)} OWNER TO ${quotedName(user)}`;
 }
+
+export const droppedTable = (name: string): string =>
+  `${name} was dropped, renamed or set UNLOGGED. Its rows get no deletions, so delete them in the sinks.`;
+
+export const lostPartition = (table: TableName): string =>
+  `A partition of ${tableText(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;

@@ -6,10 +6,11 @@ import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../co
 import { defaultPlaceholder } from "../row-changes/document.ts";
 import { parseExactly } from "../row-changes/exact-json.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
-import { Collisions, canCollide, tablesMerge } from "../row-names/collisions.ts";
+import { canCollide, sharedTable, tablesMerge } from "../row-names/collisions.ts";
 import { type Fields, type NamedChange, namedChange, type RowWrite, rowWrites } from "../row-names/row-writes.ts";
 import { formatted } from "../row-names/table-names.ts";
 import { trustedCertificates } from "../trusted-certificates.ts";
+import { KeyOwners, ownersKey, patternOf, prefixOf } from "./key-owners.ts";
 import { type Command, checkedReplies } from "./redis-replies.ts";
 
 const definitions = {
@@ -40,8 +41,7 @@ const definitions = {
 
 type Context = SinkContext<typeof definitions>;
 
-/** A hash with the first topic that has written the keys of each table. */
-const ownersKey = "samsa:topics";
+const scannedKeys = 1000;
 
 export const redisSink = sink({
   config: definitions,
@@ -83,27 +83,30 @@ class RedisWriter {
   readonly #redis: Redis;
   readonly #context: Context;
   readonly #isHash: boolean;
-  /** Undefined if topics cannot collide, or may. */
-  readonly #collisions: Collisions | undefined;
-  /** The first topic of each table's keys. */
-  readonly #owners = new Map<string, string>();
+  readonly #owners = new KeyOwners((commands) => this.#run(commands));
 
   constructor(redis: Redis, context: Context) {
     this.#redis = redis;
     this.#context = context;
     this.#isHash = context.config["value.type"] === "hash";
-    const { "key.format": format, "tables.merge": isMerged } = context.config;
-    this.#collisions = canCollide(format, isMerged) ? new Collisions(context, "key.format") : undefined;
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
     const format = this.#context.config["key.format"];
-    const changes: NamedChange[] = [];
-    for (const change of records.flatMap((record) => rowChangeOf(record) ?? [])) {
-      if (change.isTruncate) this.#reportTruncation(change);
-      else changes.push(named(change, format));
+    const changes = records.flatMap((record) => rowChangeOf(record) ?? []);
+    for (const change of new Map(changes.map((each) => [tableOf(each), each])).values()) await this.#claim(change);
+    let rows: NamedChange[] = [];
+    for (const change of changes) {
+      if (change.isTruncate) {
+        await this.#writeRows(rows);
+        rows = [];
+        await this.#truncate(change);
+      } else rows.push(named(change, format));
     }
-    if (this.#collisions !== undefined) for (const { change } of changes) await this.#addTopic(change);
+    await this.#writeRows(rows);
+  }
+
+  async #writeRows(changes: readonly NamedChange[]): Promise<void> {
     while (!(await this.#tryWrite(changes))) this.#context.signal.throwIfAborted();
   }
 
@@ -116,7 +119,6 @@ class RedisWriter {
       keepsFields: this.#isHash,
       read: (names) => this.#read(names),
     });
-    this.#collisions?.addWrites(writes);
     const commands = writes.flatMap((write) => commandsOf(write, this.#isHash));
     if (contested.length === 0) {
       await this.#run(commands);
@@ -135,37 +137,49 @@ class RedisWriter {
     });
   }
 
-  /** Keys that match the format can belong to other topics or programs, so they are not deleted. */
-  #reportTruncation(change: RowChange): void {
-    const { config, logger, reportProblem } = this.#context;
-    const problem = `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows. To remove those that no longer exist, delete the keys ${formatted(config["key.format"], change, "*")} and write the records after offset ${change.record.offset} again.`;
-    logger.warn(problem);
-    reportProblem(problem);
-  }
-
-  async #addTopic(change: RowChange): Promise<void> {
-    const keys = formatted(this.#context.config["key.format"], change);
-    const topic = change.record.originalTopic;
-    const owner = this.#owners.get(keys) ?? (await this.#claim(keys, topic));
-    this.#owners.set(keys, owner);
-    this.#collisions?.addTopic(`the keys ${keys}`, owner, topic);
-  }
-
-  /** Returns the topic that was first. */
-  async #claim(keys: string, topic: string): Promise<string> {
-    try {
-      const [, owner] = await this.#run([
-        ["hsetnx", ownersKey, keys, topic],
-        ["hget", ownersKey, keys],
-      ]);
-      return String(owner);
-    } catch (error) {
-      if (!reasonOf(error).includes("NOPERM")) throw error;
-      this.#context.logger.warn(
-        `The user may not write ${ownersKey}, so other tasks could write to ${keys} unnoticed.`,
+  async #truncate(change: RowChange): Promise<void> {
+    const { config, signal } = this.#context;
+    const keys = formatted(config["key.format"], change);
+    const obstacle = await this.#obstacleTo(keys, change);
+    if (obstacle !== undefined) {
+      return this.#report(
+        `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${obstacle}. Of the keys ${patternOf(keys)}, delete those whose rows no longer exist.`,
       );
-      return topic;
     }
+    for await (const found of this.#redis.scanStream({ match: patternOf(keys), count: scannedKeys })) {
+      signal.throwIfAborted();
+      const own = (found as string[]).filter((key) => key !== ownersKey);
+      await this.#run(own.map((key) => ["del", key]));
+    }
+  }
+
+  /** Returns why the keys that match may include others than the earlier rows of the topic. */
+  async #obstacleTo(keys: string, change: RowChange): Promise<string | undefined> {
+    const { config, kafka } = this.#context;
+    const { originalTopic: own } = change.record;
+    if (!/[^\w]$/.test(prefixOf(keys))) return "key.format has no prefix that ends with a separator, such as a colon";
+    const [described] = await kafka.admin().topics.describe([own]);
+    if (described?.error !== undefined) throw described.error;
+    if (described?.partitions.length !== 1) return "the topic's partitions have no order among each other";
+    // The first release did not store the topics of its keys.
+    const isAlike = (topic: string): boolean =>
+      topic !== own && formatted(config["key.format"], { ...change, topic, source: undefined }) === keys;
+    const other = (await this.#owners.overlapping(keys, own)) ?? [...kafka.cluster.metadata.topics.keys()].find(isAlike);
+    return other && `the topic ${other} may have such keys, too`;
+  }
+
+  async #claim(change: RowChange): Promise<void> {
+    const { "key.format": format, "tables.merge": isMerged } = this.#context.config;
+    const keys = formatted(format, change);
+    const topic = change.record.originalTopic;
+    const other = await this.#owners.claim(keys, topic);
+    if (other !== undefined && canCollide(format, isMerged))
+      this.#report(sharedTable(`the keys ${patternOf(keys)}`, [other, topic], "key.format"));
+  }
+
+  #report(problem: string): void {
+    this.#context.logger.warn(problem);
+    this.#context.reportProblem(problem);
   }
 
   async #run(commands: readonly Command[]): Promise<unknown[]> {
@@ -173,6 +187,9 @@ class RedisWriter {
     return checkedReplies(commands, await this.#redis.pipeline(commands.map((command) => [...command])).exec());
   }
 }
+
+const tableOf = ({ topic, source, record }: RowChange): string =>
+  `${record.originalTopic} ${topic} ${source?.schema} ${source?.table}`;
 
 function named(change: RowChange, format: string): NamedChange {
   const { key, record } = change;

@@ -21,6 +21,8 @@ export interface NamedChange {
 export interface RowWrite extends NamedChange {
   /** Undefined for a deletion. */
   readonly document: Fields | undefined;
+  /** The name was free, and another key has the same text. */
+  readonly isContested?: boolean;
 }
 
 export interface RowStore {
@@ -50,7 +52,7 @@ export async function rowWrites(changes: readonly NamedChange[], store: RowStore
     named,
     row: named.change.row && documentOf(named.change.row, store.placeholder),
   }));
-  const current = await readAll(
+  const stored = await readAll(
     store,
     rows.flatMap(({ named: { name, escapedName }, row }) => {
       if (escapedName !== undefined) return [name, escapedName];
@@ -58,7 +60,8 @@ export async function rowWrites(changes: readonly NamedChange[], store: RowStore
     }),
   );
   // A name does not pass to another row within a batch, because a target may skip all but the last write of a name.
-  const owners = new Map(current);
+  const owners = new Map(stored);
+  const current = new Map(stored);
   return rows.map(({ named, row }) => {
     const { change, escapedName } = named;
     const isEscaped =
@@ -70,10 +73,14 @@ export async function rowWrites(changes: readonly NamedChange[], store: RowStore
     }
     const unchanged = store.keepsFields ? [] : row.unchanged;
     const before = unchanged.map((column) => [column, current.get(name)?.[column] ?? null]);
-    const document: Fields = { ...row.fields, ...Object.fromEntries(before) };
+    // Only its key columns show which row a document belongs to.
+    const key = escapedName === undefined ? {} : documentOf(change.key ?? new Map(), "\0").fields;
+    const missing = Object.entries(key).filter(([column]) => !Object.hasOwn(row.fields, column));
+    const document: Fields = { ...row.fields, ...Object.fromEntries([...before, ...missing]) };
+    const isContested = escapedName !== undefined && !stored.has(name);
     current.set(name, document);
     owners.set(name, document);
-    return { change, name, escapedName, document };
+    return { change, name, escapedName, document, isContested };
   });
 }
 

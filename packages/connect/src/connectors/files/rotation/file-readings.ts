@@ -5,11 +5,14 @@
  */
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
 import { isOwn } from "../../shared-work.ts";
+import { SourceStatus } from "../../source-status.ts";
+import { warnOnce } from "../../warn-once.ts";
 import { FileReading, type ReadingOptions, unchangedMsMin } from "../file-reading.ts";
 import { FilesOfPattern, isPattern, type ListedFile } from "../files-of-pattern.ts";
 import { FileChanged, FollowedFile, fileStart } from "../followed-file.ts";
 import { findMoves, type Move } from "./find-moves.ts";
-import { isCompressedName, relatedTo, unrotatedName } from "./rotated-names.ts";
+import { doubledLines, isRotationOf, lossOf, unfinishedFormer, unreadCopy } from "./lost-lines.ts";
+import { isRotatedName, relatedTo, unrotatedName } from "./rotated-names.ts";
 
 /** So many files stay open between polls, so that their rest can be read after they are deleted. */
 const openFilesMax = 100;
@@ -18,7 +21,7 @@ const comparedBytes = 4096;
 
 type Context = Pick<
   SourceContext<never>,
-  "signal" | "logger" | "clock" | "files" | "allowedPath" | "task" | "offsetOf" | "offsets"
+  "signal" | "logger" | "clock" | "files" | "allowedPath" | "task" | "offsetOf" | "offsets" | "name" | "report"
 >;
 type Batches = AsyncGenerator<SourceBatch, void, undefined>;
 type Files = Map<string, ListedFile>;
@@ -32,19 +35,25 @@ export class FileReadings {
   readonly #readings = new Map<string, FileReading>();
   /** Open files that were deleted or moved out of the folder, and whose names other files have now. */
   readonly #nameless = new Set<FileReading>();
+  readonly #status: SourceStatus;
   #noMatch: string | undefined;
-  #lastLoss: string | undefined;
 
   constructor(setting: string, options: ReadingOptions, context: Context) {
     this.#setting = setting;
     this.#pattern = new FilesOfPattern(setting, context.allowedPath, context.files);
     this.#options = options;
     this.#context = context;
+    const owner = { task: context.task.part ?? "0" };
+    this.#status = new SourceStatus(context, { owner, warn: warnOnce(context.logger), isFirst: false });
     for (const { partition, offset } of context.offsets ?? []) {
       const { filename } = partition;
       if (typeof filename !== "string") continue;
       const name = this.#pattern.includes(filename) ? filename : offset.origin;
-      if (typeof name === "string" && this.#isOwn(name)) this.#add(filename, offset);
+      if (typeof name !== "string" || !this.#isOwn(name)) continue;
+      const reading = this.#add(filename, offset);
+      if (offset.isFormerBehind !== true) continue;
+      this.#status.addDifference(unfinishedFormer(filename));
+      reading.isOffsetDue = true;
     }
   }
 
@@ -52,22 +61,15 @@ export class FileReadings {
     return this.#all.reduce((sum, reading) => sum + reading.behindBytes, 0);
   }
 
-  get problem(): string | null {
-    const problems = [this.#noMatch, this.#lastLoss, this.#all.find(({ problem }) => problem)?.problem];
-    return problems.filter((problem) => problem !== undefined).join(" ") || null;
-  }
-
-  /** Yields what is in the files now. */
+  /** Yields what is in the files now, and reports the problems. */
   async *available(): Batches {
-    try {
-      const files = await this.#list();
-      const displaced = await this.#displaced(files);
-      if (displaced.length > 0) yield* this.#follow(displaced, files);
-      await this.#addNew(files);
-      yield* this.#read(files);
-    } catch (error) {
-      if (!(error instanceof FileChanged)) throw error;
+    for await (const batch of this.#poll()) {
+      yield* this.#status.store();
+      yield batch;
     }
+    yield* this.#status.store();
+    const problems = [this.#noMatch, this.#all.find(({ problem }) => problem)?.problem];
+    this.#status.setProblems(problems.filter((problem) => problem !== undefined));
   }
 
   async close(): Promise<void> {
@@ -78,13 +80,27 @@ export class FileReadings {
     return [...this.#nameless, ...this.#readings.values()];
   }
 
+  async *#poll(): Batches {
+    try {
+      const files = await this.#list();
+      const displaced = await this.#displaced(files);
+      if (displaced.length > 0) yield* this.#follow(displaced, files);
+      await this.#addNew(files);
+      await this.#findUnreadCopies(files);
+      yield* this.#read(files);
+    } catch (error) {
+      if (!(error instanceof FileChanged)) throw error;
+    }
+  }
+
   /** A file and its rotated files belong to the same task. */
   #isOwn(filename: string): boolean {
     return this.#pattern.includes(filename) && isOwn(unrotatedName(filename), this.#context.task);
   }
 
   #add(filename: string, offset: SourceBatch["offset"] | undefined): FileReading {
-    const reading = new FileReading(filename, offset, this.#options, this.#context);
+    const addDifference = (text: string): void => this.#status.addDifference(text);
+    const reading = new FileReading(filename, offset, this.#options, { ...this.#context, addDifference });
     this.#readings.set(filename, reading);
     return reading;
   }
@@ -100,9 +116,7 @@ export class FileReadings {
     const files = await this.#pattern.list(new Set([...own, ...followed.map(({ filename }) => filename)]));
     const isFound = isPattern(this.#setting) ? names.length > 0 : files.has(this.#setting);
     const path = await this.#context.allowedPath(this.#setting);
-    const noMatch = isFound ? undefined : `No file matches ${this.#setting} yet, which is ${path} on the worker.`;
-    if (noMatch !== undefined && this.#noMatch === undefined) this.#context.logger.warn(noMatch);
-    this.#noMatch = noMatch;
+    this.#noMatch = isFound ? undefined : `No file matches ${this.#setting} yet, which is ${path} on the worker.`;
     return files;
   }
 
@@ -152,7 +166,9 @@ export class FileReadings {
     const moves = await findMoves(displaced, files, taken, (filename) => this.#pattern.includes(filename));
     const oldNames = moves.map(({ reading }) => reading.filename);
     const found = new Set(moves.map(({ reading }) => reading));
-    for (const reading of displaced) if (!found.has(reading)) await this.#lose(reading, files);
+    const lost = displaced.filter((reading) => !found.has(reading));
+    const foreign = lost.length === 0 ? [] : await this.#filesOfOtherTasks();
+    for (const reading of lost) await this.#lose(reading, files, foreign);
     for (const filename of oldNames) this.#readings.delete(filename);
     const moved: FileReading[] = [];
     for (const { reading, file, at, isOutdated } of moves) {
@@ -175,7 +191,10 @@ export class FileReadings {
     const added: FileReading[] = [];
     for (const file of files.values()) {
       const { filename, modifiedMs } = file;
-      if (filename === origin || unrotatedName(filename) !== origin || modifiedMs < rotated.modifiedMs) continue;
+      // A name such as app-1.log can be another program's, unless this file is rotated to such names.
+      const isAlike = unrotatedName(rotated.filename) !== origin && isRotatedName(rotated.filename, origin) && isRotatedName(filename, origin);
+      const isRotation = unrotatedName(filename) === origin || (isAlike && !this.#pattern.includes(filename));
+      if (filename === origin || !isRotation || modifiedMs < rotated.modifiedMs) continue;
       if (this.#readings.get(filename)?.isMissing === false || (await this.#isFreshCopy(file, files))) continue;
       this.#release(filename);
       added.push(this.#add(filename, { origin, id: file.id }));
@@ -183,20 +202,48 @@ export class FileReadings {
     return added;
   }
 
-  /** The reading's file is not in the folder any more, or was overwritten. */
-  async #lose(reading: FileReading, files: Files): Promise<void> {
-    const { filename, origin } = reading;
-    const wasMissing = reading.isMissing;
+  async #filesOfOtherTasks(): Promise<readonly ListedFile[]> {
+    const names = (await this.#pattern.names()).filter((filename) => !this.#isOwn(filename));
+    return [...(await this.#pattern.list(names)).values()];
+  }
+
+  /** The reading's file is not among this task's files any more, or was overwritten. */
+  async #lose(reading: FileReading, files: Files, foreign: readonly ListedFile[]): Promise<void> {
+    const { filename, id, position } = reading;
+    const isKnown = reading.isMissing || reading.isGone;
     await reading.setMissing();
-    if (!files.has(filename)) return;
-    if (reading.position > 0 && !reading.isRotated) {
-      this.#context.logger.warn(`${filename} was replaced, and is read from the start`);
-      const compressed = [...files.keys()].find((name) => isCompressedName(name, origin));
-      if (compressed !== undefined && !reading.isOpen && !wasMissing)
-        this.#lastLoss = `${filename} was rotated and compressed before its end was seen. Lines after byte ${reading.position} of the old file are not read; look for them in files such as ${compressed}. logrotate's delaycompress avoids this.`;
+    const renamed = foreign.find((file) => id !== undefined && file.id === id);
+    // The other task reads all of it.
+    if (renamed !== undefined) await reading.close();
+    if (!reading.isOpen) {
+      const doubled = renamed !== undefined && position > 0 ? doubledLines(reading, renamed.filename) : undefined;
+      const difference = renamed === undefined ? lossOf(reading, files) : doubled;
+      if (difference !== undefined && !isKnown) this.#status.addDifference(difference);
+      reading.setGone();
     }
+    if (!files.has(filename)) return;
+    if (position > 0 && !reading.isRotated)
+      this.#context.logger.warn(`${filename} was replaced, and is read from the start`);
     this.#release(filename);
     this.#add(filename, undefined);
+  }
+
+  /** A file of which nothing is read has no content by which its copy could be recognized. */
+  async #findUnreadCopies(files: Files): Promise<void> {
+    for (const reading of this.#readings.values()) {
+      const { filename, position, unreadSinceMs: sinceMs } = reading;
+      const file = files.get(filename);
+      if (position > 0 || file === undefined || sinceMs === undefined || file.modifiedMs <= sinceMs) continue;
+      const isUnread = (name: string): boolean =>
+        isRotationOf(name, filename) && !this.#pattern.includes(name) && this.#readings.get(name)?.isMissing !== false;
+      const names = await this.#pattern.namesInFolder().catch(() => []);
+      for (const copy of (await this.#pattern.list(names.filter(isUnread))).values()) {
+        // A copy is older than the truncation that follows it.
+        if (copy.size === 0 || copy.modifiedMs <= sinceMs || copy.modifiedMs > file.modifiedMs) continue;
+        this.#status.addDifference(unreadCopy(filename, copy.filename));
+      }
+      reading.unreadSinceMs = file.modifiedMs;
+    }
   }
 
   /** Frees a name. The rest of its former file is still read if that is open. */
@@ -234,7 +281,10 @@ export class FileReadings {
     for (const reading of this.#nameless) {
       // The offset under this name belongs to the file that has it now.
       const current = this.#readings.get(reading.filename);
-      for await (const batch of reading.available(undefined)) yield current?.batchOf(batch.records) ?? batch;
+      for await (const batch of reading.available(undefined)) {
+        const own = current?.batchOf(batch.records) ?? batch;
+        yield reading.isBehind ? { ...own, offset: { ...own.offset, isFormerBehind: true } } : own;
+      }
       if (!reading.isOpen) this.#nameless.delete(reading);
     }
     const due = [...this.#readings.values()].filter((each) => !each.isMissing || each.isOpen || each.isOffsetDue);

@@ -9,7 +9,7 @@ import { gzipSync } from "node:zlib";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { SourceOffset, SourcePartition, TaskSettings } from "../../../connector/index.ts";
-import { partsOf } from "../../shared-work.ts";
+import { isOwn, partsOf } from "../../shared-work.ts";
 import { isPattern } from "../files-of-pattern.ts";
 import { FileReadings } from "./file-readings.ts";
 
@@ -25,6 +25,7 @@ class Folder implements AsyncDisposable {
   readonly #setting: string;
   readonly #lastLine: string;
   readonly #parts: readonly TaskSettings[];
+  readonly #problems = new Map<TaskSettings, string>();
   #tasks: FileReadings[] = [];
   #nowMs = 0;
   #modifiedMs = Date.now();
@@ -36,7 +37,7 @@ class Folder implements AsyncDisposable {
   }
 
   get problem(): string {
-    return this.#tasks.map(({ problem }) => problem ?? "").join("");
+    return [...this.#problems.values()].join("");
   }
 
   pathOf(name: string): string {
@@ -71,7 +72,7 @@ class Folder implements AsyncDisposable {
     for (const task of this.#tasks) {
       for await (const { partition, offset, records } of task.available()) {
         if (batches++ === batchesMax) return this.stop();
-        this.offsets.set(partition?.filename, JSON.parse(JSON.stringify(offset)));
+        this.offsets.set(partition?.filename ?? partition?.task, JSON.parse(JSON.stringify(offset)));
         this.values.push(...records.map(({ value, refused }) => refused ?? value.value));
       }
     }
@@ -102,7 +103,9 @@ class Folder implements AsyncDisposable {
         clock: { ...world.clock, monotonicMs: () => this.#nowMs, nowMs: () => this.#modifiedMs },
         signal: new AbortController().signal,
         allowedPath: async (name: string) => this.pathOf(name),
-        offsetOf: ({ filename }: SourcePartition) => this.offsets.get(filename),
+        offsetOf: ({ filename, task }: SourcePartition) => this.offsets.get(filename ?? task),
+        name: "lines",
+        report: ({ problem }) => void this.#problems.set(task, problem ?? ""),
         offsets: Array.from(this.offsets, ([filename, offset]) => ({ partition: { filename }, offset })),
       },
     );
@@ -151,6 +154,7 @@ for (const seed of seeds)
     await folder.pause();
     const numbers = (lines: readonly unknown[]): string => lines.join().replaceAll(/line | x{70}/g, "");
     assert.equal(numbers(folder.values), numbers(written));
+    assert.equal(folder.problem, "");
   });
 
 test("a running source reads the rest of a deleted file, and what is written to a rotated one", async () => {
@@ -215,6 +219,107 @@ test("a file that was rotated and compressed while the source was stopped is rep
   folder.replace("app.log", "three\n");
   await folder.poll();
   assert.match(folder.problem, /Lines after byte 4 .* app\.log\.1\.gz/);
+});
+
+test("lines that a stopped source cannot find are reported, also after another restart", async () => {
+  const cases: readonly (readonly [change: (folder: Folder) => void, expected: RegExp])[] = [
+    [(folder) => fs.rmSync(folder.pathOf("app.log")), /deleted or moved while .* after byte 4/],
+    [(folder) => folder.replace("app.log", "other\n"), /replaced or truncated while .* after byte 4/],
+    [(folder) => folder.write("app.log", "", "w"), /replaced or truncated while .* after byte 4/],
+  ];
+  for (const [change, expected] of cases) {
+    await using folder = new Folder("app.log");
+    folder.write("app.log", "one\n");
+    await folder.poll();
+    await folder.stop();
+    folder.write("app.log", "two\n");
+    change(folder);
+    for (const _ of [1, 2]) {
+      await folder.poll();
+      assert.match(folder.problem, expected);
+      await folder.stop();
+    }
+  }
+});
+
+test("a file that a running source has read to its end is deleted without a report", async () => {
+  await using folder = new Folder("*.txt");
+  folder.write("a.txt", "one\n");
+  await folder.poll();
+  fs.rmSync(folder.pathOf("a.txt"));
+  await folder.pause();
+  await folder.stop();
+  await folder.poll();
+  assert.equal(folder.problem, "");
+});
+
+test("a stop before the end of a replaced file is reported", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "one\n");
+  await folder.poll();
+  folder.write("app.log", "2\n3\n4\n5\n");
+  folder.replace("app.log", "new\n");
+  await folder.poll({ batchesMax: 1 });
+  await folder.poll();
+  assert.match(folder.problem, /stopped while it read the rest/);
+});
+
+test("copytruncate is reported if its copy is shorter than what was read, or if nothing was read", async () => {
+  for (const [first, expected] of [
+    ["one\ntwo\n", /no copy has all 8 bytes/],
+    ["", /lines of app\.log\.1 are missing/],
+  ] as const) {
+    await using folder = new Folder("app.log");
+    folder.write("app.log", first);
+    await folder.poll();
+    folder.write("app.log.1", "one\n");
+    folder.write("app.log", "", "w");
+    await folder.poll();
+    assert.match(folder.problem, expected);
+  }
+});
+
+test("two rotations to names such as app-1.log are followed after a stop", async () => {
+  await using folder = new Folder("app.log");
+  folder.write("app.log", "one\n");
+  await folder.poll();
+  await folder.stop();
+  for (const [index, line] of ["two\n", "three\n"].entries()) {
+    folder.write("app.log", line);
+    folder.rename("app.log", `app-${index + 1}.log`);
+  }
+  folder.write("app.log", "four\n");
+  await folder.poll();
+  assert.deepEqual([folder.values, folder.problem], [["one", "two", "three", "four"], ""]);
+});
+
+test("a file that is renamed to a name of another task is reported", async () => {
+  await using folder = new Folder("*.txt", { tasks: 2 });
+  const [first = {}] = partsOf(2);
+  const other = ["b.txt", "c.txt", "d.txt", "e.txt"].find((name) => isOwn(name, first) !== isOwn("a.txt", first));
+  folder.write("a.txt", "one\n");
+  await folder.poll();
+  folder.rename("a.txt", other ?? assert.fail());
+  await folder.poll();
+  assert.match(folder.problem, /first 4 bytes are read twice/);
+});
+
+test("a large file that is overwritten by a longer one with the same tail is read again", async () => {
+  const large = `${"x".repeat(2_200_000)}\n`.repeat(2);
+  await using folder = new Folder("prices.txt");
+  for (const content of [`12\n${large}`, `99\n${large}more\n`]) {
+    folder.write("prices.txt", content, "w");
+    await folder.pause();
+  }
+  assert(folder.values.includes("99"));
+});
+
+test("the last line of a log that never grows is read after five minutes", async () => {
+  await using folder = new Folder("old.log");
+  folder.write("old.log", "one\ntwo");
+  await folder.poll();
+  await folder.poll({ afterMs: 300_000 });
+  assert.deepEqual(folder.values, ["one", "two"]);
 });
 
 test("a line whose writer pauses stays one record in a log and in a file that grows", async () => {

@@ -9,14 +9,15 @@ export type Statement =
   | { readonly type: "harmless" | "unknown" | "commit" | "rollback" | "xaCommit" | "xaRollback" | "grant" }
   | { readonly type: "savepoint" | "rollbackTo"; readonly name: string }
   /** `isEmpty`: the table has no rows after the statement. */
-  | { readonly type: "create"; readonly table: TableName; readonly isEmpty: boolean }
+  | { readonly type: "create"; readonly table: TableName; readonly isEmpty: boolean; readonly isReplacement: boolean }
   | { readonly type: "truncate"; readonly table: TableName }
   | { readonly type: "dropDatabase"; readonly database: string }
   /**
    * `write`: INSERT and the like, whose rows are not in the binlog. `moveRows`: ALTER TABLE that adds or removes rows.
+   * `changeValues`: ALTER TABLE that may change the values or keys of existing rows.
    * `tables` can have more names than the statement changes, such as aliases.
    */
-  | { readonly type: "write" | "moveRows"; readonly tables: readonly TableName[] }
+  | { readonly type: "write" | "moveRows" | "changeValues"; readonly tables: readonly TableName[] }
   /** `targets`: those of `tables` that are new names. */
   | { readonly type: "dropOrRename"; readonly tables: readonly TableName[]; readonly targets: readonly TableName[] };
 
@@ -30,6 +31,7 @@ const harmlessObjects = words(
 );
 const modifiers = words("LOW_PRIORITY HIGH_PRIORITY DELAYED QUICK IGNORE INTO FROM");
 const partitionVerbs = words("DROP TRUNCATE EXCHANGE CONVERT");
+const alterVerbs = words("ADD ALTER DROP");
 const harmless: Statement = { type: "harmless" };
 const unknown: Statement = { type: "unknown" };
 
@@ -84,7 +86,7 @@ function statementOf(tokens: Tokens): Statement {
 const otherObject = (tokens: Tokens): Statement => (harmlessObjects.has(tokens.word()) ? harmless : unknown);
 
 function creation(tokens: Tokens): Statement {
-  tokens.skip("OR", "REPLACE");
+  const isReplacement = tokens.skip("OR", "REPLACE");
   if (!tokens.skip("TABLE")) return otherObject(tokens);
   const isEmpty = !tokens.skip("IF", "NOT", "EXISTS");
   const table = tokens.table();
@@ -93,7 +95,7 @@ function creation(tokens: Tokens): Statement {
     const word = tokens.word();
     if (word === "SELECT" || (word === "VALUES" && tokens.skip("("))) return { type: "write", tables: [table] };
   }
-  return { type: "create", table, isEmpty };
+  return { type: "create", table, isEmpty, isReplacement };
 }
 
 function renaming(tokens: Tokens): Statement {
@@ -114,8 +116,14 @@ function alteration(tokens: Tokens): Statement {
   if (!tokens.skipTable()) return otherObject(tokens);
   const tables = [tokens.table()];
   let isRenamed = false;
+  let changesValues = false;
+  let verb = "";
   while (!tokens.hasEnded) {
     const word = tokens.word();
+    if (alterVerbs.has(word)) verb = word;
+    changesValues ||= word === "MODIFY" || word === "CHANGE" || word === "PRIMARY";
+    changesValues ||= word === "RENAME" && tokens.isNext("COLUMN");
+    changesValues ||= verb === "ADD" && fillsColumn(word, tokens);
     if (partitionVerbs.has(word) && tokens.skip("PARTITION")) movesRows = true;
     else if (word === "IMPORT" || word === "DISCARD") movesRows ||= tokens.skip("TABLESPACE");
     else if (word === "TABLE") {
@@ -128,7 +136,14 @@ function alteration(tokens: Tokens): Statement {
     }
   }
   if (movesRows) return { type: "moveRows", tables };
-  return isRenamed ? { type: "dropOrRename", tables, targets: tables.slice(1) } : harmless;
+  if (isRenamed) return { type: "dropOrRename", tables, targets: tables.slice(1) };
+  return changesValues ? { type: "changeValues", tables } : harmless;
+}
+
+/** Whether the word of a new column's definition gives existing rows a value. */
+function fillsColumn(word: string, tokens: Tokens): boolean {
+  if (word === "DEFAULT") return !tokens.isNext("NULL");
+  return word === "NOT" ? tokens.isNext("NULL") : word === "AS" || word === "AUTO_INCREMENT" || word === "SERIAL";
 }
 
 function writing(verb: string, tokens: Tokens): Statement {
@@ -194,9 +209,13 @@ class Tokens {
     return this.#take()?.text ?? "";
   }
 
+  isNext(...expected: readonly string[]): boolean {
+    return expected.every((word, at) => this.#peek(at)?.word === word);
+  }
+
   /** Skips all of the words, or none. */
   skip(...expected: readonly string[]): boolean {
-    const isNext = expected.every((word, at) => this.#peek(at)?.word === word);
+    const isNext = this.isNext(...expected);
     if (isNext) this.#ahead.splice(0, expected.length);
     return isNext;
   }

@@ -15,7 +15,7 @@ import { type Received, ReplicationStream } from "../connections/replication-str
 import { offsetOf, type Position, positionOf } from "../position.ts";
 import { olderTransactions, Publication } from "../replication/publication.ts";
 import { Slot } from "../replication/slot.ts";
-import { databaseIdentity, firstPosition, type Replication, storedPosition } from "../replication/start-position.ts";
+import { databaseIdentity, firstPosition, possibleLoss, type Replication, storedPosition } from "../replication/start-position.ts";
 import { type definitions, topicPrefix } from "../settings.ts";
 import { type ReadingParts, readingParts } from "./reading-parts.ts";
 import { type SnapshotEntry, TableSnapshot } from "./table-snapshot.ts";
@@ -79,12 +79,15 @@ export class DatabaseReading {
       this.#stream?.confirm(position.lsn);
     });
     this.#identity = await databaseIdentity(this.#options.database);
-    const stored = await storedPosition(context, this.#replication, context.offsetOf(this.#partition), this.#identity);
+    const offset = context.offsetOf(this.#partition);
+    const stored = await storedPosition(context, this.#replication, offset, this.#identity);
     const position = stored ?? (await firstPosition(context, this.#replication));
     this.#committedUnfinished = new Set(position.unfinished);
     try {
       const isFirst = stored === undefined;
       const parts = readingParts(context, this.#replication, { ...this.#options, position, isFirst });
+      const loss = isFirst ? undefined : await possibleLoss(this.#replication.slot, offset);
+      if (loss !== undefined) parts.status.addDifference(loss);
       yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
       yield* this.#follow(parts);
     } finally {

@@ -10,13 +10,13 @@ import type { Replication } from "../replication/start-position.ts";
 import { type definitions, isTableRead, type PostgresSettings, topicPrefix } from "../settings.ts";
 import { untilVisible } from "../snapshot-visibility.ts";
 import type { ValueModes } from "../values/codec.ts";
-import { warnOnce } from "../warn-once.ts";
+import { warnOnce } from "../../warn-once.ts";
 import { ChangeReader } from "./change-reader.ts";
 import { LoadingTables } from "./loading-tables.ts";
 import { PendingChanges } from "./pending-changes.ts";
 import { reselect } from "./reselect.ts";
 import { Shapes } from "./shapes.ts";
-import { SourceStatus } from "./source-status.ts";
+import { SourceStatus } from "../../source-status.ts";
 import { TableSurvey } from "./table-survey.ts";
 
 /** An ALTER TABLE that waits for the snapshot blocks queries of its table, and the snapshot waits for those queries. */
@@ -48,7 +48,7 @@ export function readingParts(
   const prefix = topicPrefix(config, name);
   const warn = warnOnce(logger);
   const loading = new LoadingTables(position.unfinished);
-  const status = new SourceStatus(context, { server: prefix, warn, isFirst });
+  const status = new SourceStatus(context, { owner: { server: prefix }, warn, isFirst });
   const addDifference = (text: string): void => status.addDifference(text);
   const survey = new TableSurvey(context, { database, publication, loading, status, user, warn });
   const shapes = new Shapes({
@@ -56,7 +56,7 @@ export function readingParts(
     settings: shapeSettings(config, prefix),
     survey,
     isRead: isTableRead(config),
-    warn,
+    addDifference,
   });
   const records = new ChangeRecords(
     {

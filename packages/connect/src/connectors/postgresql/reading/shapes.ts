@@ -1,10 +1,11 @@
 /** The shapes of the tables that are read, each looked up when it is first needed. */
-import { type CatalogColumn, findRoot, listColumns, type TableName, tableText } from "../catalog/table-catalog.ts";
+import { type CatalogColumn, type CurrentTable, findRoot, listColumns, type TableName, tableText } from "../catalog/table-catalog.ts";
 import { TypeCatalog } from "../catalog/type-catalog.ts";
 import type { Database } from "../connections/database.ts";
 import type { Relation } from "../pgoutput.ts";
 import { layoutOfCatalog, layoutOfRelation, type RowLayout } from "../records/row-layout.ts";
 import { type ShapeSettings, shapeOfTable, type TableShape } from "../records/table-shape.ts";
+import { droppedTable, lostPartition } from "../table-problems.ts";
 import type { SurveyedTable, TableSurvey } from "./table-survey.ts";
 
 export interface ShapesOptions {
@@ -12,13 +13,14 @@ export interface ShapesOptions {
   readonly settings: ShapeSettings;
   readonly survey: Pick<TableSurvey, "remembered">;
   isRead(table: TableName): boolean;
-  /** Logs each text once. */
-  warn(text: string): void;
+  addDifference(text: string): void;
 }
 
 export class Shapes {
   readonly #options: ShapesOptions;
   readonly #ofRelations = new Map<number, TableShape>();
+  /** With `publish_via_partition_root`, the announcement of a partition follows that of its root. */
+  #announcedRoot: CurrentTable | undefined;
 
   constructor(options: ShapesOptions) {
     this.#options = options;
@@ -26,14 +28,14 @@ export class Shapes {
 
   /** The columns of a snapshot are those that the table's changes have. */
   ofCatalog(table: SurveyedTable, catalog: readonly CatalogColumn[]): Promise<TableShape> {
-    const { settings, warn } = this.#options;
+    const { settings, addDifference } = this.#options;
     const listed = table.published?.columns;
     let columns = catalog.filter(({ name }) => listed?.includes(name) ?? true);
-    const generated = columns.filter(({ isGenerated }) => isGenerated).map(({ name }) => name);
-    const text = `Changes of ${tableText(table)} may lack the generated columns ${generated.join(", ")}`;
-    if (generated.length > 0 && !settings.reselectsGenerated) warn(`${text}: set reselect.generated.columns=true`);
-    else if (generated.length > 0 && layoutOfCatalog(columns).identity.length === 0) {
-      warn(`${text}, because the table has no key. So its snapshot omits them, too.`);
+    const generated = this.#generatedAmong(table, columns);
+    if (generated !== "" && settings.reselectsGenerated && layoutOfCatalog(columns).identity.length === 0) {
+      addDifference(
+        `The generated columns ${generated} of ${tableText(table)} are left out, because the table has no key. Add a primary key, or list them in column.exclude.list.`,
+      );
       columns = columns.filter(({ isGenerated }) => !isGenerated);
     }
     return this.#shape(table, table.id, layoutOfCatalog(columns));
@@ -41,6 +43,7 @@ export class Shapes {
 
   /** Returns undefined if the relation was not announced, or is not read. */
   ofRelation(relationId: number): TableShape | undefined {
+    this.#announcedRoot = undefined;
     return this.#ofRelations.get(relationId);
   }
 
@@ -49,9 +52,17 @@ export class Shapes {
    * `publish_via_partition_root` it announces partitions, whose changes belong to their root.
    */
   async announce(relation: Relation): Promise<void> {
-    const { database, survey, settings, isRead } = this.#options;
+    const { database, survey, settings, isRead, addDifference } = this.#options;
     const remembered = survey.remembered(relation.id);
-    const root = (await findRoot(database, relation.id)) ?? remembered;
+    const found = await findRoot(database, relation.id);
+    const parent = this.#announcedRoot;
+    this.#announcedRoot = found?.isPartitioned && found.id === relation.id ? found : undefined;
+    // It may have come and gone between two surveys.
+    const isLostPartition = parent !== undefined && found?.id !== parent.id;
+    if (isLostPartition && isRead(parent)) addDifference(lostPartition(parent));
+    else if (found === undefined && remembered === undefined && isRead(relation))
+      addDifference(droppedTable(tableText(relation)));
+    const root = found ?? remembered;
     const table = root !== undefined && root.id !== relation.id && isRead(root) ? root : relation;
     if (!isRead(table)) {
       this.#ofRelations.delete(relation.id);
@@ -64,11 +75,27 @@ export class Shapes {
       formerKey: remembered?.key ?? [],
       reselectsGenerated: settings.reselectsGenerated,
     });
+    const sent = new Set(relation.columns.map(({ name }) => name));
+    const unsent = this.#generatedAmong(table, catalog.filter(({ name }) => !sent.has(name) && (listed?.includes(name) ?? true)));
+    if (unsent !== "" && !settings.reselectsGenerated) {
+      addDifference(
+        `Changes of ${tableText(table)} lack the generated columns ${unsent}. Set reselect.generated.columns=true, or list them in column.exclude.list.`,
+      );
+    }
     this.#ofRelations.set(relation.id, await this.#shape(table, table.id, layout));
   }
 
+  /** Returns the names of those that records should have, as one text. */
+  #generatedAmong(table: TableName, columns: readonly CatalogColumn[]): string {
+    const { isIncluded } = this.#options.settings;
+    return columns
+      .filter(({ name, isGenerated }) => isGenerated && isIncluded(`${tableText(table)}.${name}`))
+      .map(({ name }) => name)
+      .join(", ");
+  }
+
   async #shape({ schema, table }: TableName, tableId: number, layout: RowLayout): Promise<TableShape> {
-    const { database, settings, warn } = this.#options;
+    const { database, settings, addDifference } = this.#options;
     // Types are not cached, since an enumeration can get new labels.
     const catalog = new TypeCatalog(database);
     const byId = await catalog.resolve(layout.columns.map(({ typeId }) => typeId));
@@ -77,7 +104,7 @@ export class Shapes {
     for (const { name, codec } of shape.columns) {
       const column = `${tableText(shape)}.${name}`;
       if (codec !== undefined || !settings.isIncluded(column)) continue;
-      warn(`The column ${column} is left out, because Connect lacks its type: set include.unknown.datatypes=true`);
+      addDifference(`The column ${column} is left out, because Connect lacks its type. Set include.unknown.datatypes=true, or list it in column.exclude.list.`);
     }
     return shape;
   }

@@ -20,9 +20,9 @@ import type { Relation } from "../pgoutput.ts";
 import type { Publication, Published } from "../replication/publication.ts";
 import { startAgain } from "../replication/start-position.ts";
 import { type definitions, isTableRead, topicPrefix } from "../settings.ts";
-import { identityProblem, type Publisher, publishProblem, readProblem } from "../table-problems.ts";
+import { droppedTable, identityProblem, lostPartition, type Publisher, publishProblem, readProblem } from "../table-problems.ts";
 import type { LoadingTables } from "./loading-tables.ts";
-import type { SourceStatus } from "./source-status.ts";
+import type { SourceStatus } from "../../source-status.ts";
 import {
   type AlterationChecks,
   alterationOf,
@@ -99,7 +99,8 @@ export class TableSurvey {
   /** `position` returns a batch with the current position. `isFirst`: there was no position before. */
   async *run(position: () => SourceBatch, { isFirst } = { isFirst: false }): AsyncGenerator<SourceBatch> {
     const { loading, status } = this.#options;
-    const { states, publisher } = await this.#read();
+    const { states, publisher, existing } = await this.#read();
+    if (!isFirst) this.#reportRemovedRows(states, existing);
     const unfinished = loading.unfinished.join();
     const marks = new Map<string, TableMark>();
     const problems: string[] = [];
@@ -143,7 +144,26 @@ export class TableSurvey {
     if (gone.length > 0) yield position();
   }
 
-  async #read(): Promise<{ readonly states: readonly CurrentState[]; readonly publisher: Publisher }> {
+  /** PostgreSQL sends no changes for the rows of a table or partition that is dropped or detached. */
+  #reportRemovedRows(states: readonly CurrentState[], existing: ReadonlySet<string>): void {
+    const { status } = this.#options;
+    const current = new Map(states.map(({ table }) => [tableText(table), table]));
+    for (const [name, { id, entry, partitions }] of this.#known.tables ?? []) {
+      if (entry === null || id === formerMark.id) continue;
+      if (!existing.has(name)) status.addDifference(droppedTable(name));
+      const table = current.get(name);
+      const remaining = new Set(table?.partitions.map((partition) => partition.id));
+      if (table?.id === id && partitions.some(([each]) => !remaining.has(each)))
+        status.addDifference(lostPartition(table));
+    }
+  }
+
+  /** `existing`: the names of all tables, also of those that are not read. */
+  async #read(): Promise<{
+    readonly states: readonly CurrentState[];
+    readonly publisher: Publisher;
+    readonly existing: ReadonlySet<string>;
+  }> {
     const { database, user, warn } = this.#options;
     const settings = this.#context.config;
     // A rewrite is only recognized if the new file and the altered column are in the same survey.
@@ -167,7 +187,7 @@ export class TableSurvey {
     const states = tables.map((table): CurrentState => {
       return { table, columns: columns.get(table.id) ?? [], entry: publication.of(table)?.id ?? null };
     });
-    return { states, publisher: { settings, user, publication } };
+    return { states, publisher: { settings, user, publication }, existing: new Set(all.map(tableText)) };
   }
 
   /** The most recent ones first. Their deletions are lost, which the status says if they are read again. */
@@ -191,7 +211,7 @@ export class TableSurvey {
     state: CurrentState,
     earlier: TableMark | undefined,
   ): Promise<string | undefined> {
-    const { warn, status } = this.#options;
+    const { status } = this.#options;
     const name = tableText(table);
     const isReplaced =
       earlier !== undefined && earlier.entry !== null && (earlier.id !== table.id || earlier.entry !== state.entry);
@@ -199,7 +219,7 @@ export class TableSurvey {
     const hasKey = markOf(state, undefined).key.length > 0 || this.#customKeyOf(name) !== undefined;
     if (isReplaced && (hasKey || !this.#takesSnapshots)) {
       status.addDifference(
-        `${name} was replaced, or was not read or published for some time. Sinks keep the rows that were deleted then.`,
+        `${name} was replaced, or was not read or published for some time. Sinks keep the rows that were deleted then, so delete those there.`,
       );
     }
     if (table.isToPublish) return "it is not published yet";
@@ -208,8 +228,8 @@ export class TableSurvey {
     if (earlier.entry !== state.entry) return "its entry in the publication is new";
     const alteration = await alterationOf(earlier, state, this.#alterationChecks(table));
     if (alteration === undefined || this.#context.config["snapshot.on.alter"]) return alteration;
-    warn(
-      `The records of ${name} may be outdated, because ${alteration}. snapshot.on.alter=true reads such tables again.`,
+    status.addDifference(
+      `The records of ${name} may be outdated, because ${alteration}. Reset the offsets to read it again; with snapshot.on.alter=true that happens by itself.`,
     );
     return undefined;
   }

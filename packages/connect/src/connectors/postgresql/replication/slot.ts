@@ -9,6 +9,8 @@ interface SlotState {
   /** The `application_name` of the connection that uses it. */
   readonly user: string | null;
   readonly confirmedLsn: bigint;
+  /** The oldest log that it retains. */
+  readonly restartLsn: bigint;
   /** PostgreSQL has removed log that the slot needs (`max_slot_wal_keep_size`). */
   readonly isLost: boolean;
 }
@@ -19,6 +21,7 @@ interface SlotRow {
   readonly active: boolean;
   readonly user: string | null;
   readonly lsn: string | null;
+  readonly restart: string | null;
   readonly status: string;
 }
 
@@ -36,19 +39,20 @@ export class Slot {
 
   async state(): Promise<SlotState | undefined> {
     const [row] = await this.#database.query<SlotRow>(
-      `SELECT plugin, database, active, confirmed_flush_lsn::text AS lsn, wal_status AS status,
+      `SELECT plugin, database, active, confirmed_flush_lsn::text AS lsn, restart_lsn::text AS restart, wal_status AS status,
               (SELECT application_name FROM pg_stat_activity WHERE pid = active_pid) AS user
          FROM pg_replication_slots WHERE slot_name = $1`,
       [this.name],
     );
     if (row === undefined) return undefined;
-    const { plugin, database, active: isActive, user, lsn, status } = row;
+    const { plugin, database, active: isActive, user, lsn, restart, status } = row;
     return {
       plugin,
       database,
       isActive,
       user,
       confirmedLsn: lsn === null ? 0n : parseLsn(lsn),
+      restartLsn: restart === null ? 0n : parseLsn(restart),
       isLost: status === "lost",
     };
   }

@@ -65,6 +65,14 @@ export async function storedPosition(
   return position;
 }
 
+/** Debezium confirms log without changes beyond its offset, so a later slot is no proof of a loss. */
+export async function possibleLoss(slot: Slot, offset: PostgresOffset | undefined): Promise<string | undefined> {
+  if (offset?.lsn === undefined || isOwnOffset(offset)) return undefined;
+  const lastLsn = BigInt(Math.max(offset.lsn, offset.lsn_commit ?? 0));
+  if (((await slot.state())?.restartLsn ?? 0n) <= lastLsn) return undefined;
+  return `The replication slot ${slot.name} begins after Debezium's position. If the slot was dropped and created again, the changes in between are missing. ${startAgain}`;
+}
+
 /** Prepares the publication and the slot. */
 export async function firstPosition(
   { config: settings, name, sleep }: Context,

@@ -1,16 +1,25 @@
 /**
- * What the connector's status says about tables: current problems, and earlier events that made copies differ.
+ * What a source's status says: current problems, and earlier events that made its topics or their copies differ.
  *
  * The events have a source partition of their own, so they remain after a restart until the user deletes that offset.
  * Invariant for callers: they yield `store()` before a position that is past the event.
  */
-import type { SettingDefinitions, SourceBatch, SourceContext, SourcePartition } from "../../../connector/index.ts";
+import type { SettingDefinitions, SourceBatch, SourceContext, SourcePartition } from "../connector/index.ts";
 
 type Context = Pick<SourceContext<SettingDefinitions>, "offsetOf" | "report" | "name">;
 
+export interface StatusOptions {
+  /** Tells the events apart from those of other tasks and servers. */
+  readonly owner: SourcePartition;
+  /** Logs each text once. */
+  warn(text: string): void;
+  /** There was no position before. */
+  readonly isFirst: boolean;
+}
+
 /** The status counts further ones. */
 const listedMax = 3;
-/** Further events are only logged. */
+/** Earlier events are only in the log. */
 const storedMax = 100;
 
 export class SourceStatus {
@@ -21,14 +30,10 @@ export class SourceStatus {
   #problems: readonly string[] = [];
   #isStored: boolean;
 
-  /** `server`: the topic prefix. `warn` logs each text once. `isFirst`: there was no position before. */
-  constructor(
-    context: Context,
-    { server, warn, isFirst }: { readonly server: string; warn(text: string): void; readonly isFirst: boolean },
-  ) {
+  constructor(context: Context, { owner, warn, isFirst }: StatusOptions) {
     this.#context = context;
     this.#warn = warn;
-    this.#partition = { server, samsa: "differences" };
+    this.#partition = { ...owner, samsa: "differences" };
     const stored = context.offsetOf(this.#partition)?.differences;
     this.#differences = new Set(typeof stored === "string" && !isFirst ? (JSON.parse(stored) as string[]) : []);
     this.#isStored = stored === undefined || !isFirst;
@@ -42,10 +47,11 @@ export class SourceStatus {
     this.#report();
   }
 
-  /** Copies of a table differ from it, and no later record corrects them. */
+  /** Records are missing, doubled or outdated, and no later record corrects that. */
   addDifference(text: string): void {
     this.#warn(text);
-    if (this.#differences.has(text) || this.#differences.size >= storedMax) return;
+    if (this.#differences.has(text)) return;
+    if (this.#differences.size >= storedMax) this.#differences.delete(this.#differences.values().next().value ?? "");
     this.#differences.add(text);
     this.#isStored = false;
     this.#report();
@@ -65,7 +71,7 @@ export class SourceStatus {
     if (this.#differences.size > 0) {
       const deletion = JSON.stringify([{ partition: this.#partition, offset: null }]);
       lines.push(
-        `When the copies are corrected, stop the connector and clear this: samsa connect offsets ${this.#context.name} --set '${deletion}'`,
+        `When that is checked or corrected, stop the connector and clear this: samsa connect offsets ${this.#context.name} --set '${deletion}'`,
       );
     }
     this.#context.report({ problem: lines.join("\n") || null });

@@ -1,0 +1,36 @@
+/** Defaults and checks that apply only to connectors that are created now, so that stored ones continue unchanged. */
+import type { SettingMistake } from "../connector/index.ts";
+import type { Texts } from "../storage/configurations.ts";
+import { patternOf } from "../transforms/patterns.ts";
+import type { FrameworkSettings } from "./connector-configuration.ts";
+
+/** With these, a copy equals its source. The Java classes do not get them. */
+const defaultsByClass: ReadonlyMap<string, Texts> = new Map([
+  [
+    "postgresql",
+    { "include.unknown.datatypes": "true", "reselect.generated.columns": "true", "snapshot.on.alter": "true" },
+  ],
+  ["mariadb", { "snapshot.on.alter": "true" }],
+]);
+
+/** Returns the defaults that are stored with a new connector's configuration. */
+export function creationDefaults(connectorClass: string | undefined): Texts {
+  return defaultsByClass.get(connectorClass ?? "") ?? {};
+}
+
+/** `stored`: the configuration that is replaced, if there is one. The defaults that it has got remain. */
+export function withCreationDefaults(config: Texts, stored: Texts | undefined): Texts {
+  const missing = Object.entries(creationDefaults(config["connector.class"])).filter(
+    ([setting, value]) => config[setting] === undefined && (stored === undefined || stored[setting] === value),
+  );
+  return { ...config, ...Object.fromEntries(missing) };
+}
+
+/** Kafka refuses a sink that reads its own dead letters (KAFKA-9985). */
+export function readsDeadLetters(framework: FrameworkSettings): SettingMistake[] {
+  const { topics, "topics.regex": regex, "errors.deadletterqueue.topic.name": letters } = framework;
+  if (framework["errors.tolerance"].toLowerCase() !== "all") return [];
+  if (letters === "" || !(regex === "" ? topics.includes(letters) : patternOf(regex).matches(letters))) return [];
+  const message = `It includes ${letters}, the topic of the connector's own dead letters, which would be read in a loop.`;
+  return [{ setting: regex === "" ? "topics" : "topics.regex", message }];
+}

@@ -1,0 +1,38 @@
+/** The messages for lines that may be missing or doubled, because a file has left no trace that can be followed. */
+import type { FileReading } from "../file-reading.ts";
+import type { ListedFile } from "../files-of-pattern.ts";
+import { isCompressedName, isRotatedName, unrotatedName } from "./rotated-names.ts";
+
+/**
+ * For a reading whose file is gone or overwritten, and not open. Returns undefined if the file was read to its end and
+ * no more lines were expected.
+ */
+export function lossOf(reading: FileReading, files: ReadonlyMap<string, ListedFile>): string | undefined {
+  const { filename, origin, position } = reading;
+  const names = [...files.keys()];
+  const compressed = reading.isRotated ? undefined : names.find((name) => isCompressedName(name, origin));
+  if (compressed !== undefined && files.has(filename))
+    return `${filename} was rotated and compressed before its end was seen. Lines after byte ${position} of the old file are not read; look for them in files such as ${compressed}. logrotate's delaycompress avoids this.`;
+  const event = files.has(filename) ? "was replaced or truncated" : "was deleted or moved";
+  const advice = "If they exist in another file, add that to the connector's files.";
+  if (reading.isBehind) return `${filename} ${event} before its lines after byte ${position} were read. ${advice}`;
+  if (reading.isRotated || reading.id === undefined) return undefined;
+  if (!reading.wasSeen)
+    return `${filename} ${event} while the connector was stopped. If it had lines after byte ${position}, they are not read. ${advice}`;
+  const isTruncated = files.get(filename)?.id === reading.id;
+  if (!isTruncated || !(reading.hasGrown || names.some((name) => isRotationOf(name, origin)))) return undefined;
+  return `${filename} was truncated, and no copy has all ${position} bytes that were read. Lines that were written just before may be missing, and a shorter copy that matches the pattern is read again. Rotate by renaming, not with copytruncate.`;
+}
+
+export const doubledLines = ({ filename, position }: FileReading, renamed: string): string =>
+  `${filename} was renamed to ${renamed}, which belongs to another task, so its first ${position} bytes are read twice. Use tasks.max=1, or a pattern that leaves such names out.`;
+
+export const unfinishedFormer = (filename: string): string =>
+  `${filename} was replaced, and the connector stopped while it read the rest of the old file. Those lines are missing. If they exist in another file, add that to the connector's files.`;
+
+export const unreadCopy = (filename: string, copy: string): string =>
+  `${filename} was copied and truncated before any of it was read. The lines of ${copy} are missing; add that file to the connector's files.`;
+
+export const isRotationOf = (filename: string, origin: string): boolean =>
+  filename !== origin &&
+  (unrotatedName(filename) === origin || isRotatedName(filename, origin) || isCompressedName(filename, origin));

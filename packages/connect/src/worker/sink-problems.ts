@@ -1,0 +1,45 @@
+/**
+ * What the targets of sinks lack. It is stored in `connect-offsets`, so the status still shows it after a failure, a
+ * rebalance or a restart of the worker.
+ */
+import { reasonOf } from "../connect-error.ts";
+import type { TaskProgress } from "../tasks/task-context.ts";
+import type { ConnectorSetup } from "./connector-setup.ts";
+
+/** Earlier problems are only in the log. */
+const storedMax = 10;
+
+const partitionOf = (task: number) => ({ samsa: "problems", task });
+
+/** Returns the progress for a run of the task, whose problems add up. `hide` replaces secrets. */
+export function withStoredProblems(
+  { storage, logger }: ConnectorSetup,
+  { connector, task, hide }: { readonly connector: string; readonly task: number; hide(text: string): string },
+  progress: TaskProgress,
+): TaskProgress {
+  const stored = storage.offsets.get(connector, partitionOf(task))?.problems;
+  let problems = typeof stored === "string" ? (JSON.parse(stored) as readonly string[]) : [];
+  const show = (): void =>
+    progress.problem([...problems, `This message remains until: samsa connect restart ${connector}`].join("\n"));
+  if (problems.length > 0) show();
+  return {
+    ...progress,
+    problem(reason) {
+      if (reason === undefined || problems.includes(hide(reason))) return;
+      problems = [hide(reason), ...problems].slice(0, storedMax);
+      const record = storage.offsets.record(connector, partitionOf(task), { problems: JSON.stringify(problems) });
+      storage.storeOffsets([record]).catch((error) => logger.warn(`A problem is not stored: ${reasonOf(error)}`));
+      show();
+    },
+  };
+}
+
+/** `task`: undefined for all tasks. Never rejects. */
+export async function clearProblems({ storage, logger }: ConnectorSetup, connector: string, task?: number): Promise<void> {
+  const records = storage.offsets
+    .of(connector)
+    .filter(({ partition }) => partition.samsa === "problems" && (task ?? partition.task) === partition.task)
+    .map(({ partition }) => storage.offsets.record(connector, partition, undefined));
+  if (records.length === 0) return;
+  await storage.storeOffsets(records).catch((error) => logger.warn(`A problem is not cleared: ${reasonOf(error)}`));
+}
