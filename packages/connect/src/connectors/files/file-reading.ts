@@ -151,6 +151,7 @@ export class FileReading {
     const comparesAll = !isAppended || isDue || this.position <= comparedBytesMax;
     const opened = await FollowedFile.open(this.#context.files, file);
     const at = await opened.verified(this.#at, comparesAll).finally(() => opened.close());
+    if (at === undefined || !isSame) return at;
     this.#isPartlyCompared = !comparesAll;
     if (comparesAll) this.#comparedAllMs = nowMs;
     return at;

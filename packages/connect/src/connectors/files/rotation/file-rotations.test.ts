@@ -244,7 +244,7 @@ test("lines that a stopped source cannot find are reported, also after another r
 
 test("a file that a running source has read to its end is deleted without a report", async () => {
   await using folder = new Folder("*.txt");
-  folder.write("a.txt", "one\n");
+  for (const name of ["a.txt", "b.txt"]) folder.write(name, "one\n");
   await folder.poll();
   fs.rmSync(folder.pathOf("a.txt"));
   await folder.pause();

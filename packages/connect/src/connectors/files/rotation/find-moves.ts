@@ -44,14 +44,16 @@ export async function findMoves(
   // logrotate's copytruncate, or a rotation before the offset had an id.
   const copied = ({ filename, hasContent }: FileReading): ListedFile[] =>
     hasContent && files.has(filename) ? (byUnrotatedName.get(unrotatedName(filename)) ?? []) : [];
+  // The task has stopped after it had stored the offset of the copy.
+  const copiedBefore = (reading: FileReading): ListedFile[] => copied(reading);
 
   const moves = new Map<FileReading, Move>();
   const names = new Set(taken);
-  for (const candidatesOf of [renamed, saved, setAside, copied]) {
+  for (const candidatesOf of [renamed, saved, setAside, copied, copiedBefore]) {
     for (const reading of displaced.toSorted((a, b) => b.position - a.position)) {
       for (const file of candidatesOf(reading)) {
         const isOutdated = names.has(file.filename);
-        if (moves.has(reading) || (isOutdated && candidatesOf !== renamed)) continue;
+        if (moves.has(reading) || (isOutdated && candidatesOf !== renamed && candidatesOf !== copiedBefore)) continue;
         const at = await reading.positionIn(file);
         if (at === undefined) continue;
         moves.set(reading, { reading, file, at, isOutdated });
