@@ -50,7 +50,8 @@ test("topic.creation.default has the settings of topics, and no others", async (
 
 test("a new sink is refused if it would read its own dead letters, and any if topics.regex is not valid", async () => {
   const letters = { "errors.deadletterqueue.topic.name": "dead", "errors.tolerance": "all" };
-  const looping = async (config: Texts) => readsDeadLetters((await read(config)).framework).map(({ setting }) => setting);
+  const looping = async (config: Texts) =>
+    readsDeadLetters((await read(config)).framework).map(({ setting }) => setting);
   assert.deepEqual(await looping({ ...letters, topics: "dead", "errors.tolerance": "none" }), []);
   assert.deepEqual(await looping(letters), []);
   assert.deepEqual(await looping({ ...letters, topics: "orders,dead" }), ["topics"]);

@@ -58,7 +58,8 @@ export async function describePlugin(plugins: Plugins, written: string): Promise
     ...(plugin.type === "source" ? sourceSettings : sinkSettings),
     ...config,
   });
-  const defaults = written === plugin.name ? { ...ownDefaults(plugin, config, "NAME"), ...creationDefaults(written) } : {};
+  const defaults =
+    written === plugin.name ? { ...ownDefaults(plugin, config, "NAME"), ...creationDefaults(written) } : {};
   return described.map((setting) => ({ ...setting, default_value: defaults[setting.name] ?? setting.default_value }));
 }
 

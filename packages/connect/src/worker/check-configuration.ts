@@ -19,7 +19,9 @@ export async function mistakesOf(
   const { connector, framework, hide } = configuration;
   if (configuration.mistakes.length > 0) return configuration.mistakes;
   const isNewSink = connector.type === "sink" && setup.storage.configurations.get(name) === undefined;
-  const mistakes = isNewSink ? readsDeadLetters(framework).map((each) => ({ ...each, message: hide(each.message) })) : [];
+  const mistakes = isNewSink
+    ? readsDeadLetters(framework).map((each) => ({ ...each, message: hide(each.message) }))
+    : [];
   if (mistakes.length > 0 || connector.check === undefined) return mistakes;
   const late = new AbortController();
   const timer = setup.kafka.cluster.world.clock.setTimer(checkMsMax, () => late.abort());

@@ -35,7 +35,11 @@ export function withStoredProblems(
 }
 
 /** `task`: undefined for all tasks. Never rejects. */
-export async function clearProblems({ storage, logger }: ConnectorSetup, connector: string, task?: number): Promise<void> {
+export async function clearProblems(
+  { storage, logger }: ConnectorSetup,
+  connector: string,
+  task?: number,
+): Promise<void> {
   const records = storage.offsets
     .of(connector)
     .filter(({ partition }) => partition.samsa === "problems" && (task ?? partition.task) === partition.task)

@@ -15,9 +15,9 @@ import { type TestContext, test } from "node:test";
 import { describeValidation } from "@samsa/connect";
 import { openTestWorker, until } from "@samsa/connect/testing";
 import { createRealWorld } from "@samsa/env";
+import { createSimulation } from "@samsa/env/simulated";
 import { allowedPathIn } from "@samsa/servers/allowed-files";
 import { objectStoresOf } from "@samsa/servers/object-stores";
-import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "../start/start-node.ts";
 import { SecretSearch } from "./secret-search.ts";
 
@@ -75,7 +75,8 @@ async function plant(context: TestContext, seed: number): Promise<void> {
     const connector = await worker.plugins.connector(name)?.load();
     for (const setting of Object.keys(connector?.config ?? assert.fail(name))) {
       const own = `planted-${count++}`;
-      const path = setting === "file" || setting === "url"
+      const path =
+        setting === "file" || setting === "url"
           ? pick(["../outside", "./../outside", "a/../../outside", `${files}/../outside`])
           : `${pick(["/", "a/", "a/./"])}../../../${pick(["outside-", "outside-/"])}`;
       const refusal = await worker.configure(own, { "connector.class": name, ...base, [setting]: path }).catch(String);

@@ -158,8 +158,14 @@ cases.set("the status names dropped tables and partitions, also one that no surv
 });
 
 cases.set("the status names what the settings of the first release leave out", async (create) => {
-  const shop = await create(`${items}; ALTER TABLE items ADD area polygon, ADD twice int GENERATED ALWAYS AS (id * 2) STORED`);
-  await shop.configure({ "include.unknown.datatypes": "false", "reselect.generated.columns": "false", "snapshot.on.alter": "false" });
+  const shop = await create(
+    `${items}; ALTER TABLE items ADD area polygon, ADD twice int GENERATED ALWAYS AS (id * 2) STORED`,
+  );
+  await shop.configure({
+    "include.unknown.datatypes": "false",
+    "reselect.generated.columns": "false",
+    "snapshot.on.alter": "false",
+  });
   await shop.operations("items", "r2");
   await shop.sql.unsafe("ALTER TABLE items ADD n int DEFAULT 7; INSERT INTO items VALUES (3)");
   for (const text of ["items.area is left out", "lack the generated columns twice", "column n was added"])

@@ -81,7 +81,11 @@ type Document = Readonly<Record<string, unknown>>;
 function comparable(documents: readonly Document[]): string[] {
   const textOf = ({ v, 2024: day, ...others }: Document): string => {
     const fields = { ...others, v: Number(v), day: day === "0044-03-15 BC" ? "-0043-03-15" : day };
-    return JSON.stringify(Object.entries(fields).filter(([, value]) => value !== null).toSorted());
+    return JSON.stringify(
+      Object.entries(fields)
+        .filter(([, value]) => value !== null)
+        .toSorted(),
+    );
   };
   return documents.map(textOf).toSorted();
 }
@@ -144,7 +148,8 @@ async function copy({ server, others, worker }: Services, name: string, setup: S
       await untilEqual(`${table} in Redis`, async () => comparable(await others.documentsInRedis(own)), expected);
       await untilEqual(`${table} in OpenSearch`, async () => comparable(await others.documentsInSearch(own)), expected);
     }
-    for (const suffix of ["", "-copy", "-redis", "-opensearch"]) await worker.ask("DELETE", `/connectors/${name}${suffix}`);
+    for (const suffix of ["", "-copy", "-redis", "-opensearch"])
+      await worker.ask("DELETE", `/connectors/${name}${suffix}`);
   } finally {
     await Promise.all([shop.end({ timeout: 0 }), target.end({ timeout: 0 })]);
   }

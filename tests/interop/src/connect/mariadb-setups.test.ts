@@ -107,7 +107,7 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
     await becomes(await shop.follow("t"), ["c(id)1"]);
     await statusMatches(worker, shop.name, /^RUNNING$/);
     await shop.sql.query("ALTER TABLE t ADD n int DEFAULT 7; CREATE OR REPLACE TABLE t (id int); DROP TABLE t");
-    const all = /^RUNNING early.t was dropped.*early.t was truncated or replaced.*may have changed values/s;
+    const all = /^RUNNING .*early.t was dropped.*early.t was truncated or replaced.*may have changed values/s;
     await statusMatches(worker, shop.name, all);
     const offsets = async () => JSON.stringify(await shop.request("GET", "offsets")).includes("was dropped");
     await becomes(offsets, true);

@@ -128,7 +128,10 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await add("grown", "opensearch", "db.grown");
     await becomes(async () => Object.keys(await documents("grown")).length, 2);
     await kafka.admin().topics.addPartitions([{ name: "db.grown", partitions: 2 }]);
-    await send("db.grown", [{ ...row(1, 5), partition: 1 }, { op: "d", key: { id: 2 }, partition: 1 }]);
+    await send("db.grown", [
+      { ...row(1, 5), partition: 1 },
+      { op: "d", key: { id: 2 }, partition: 1 },
+    ]);
     await worker.ask("POST", "/connectors/grown/restart?includeTasks=true");
     await becomes(() => copies.rowsInSearch("grown"), ["1 5"]);
   },

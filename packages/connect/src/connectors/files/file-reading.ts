@@ -265,7 +265,9 @@ export class FileReading {
       const records = this.#recordsIn(read, ends, layout, path);
       if (isLast && !isEnded && lastLine === "auto" && this.#waitsFor(read.text, records, layout)) return;
       if (read.isInLine && this.#format !== "json" && !/^[\r\n]/.test(read.text))
-        this.#context.addDifference(`A line of ${path} is split into two records at byte ${this.position}, because it was continued after a pause. Set last.line=wait.`);
+        this.#context.addDifference(
+          `A line of ${path} is split into two records at byte ${this.position}, because it was continued after a pause. Set last.line=wait.`,
+        );
       chunks = 1;
       this.#at = read.after(ends.at(-1) ?? 0);
       yield this.batchOf(records);

@@ -159,12 +159,16 @@ export class ChangeReader {
       case "changeValues":
         for (const name of this.#readAmong(statement.tables).map(fullName))
           if (this.#hasRows(name))
-            reading.status.addDifference(`ALTER TABLE may have changed values or keys of ${name} without a change each. ${resetAdvice}`);
+            reading.status.addDifference(
+              `ALTER TABLE may have changed values or keys of ${name} without a change each. ${resetAdvice}`,
+            );
         return this.#writes.clear();
       case "dropOrRename":
         return this.#dropOrRename(statement, at);
       case "dropDatabase": {
-        const prefix = this.#stored([{ database: statement.database, table: "" }]).map(fullName).join();
+        const prefix = this.#stored([{ database: statement.database, table: "" }])
+          .map(fullName)
+          .join();
         for (const name of reading.tables.keys()) if (name.startsWith(prefix)) this.#reportDropped(name);
         this.haveTablesChanged = true;
         return;
@@ -208,7 +212,9 @@ export class ChangeReader {
 
   #reportDropped(name: string): void {
     if (!this.#hasRows(name)) return;
-    this.#reading.status.addDifference(`${name} was dropped or renamed. Its rows get no deletions, so delete them in the sinks.`);
+    this.#reading.status.addDifference(
+      `${name} was dropped or renamed. Its rows get no deletions, so delete them in the sinks.`,
+    );
   }
 
   /** The binlog does not have the rows of a table that takes the name of another one. */
@@ -246,7 +252,9 @@ export class ChangeReader {
   async #truncate(table: TableName, at: TransactionEvent): Promise<void> {
     const reading = this.#reading;
     if (this.#skipsTruncations)
-      return reading.status.addDifference(`${fullName(table)} was truncated or replaced, and sinks keep its rows. With skipped.operations=none they delete them.`);
+      return reading.status.addDifference(
+        `${fullName(table)} was truncated or replaced, and sinks keep its rows. With skipped.operations=none they delete them.`,
+      );
     const columns = await readColumns(reading.database, table);
     const settings = { ...reading.shapeSettings, keyColumnsOf: () => [] };
     reading.records.addTruncate(shapeOfTable(table, columns, {}, settings), this.#originOf(at, 0));

@@ -137,7 +137,11 @@ function* addTables(reading: Reading, tables: readonly CatalogTable[]): Generato
  * Takes the snapshots that are missing, such as of a table that was added to the list or renamed.
  * Returns whether it has closed the stream for that.
  */
-async function* updateTables(reading: Reading, changes: ChangeReader, transactions: CommittedTransactions): Batches<boolean> {
+async function* updateTables(
+  reading: Reading,
+  changes: ChangeReader,
+  transactions: CommittedTransactions,
+): Batches<boolean> {
   changes.haveTablesChanged = false;
   const tables = await listTables(reading);
   yield* addTables(reading, tables);

@@ -38,7 +38,9 @@ async function* writeTable(reading: Reading, table: CatalogTable, { file, pos }:
     // Without a key, a sink cannot tell that it already has a row.
     if (begun.includes(name) || (await hasRecords(context.kafka, shape.topic))) records.addTruncate(shape, origin);
     if (!table.isTransactional)
-      reading.status.addDifference(`${name} has neither transactions nor a key, so rows that have changed during its snapshot are doubled. Add a primary key and reset the offsets.`);
+      reading.status.addDifference(
+        `${name} has neither transactions nor a key, so rows that have changed during its snapshot are doubled. Add a primary key and reset the offsets.`,
+      );
   }
   reading.position = { ...reading.position, begun: [...new Set([...begun, name])] };
   let rows = 0;

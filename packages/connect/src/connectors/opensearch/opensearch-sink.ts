@@ -140,7 +140,10 @@ class SearchWriter {
   /** A later version only proves that a record is repeated if it is an offset of the same partition. */
   async #overwrite(outdated: ReadonlyMap<VersionedWrite, number>): Promise<void> {
     let due: VersionedWrite[] = [];
-    const groups = Map.groupBy(outdated, ([{ change }]) => `${change.record.originalTopic} ${this.#indexOf(change).name}`);
+    const groups = Map.groupBy(
+      outdated,
+      ([{ change }]) => `${change.record.originalTopic} ${this.#indexOf(change).name}`,
+    );
     for (const group of groups.values()) {
       let isOwn: ((version: number) => boolean) | undefined;
       for (const [write, version] of group) {

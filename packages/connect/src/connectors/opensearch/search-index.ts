@@ -81,7 +81,8 @@ export class SearchIndex {
 
   async #partitionsOf(topic: string): Promise<number> {
     const [described] = await this.#context.kafka.admin().topics.describe([topic]);
-    if (described === undefined || described.error !== undefined) throw described?.error ?? new Error(`${topic} is unknown.`);
+    if (described === undefined || described.error !== undefined)
+      throw described?.error ?? new Error(`${topic} is unknown.`);
     return described.partitions.length;
   }
 
@@ -107,7 +108,8 @@ export class SearchIndex {
       // The user's own rules for new fields take precedence.
       if (added.length > 0 && String(dynamic) === "true" && templates.length === 0) {
         const refusal = await this.#api.addFields(this.name, Object.fromEntries(added));
-        if (refusal !== undefined) this.#context.logger.warn(`The index ${this.name} chooses its own types: ${refusal}`);
+        if (refusal !== undefined)
+          this.#context.logger.warn(`The index ${this.name} chooses its own types: ${refusal}`);
       }
     }
     for (const field of types.keys()) this.#fields.add(field);

@@ -164,7 +164,8 @@ class RedisWriter {
     // The first release did not store the topics of its keys.
     const isAlike = (topic: string): boolean =>
       topic !== own && formatted(config["key.format"], { ...change, topic, source: undefined }) === keys;
-    const other = (await this.#owners.overlapping(keys, own)) ?? [...kafka.cluster.metadata.topics.keys()].find(isAlike);
+    const other =
+      (await this.#owners.overlapping(keys, own)) ?? [...kafka.cluster.metadata.topics.keys()].find(isAlike);
     return other && `the topic ${other} may have such keys, too`;
   }
 

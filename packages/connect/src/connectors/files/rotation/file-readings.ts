@@ -192,7 +192,10 @@ export class FileReadings {
     for (const file of files.values()) {
       const { filename, modifiedMs } = file;
       // A name such as app-1.log can be another program's, unless this file is rotated to such names.
-      const isAlike = unrotatedName(rotated.filename) !== origin && isRotatedName(rotated.filename, origin) && isRotatedName(filename, origin);
+      const isAlike =
+        unrotatedName(rotated.filename) !== origin &&
+        isRotatedName(rotated.filename, origin) &&
+        isRotatedName(filename, origin);
       const isRotation = unrotatedName(filename) === origin || (isAlike && !this.#pattern.includes(filename));
       if (filename === origin || !isRotation || modifiedMs < rotated.modifiedMs) continue;
       if (this.#readings.get(filename)?.isMissing === false || (await this.#isFreshCopy(file, files))) continue;

@@ -15,7 +15,13 @@ import { type Received, ReplicationStream } from "../connections/replication-str
 import { offsetOf, type Position, positionOf } from "../position.ts";
 import { olderTransactions, Publication } from "../replication/publication.ts";
 import { Slot } from "../replication/slot.ts";
-import { databaseIdentity, firstPosition, possibleLoss, type Replication, storedPosition } from "../replication/start-position.ts";
+import {
+  databaseIdentity,
+  firstPosition,
+  possibleLoss,
+  type Replication,
+  storedPosition,
+} from "../replication/start-position.ts";
 import { type definitions, topicPrefix } from "../settings.ts";
 import { type ReadingParts, readingParts } from "./reading-parts.ts";
 import { type SnapshotEntry, TableSnapshot } from "./table-snapshot.ts";

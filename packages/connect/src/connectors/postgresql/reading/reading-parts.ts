@@ -1,6 +1,8 @@
 /** Builds the parts that turn rows and changes into records from the connector's settings. */
 import type { SourceContext } from "../../../connector/index.ts";
 import { keyColumns, matcherOf } from "../../debezium/table-names.ts";
+import { SourceStatus } from "../../source-status.ts";
+import { warnOnce } from "../../warn-once.ts";
 import type { Address } from "../connections/address.ts";
 import type { Position } from "../position.ts";
 import { ChangeRecords } from "../records/change-records.ts";
@@ -10,13 +12,11 @@ import type { Replication } from "../replication/start-position.ts";
 import { type definitions, isTableRead, type PostgresSettings, topicPrefix } from "../settings.ts";
 import { untilVisible } from "../snapshot-visibility.ts";
 import type { ValueModes } from "../values/codec.ts";
-import { warnOnce } from "../../warn-once.ts";
 import { ChangeReader } from "./change-reader.ts";
 import { LoadingTables } from "./loading-tables.ts";
 import { PendingChanges } from "./pending-changes.ts";
 import { reselect } from "./reselect.ts";
 import { Shapes } from "./shapes.ts";
-import { SourceStatus } from "../../source-status.ts";
 import { TableSurvey } from "./table-survey.ts";
 
 /** An ALTER TABLE that waits for the snapshot blocks queries of its table, and the snapshot waits for those queries. */

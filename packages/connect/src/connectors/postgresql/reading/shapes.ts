@@ -1,5 +1,12 @@
 /** The shapes of the tables that are read, each looked up when it is first needed. */
-import { type CatalogColumn, type CurrentTable, findRoot, listColumns, type TableName, tableText } from "../catalog/table-catalog.ts";
+import {
+  type CatalogColumn,
+  type CurrentTable,
+  findRoot,
+  listColumns,
+  type TableName,
+  tableText,
+} from "../catalog/table-catalog.ts";
 import { TypeCatalog } from "../catalog/type-catalog.ts";
 import type { Database } from "../connections/database.ts";
 import type { Relation } from "../pgoutput.ts";
@@ -76,7 +83,10 @@ export class Shapes {
       reselectsGenerated: settings.reselectsGenerated,
     });
     const sent = new Set(relation.columns.map(({ name }) => name));
-    const unsent = this.#generatedAmong(table, catalog.filter(({ name }) => !sent.has(name) && (listed?.includes(name) ?? true)));
+    const unsent = this.#generatedAmong(
+      table,
+      catalog.filter(({ name }) => !sent.has(name) && (listed?.includes(name) ?? true)),
+    );
     if (unsent !== "" && !settings.reselectsGenerated) {
       addDifference(
         `Changes of ${tableText(table)} lack the generated columns ${unsent}. Set reselect.generated.columns=true, or list them in column.exclude.list.`,
@@ -104,7 +114,9 @@ export class Shapes {
     for (const { name, codec } of shape.columns) {
       const column = `${tableText(shape)}.${name}`;
       if (codec !== undefined || !settings.isIncluded(column)) continue;
-      addDifference(`The column ${column} is left out, because Connect lacks its type. Set include.unknown.datatypes=true, or list it in column.exclude.list.`);
+      addDifference(
+        `The column ${column} is left out, because Connect lacks its type. Set include.unknown.datatypes=true, or list it in column.exclude.list.`,
+      );
     }
     return shape;
   }

@@ -7,6 +7,7 @@
 import { ConfigurationRefused, type SourceBatch, type SourceContext } from "../../../connector/index.ts";
 import { KnownTables } from "../../debezium/known-tables.ts";
 import { keyColumns, matcherOf } from "../../debezium/table-names.ts";
+import type { SourceStatus } from "../../source-status.ts";
 import {
   isEmpty,
   listColumns,
@@ -20,9 +21,15 @@ import type { Relation } from "../pgoutput.ts";
 import type { Publication, Published } from "../replication/publication.ts";
 import { startAgain } from "../replication/start-position.ts";
 import { type definitions, isTableRead, topicPrefix } from "../settings.ts";
-import { droppedTable, identityProblem, lostPartition, type Publisher, publishProblem, readProblem } from "../table-problems.ts";
+import {
+  droppedTable,
+  identityProblem,
+  lostPartition,
+  type Publisher,
+  publishProblem,
+  readProblem,
+} from "../table-problems.ts";
 import type { LoadingTables } from "./loading-tables.ts";
-import type { SourceStatus } from "../../source-status.ts";
 import {
   type AlterationChecks,
   alterationOf,
