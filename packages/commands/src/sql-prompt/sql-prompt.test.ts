@@ -39,6 +39,8 @@ before(async () => {
       response.write(`[${header},\n`);
     },
     "SELECT * FROM gone EMIT CHANGES;": `[${header},\n{"row":{"columns":[3,null,null],"tombstone":true}}]`,
+    "SELECT * FROM bad;": (response, { url }) =>
+      void response.end(`[${header}${url === "/query?warnings=true" ? ',\n{"warning":"CITY is INTEGER"}' : ""}]`),
     "SELECT * FROM cities WHERE id = 1;": `[${header}]`,
     "DESCRIBE cities;": JSON.stringify([
       { "@type": "sourceDescription", sourceDescription: { type: "TABLE", writeQueries: [] }, warnings: [] },
@@ -69,6 +71,11 @@ test("a pull query is a table whose numbers keep their digits and whose texts ca
       "",
     ].join("\n"),
   );
+});
+
+test("a query with unreadable rows prints the server's warning apart from the result", async () => {
+  const { code, output, complaint } = await callSql([server.address, "--execute", "SELECT * FROM bad;"]);
+  assert.deepEqual([code, output, complaint.trim()], [0, "", "Warning: CITY is INTEGER"]);
 });
 
 test("--json gives an object a row and a value a result", async () => {

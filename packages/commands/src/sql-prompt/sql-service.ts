@@ -90,7 +90,7 @@ export class SqlService {
     signal: AbortSignal,
     isWhole: (rest: string) => boolean,
   ): AsyncGenerator<readonly string[]> {
-    const response = await this.#request("query", bodyOf(ksql, state), signal);
+    const response = await this.#request("query?warnings=true", bodyOf(ksql, state), signal);
     if (response.status !== 200) await this.#contentOf(response);
     const decoder = new TextDecoder();
     let rest = "";

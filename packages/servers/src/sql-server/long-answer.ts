@@ -62,8 +62,9 @@ export class LongAnswer {
     clearTimeout(timer);
   }
 
-  end(last: string): void {
+  end(last: string, trailers?: Readonly<Record<string, string>>): void {
     if (this.#response.destroyed) return;
+    if (trailers !== undefined) this.#response.addTrailers(trailers);
     // After an empty string, HTTP/2 in Node 26.10 sends freed memory instead of the data that is still buffered.
     if (last === "") this.#response.end();
     else this.#response.end(last);

@@ -1,4 +1,5 @@
 /** Streams the rows of a query, or the lines of PRINT, in the format that the client has requested. */
+import type { QueryResult, ResultRow } from "@samsa/sql";
 import type { FastifyReply } from "fastify";
 import type { LongAnswer } from "./long-answer.ts";
 
@@ -11,10 +12,37 @@ export interface Form<Item> {
   readonly failure: (error: unknown) => string;
 }
 
+export interface RowsForm extends Form<ResultRow> {
+  /** Adds the separators of the format to an object in JSON. */
+  readonly message: (json: string) => string;
+}
+
+/**
+ * ksqlDB's clients fail on items that they do not know, so rows with errors are only described with `?warnings=true`.
+ * All clients get their number in a trailer.
+ */
+export function sendRows(reply: FastifyReply, answer: LongAnswer, result: QueryResult, form: RowsForm): Promise<void> {
+  const { rows: items, kind, problems } = result;
+  const trailers = () => (problems?.count ? { "samsa-row-errors": String(problems.count) } : undefined);
+  if ((reply.request.query as { readonly warnings?: string }).warnings !== "true")
+    return sendItems(reply, answer, { items, form, trailers });
+  const warningOf = (warning: string | undefined) =>
+    warning === undefined ? "" : form.message(JSON.stringify({ warning }));
+  if (kind === "push") problems?.listen((warning) => void answer.send(warningOf(warning), Number.POSITIVE_INFINITY));
+  const end = () => warningOf(problems?.summary) + form.end();
+  return sendItems(reply, answer, { items, form: { ...form, end }, trailers });
+}
+
+interface Items<Item> {
+  readonly items: AsyncIterable<Item>;
+  readonly form: Form<Item>;
+  readonly trailers?: () => Readonly<Record<string, string>> | undefined;
+}
+
 export async function sendItems<Item>(
   reply: FastifyReply,
   answer: LongAnswer,
-  { items, form }: { readonly items: AsyncIterable<Item>; readonly form: Form<Item> },
+  { items, form, trailers }: Items<Item>,
 ): Promise<void> {
   const { signal } = answer;
   answer.begin(reply, form.mediaType);
@@ -29,5 +57,5 @@ export async function sendItems<Item>(
   } catch (error) {
     last = form.failure(signal.aborted ? signal.reason : error);
   }
-  answer.end(last);
+  answer.end(last, trailers?.());
 }

@@ -57,6 +57,21 @@ test("a table's rows come with its key, and deleted ones where there is a mark f
   assert.deepEqual(lines.split("\n").slice(1), ["[1,5]", "[2,6]", ""]);
 });
 
+test("errors in rows are described on request, in each format", async () => {
+  await using started = await startWithOrders();
+  const { server } = started;
+  const { engine } = server;
+  const query = engine.query.bind(engine);
+  const problems = { count: 2, summary: "2 errors", listen() {} };
+  engine.query = async (...given) => ({ ...(await query(...given)), problems });
+  const body = { ksql: "SELECT * FROM orders;", sql: "SELECT * FROM orders;" };
+  assert.doesNotMatch(await server.text("/query", body), /warning/);
+  assert.deepEqual(JSON.parse(await server.text("/query?warnings=true", body))[1], { warning: "2 errors" });
+  assert.match(await server.text("/query-stream?warnings=true", body), /\n\{"warning":"2 errors"\}\n$/);
+  const array = await server.text("/query-stream?warnings=true", body, { accept: "application/json" });
+  assert.deepEqual(JSON.parse(array)[1], { warning: "2 errors" });
+});
+
 test("only a LIMIT that was reached is called so", async () => {
   await using started = await startWithOrders();
   const { server, orders } = started;

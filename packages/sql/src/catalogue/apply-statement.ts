@@ -13,6 +13,7 @@ import type { ControlQuery } from "../parser/statements/running-queries.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { Refusal } from "../refusal.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
+import { newestVersion, type StatementVersion } from "../sources/statement-version.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { typeText } from "../values/sql-type.ts";
 import { type Catalogue, sourceCalled, withEntry, withoutEntry } from "./catalogue.ts";
@@ -42,8 +43,8 @@ export interface ApplyOptions {
   /** Settings of the session. */
   readonly properties: ReadonlyMap<string, string>;
   readonly starts?: Starts | undefined;
-  /** See `PlanContext`. */
-  readonly isOfFirstRelease?: boolean;
+  /** The newest by default. */
+  readonly version?: StatementVersion;
 }
 
 export interface Applied {
@@ -83,11 +84,11 @@ export function isCatalogueStatement(statement: Statement): statement is Catalog
 export function planContext(
   catalogue: Catalogue,
   functions: FunctionRegistry,
-  isOfFirstRelease?: boolean,
+  version: StatementVersion = newestVersion,
 ): PlanContext {
   return {
     functions,
-    isOfFirstRelease,
+    version,
     source: (name) => sourceCalled(name, catalogue),
     resolveType: (type) => resolveType(type, catalogue.types),
   };
@@ -95,7 +96,7 @@ export function planContext(
 
 /** Throws a Refusal if the statement is invalid; the catalogue is unchanged then. */
 export function applyStatement(statement: CatalogueStatement, catalogue: Catalogue, options: ApplyOptions): Applied {
-  const context = planContext(catalogue, options.functions, options.isOfFirstRelease);
+  const context = planContext(catalogue, options.functions, options.version);
   switch (statement.type) {
     case "create source":
       return createSource(statement, catalogue, context, options);
@@ -130,7 +131,7 @@ function insertSelect(
     into: target.name,
     properties,
     starts,
-    isOfFirstRelease: context.isOfFirstRelease,
+    version: context.version,
   });
   return {
     catalogue: { ...catalogue, queries: withEntry(catalogue.queries, id, query) },

@@ -80,7 +80,7 @@ function withKeeper(
     into: source.name,
     properties,
     isKeeper: true,
-    isOfFirstRelease: context.isOfFirstRelease,
+    version: context.version,
   });
   return withEntry(queries, id, query);
 }
@@ -96,11 +96,11 @@ function createAs(
   const old = catalogue.sources.get(name.name);
   const [writer, ...others] = old === undefined ? [] : queriesOf(old, catalogue).writers;
   // A replaced query continues with the state of the old one.
-  const { isOfFirstRelease } = writer ?? context;
+  const { version } = writer ?? context;
   const derived = deriveSource(
     create,
     select,
-    { ...context, isOfFirstRelease },
+    { ...context, version },
     { formats, topicPrefix: topicPrefixOf(settings) },
   );
   const { source, properties, plan: planned, time } = derived;
@@ -118,7 +118,7 @@ function createAs(
     into: source.name,
     properties: settings,
     starts,
-    isOfFirstRelease,
+    version,
     ...(time === undefined ? {} : { time }),
   });
   const [first] = sourcesOf(planned.step);

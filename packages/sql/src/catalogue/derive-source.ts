@@ -10,8 +10,9 @@ import type { Computed } from "../plan/steps.ts";
 import { Refusal } from "../refusal.ts";
 import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
-import { type Conversion, unchanged } from "../values/casts.ts";
-import { typeText } from "../values/sql-type.ts";
+import { type Conversion, castOf, unchanged } from "../values/casts.ts";
+import { typeOfDecimal } from "../values/decimals.ts";
+import { type SqlType, typeText } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { wideningOf } from "../values/widening.ts";
 import { checkFormats, type DefaultFormats, formatsOf, timestampOf, withSchemas, wrapping } from "./define-source.ts";
@@ -58,8 +59,8 @@ export function deriveSource(
 function derivedFormats(
   properties: SourceProperties & Pick<Source, "columns">,
   { keys, columns }: PlannedQuery,
-  [{ name }, { from }]: readonly [CreateSource, Select],
-  { source, isOfFirstRelease = false }: PlanContext,
+  [{ name }, { from, partitionBy }]: readonly [CreateSource, Select],
+  { source, version }: PlanContext,
   defaults: DefaultFormats,
 ): Pick<Source, "keyFormat" | "valueFormat"> {
   const first = source(from.name);
@@ -72,15 +73,16 @@ function derivedFormats(
     properties.keyFormat !== properties.valueFormat
   )
     throw new Refusal(name, `${name.name} has no key column, so KEY_FORMAT is not allowed.`);
-  const defaultKey = isOfFirstRelease ? "KAFKA" : (defaults.key ?? "KAFKA");
-  const inheritedKey = first.keyFormat.name === "NONE" && keys.length > 0 ? defaultKey : first.keyFormat.name;
+  const defaultKey = version === 1 ? "KAFKA" : (defaults.key ?? "KAFKA");
+  const keptKey = first.keyFormat.name === "NONE" && keys.length > 0 ? defaultKey : first.keyFormat.name;
+  const inheritedKey = version > 2 && partitionBy.length > 0 && keys.length === 0 ? "NONE" : keptKey;
   const { keyFormat = inheritedKey, valueFormat = first.valueFormat.name } = properties;
   const { keyDelimiter = first.keyFormat.delimiter, valueDelimiter = first.valueFormat.delimiter } = properties;
   return formatsOf({
     ...wrapping(properties.columns, defaults, valueFormat),
     ...properties,
     // A source without a key still keeps the key format, for sources derived from it that have a key.
-    keyFormat: keys.length === 0 && isOfFirstRelease ? "NONE" : keyFormat,
+    keyFormat: keys.length === 0 && version === 1 ? "NONE" : keyFormat,
     valueFormat,
     ...(keyDelimiter === undefined || keyFormat !== "DELIMITED" ? {} : { keyDelimiter }),
     ...(valueDelimiter === undefined || valueFormat !== "DELIMITED" ? {} : { valueDelimiter }),
@@ -119,7 +121,8 @@ export function planInsert(insert: InsertSelect, target: Source, context: PlanCo
     throw new Refusal(query, `The result of this query is a table, but ${target.name} is a stream.`);
   const [keys, values] = [columnsOf(target, "key"), columnsOf(target, "value")];
   conversionsTo(keys, plan.keys, "key", target, query);
-  const conversions = conversionsTo(values, plan.columns, "value", target, query);
+  const given = plan.columns.map((column, index) => withTypeOfLiteral(column, plan.step.columns[index], values[index]));
+  const conversions = conversionsTo(values, given, "value", target, query);
   const columns = plan.step.columns.map((column, index): Computed => {
     const { type } = values[index] ?? column;
     const evaluate = (row: Row): SqlValue => {
@@ -131,17 +134,29 @@ export function planInsert(insert: InsertSelect, target: Source, context: PlanCo
   return { ...plan, step: { ...plan.step, columns } };
 }
 
+/** An integer literal for a DECIMAL column has only the digits that are written, as in ksqlDB. */
+function withTypeOfLiteral(column: ResultColumn, value: Computed | undefined, needed: ResultColumn | undefined): Given {
+  const literal = needed?.type.kind === "DECIMAL" && /^-?\d+$/.test(value?.text ?? "") ? value?.text : undefined;
+  return literal === undefined ? column : { ...column, range: typeOfDecimal({ digits: BigInt(literal), scale: 0 }) };
+}
+
+interface Given extends ResultColumn {
+  /** A narrower type that has all values of the column. */
+  readonly range?: SqlType;
+}
+
 /** Converts each column to the type that the target stream has. */
 function conversionsTo(
   needed: readonly ResultColumn[],
-  given: readonly ResultColumn[],
+  given: readonly Given[],
   part: "key" | "value",
   target: Source,
   node: Node,
 ): readonly Conversion[] {
   const conversions = needed.flatMap(({ name, type }, index): Conversion[] => {
     const column = given[index];
-    const convert = column?.name === name ? wideningOf(column.type, type) : undefined;
+    const fits = column?.name === name && wideningOf(column.range ?? column.type, type) !== undefined;
+    const convert = fits ? castOf(column.type, type) : undefined;
     return convert === undefined ? [] : [convert];
   });
   if (given.length === needed.length && conversions.length === needed.length) return conversions;

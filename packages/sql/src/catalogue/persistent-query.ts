@@ -2,6 +2,7 @@
 import type { Author } from "../people/person.ts";
 import type { PlannedQuery } from "../plan/plan-select.ts";
 import type { Computed } from "../plan/steps.ts";
+import type { StatementVersion } from "../sources/statement-version.ts";
 
 export type Starts = ReadonlyMap<string, readonly number[]>;
 
@@ -25,11 +26,8 @@ export interface PersistentQuery {
    */
   readonly starts?: Starts;
   readonly isPaused: boolean;
-  /**
-   * Created by the first release, which compared keys by their raw bytes. The query keeps doing so, because its state
-   * and its result contain those bytes.
-   */
-  readonly isOfFirstRelease?: boolean | undefined;
+  /** That of the statement that created the query, also after CREATE OR REPLACE. */
+  readonly version: StatementVersion;
   /** The query only materializes the rows of the table `into` for lookups, and writes nothing. */
   readonly isKeeper?: true;
   /** The query runs only while its author has the permissions for it. Undefined if authentication is off. */

@@ -30,7 +30,8 @@ export interface KeptRows extends Omit<StoredRows, "rowOf"> {
 }
 
 export function queryGraph(query: PersistentQuery, target: Source, log: ProcessingLog): QueryGraph {
-  const { plan, time, properties, starts, isKeeper, isOfFirstRelease = false } = query;
+  const { plan, time, properties, starts, isKeeper, version } = query;
+  const isOfFirstRelease = version === 1;
   const builder = new Builder();
   const context: GraphContext = {
     builder,

@@ -8,7 +8,7 @@ import type { Call, Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import { visit } from "../parser/visit.ts";
 import { Refusal } from "../refusal.ts";
-import { varchar } from "../values/sql-type.ts";
+import { bigint, type SqlType, varchar } from "../values/sql-type.ts";
 import { expressionText } from "./expression-text.ts";
 import type { PlanContext } from "./plan-context.ts";
 import type { Relation } from "./relation.ts";
@@ -69,8 +69,9 @@ export function tableCall(call: Call, scope: Scope, context: PlanContext): Table
 }
 
 export function aggregateCall(call: Call, scope: Scope, context: PlanContext): AggregateCall {
-  const { definition, types, arguments: values } = resolveCall(call, compilerOf(scope, context));
+  const { definition, types: own, arguments: values } = resolveCall(call, compilerOf(scope, context));
   if (definition.kind !== "aggregate") throw new Refusal(call, `${definition.name} is not an aggregate function.`);
+  const types = sumFunctions.has(definition.name) ? { ...own, result: typeOfSum(own.result, context) } : own;
   const text = printExpression(call);
   const firstConstant = values.length - definition.constantParameters;
   const constants = values.slice(firstConstant).map((value) => {
@@ -83,6 +84,16 @@ export function aggregateCall(call: Call, scope: Scope, context: PlanContext): A
     arguments: values.slice(0, firstConstant).map((value) => withText(value, text)),
     aggregator: created(call, () => definition.create(types, constants)) as unknown as AggregateCall["aggregator"],
   };
+}
+
+const sumFunctions: ReadonlySet<string> = new Set(["SUM", "SUM_LIST"]);
+/** The most digits that Iceberg, Parquet and many databases support. */
+const sumPrecision = 38;
+
+function typeOfSum(type: SqlType, { wideSums = [] }: PlanContext): SqlType {
+  if (type.kind === "INT" && wideSums.includes("INT")) return bigint;
+  if (type.kind !== "DECIMAL" || !wideSums.includes("DECIMAL")) return type;
+  return { ...type, precision: Math.max(type.precision, sumPrecision) };
 }
 
 /** Functions may refuse a literal, such as 0 in TOPK(price, 0). */

@@ -9,6 +9,7 @@ import { printExpression } from "../parser/print-expression.ts";
 import type { Name } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
 import type { Source } from "../sources/source.ts";
+import type { StatementVersion } from "../sources/statement-version.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Computed } from "./steps.ts";
 
@@ -17,8 +18,9 @@ export interface PlanContext {
   readonly source: (name: Name) => Source;
   readonly functions: FunctionRegistry;
   readonly resolveType: (type: DataType) => SqlType;
-  /** The statement was written by the first release, and keeps the meaning it had there. */
-  readonly isOfFirstRelease?: boolean | undefined;
+  readonly version: StatementVersion;
+  /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
+  readonly wideSums?: readonly ("INT" | "DECIMAL")[];
 }
 
 /** Compiles an expression. Throws a Refusal if it is invalid. */

@@ -112,13 +112,24 @@ export function planClauses(select: Select, context: PlanContext, into: string |
       refuseUnknownCalls(grouped, context);
       throw new Refusal(select, "GROUP BY needs an aggregate function such as COUNT(*) in SELECT or HAVING.");
     }
-    stage = planGroups(stage, select, aggregateCalls, context);
+    stage = planGroups(stage, select, aggregateCalls, { ...context, wideSums: wideSumsOf(select, context, into) });
   } else if (window !== undefined) throw new Refusal(window, "WINDOW needs GROUP BY.");
   if (emit === "FINAL" && window === undefined)
     throw new Refusal(select, "EMIT FINAL needs a WINDOW, because other results are never final.");
   if (having === undefined) return stage;
   if (firstCall === undefined) throw new Refusal(having, "HAVING needs GROUP BY. Use WHERE to filter single rows.");
   return filtered(stage, having, context, "HAVING");
+}
+
+/** Whether the query reads rows that come from a database. */
+export function readsDatabase({ from, joins }: Select, { source }: PlanContext): boolean {
+  return [from, ...joins.map((join) => join.source)].some(({ name }) => source(name).isOfDatabase === true);
+}
+
+/** Sums over a database's rows are as wide as there. Stored results of other queries keep the types of ksqlDB. */
+function wideSumsOf(select: Select, context: PlanContext, into: string | undefined): readonly ("INT" | "DECIMAL")[] {
+  if (readsDatabase(select, context)) return ["INT", "DECIMAL"];
+  return into === undefined ? ["DECIMAL"] : [];
 }
 
 function refuseUnknownCalls(expressions: readonly Expression[], { functions }: PlanContext): void {

@@ -115,7 +115,7 @@ function allColumns(item: AllColumns, relation: Relation, context: PlanContext, 
     expression: columnNode(column, item),
   });
   // Joined rows have no WINDOWSTART of their own, so those of the sources are normal columns.
-  const hasWindows = isJoin && context.isOfFirstRelease !== true;
+  const hasWindows = isJoin && context.version > 1;
   if (isMeant !== undefined) return inOwnOrder(columns.filter(isMeant), hasWindows).map(columnOf);
   const keyColumns = keys.map((key): number => columns.findIndex((_, index) => columnText(index) === key.texts[0]));
   const first = keys.flatMap((key, index): Unnamed[] => {

@@ -40,6 +40,16 @@ export interface QueryResult {
   /** The number of rows after which the query ends. */
   readonly limit?: number | undefined;
   readonly rows: AsyncIterable<ResultRow>;
+  readonly problems?: ResultProblems;
+}
+
+/** The records that a query has skipped, and the values that became NULL because of an error. */
+export interface ResultProblems {
+  readonly count: number;
+  /** Their number and the last reasons so far; undefined if there were none. */
+  readonly summary: string | undefined;
+  /** Calls `listener` as they occur, at most once a minute for each operation of the query. */
+  listen(listener: (warning: string) => void): void;
 }
 
 export interface ColumnOfResult {

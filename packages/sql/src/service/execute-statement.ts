@@ -26,6 +26,7 @@ import type { IntrospectionContext } from "./introspection/introspection-context
 import type { Done } from "./service-state.ts";
 import type { ShownQueries } from "./shown-queries.ts";
 import { StatementFailed } from "./statement-failed.ts";
+import { warningsOf } from "./warnings.ts";
 
 export interface StatementContext extends IntrospectionContext {
   readonly producer: RecordProducer;
@@ -70,7 +71,9 @@ function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: F
 export async function executeStatement(statement: Statement, context: StatementContext): Promise<Entity> {
   const statementText = `${printStatement(statement)};`;
   try {
-    return { ...(await bodyOf(statement, context)), statementText, warnings: [] };
+    const body = await bodyOf(statement, context);
+    const warnings = (await warningsOf(statement, context)).map((message) => ({ message }));
+    return { ...body, statementText, warnings };
   } catch (error) {
     // With a position, if it has one.
     if (error instanceof Refusal)

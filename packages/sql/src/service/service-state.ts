@@ -151,7 +151,7 @@ export class ServiceState {
     const outcome = this.#apply(text, {
       ...this.applyOptions(new Map(Object.entries(properties)), number),
       starts: starts === undefined ? undefined : new Map(Object.entries(starts)),
-      isOfFirstRelease: version === 1,
+      version,
     });
     if (Error.isError(outcome)) {
       this.#options.logger.error(`Statement ${number} cannot be executed here: ${outcome.message}\n${text}`);

@@ -151,7 +151,8 @@ export class SqlService implements Engine {
     const query = this.#newQuery(select, select.emit === undefined ? "query" : "transient");
     const { id: queryId, ending } = query;
     const until = AbortSignal.any([signal, ending.signal]);
-    const { note: log } = new QueryProblems(queryId, { clock: world.clock, logger });
+    const problems = new QueryProblems(queryId, { clock: world.clock, logger });
+    const log = problems.note;
     if (select.emit === undefined) {
       const plan = planPull(select, context);
       if (!hasTableScans(session.properties)) requireKeys(select, context);
@@ -160,12 +161,13 @@ export class SqlService implements Engine {
       const source = sourceReader(select, context, reading);
       const read = (step: Read) => inTurns(source(step), world.clock);
       const rows = this.#shown.follow(query, asResults(pullRows(plan, read, log)));
-      return { type: "rows", kind: "pull", queryId, ...resultOf(plan, select), rows };
+      return { type: "rows", kind: "pull", queryId, ...resultOf(plan, select), rows, problems };
     }
     const plan = planSelect(select, context, undefined);
     const from = startOf(session.properties);
     const rows = pushRows(plan, { kafka, from, limit: limitOf(select), signal: until, log });
-    return { type: "rows", kind: "push", queryId, ...resultOf(plan, select), rows: this.#shown.follow(query, rows) };
+    const followed = this.#shown.follow(query, rows);
+    return { type: "rows", kind: "push", queryId, ...resultOf(plan, select), rows: followed, problems };
   }
 
   #print(print: PrintTopic, topics: readonly string[], signal: AbortSignal): PrintResult {

@@ -13,6 +13,10 @@ export interface Source {
   readonly topic: string;
   readonly keyFormat: FormatSettings;
   readonly valueFormat: FormatSettings;
+  /** Set if the records are changes of a database's table. SQL cannot write to such a topic. */
+  readonly envelope?: Envelope;
+  /** The source has an envelope, or is the result of a query over such a source, directly or not. */
+  readonly isOfDatabase?: true;
   /** Set if the keys are windowed. */
   readonly window?: KeyWindow;
   /** The column with the timestamp of a row; by default that of the record. */
@@ -20,6 +24,9 @@ export interface Source {
   /** Undefined if it was created without authentication. */
   readonly author?: Author;
 }
+
+/** DEBEZIUM: the row is in `before` and `after`. UNWRAPPED: the value is the row. Keys are structs in both. */
+export type Envelope = "DEBEZIUM" | "UNWRAPPED";
 
 export interface SourceColumn {
   readonly name: string;

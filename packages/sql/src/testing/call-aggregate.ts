@@ -42,6 +42,7 @@ export function aggregateCall(text: string, columns: string): AggregateCall {
   };
   const context: PlanContext = {
     functions,
+    version: 3,
     resolveType: (type) => resolveType(type, new Map()),
     source: () => fail("no source is read"),
   };

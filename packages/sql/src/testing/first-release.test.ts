@@ -18,10 +18,10 @@ function written(service: TestService, topic: string): string[] {
 
 test("a query of the first release keeps the keys as they came, also when it is replaced", async () => {
   const service = openTestService();
-  service.isOfFirstRelease = true;
+  service.version = 1;
   runText(service, create);
   write(service, '"caf\\u00e9"', 1);
-  service.isOfFirstRelease = false;
+  service.version = 3;
   runText(
     service,
     "CREATE OR REPLACE TABLE turnover AS SELECT city, SUM(cents) AS cents FROM orders WHERE cents > 0 GROUP BY city;",

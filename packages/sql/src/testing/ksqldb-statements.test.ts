@@ -136,3 +136,46 @@ test("a DECIMAL is never rounded on its way in", async () => {
     assert.deepEqual(await written(text, "COPY", input), ["null 1.20", "null 1.20", "null 1.00"], format);
   }
 });
+
+test("a DECIMAL sum that exceeds its type is NULL and reported, and loses no row", async () => {
+  const service = openTestService();
+  runText(
+    service,
+    `CREATE STREAM s (k VARCHAR KEY, v DECIMAL(4, 2)) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');
+    CREATE TABLE t AS SELECT k, SUM(v) AS total FROM s GROUP BY k;
+    INSERT INTO s VALUES ('a', 99.99); INSERT INTO s VALUES ('a', 12.38);`,
+  );
+  assert.deepEqual(await found(service, "SELECT total FROM t;"), ["[null]"]);
+  assert.match(service.problems[0]?.reason ?? "", /112\.37 does not fit DECIMAL\(4, 2\)/);
+  assert.deepEqual(await found(service, "SELECT SUM(v) FROM s;"), ["[112.37]"]);
+  runText(service, "INSERT INTO s VALUES ('a', -50.00);");
+  assert.deepEqual(await found(service, "SELECT total FROM t;"), ["[62.37]"]);
+  await service.close();
+});
+
+test("INSERT INTO … SELECT widens number literals that fit a DECIMAL column", async () => {
+  const text = (literal: string) => `CREATE STREAM s (v INT) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');
+    CREATE STREAM t (price DECIMAL(5, 2)) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'JSON');
+    INSERT INTO t SELECT ${literal} AS price FROM s; INSERT INTO s VALUES (1);`;
+  assert.deepEqual(await written(text("1"), "t"), ['null {"PRICE":1.00}']);
+  assert.deepEqual(await written(text("-999"), "t"), ['null {"PRICE":-999.00}']);
+  assert.deepEqual(await written(text("1.5"), "t"), ['null {"PRICE":1.50}']);
+  for (const literal of ["1000", "1.234", "v"]) await assert.rejects(written(text(literal), "t"), /this query returns/);
+});
+
+test("the result of PARTITION BY NULL has the key format NONE, except in stored statements", async () => {
+  for (const [version, format] of [
+    [2, "JSON"],
+    [3, "NONE"],
+  ] as const) {
+    const service = openTestService();
+    service.version = version;
+    runText(
+      service,
+      `CREATE STREAM s (k INT KEY, v INT) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON');
+      CREATE STREAM t AS SELECT k, v FROM s PARTITION BY NULL;`,
+    );
+    assert.equal(service.catalogue.sources.get("T")?.keyFormat.name, format);
+    await service.close();
+  }
+});

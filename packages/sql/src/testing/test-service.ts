@@ -18,6 +18,7 @@ import type { Statement } from "../parser/statement.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { type NewRecord, recordOf } from "../queries/insert-values.ts";
 import { Refusal } from "../refusal.ts";
+import { newestVersion, type StatementVersion } from "../sources/statement-version.ts";
 
 export interface TestTopicRecord extends Omit<NewRecord, "timestamp"> {
   readonly timestamp: number;
@@ -36,8 +37,8 @@ export class TestService {
   catalogue: Catalogue = emptyCatalogue;
   /** Rows that could not be read or written. */
   readonly problems: Problem[] = [];
-  /** Treats statements as if the first release had written them. */
-  isOfFirstRelease = false;
+  /** The version of further statements. */
+  version: StatementVersion = newestVersion;
   readonly #functions: FunctionRegistry;
   readonly #queries = new Map<string, RunningQuery>();
   readonly #topics = new Map<string, TestTopicRecord[]>();
@@ -96,7 +97,7 @@ export class TestService {
       number: this.#number,
       formats: defaultFormats(this.#properties),
       properties: this.#properties,
-      isOfFirstRelease: this.isOfFirstRelease,
+      version: this.version,
     };
     const applied = applyStatement(statement, this.catalogue, options);
     this.#number++;

@@ -1,6 +1,7 @@
 /** Shows the result of a SELECT: rows in a table as they arrive, or one JSON object per line. */
 import { parseStatements } from "@samsa/sql/statements";
 import { StartError } from "../../calling/start-error.ts";
+import { linesWithoutControls } from "../../terminal/readable.ts";
 import { type Json, textOf } from "../exact-json.ts";
 import type { Screen } from "../screen.ts";
 import { fieldOf } from "../sql-service.ts";
@@ -39,16 +40,26 @@ export async function showRows(
   isPush: boolean,
 ): Promise<number> {
   const rows = new RowsAsText(screen, isPush);
+  const warnings: string[] = [];
+  const showWarnings = (): void => {
+    for (const warning of warnings.splice(0)) screen.writeMessage(`Warning: ${linesWithoutControls(warning)}`);
+  };
   let text = "";
   try {
     for await (const messages of batches) {
-      for (const message of messages) text += rows.next(message);
+      for (const message of messages) {
+        const warning = fieldOf(message, "warning");
+        if (typeof warning === "string") warnings.push(warning);
+        else text += rows.next(message);
+      }
       screen.write(text);
       text = "";
+      if (isPush) showWarnings();
     }
   } finally {
     // Also shows the rows that arrived before an error or Ctrl-C.
     screen.write(text + rows.rest());
+    showWarnings();
   }
   return rows.count;
 }

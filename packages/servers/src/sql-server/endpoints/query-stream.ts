@@ -2,7 +2,7 @@
  * `POST /query-stream`: the columns of a query, then its rows, either one per line or all as one JSON array. This
  * format cannot represent deletions, so they are left out.
  */
-import { type QueryResult, type ResultRow, rowJson, typeText } from "@samsa/sql";
+import { type QueryResult, rowJson, typeText } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
 import { failureOf } from "../failure.ts";
@@ -10,7 +10,7 @@ import { delimited, json, wantedMediaType } from "../media-types.ts";
 import { printedLines } from "../printed-lines.ts";
 import { type Body, sessionOf, textField } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
-import { type Form, sendItems } from "../send-items.ts";
+import { type RowsForm, sendItems, sendRows } from "../send-items.ts";
 
 export function serveQueryStream(server: FastifyInstance, { callerOf, answers }: SqlServerContext): void {
   server.post<{ Body: Body }>("/query-stream", async (request, reply) => {
@@ -21,7 +21,7 @@ export function serveQueryStream(server: FastifyInstance, { callerOf, answers }:
     const result = await callerOf(request).engine.query(text, session, answer);
     if (result.type === "rows") {
       const form = mediaType === json ? rowsInArray(result) : rowsInLines(result);
-      await sendItems(reply, answer, { items: result.rows, form });
+      await sendRows(reply, answer, result, form);
     } else if (mediaType === delimited) await sendItems(reply, answer, { items: result.lines, form: printedLines });
     else {
       answer.stop("PRINT returns lines.");
@@ -30,23 +30,25 @@ export function serveQueryStream(server: FastifyInstance, { callerOf, answers }:
   });
 }
 
-function rowsInLines(result: QueryResult): Form<ResultRow> {
+function rowsInLines(result: QueryResult): RowsForm {
   const types = result.columns.map(({ type }) => type);
   return {
     mediaType: delimited,
     begin: `${headerOf(result)}\n`,
     item: ({ columns, isDeletion }) => (isDeletion ? "" : `${rowJson(columns, types)}\n`),
+    message: (object) => `${object}\n`,
     end: () => "",
     failure: (error) => `${JSON.stringify(failureOf(error))}\n`,
   };
 }
 
-function rowsInArray(result: QueryResult): Form<ResultRow> {
+function rowsInArray(result: QueryResult): RowsForm {
   const types = result.columns.map(({ type }) => type);
   return {
     mediaType: json,
     begin: `[${headerOf(result)}`,
     item: ({ columns, isDeletion }) => (isDeletion ? "" : `,\n${rowJson(columns, types)}`),
+    message: (object) => `,\n${object}`,
     end: () => "]\n",
     failure: (error) => `,\n${JSON.stringify(failureOf(error))}]\n`,
   };

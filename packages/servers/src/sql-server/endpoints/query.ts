@@ -6,7 +6,7 @@ import { failureOf } from "../failure.ts";
 import { json, ksqlJson, wantedMediaType } from "../media-types.ts";
 import { printedLines } from "../printed-lines.ts";
 import { type Body, sessionOf, textField } from "../request-body.ts";
-import { type Form, sendItems } from "../send-items.ts";
+import { type RowsForm, sendItems, sendRows } from "../send-items.ts";
 
 export function serveQuery(server: FastifyInstance, { callerOf, answers }: SqlServerContext): void {
   server.post<{ Body: Body }>("/query", async (request, reply) => {
@@ -16,9 +16,7 @@ export function serveQuery(server: FastifyInstance, { callerOf, answers }: SqlSe
     const answer = answers.open(request, reply);
     const result = await callerOf(request).engine.query(text, session, answer);
     if (result.type === "lines") await sendItems(reply, answer, { items: result.lines, form: printedLines });
-    else if (isLookUp(result))
-      await sendItems(reply, answer, { items: result.rows, form: rowsAlone(result, mediaType) });
-    else await sendItems(reply, answer, { items: result.rows, form: rowsWithMessage(result, mediaType) });
+    else await sendRows(reply, answer, result, (isLookUp(result) ? rowsAlone : rowsWithMessage)(result, mediaType));
   });
 }
 
@@ -27,19 +25,20 @@ function isLookUp({ kind, isTable }: QueryResult): boolean {
   return kind === "pull" && isTable;
 }
 
-function rowsAlone(result: QueryResult, mediaType: string): Form<ResultRow> {
+function rowsAlone(result: QueryResult, mediaType: string): RowsForm {
   const itemOf = rowWriter(result);
   return {
     mediaType,
     begin: `[${headerOf(result)}`,
     item: (row) => `,\n${itemOf(row)}`,
+    message: (object) => `,\n${object}`,
     end: () => "]\n",
     failure: (error) => `,\n${JSON.stringify({ errorMessage: failureOf(error) })}]\n`,
   };
 }
 
 /** Each item ends with its comma, so that clients can parse each line at once. The last item is always a message. */
-function rowsWithMessage(result: QueryResult, mediaType: string): Form<ResultRow> {
+function rowsWithMessage(result: QueryResult, mediaType: string): RowsForm {
   const itemOf = rowWriter(result);
   const { limit = Number.POSITIVE_INFINITY } = result;
   let count = 0;
@@ -50,6 +49,7 @@ function rowsWithMessage(result: QueryResult, mediaType: string): Form<ResultRow
       count++;
       return `${itemOf(row)},\n`;
     },
+    message: (object) => `${object},\n`,
     end: () => `${JSON.stringify({ finalMessage: count < limit ? "Query Completed" : "Limit Reached" })}]\n`,
     failure: (error) => `${JSON.stringify({ errorMessage: failureOf(error) })}]\n`,
   };

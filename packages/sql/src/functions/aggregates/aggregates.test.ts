@@ -141,7 +141,7 @@ test("the last value is the one that came last, whichever session it came in", (
 test("what a group keeps has bounds, and what it sums up has its type's", () => {
   const many = column(...Array.from({ length: 1200 }, (_, index) => index));
   assert.equal((resultOf("COLLECT_LIST(v)", "v INT", many) as Row).length, 1000);
-  assert.throws(() => resultOf("SUM(v)", "v DECIMAL(3, 1)", column(999n, 1n)), /100\.0 has too many digits/);
+  assert.throws(() => resultOf("SUM(v)", "v DECIMAL(3, 1)", column(999n, 1n)), /100\.0 does not fit DECIMAL\(3, 1\)/);
   for (const call of ["TOPK(v, 0)", "TOPK(v, 1001)", "LATEST_BY_OFFSET(v, 0)"])
     assert.throws(() => aggregateCall(call, "v INT"), { name: "Refusal", message: /from 1 to 1000/ });
   assert.throws(() => aggregateCall("TOPK(v, 2)", "v BOOLEAN"), /TOPK does not support BOOLEAN/);

@@ -1,7 +1,10 @@
-/** COUNT, SUM and AVG. Integers and DECIMAL are summed exactly; overflow behaves as in expressions. */
+/**
+ * COUNT, SUM and AVG. Integers and DECIMAL are summed exactly. Integers overflow as in expressions. The state of a
+ * DECIMAL sum has more digits than its result, so a sum that does not fit fails without losing a row.
+ */
 import { type BigintValue, bigintOperators } from "../../values/bigints.ts";
-import { doubleOfDecimal, toDecimalType } from "../../values/decimals.ts";
-import type { SqlType } from "../../values/sql-type.ts";
+import { decimalText, doubleOfDecimal, powerOfTen } from "../../values/decimals.ts";
+import { type SqlType, typeText } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { type AggregateFunction, aggregate, typedAggregate } from "../sql-function.ts";
 
@@ -18,6 +21,11 @@ const ofInts: Arithmetic = {
   minus: (one: number, other: number) => (one - other) | 0,
 };
 const ofBigints: Arithmetic = { zero: 0, plus: bigintOperators["+"], minus: bigintOperators["-"] };
+const ofDecimals: Arithmetic = {
+  zero: 0n,
+  plus: (one: bigint, other: bigint) => one + other,
+  minus: (one: bigint, other: bigint) => one - other,
+};
 const ofDoubles: Arithmetic = {
   zero: 0,
   plus: (one: number, other: number) => one + other,
@@ -27,12 +35,19 @@ const ofDoubles: Arithmetic = {
 function arithmeticOf(type: SqlType | undefined): Arithmetic {
   if (type?.kind === "INT") return ofInts;
   if (type?.kind === "BIGINT") return ofBigints;
-  if (type?.kind !== "DECIMAL") return ofDoubles;
-  const { scale } = type;
-  return {
-    zero: 0n,
-    plus: (one: bigint, other: bigint) => toDecimalType({ digits: one + other, scale }, type),
-    minus: (one: bigint, other: bigint) => toDecimalType({ digits: one - other, scale }, type),
+  return type?.kind === "DECIMAL" ? ofDecimals : ofDoubles;
+}
+
+/** The returned function throws if the sum has more digits than the type. */
+function resultOf(type: SqlType): (sum: SqlValue) => SqlValue {
+  if (type.kind !== "DECIMAL") return (sum) => sum;
+  const limit = powerOfTen(type.precision);
+  return (sum) => {
+    const digits = sum as bigint;
+    if (digits < limit && digits > -limit) return digits;
+    throw new Error(
+      `The sum ${decimalText(digits, type.scale)} does not fit ${typeText(type)}, so it is NULL. CAST the argument to a DECIMAL with more digits.`,
+    );
   };
 }
 
@@ -51,7 +66,7 @@ const sums: readonly AggregateFunction[] = numberTypes.map((type) =>
         add: (sum, value: SqlValue) => (value === null ? sum : plus(sum as never, value as never)),
         subtract: (sum, value: SqlValue) => (value === null ? sum : minus(sum as never, value as never)),
         merge: (one, other) => plus(one as never, other as never),
-        result: (sum) => sum,
+        result: resultOf(result),
       };
     },
     { description: "The sum of the values." },
@@ -72,7 +87,7 @@ const sumsOfLists: readonly AggregateFunction[] = numberTypes.map((type) =>
         add: (sum, list: Row | null) => all(sum, list, plus),
         subtract: (sum, list: Row | null) => all(sum, list, minus),
         merge: (one, other) => plus(one as never, other as never),
-        result: (sum) => sum,
+        result: resultOf(result),
       };
     },
     { description: "The sum of all items of the arrays." },
@@ -89,9 +104,7 @@ const averages: readonly AggregateFunction[] = numberTypes.map((type) =>
     "DOUBLE",
     ({ arguments: [own] }) => {
       // The sum needs a wider type than the values.
-      const room: SqlType | undefined =
-        own?.kind === "DECIMAL" ? { ...own, precision: own.precision + spareDigits } : own;
-      const { zero, plus, minus } = arithmeticOf(room?.kind === "INT" ? { kind: "BIGINT" } : room);
+      const { zero, plus, minus } = arithmeticOf(own?.kind === "INT" ? { kind: "BIGINT" } : own);
       return {
         initial: (): Average => [zero, 0],
         add: (average, value: SqlValue): Average =>
@@ -105,9 +118,6 @@ const averages: readonly AggregateFunction[] = numberTypes.map((type) =>
     { description: "The average of the values." },
   ),
 );
-
-/** Enough for the sum of 10^18 values. */
-const spareDigits = 18;
 
 function doubleOf(value: SqlValue, type: SqlType | undefined): number {
   return type?.kind === "DECIMAL" ? doubleOfDecimal(value as bigint, type.scale) : Number(value as BigintValue);

@@ -7,7 +7,7 @@ import { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import { parseStatements } from "../../parser/read-statements.ts";
 import type { Source } from "../../sources/source.ts";
 import { bigint, int, varchar } from "../../values/sql-type.ts";
-import { namedKeys } from "./key-lookup.ts";
+import { namedKeys, requireKeys } from "./key-lookup.ts";
 
 const source: Source = {
   name: "T",
@@ -47,4 +47,16 @@ test("all rows are looked at where any key may be meant", () => {
     assert.equal(keysIn(where), undefined, where);
   const many = Array.from({ length: 1001 }, (_, index) => index).join();
   assert.equal(keysIn(`b = 'x' AND a IN (${many})`), undefined);
+});
+
+test("without table scans, a range of the key is allowed and a range of another column is refused", () => {
+  const single = { ...source, columns: source.columns.filter(({ name }) => name !== "B") };
+  const check = (where: string) => {
+    const [select] = parseStatements(`SELECT * FROM t WHERE ${where};`);
+    assert(select?.type === "select");
+    requireKeys(select, { ...context, source: () => single });
+  };
+  for (const where of ["a <= 10", "10 > a AND v = 1", "a < 1 OR a = 5"]) check(where);
+  for (const where of ["v <= 10", "a < 1 OR v = 5", "a <> 1", "a < v"])
+    assert.throws(() => check(where), /reads all rows of T/, where);
 });

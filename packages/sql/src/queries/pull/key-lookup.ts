@@ -41,10 +41,25 @@ export function requireKeys(select: Select, context: PlanContext): void {
   const sources = [select.from, ...select.joins.map(({ source }) => source)];
   const table = sources.find(({ name }) => context.source(name).kind === "TABLE");
   if (table === undefined || namedKeys(select, context) !== undefined) return;
+  const { from, joins, where } = select;
+  const relation = relationOf(context.source(from.name), (from.alias ?? from.name).name);
+  if (joins.length === 0 && where !== undefined && relation.keys.length === 1 && limitsKey(where, relation)) return;
   throw new Refusal(
     select.where ?? table,
     `This query reads all rows of ${table.name.name}, but ksql.query.pull.table.scan.enabled is false. Restrict the key in WHERE.`,
   );
+}
+
+/** Whether the condition allows only ranges of the key, which ksqlDB does not count as a table scan. */
+function limitsKey(condition: Expression, relation: Relation): boolean {
+  if (condition.type !== "infix") return false;
+  const { operator, left, right } = condition;
+  if (operator === "AND") return limitsKey(left, relation) || limitsKey(right, relation);
+  if (operator === "OR") return limitsKey(left, relation) && limitsKey(right, relation);
+  const isKey = (node: Expression): boolean =>
+    node.type === "column" && relation.columns[findColumn(relation, node) ?? -1]?.isKey === true;
+  const isBound = (isKey(left) && isLiteral(right)) || (isKey(right) && isLiteral(left));
+  return isBound && ["<", "<=", "=", ">=", ">"].includes(operator);
 }
 
 function joined(one: NamedKey, other: NamedKey): NamedKey {

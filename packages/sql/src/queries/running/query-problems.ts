@@ -30,6 +30,10 @@ interface Kind {
   unlogged: number;
 }
 
+function timesText(times: number): string {
+  return times === 1 ? "" : ` (${times} times)`;
+}
+
 export class QueryProblems {
   readonly #queryId: string;
   readonly #environment: ProblemsEnvironment;
@@ -37,6 +41,7 @@ export class QueryProblems {
   readonly #kinds = new Map<string, Kind>();
   #last: readonly NotedProblem[] = [];
   #count = 0;
+  #listener: ((warning: string) => void) | undefined;
 
   constructor(queryId: string, environment: ProblemsEnvironment) {
     this.#queryId = queryId;
@@ -51,6 +56,19 @@ export class QueryProblems {
   /** The newest is last. */
   get last(): readonly NotedProblem[] {
     return this.#last;
+  }
+
+  /** The number of problems and the last ones, a line for each; undefined if there were none. */
+  get summary(): string | undefined {
+    if (this.#count === 0) return undefined;
+    const lines = this.#last.map(({ doing, reason, times }) => `  ${doing}: ${reason}${timesText(times)}`);
+    const total = this.#count === 1 ? "1 error has" : `${this.#count} errors have`;
+    return [`${total} skipped a record or made a value NULL:`, ...lines].join("\n");
+  }
+
+  /** Also passes further log lines to `listener`, with the same rate limit. */
+  listen(listener: (warning: string) => void): void {
+    this.#listener = listener;
   }
 
   readonly note: ProcessingLog = ({ doing, reason: whole }) => {
@@ -78,6 +96,7 @@ export class QueryProblems {
     }
     const before = kind === undefined || kind.unlogged === 0 ? "" : ` (${kind.unlogged} more since the last such line)`;
     logger.warn(`${this.#queryId}, ${doing}: ${reason}${before}`);
+    this.#listener?.(`${doing}: ${reason}${before}`);
     this.#kinds.set(doing, { loggedMs: nowMs, unlogged: 0 });
   }
 }

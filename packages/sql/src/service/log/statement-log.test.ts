@@ -161,7 +161,7 @@ test("a server that meets a statement of a newer release reads on, and takes no 
   const topic = new ModelTopic(immediately);
   const [server, other] = [new Server(topic), new Server(topic)];
   topic.values.push(JSON.stringify({ version: 1, after: -1, id: "w", statement: "A", properties: {} }));
-  topic.values.push(JSON.stringify({ version: 3, after: 0, id: "x", somethingNew: true }), "no statement");
+  topic.values.push(JSON.stringify({ version: 99, after: 0, id: "x", somethingNew: true }), "no statement");
   topic.values.push(JSON.stringify({ version: 1, after: 0, id: "y", statement: "B", properties: {} }));
   topic.values.push(JSON.stringify({ version: 1, after: 1, id: "z", statement: "C", properties: {} }));
   await Promise.all([server.log.open(), other.log.open()]);

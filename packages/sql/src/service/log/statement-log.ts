@@ -7,6 +7,7 @@ import { KafkaError } from "@samsa/client";
 import { type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import type { Clock, Logger, Random } from "@samsa/env";
 import type { Author } from "../../people/person.ts";
+import { newestVersion, type StatementVersion } from "../../sources/statement-version.ts";
 import type { StatementTopic } from "./statement-topic.ts";
 
 /** The fields that all versions share: all releases must agree on which statements count. */
@@ -28,13 +29,6 @@ export interface NewStatement {
   /** The authenticated user. */
   readonly author?: Author;
 }
-
-/**
- * The version that determines the meaning of the statement. It never changes afterwards, because the query continues
- * with its state and its topic. Version 1, the first release, compared keys by their raw bytes, and did not pass on the
- * key format of rows without a key.
- */
-export type StatementVersion = 1 | 2;
 
 export interface LoggedStatement extends NewStatement {
   readonly version: StatementVersion;
@@ -109,7 +103,7 @@ export class StatementLog<Outcome> {
       const statement = await check();
       if (statement === undefined) return undefined;
       const id = this.#options.random.bytes(16).toString("hex");
-      const replayed = await this.#append({ version: 2, after, id, ...statement });
+      const replayed = await this.#append({ version: newestVersion, after, id, ...statement });
       if (replayed !== undefined) return replayed;
     }
   }
@@ -215,5 +209,5 @@ function shuttingDown(): Error {
 }
 
 function isReadable(command: Envelope): command is Command {
-  return command.version === 1 || command.version === 2;
+  return [1, 2, newestVersion].includes(command.version);
 }

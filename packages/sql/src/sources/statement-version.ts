@@ -1,0 +1,11 @@
+/**
+ * The version that determines the meaning of a statement. It never changes afterwards, because the query continues with
+ * its state and its topic.
+ *
+ * - Version 1 compares keys by their raw bytes, and does not pass on the key format of rows without a key.
+ * - Before version 3, queries write no header `samsa.types`, PARTITION BY NULL keeps the key format, and a MAP is
+ *   Protobuf's own `map`.
+ */
+export type StatementVersion = 1 | 2 | 3;
+
+export const newestVersion: StatementVersion = 3;
