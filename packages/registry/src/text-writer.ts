@@ -1,16 +1,11 @@
 /** Encodes values that users write as JSON, with the newest schema of a subject. */
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { parseExactJson, parseJson } from "@samsa/values";
 import { RegistryApi } from "./client/registry-api.ts";
 import { RegistryError } from "./client/registry-error.ts";
 import { type RegistryOptions, registrySettings } from "./client/registry-options.ts";
 import { SchemaStore, type StoredSchema } from "./client/schema-store.ts";
-import { parseAvro } from "./schemas/avro/index.ts";
-import { messageNamed, parseProtobuf } from "./schemas/protobuf/index.ts";
-import type { SchemaSource } from "./schemas/schema.ts";
-import { avroOfJson } from "./values/avro/avro-json.ts";
-import { protobufOfJson } from "./values/protobuf/protobuf-json.ts";
 import { Slab } from "./values/slab.ts";
+import { textParser } from "./values/text-parser.ts";
 import { writingOf } from "./values/writing.ts";
 
 /** Throws if the text is not JSON or does not match the schema. */
@@ -33,14 +28,4 @@ export async function textWriter(options: RegistryOptions, subject: string): Pro
   const parse = textParser(stored.source);
   const slab = new Slab();
   return (text) => encoder.encode(parse(text), prefix, slab);
-}
-
-function textParser(source: SchemaSource): (text: string) => unknown {
-  if (source.schemaType === "JSON") return parseExactJson;
-  if (source.schemaType === "AVRO") {
-    const { type } = parseAvro(source, { isStored: true });
-    return (text) => avroOfJson(type, parseJson(text));
-  }
-  const message = messageNamed(parseProtobuf(source), undefined);
-  return (text) => protobufOfJson(message, parseJson(text));
 }

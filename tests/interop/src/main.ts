@@ -170,6 +170,7 @@ const suites: readonly Suite[] = [
   { name: "cluster-commands", needs: ["java-clients"], brokers: both },
   { name: "sql-clients", needs: ["kafka", "python"], brokers: both, core: true },
   { name: "registry-clients", needs: ["registry-clients", "python"], brokers: ["samsa"], core: true },
+  { name: "registry-extremes", needs: ["python"], brokers: ["samsa"] },
   { name: "tables", needs: ["tables"], brokers: ["samsa"], core: true },
   {
     name: "tables-in-bucket",

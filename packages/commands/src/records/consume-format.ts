@@ -1,7 +1,8 @@
 /** Formats records as text, with the properties of Kafka's formatter, or as JSON. */
 import { isUtf8 } from "node:buffer";
 import type { ConsumedRecord } from "@samsa/client";
-import { plainValue, textOfValue } from "@samsa/registry/value-text";
+import { plainValue } from "@samsa/registry/value-text";
+import { printJson } from "@samsa/values";
 import { StartError } from "../calling/start-error.ts";
 import { readableBytes, withoutControls } from "../terminal/readable.ts";
 import { numberIn, typeOfClass, type ValueType } from "./consume-values.ts";
@@ -61,7 +62,7 @@ export function recordFormatter(
   const shown = (bytes: ReadValue, type: ValueType | undefined): Buffer => {
     if (bytes === null) return Buffer.from(nothing);
     if (bytes instanceof SchemaValue) {
-      const text = `${textOfValue(bytes.value)}${hasIds ? `${setting("schema.id.separator")}${bytes.schema}` : ""}`;
+      const text = `${printJson(bytes.value)}${hasIds ? `${setting("schema.id.separator")}${bytes.schema}` : ""}`;
       return Buffer.from(isForEyes ? withoutControls(text) : text);
     }
     const number = numberIn(bytes, type);

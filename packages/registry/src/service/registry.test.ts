@@ -224,3 +224,19 @@ test("a registry that is not the primary names the one that is", async () => {
   await using registry = await openTestRegistry(new ModelTopic(), { ...electedAlone, primary });
   await assert.rejects(register(registry, "a", order("a")), { name: "OtherPrimary", primary });
 });
+
+test("of foreign schemas only similar ones are parsed, and an old invalid name stays usable in its subject", async () => {
+  const topic = new ModelTopic();
+  const textOf = (id: number) => JSON.stringify({ type: "record", name: `shop-db.Table${id}x`, fields: [] }, null, 1);
+  for (let id = 1; id <= 100; id++) {
+    const version = { subject: `s${id}`, version: 1 };
+    const key = JSON.stringify({ keytype: "SCHEMA", ...version, magic: 1 });
+    topic.add([{ key, value: JSON.stringify({ ...version, id, schema: textOf(id) }) }]);
+  }
+  await using registry = await openTestRegistry(topic);
+  const request: SchemaRequest = { schemaType: "AVRO", schema: textOf(7), references: [] };
+  assert.partialDeepStrictEqual(await register(registry, "s7", request), { id: 7, version: 1 });
+  await assert.rejects(register(registry, "new", request), /"shop-db" is not a valid namespace/);
+  assert.partialDeepStrictEqual(await register(registry, "new", order("a")), { id: 101 });
+  assert.equal(registry.parts.state.foreignSchemas.size, 99);
+});

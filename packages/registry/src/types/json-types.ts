@@ -14,7 +14,11 @@ const connectDecimal = "org.apache.kafka.connect.data.Decimal";
 /** As in Confluent's converters. */
 const defaultPrecision = 64;
 
+/** `allOf` and `oneOf` copy the fields of other types. Beyond this number, such types are JSON. */
+const copiedFieldsMax = 100_000;
+
 export class JsonTypes {
+  #copiedFields = 0;
   readonly #documents: JsonDocuments;
   readonly #graph = new TypeGraph<JsonSchemaObject>();
   /** The schemas that forbid null. */
@@ -55,6 +59,7 @@ export class JsonTypes {
     alternatives: readonly unknown[],
     type: AnnotatedType,
   ): AnnotatedType {
+    if (!this.#mayCopy([type, ...alternatives.map((each) => this.typeOf(each))])) return inlineJson;
     const all = new Map(fields.map((field) => [field.name, field]));
     for (const alternative of alternatives.map((each) => this.typeOf(each)))
       for (const { name } of alternative.kind === "struct" ? alternative.fields : [])
@@ -67,10 +72,16 @@ export class JsonTypes {
     const typed = types.filter((type) => type !== inlineJson);
     const structs = typed.filter((type) => type.kind === "struct");
     if (structs.length < 2) return structs[0] ?? typed[0] ?? inlineJson;
+    if (!this.#mayCopy(structs)) return inlineJson;
     const fields = new Map<string, AnnotatedField>();
     for (const field of structs.flatMap((struct) => struct.fields))
       if ((fields.get(field.name)?.type ?? inlineJson) === inlineJson) fields.set(field.name, field);
     return { kind: "struct", fields: this.#graph.limited([...fields.values()]), connect: structs[0]?.connect };
+  }
+
+  #mayCopy(types: readonly AnnotatedType[]): boolean {
+    for (const type of types) this.#copiedFields += type.kind === "struct" ? type.fields.length : 0;
+    return this.#copiedFields <= copiedFieldsMax;
   }
 
   #ofAlternatives(alternatives: readonly unknown[]): AnnotatedType {

@@ -33,7 +33,7 @@ export function jsonValidator(source: SchemaSource): Validate {
   };
   const schema = readSchema(source.schema);
   const code = { regExp: Object.assign(regExp, { code: "regExp" }) };
-  const ajv = withLinearKeywords(createAjv(schema, { validateFormats: true, validateSchema: false, code }));
+  const ajv = withFormats(createAjv(schema, { validateFormats: true, validateSchema: false, inlineRefs: false, code }));
   ajv.addKeyword({
     keyword: stepKeyword,
     before: "$ref",
@@ -66,29 +66,12 @@ function nativePattern(pattern: string): RegExp {
   }
 }
 
-function withLinearKeywords(ajv: Ajv): Ajv {
+function withFormats(ajv: Ajv): Ajv {
   formats.default(ajv);
   // The library's expression for this format backtracks, and JSON Schema does not define it.
   ajv.addFormat("url", (text) => URL.canParse(text));
-  // `id` is an unknown keyword since draft-06, and the library's `uniqueItems` compares all pairs.
-  return ajv
-    .removeKeyword("id")
-    .removeKeyword("uniqueItems")
-    .addKeyword({
-      keyword: "uniqueItems",
-      type: "array",
-      errors: false,
-      error: { message: "must NOT have duplicate items" },
-      validate: (isUnique: boolean, items: readonly unknown[]) =>
-        !isUnique || new Set(items.map(sortedText)).size === items.length,
-    });
-}
-
-function sortedText(value: unknown): string {
-  return JSON.stringify(value, (_, each: unknown) => {
-    if (typeof each === "bigint") return Number(each);
-    return isSchemaObject(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each;
-  });
+  // The library refuses `id`, which is an unknown keyword since draft-06.
+  return ajv.removeKeyword("id");
 }
 
 /** These keywords contain schemas by name. */

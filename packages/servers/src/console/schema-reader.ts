@@ -6,7 +6,8 @@ import { createRealWorld, silentLogger, type TlsOptions } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
 import { textWriter } from "@samsa/registry/text-writer";
-import { schemaPlaceOf, textOfValue } from "@samsa/registry/value-text";
+import { schemaPlaceOf } from "@samsa/registry/value-text";
+import { printJson } from "@samsa/values";
 import { forwardedForHeader } from "../http-security/forwarded-for-header.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 
@@ -72,7 +73,7 @@ function schemaReader(options: RegistryOptions): SchemaReader {
     },
     read(bytes, origin) {
       try {
-        const text = textOfValue(type.decode(bytes, origin));
+        const text = printJson(type.decode(bytes, origin));
         const { key } = schemaPlaceOf(bytes, origin);
         return { text, schema: names.get(key) ?? `schema ${key}` };
       } catch {

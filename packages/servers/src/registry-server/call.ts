@@ -28,7 +28,8 @@ export class RegistryCall {
     this.registry = registry;
     this.rights = rights;
     this.#params = params as Names;
-    this.#query = query as Names;
+    // The first value of a repeated parameter counts.
+    this.#query = Object.fromEntries(Object.entries(query as object).map(([name, value]) => [name, [value].flat()[0]]));
     this.#body = body;
   }
 

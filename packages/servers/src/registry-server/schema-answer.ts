@@ -1,5 +1,5 @@
 /** Schemas as clients get them. */
-import { type IdentifiedSchema, RegistryError, type RegistryParts, type SchemaVersion } from "@samsa/registry/server";
+import type { IdentifiedSchema, RegistryParts, SchemaVersion } from "@samsa/registry/server";
 
 /** Like Confluent's registry, it leaves out what a schema does not have, and the type AVRO. */
 export function contentAnswer({ guid, content }: IdentifiedSchema, text = content.schema) {
@@ -19,10 +19,8 @@ export function versionAnswer({ subject, version, identified, isDeleted }: Schem
   return { subject, version, id, ...contentAnswer(identified, text), ...(isDeleted ? { deleted: true } : {}) };
 }
 
-/** Returns the text in the form that a client asks for. */
+/** Returns the text in the requested format. Unknown formats are ignored, as by Confluent's registry. */
 export function textAs({ known }: RegistryParts, schema: IdentifiedSchema, format: string | undefined): string {
-  if (format === undefined || format === "") return schema.content.schema;
-  const text = known.parsed(schema).textAs?.(format);
-  if (text !== undefined) return text;
-  throw new RegistryError(422, `A schema of the type ${schema.content.schemaType} has no form "${format}".`);
+  const text = format === undefined || format === "" ? undefined : known.parsed(schema).textAs?.(format);
+  return text ?? schema.content.schema;
 }

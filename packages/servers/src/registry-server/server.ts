@@ -46,7 +46,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     requestTimeout: limits.requestMsMax,
     forceCloseConnections: true,
     // A subject may have 1000 characters, each of which may take nine in a path.
-    routerOptions: { maxParamLength: 9000 },
+    routerOptions: { maxParamLength: 9000, ignoreTrailingSlash: true },
     schemaController: { compilersFactory: { buildValidator: notNeeded, buildSerializer: notNeeded } },
     serverFactory: (answer) => {
       const http = certificate === undefined ? createServer(answer) : httpsServer(certificate, answer);

@@ -1,5 +1,5 @@
 /** The versions of JSON Schema, with their validators. A schema without `$schema` is of draft-07. */
-import { Ajv, type ErrorObject, type Options } from "ajv";
+import { Ajv, type ErrorObject, type KeywordDefinition, type Options } from "ajv";
 import { Ajv2019 } from "ajv/dist/2019.js";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import draft06 from "ajv/dist/refs/json-schema-draft-06.json" with { type: "json" };
@@ -19,9 +19,25 @@ function dialectOf(schema: JsonSchema): Dialect {
 /** Creates a validator for schemas of the same dialect. */
 export function createAjv(schema: JsonSchema, more: Options = {}): Ajv {
   const dialect = dialectOf(schema);
-  if (dialect === "2020-12") return new Ajv2020({ ...options, ...more });
-  if (dialect === "2019-09") return new Ajv2019({ ...options, ...more });
-  return new Ajv({ ...options, ...more }).addMetaSchema(draft06);
+  const Validator = dialect === "2020-12" ? Ajv2020 : dialect === "2019-09" ? Ajv2019 : Ajv;
+  const ajv = new Validator({ ...options, ...more }).removeKeyword("uniqueItems").addKeyword(uniqueItems);
+  return dialect === "draft-07" ? ajv.addMetaSchema(draft06, undefined, false) : ajv;
+}
+
+/** The library's own keyword compares all pairs of items. */
+const uniqueItems: KeywordDefinition = {
+  keyword: "uniqueItems",
+  type: "array",
+  errors: false,
+  error: { message: "must NOT have duplicate items" },
+  validate: (isUnique: boolean, items: readonly unknown[]) =>
+    !isUnique || new Set(items.map(sortedText)).size === items.length,
+};
+
+function sortedText(value: unknown): string {
+  return JSON.stringify(value, (_, each: unknown) => {
+    return isSchemaObject(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each;
+  });
 }
 
 /**

@@ -117,3 +117,16 @@ test("hostile schemas are compared in bounded time", () => {
   assert.deepEqual(rulesOf({ allOf: branches("string") }, { allOf: branches("integer") }), [["TOO_COMPLEX", ""]]);
   assert(performance.now() - startedMs < 10_000);
 });
+
+test("unevaluatedProperties closes an object, unless subschemas may evaluate more", () => {
+  const schemaOf = (properties: object, more: object = {}) => {
+    const $schema = "https://json-schema.org/draft/2020-12/schema";
+    const schema = JSON.stringify({ $schema, properties, unevaluatedProperties: false, ...more });
+    return parseSchema({ schemaType: "JSON", schema, references: [], dependencies: new Map() });
+  };
+  const rulesOf = (...pair: Parameters<typeof incompatibilities>) => incompatibilities(...pair).map(({ rule }) => rule);
+  const [empty, one] = [schemaOf({}), schemaOf({ a: { type: "string" } })];
+  assert.deepEqual(rulesOf(one, empty), []);
+  assert.deepEqual(rulesOf(empty, one), ["PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL"]);
+  assert.notDeepEqual(rulesOf(one, schemaOf({}, { anyOf: [{ properties: { a: { type: "integer" } } }] })), []);
+});

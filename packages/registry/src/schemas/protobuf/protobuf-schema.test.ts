@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { InvalidSchema, incompatibilities, parseSchema } from "../index.ts";
+import { googleTypes } from "./google-types.ts";
+import { messageAt, type ProtobufSchema } from "./index.ts";
 
 function parse(schema: string, dependencies: { readonly [name: string]: string } = {}) {
   return parseSchema({
@@ -188,4 +190,49 @@ test("messages within each other are bounded", () => {
   const chain = Array.from({ length: 3000 }, (_, index) => `message M${index} { M${index + 1} next = 1; }`);
   const long = `syntax = "proto3"; ${chain.join("\n")} message M3000 {}`;
   assert.deepEqual(rulesOf(long, long), [["TOO_COMPLEX", ""]]);
+});
+
+const contact = (body: string, head = "") => `syntax = "proto3"; ${head} message Contact { ${body} }`;
+
+test("fields that could both have a value cannot join one oneof", () => {
+  const joined = contact("oneof way { string mail = 1; string phone = 2; }");
+  for (const before of ["string mail = 1; oneof way { string phone = 2; }", "oneof a { string mail = 1; } oneof b { string phone = 2; }"])
+    assert.deepEqual(rulesOf(joined, contact(before)), [["MULTIPLE_FIELDS_MOVED_TO_ONEOF", "#/Contact/way"]]);
+  assert.deepEqual(rulesOf(joined, contact("string mail = 1;")), []);
+});
+
+test("a package must stay, while a message may become repeated or move out of an import", () => {
+  assert.deepEqual(rulesOf(contact("", "package a;"), contact("", "package b;")), [["PACKAGE_CHANGED", "#"]]);
+  assert.deepEqual(rulesOf(contact("repeated Contact a = 1;"), contact("optional Contact a = 1;")), []);
+  const before = parse(contact("shop.Customer who = 1;", 'import "c.proto";'), { "c.proto": customer });
+  assert.deepEqual(incompatibilities(parse(contact("Customer who = 1;", "message Customer { int64 id = 1; }")), before), []);
+});
+
+test("a new schema needs valid field numbers", () => {
+  for (const number of [0, 19_001, 600_000_000])
+    assert.throws(() => parse(contact(`message In { bool a = ${number}; }`)), /In\.a has the number/);
+});
+
+test("the files of google/type are built in, with their own imports", () => {
+  const files = Object.keys(googleTypes).map((name) => `import "google/type/${name}.proto";`);
+  const body = "google.type.Money a = 1; google.type.Interval b = 2;";
+  assert.match(parse(contact(body, files.join(""))).canonicalText, /google\.type\.Money a/);
+});
+
+test("message indexes count the entry type of a map where the compiled schema has it", () => {
+  // message Order { map<string, string> tags = 1; message Line {…} message Note {…} }, as Python's client sends it.
+  const compiled =
+    "CgduLnByb3RvIpkBCgVPcmRlchIeCgR0YWdzGAEgAygLMhAuT3JkZXIuVGFnc0VudHJ5GisKCVRhZ3NFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBGh4KBExpbmUSCwoDc2t1GAEgASgJEgkKAW4YAiABKAUaIwoETm90ZRIMCgR0ZXh0GAEgASgJEg0KBXN0YXJzGAIgASgFYgZwcm90bzM=";
+  const first = parse(compiled);
+  const plain = parse('syntax = "proto3"; message Order { map<string, string> tags = 1; message Line {} message Note {} }');
+  const served = (schema: typeof first) => schema.textAs?.("serialized") ?? "";
+  for (const text of [first.canonicalText, first.normalizedText(), served(first)]) {
+    const schema = parse(text) as ProtobufSchema;
+    assert.equal(messageAt(schema, [0, 1]).name, "Line");
+    assert.equal(messageAt(schema, [0]).fields.tags?.map, true);
+    assert.deepEqual([...incompatibilities(schema, plain), ...incompatibilities(plain, schema)], []);
+  }
+  assert.equal(messageAt(parse(served(plain)) as ProtobufSchema, [0, 0]).name, "Line");
+  const ofJava = parse(first.canonicalText.replace("repeated TagsEntry", "repeated .Order.TagsEntry"));
+  assert.deepEqual([...incompatibilities(ofJava, plain), ...incompatibilities(plain, ofJava)], []);
 });

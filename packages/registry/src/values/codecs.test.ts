@@ -1,0 +1,163 @@
+/** The codecs at the edges of their types and schemas, and the JSON that users write for them. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { printJson } from "@samsa/values";
+import { parseSchema, type SchemaSource, type SchemaType } from "../schemas/index.ts";
+import { avroDecoder, protobufDecoders, Slab, writingOf } from "./index.ts";
+import { textParser } from "./text-parser.ts";
+
+function sourceOf(schemaType: SchemaType, schema: unknown): SchemaSource {
+  const text = schemaType === "PROTOBUF" ? String(schema) : JSON.stringify(schema);
+  return { schemaType, schema: text, references: [], dependencies: new Map() };
+}
+
+const record = (name: string, ...fields: object[]) => ({ type: "record", name, fields });
+const avro = (type: unknown, more: object = {}) => sourceOf("AVRO", record("R", { name: "a", type, ...more }));
+const json = (schema: object) => sourceOf("JSON", schema);
+const imports = ["timestamp", "duration", "wrappers", "struct"].map((name) => `import "google/protobuf/${name}.proto";`);
+const proto = (body: string) => sourceOf("PROTOBUF", `syntax = "proto3"; ${imports.join("")} message M { ${body} }`);
+
+const write = (source: SchemaSource, value: unknown): Buffer =>
+  writingOf({ id: 1, guid: undefined, source }).encoder.encode(value, Buffer.alloc(0), new Slab());
+
+/** Returns the value as JSON. */
+function read(source: SchemaSource, bytes: Buffer, reader?: SchemaSource): string {
+  if (source.schemaType === "JSON") return bytes.toString();
+  const decoder = source.schemaType === "AVRO" ? avroDecoder(source, reader) : protobufDecoders(source, undefined)([0]);
+  return printJson(decoder.decode(bytes, 0));
+}
+
+const hex = (text: string) => Buffer.from(text, "hex");
+
+test("an Avro long keeps its sign and digits around each power of two", () => {
+  const source = avro({ type: "array", items: ["null", "long"] });
+  const powers = Array.from({ length: 63 }, (_, bits) => 1n << BigInt(bits));
+  const longs = powers.flatMap((power) => [power - 1n, power, power + 1n, 1n - power, -power, -power - 1n]);
+  const numbers = longs.map((long) => (Number.isSafeInteger(Number(long)) ? Number(long) : long));
+  assert.deepEqual(write(source, { a: numbers }), write(source, { a: longs }));
+  assert.equal(read(source, write(source, { a: numbers })), printJson({ a: longs }));
+  assert.deepEqual(write(avro("long"), { a: -5_000_000_000_000_001 }), hex("818084fea6dee111"));
+});
+
+test("each Avro default that the registry accepts is written, and read from records without the field", () => {
+  const empty = sourceOf("AVRO", record("R"));
+  const defaults: readonly (readonly [unknown, string, string?])[] = [
+    [["string", "null"], "null"],
+    ["long", "9223372036854775807"],
+    ["double", '"NaN"'],
+    ["bytes", '"\\u00ff"', '"/w=="'],
+    [["int", "long"], "4294967296", '{"long":4294967296}'],
+    [record("In", { name: "b", type: ["int", "null"], default: 1 }), '{"b":null}'],
+  ];
+  for (const [type, text, printed = text] of defaults) {
+    const template = avro(type, { default: "?" });
+    const source = { ...template, schema: template.schema.replace('"?"', text) };
+    parseSchema(source);
+    assert.equal(read(source, write(source, {})), `{"a":${printed}}`);
+    assert.equal(read(empty, Buffer.alloc(0), source), `{"a":${printed}}`);
+  }
+});
+
+test("Avro names that older registries stored, and those of Object.prototype, are written and read", () => {
+  const symbols = { type: "enum", name: "constructor", namespace: "", symbols: ["toString", "a-b"] };
+  const inner = record("shop-db.public.In", { name: "__proto__", type: symbols }, { name: "my-id", type: symbols.name });
+  const source = avro([inner, { type: "map", values: "int" }]);
+  for (const text of ['{"a":{"shop-db.public.In":{"__proto__":"toString","my-id":"a-b"}}}', '{"a":{"map":{"__proto__":1}}}'])
+    assert.equal(read(source, write(source, JSON.parse(text))), text);
+  assert.throws(() => parseSchema(source), /"shop-db.public" is not a valid namespace/);
+});
+
+test("Avro values are resolved to the reader's schema, but never to another unit", () => {
+  const decimal = (scale: number) => ({ type: "bytes", logicalType: "decimal", precision: 9, scale });
+  const time = (unit: string) => ({ type: "long", logicalType: `timestamp-${unit}` });
+  const symbols = (...symbols: string[]) => ({ type: "enum", name: "E", symbols, default: "A" });
+  const resolved = (writer: unknown, a: unknown, reader: unknown) => read(avro(writer), write(avro(writer), { a }), avro(reader));
+  assert.equal(resolved("int", 1, ["double", "int"]), '{"a":{"int":1}}');
+  assert.equal(resolved(["int", "long"], { long: 2n ** 60n }, ["null", "long"]), '{"a":1152921504606846976}');
+  assert.equal(resolved("bytes", Buffer.from("x"), "string"), '{"a":"x"}');
+  assert.equal(resolved(symbols("A", "B"), "B", symbols("A")), '{"a":"A"}');
+  assert.throws(() => resolved(decimal(2), hex("01"), decimal(3)), /scale 2 cannot be read as .* scale 3/);
+  assert.throws(() => resolved(time("millis"), 1, time("micros")), /millis cannot be read as one in micros/);
+  const renamed = sourceOf("AVRO", record("R", { name: "b", aliases: ["a"], type: "long" }));
+  assert.equal(read(avro("int"), hex("02"), renamed), '{"b":1}');
+});
+
+test("a few bytes of Avro that stand for billions of values are refused", () => {
+  const huge = hex("80808080808001");
+  assert.throws(() => read(avro({ type: "array", items: "null" }), huge), /more than 16 records and items/);
+  assert.throws(() => read(avro({ type: "map", values: "int" }), huge), /end too early/);
+  let doubling: object = record("L0");
+  for (let level = 1; level < 40; level++)
+    doubling = record(`L${level}`, { name: "a", type: doubling }, { name: "b", type: `L${level - 1}` });
+  assert.throws(() => read(avro(doubling), Buffer.alloc(0)), /more than 16 records and items/);
+});
+
+test("a Map is written as a map in all formats", () => {
+  for (const source of [avro({ type: "map", values: "int" }), proto("map<string, int32> a = 1;"), json({})])
+    assert.equal(read(source, write(source, { a: new Map([["x", 1]]) })), '{"a":{"x":1}}');
+});
+
+test("a value that would be changed is refused with its position", () => {
+  const refused: readonly (readonly [SchemaSource, object, RegExp])[] = [
+    [avro("float"), { a: 1e39 }, /a is 1e\+39; the schema has float/],
+    [avro("string"), { a: "\ud800" }, /half of a surrogate pair/],
+    [avro(record("In", { name: "b", type: "int", default: 0 })), { a: new Map([["b", 1]]) }, /a is an object of the class Map/],
+    [proto("float a = 1;"), { a: 1e39 }, /a is 1e\+39/],
+    [proto("string a = 1;"), { a: "\ud800" }, /half of a surrogate pair/],
+    [proto("E a = 1; enum E { A = 0; }"), { a: 2 ** 32 }, /a is 4294967296/],
+    [proto("map<int32, bool> a = 1;"), { a: { x: true } }, /a key of a is "x"/],
+    [proto("map<uint32, bool> a = 1;"), { a: { "-1": true } }, /a key of a is "-1"/],
+    [proto("oneof way { string mail = 1; string phone_no = 2; }"), { mail: "", phone_no: "" }, /mail and phoneNo are both set/],
+    [json({}), { a: Number.NaN }, /a is NaN/],
+  ];
+  for (const [source, value, message] of refused) assert.throws(() => write(source, value), message);
+});
+
+test("JSON that users write may have the standard forms of Avro and Protobuf, and what consume prints", () => {
+  const inner = record("x.In", { name: "b", type: "bytes" });
+  const forms: readonly (readonly [SchemaSource, string, string])[] = [
+    [avro(["null", "string"]), '{"string":"Oslo"}', '"Oslo"'],
+    [avro(["null", inner]), '{"x.In":{"b":"/w=="}}', '{"b":"/w=="}'],
+    [avro([inner, { type: "map", values: "int" }]), '{"In":{"b":""}}', '{"x.In":{"b":""}}'],
+    [avro(["null", { type: "map", values: "int" }]), '{"map":{"map":1}}', '{"map":1}'],
+    [avro(["null", "int", "double"]), '{"double":"-Infinity"}', '{"double":"-Infinity"}'],
+    [avro("double"), "100000000000000000000", "100000000000000000000"],
+    [proto("google.protobuf.Timestamp a = 1;"), '"1969-12-31T23:59:59.5Z"', '{"seconds":-1,"nanos":500000000}'],
+    [proto("google.protobuf.Duration a = 1;"), '"-0.5s"', '{"seconds":0,"nanos":-500000000}'],
+    [proto("google.protobuf.Int64Value a = 1;"), '"9007199254740993"', '{"value":9007199254740993}'],
+    [proto("google.protobuf.Struct a = 1;"), '{"b":[null]}', '{"fields":{"b":{"listValue":{"values":[{"nullValue":"NULL_VALUE"}]}}}}'],
+    [proto("float a = 1;"), '"NaN"', '"NaN"'],
+    [json({}), "0.10000000000000000001", "0.10000000000000000001"],
+  ];
+  for (const [source, standard, printed] of forms)
+    for (const text of [standard, printed])
+      assert.equal(read(source, write(source, textParser(source)(`{"a":${text}}`))), `{"a":${printed}}`);
+  assert.throws(() => textParser(avro(["null", inner]))('{"a":{"bb":""}}'), /the schema has no field a\.bb/);
+});
+
+test("no JSON Schema occupies the validator", () => {
+  const text = `${"a".repeat(60)}!`;
+  assert.throws(() => write(json({ pattern: "^([a-z]+ ?)*$" }), text), /must match pattern/);
+  assert.throws(() => write(json({ pattern: "^(?=a)([a-z]+ ?)*$" }), text), /need more than 1000 ms/);
+  const level = (index: number) => ({ allOf: Array(2).fill({ $ref: `#/$defs/${index + 1}` }) });
+  const $defs = { ...Array.from({ length: 50 }, (_, index) => level(index)), 50: { type: "integer" } };
+  assert.throws(() => write(json({ $ref: "#/$defs/0", $defs }), 1), /steps for each character/);
+  const items = Array.from({ length: 40_000 }, (_, id) => ({ id }));
+  assert.throws(() => write(json({ uniqueItems: true }), [{ id: 0 }, ...items]), /duplicate items/);
+});
+
+test("a JSON Schema that the registry accepts validates values", () => {
+  const drafts = ["draft-04/", "draft-06/", "draft-07/", "draft/2019-09/", "draft/2020-12/", ""];
+  const schemas = [
+    ...drafts.map((draft, index) => ({ $schema: `http${index < 3 ? "s" : ""}://json-schema.org/${draft}schema#`, maxLength: 3 })),
+    { id: "old", nullable: true, $async: true, maxLength: 3 },
+    { pattern: "^[a\\-\\_]+$" },
+    { pattern: "^(?!x)[a\\-\\_]+$" },
+    { allOf: [{ pattern: "^a" }, { pattern: "^\\p{L}\\u002d_$" }] },
+  ];
+  for (const source of schemas.map(json)) {
+    parseSchema(source);
+    assert.equal(write(source, "a-_").toString(), '"a-_"');
+    assert.throws(() => write(source, "along"), /must/, source.schema);
+  }
+});

@@ -1,0 +1,64 @@
+/** Paths, parameters, contexts and settings of the registry's endpoints. */
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { Registry } from "@samsa/registry";
+import { ModelTopic, openTestRegistry } from "@samsa/registry/testing";
+import { createRegistryServer } from "../server.ts";
+import { signInAt } from "../sign-in.ts";
+
+async function start(context: TestContext) {
+  const registry = await openTestRegistry(new ModelTopic());
+  const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
+  context.after(async () => {
+    await server.close();
+    await registry[Symbol.asyncDispose]();
+  });
+  const url = await server.listen({ host: "127.0.0.1", port: 0 });
+  const request = async (method: string, path: string, body?: object): Promise<unknown> =>
+    (await fetch(url + path, { method, ...(body && { body: JSON.stringify(body) }) })).json();
+  return { url, request };
+}
+
+const record = (name: string, fields: Readonly<Record<string, string>>) => ({
+  type: "record",
+  name,
+  fields: Object.entries(fields).map(([name, type]) => ({ name, type })),
+});
+
+test("trailing slashes, repeated parameters and unknown formats are accepted, and references are resolved", async (context) => {
+  const { url, request } = await start(context);
+  const client = new Registry({ url });
+  const inner = record("Inner", { id: "int" });
+  await client.avro("a", inner);
+  await client.avro("b", ["Inner"], { references: [{ name: "Inner", subject: "a", version: 1 }] });
+  assert.deepEqual(await request("GET", "/subjects/"), ["a", "b"]);
+  assert.deepEqual(await request("GET", "/subjects/a/versions/?deleted=true&deleted=true"), [1]);
+  assert.deepEqual(await request("GET", "/schemas/ids/2/schema?format=resolved"), [inner]);
+  assert.deepEqual(await request("GET", "/schemas/ids/2/schema?format=other"), ["Inner"]);
+});
+
+test("a subject inherits the level and normalize separately", async (context) => {
+  const { request } = await start(context);
+  await request("PUT", "/config/a", { normalize: false });
+  await request("PUT", "/config/b", { compatibility: "NONE" });
+  await request("PUT", "/config", { compatibility: "FULL_TRANSITIVE", normalize: true });
+  assert.deepEqual(await request("GET", "/config/a"), { compatibilityLevel: "FULL_TRANSITIVE", normalize: false });
+  assert.deepEqual(await request("GET", "/config/b"), { compatibilityLevel: "NONE", normalize: true });
+});
+
+test("a program keeps the ids and references of each context apart", async (context) => {
+  const { url } = await start(context);
+  const client = new Registry({ url });
+  const plain = await client.avro("a-value", record("R", { cents: "int", count: "int" }));
+  const team = await client.avro(":.team:b-value", record("R", { count: "int", cents: "int" }));
+  const value = { cents: 500, count: 1 };
+  for (const type of [plain, team]) assert.deepEqual({ ...(type.decode(Buffer.from(type.encode(value) as Uint8Array)) as object) }, value);
+
+  const other = new Registry({ url });
+  await other.avro(":.team:note", record("Note", { text: "string" }));
+  const references = [{ name: "Note", subject: "note", version: 1 }];
+  const newer = await other.avro(":.team:c-value", record("R", { note: "Note", cents: "int", count: "int" }), { references });
+  const bytes = Buffer.from(newer.encode({ ...value, note: { text: "x" } }) as Uint8Array);
+  await team.prepare?.(bytes);
+  assert.deepEqual(team.decode(bytes), value);
+});
