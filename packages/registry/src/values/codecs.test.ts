@@ -14,7 +14,9 @@ function sourceOf(schemaType: SchemaType, schema: unknown): SchemaSource {
 const record = (name: string, ...fields: object[]) => ({ type: "record", name, fields });
 const avro = (type: unknown, more: object = {}) => sourceOf("AVRO", record("R", { name: "a", type, ...more }));
 const json = (schema: object) => sourceOf("JSON", schema);
-const imports = ["timestamp", "duration", "wrappers", "struct"].map((name) => `import "google/protobuf/${name}.proto";`);
+const imports = ["timestamp", "duration", "wrappers", "struct"].map(
+  (name) => `import "google/protobuf/${name}.proto";`,
+);
 const proto = (body: string) => sourceOf("PROTOBUF", `syntax = "proto3"; ${imports.join("")} message M { ${body} }`);
 
 const write = (source: SchemaSource, value: unknown): Buffer =>
@@ -60,9 +62,16 @@ test("each Avro default that the registry accepts is written, and read from reco
 
 test("Avro names that older registries stored, and those of Object.prototype, are written and read", () => {
   const symbols = { type: "enum", name: "constructor", namespace: "", symbols: ["toString", "a-b"] };
-  const inner = record("shop-db.public.In", { name: "__proto__", type: symbols }, { name: "my-id", type: symbols.name });
+  const inner = record(
+    "shop-db.public.In",
+    { name: "__proto__", type: symbols },
+    { name: "my-id", type: symbols.name },
+  );
   const source = avro([inner, { type: "map", values: "int" }]);
-  for (const text of ['{"a":{"shop-db.public.In":{"__proto__":"toString","my-id":"a-b"}}}', '{"a":{"map":{"__proto__":1}}}'])
+  for (const text of [
+    '{"a":{"shop-db.public.In":{"__proto__":"toString","my-id":"a-b"}}}',
+    '{"a":{"map":{"__proto__":1}}}',
+  ])
     assert.equal(read(source, write(source, JSON.parse(text))), text);
   assert.throws(() => parseSchema(source), /"shop-db.public" is not a valid namespace/);
 });
@@ -71,7 +80,8 @@ test("Avro values are resolved to the reader's schema, but never to another unit
   const decimal = (scale: number) => ({ type: "bytes", logicalType: "decimal", precision: 9, scale });
   const time = (unit: string) => ({ type: "long", logicalType: `timestamp-${unit}` });
   const symbols = (...symbols: string[]) => ({ type: "enum", name: "E", symbols, default: "A" });
-  const resolved = (writer: unknown, a: unknown, reader: unknown) => read(avro(writer), write(avro(writer), { a }), avro(reader));
+  const resolved = (writer: unknown, a: unknown, reader: unknown) =>
+    read(avro(writer), write(avro(writer), { a }), avro(reader));
   assert.equal(resolved("int", 1, ["double", "int"]), '{"a":{"int":1}}');
   assert.equal(resolved(["int", "long"], { long: 2n ** 60n }, ["null", "long"]), '{"a":1152921504606846976}');
   assert.equal(resolved("bytes", Buffer.from("x"), "string"), '{"a":"x"}');
@@ -101,13 +111,21 @@ test("a value that would be changed is refused with its position", () => {
   const refused: readonly (readonly [SchemaSource, object, RegExp])[] = [
     [avro("float"), { a: 1e39 }, /a is 1e\+39; the schema has float/],
     [avro("string"), { a: "\ud800" }, /half of a surrogate pair/],
-    [avro(record("In", { name: "b", type: "int", default: 0 })), { a: new Map([["b", 1]]) }, /a is an object of the class Map/],
+    [
+      avro(record("In", { name: "b", type: "int", default: 0 })),
+      { a: new Map([["b", 1]]) },
+      /a is an object of the class Map/,
+    ],
     [proto("float a = 1;"), { a: 1e39 }, /a is 1e\+39/],
     [proto("string a = 1;"), { a: "\ud800" }, /half of a surrogate pair/],
     [proto("E a = 1; enum E { A = 0; }"), { a: 2 ** 32 }, /a is 4294967296/],
     [proto("map<int32, bool> a = 1;"), { a: { x: true } }, /a key of a is "x"/],
     [proto("map<uint32, bool> a = 1;"), { a: { "-1": true } }, /a key of a is "-1"/],
-    [proto("oneof way { string mail = 1; string phone_no = 2; }"), { mail: "", phone_no: "" }, /mail and phoneNo are both set/],
+    [
+      proto("oneof way { string mail = 1; string phone_no = 2; }"),
+      { mail: "", phone_no: "" },
+      /mail and phoneNo are both set/,
+    ],
     [json({}), { a: Number.NaN }, /a is NaN/],
   ];
   for (const [source, value, message] of refused) assert.throws(() => write(source, value), message);
@@ -125,7 +143,11 @@ test("JSON that users write may have the standard forms of Avro and Protobuf, an
     [proto("google.protobuf.Timestamp a = 1;"), '"1969-12-31T23:59:59.5Z"', '{"seconds":-1,"nanos":500000000}'],
     [proto("google.protobuf.Duration a = 1;"), '"-0.5s"', '{"seconds":0,"nanos":-500000000}'],
     [proto("google.protobuf.Int64Value a = 1;"), '"9007199254740993"', '{"value":9007199254740993}'],
-    [proto("google.protobuf.Struct a = 1;"), '{"b":[null]}', '{"fields":{"b":{"listValue":{"values":[{"nullValue":"NULL_VALUE"}]}}}}'],
+    [
+      proto("google.protobuf.Struct a = 1;"),
+      '{"b":[null]}',
+      '{"fields":{"b":{"listValue":{"values":[{"nullValue":"NULL_VALUE"}]}}}}',
+    ],
     [proto("float a = 1;"), '"NaN"', '"NaN"'],
     [json({}), "0.10000000000000000001", "0.10000000000000000001"],
   ];
@@ -149,7 +171,10 @@ test("no JSON Schema occupies the validator", () => {
 test("a JSON Schema that the registry accepts validates values", () => {
   const drafts = ["draft-04/", "draft-06/", "draft-07/", "draft/2019-09/", "draft/2020-12/", ""];
   const schemas = [
-    ...drafts.map((draft, index) => ({ $schema: `http${index < 3 ? "s" : ""}://json-schema.org/${draft}schema#`, maxLength: 3 })),
+    ...drafts.map((draft, index) => ({
+      $schema: `http${index < 3 ? "s" : ""}://json-schema.org/${draft}schema#`,
+      maxLength: 3,
+    })),
     { id: "old", nullable: true, $async: true, maxLength: 3 },
     { pattern: "^[a\\-\\_]+$" },
     { pattern: "^(?!x)[a\\-\\_]+$" },

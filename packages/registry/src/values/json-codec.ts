@@ -43,6 +43,9 @@ function textOf(value: unknown): string {
   const text = JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name, each: unknown) {
     if (typeof each === "bigint") return exactNumber(String(each));
     if (Object.is(each, -0)) return exactNumber("-0");
+    // JavaScript pads such a number with zeros, and other parsers would take them for its digits.
+    if (Number.isInteger(each) && !Number.isSafeInteger(each) && Math.abs(each as number) < 1e21)
+      return exactNumber(String(BigInt(each as number)));
     if (typeof each === "number" && !Number.isFinite(each))
       throw new Error(`${name || "the value"} is ${each}, which JSON does not have`);
     if (typeof each !== "object" || each === null) return each;

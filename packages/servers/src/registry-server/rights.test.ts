@@ -107,5 +107,8 @@ test("the cluster's permissions decide about schemas, at each of its registries"
   assert.equal((await ask("ben", "GET", `/schemas/ids/${id}`)).status, 404);
   assert.equal((await ask("anna", "GET", `/schemas/ids/${id}`)).status, 200);
   const referring = { schema: '"Secret"', references: [{ name: "Secret", subject: "other", version: 1 }] };
-  assert.deepEqual(await ask("ben", "POST", "/subjects/orders-value", referring), refused("ben", "DESCRIBE", "_schemas"));
+  assert.deepEqual(
+    await ask("ben", "POST", "/subjects/orders-value", referring),
+    refused("ben", "DESCRIBE", "_schemas"),
+  );
 });

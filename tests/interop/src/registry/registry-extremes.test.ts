@@ -36,7 +36,8 @@ const skipped: Readonly<Record<SchemaType, RegExp>> = {
 
 /** Python's years are 1 to 9999. JSON has no NaN, and Protobuf's lists have no null. */
 function isPossible(format: SchemaType, type: Type, value: Value): boolean {
-  if (type.kind === "date" || type.kind.startsWith("timestamp")) return /^(?!0000)\d{4}-/.test(textPrinter(type)(value));
+  if (type.kind === "date" || type.kind.startsWith("timestamp"))
+    return /^(?!0000)\d{4}-/.test(textPrinter(type)(value));
   if (format === "JSON" && typeof value === "number") return Number.isFinite(value);
   return format !== "PROTOBUF" || type.kind !== "list" || !(value as Value[]).includes(null);
 }
@@ -44,7 +45,8 @@ function isPossible(format: SchemaType, type: Type, value: Value): boolean {
 function withTexts(type: Type, value: Value): unknown {
   if (value === null) return null;
   if (type.kind === "list") return (value as Value[]).map((item) => withTexts(type.items, item));
-  if (type.kind === "struct") return type.fields.map((field, at) => withTexts(field.type, (value as Value[])[at] ?? null));
+  if (type.kind === "struct")
+    return type.fields.map((field, at) => withTexts(field.type, (value as Value[])[at] ?? null));
   if (type.kind === "map")
     return Array.from(value as Map<Value, Value>, ([key, item]) => [String(key), withTexts(type.values, item)]);
   return textPrinter(type.kind === "float32" ? { kind: "float64" } : type)(value);
@@ -73,9 +75,12 @@ for (const format of ["AVRO", "JSON", "PROTOBUF"] as const)
   test(`${format}: Python's client reads each extreme, and writes the same`, async () => {
     const registry = new Registry({ url });
     const cases = [];
-    for (const row of extremes) if (!skipped[format].test(row.name)) cases.push(...(await casesOf(registry, format, row)));
+    for (const row of extremes)
+      if (!skipped[format].test(row.name)) cases.push(...(await casesOf(registry, format, row)));
     const input = JSON.stringify(cases.map(({ task }) => task));
-    const { stdout } = await run(paths.python, [join(import.meta.dirname, "../../clients/extremes.py"), url], { input });
+    const { stdout } = await run(paths.python, [join(import.meta.dirname, "../../clients/extremes.py"), url], {
+      input,
+    });
     const results = JSON.parse(stdout.toString()) as readonly { readonly bytes: string; readonly isRead: boolean }[];
     assert(results.length > 50);
     const reader = registry.value();

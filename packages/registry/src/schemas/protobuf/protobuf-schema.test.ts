@@ -196,7 +196,10 @@ const contact = (body: string, head = "") => `syntax = "proto3"; ${head} message
 
 test("fields that could both have a value cannot join one oneof", () => {
   const joined = contact("oneof way { string mail = 1; string phone = 2; }");
-  for (const before of ["string mail = 1; oneof way { string phone = 2; }", "oneof a { string mail = 1; } oneof b { string phone = 2; }"])
+  for (const before of [
+    "string mail = 1; oneof way { string phone = 2; }",
+    "oneof a { string mail = 1; } oneof b { string phone = 2; }",
+  ])
     assert.deepEqual(rulesOf(joined, contact(before)), [["MULTIPLE_FIELDS_MOVED_TO_ONEOF", "#/Contact/way"]]);
   assert.deepEqual(rulesOf(joined, contact("string mail = 1;")), []);
 });
@@ -205,7 +208,10 @@ test("a package must stay, while a message may become repeated or move out of an
   assert.deepEqual(rulesOf(contact("", "package a;"), contact("", "package b;")), [["PACKAGE_CHANGED", "#"]]);
   assert.deepEqual(rulesOf(contact("repeated Contact a = 1;"), contact("optional Contact a = 1;")), []);
   const before = parse(contact("shop.Customer who = 1;", 'import "c.proto";'), { "c.proto": customer });
-  assert.deepEqual(incompatibilities(parse(contact("Customer who = 1;", "message Customer { int64 id = 1; }")), before), []);
+  assert.deepEqual(
+    incompatibilities(parse(contact("Customer who = 1;", "message Customer { int64 id = 1; }")), before),
+    [],
+  );
 });
 
 test("a new schema needs valid field numbers", () => {
@@ -224,7 +230,9 @@ test("message indexes count the entry type of a map where the compiled schema ha
   const compiled =
     "CgduLnByb3RvIpkBCgVPcmRlchIeCgR0YWdzGAEgAygLMhAuT3JkZXIuVGFnc0VudHJ5GisKCVRhZ3NFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBGh4KBExpbmUSCwoDc2t1GAEgASgJEgkKAW4YAiABKAUaIwoETm90ZRIMCgR0ZXh0GAEgASgJEg0KBXN0YXJzGAIgASgFYgZwcm90bzM=";
   const first = parse(compiled);
-  const plain = parse('syntax = "proto3"; message Order { map<string, string> tags = 1; message Line {} message Note {} }');
+  const plain = parse(
+    'syntax = "proto3"; message Order { map<string, string> tags = 1; message Line {} message Note {} }',
+  );
   const served = (schema: typeof first) => schema.textAs?.("serialized") ?? "";
   for (const text of [first.canonicalText, first.normalizedText(), served(first)]) {
     const schema = parse(text) as ProtobufSchema;

@@ -52,12 +52,15 @@ test("a program keeps the ids and references of each context apart", async (cont
   const plain = await client.avro("a-value", record("R", { cents: "int", count: "int" }));
   const team = await client.avro(":.team:b-value", record("R", { count: "int", cents: "int" }));
   const value = { cents: 500, count: 1 };
-  for (const type of [plain, team]) assert.deepEqual({ ...(type.decode(Buffer.from(type.encode(value) as Uint8Array)) as object) }, value);
+  for (const type of [plain, team])
+    assert.deepEqual({ ...(type.decode(Buffer.from(type.encode(value) as Uint8Array)) as object) }, value);
 
   const other = new Registry({ url });
   await other.avro(":.team:note", record("Note", { text: "string" }));
   const references = [{ name: "Note", subject: "note", version: 1 }];
-  const newer = await other.avro(":.team:c-value", record("R", { note: "Note", cents: "int", count: "int" }), { references });
+  const newer = await other.avro(":.team:c-value", record("R", { note: "Note", cents: "int", count: "int" }), {
+    references,
+  });
   const bytes = Buffer.from(newer.encode({ ...value, note: { text: "x" } }) as Uint8Array);
   await team.prepare?.(bytes);
   assert.deepEqual(team.decode(bytes), value);
