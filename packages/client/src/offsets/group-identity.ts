@@ -62,6 +62,8 @@ export interface Committable {
   readonly partition: number;
   readonly offset: number;
   readonly leaderEpoch: number;
+  /** The id of the topic when the record was read. */
+  readonly topicId?: string | undefined;
   readonly reader: RecordReader;
 }
 

@@ -1,22 +1,24 @@
 /** An object has each name once. The other headers of a received record are kept here, so that it can be forwarded. */
 import type { HeaderToWrite } from "@samsa/protocol/records";
 
-/** Only for objects that lack a header of their list. */
-const lists = new WeakMap<object, readonly HeaderToWrite[]>();
+/** Only in objects that lack a header of their list. Spreading copies a symbol, while entries and JSON omit it. */
+const listKey = Symbol("headerList");
+
+type HeadersByName = Readonly<Record<string, HeaderToWrite["value"]>> & { readonly [listKey]?: readonly HeaderToWrite[] };
 
 /** A repeated name has its last value. */
 export function headersByName(
   list: readonly { readonly key: string; readonly value: Buffer | null }[],
 ): Record<string, Buffer | null> {
   const byName = Object.fromEntries(list.map(({ key, value }) => [key, value]));
-  if (list.length > 1 && Object.keys(byName).length < list.length) lists.set(byName, list);
+  if (list.length > 1 && Object.keys(byName).length < list.length) Object.assign(byName, { [listKey]: list });
   return byName;
 }
 
 /** A repeated name has all of its received values, unless the application has changed or deleted it. */
-export function listOfHeaders(byName: Readonly<Record<string, HeaderToWrite["value"]>>): HeaderToWrite[] {
+export function listOfHeaders(byName: HeadersByName): HeaderToWrite[] {
   const given = Object.entries(byName).map(([key, value]) => ({ key, value }));
-  const received = lists.get(byName);
+  const received = byName[listKey];
   if (received === undefined) return given;
   const last = new Map(received.map(({ key, value }) => [key, value]));
   const isUnchanged = ({ key }: HeaderToWrite): boolean => last.has(key) && last.get(key) === byName[key];

@@ -115,3 +115,32 @@ test("resuming the whole assignment also ends the pause of a partition that anot
     await until("both are read", () => read.length === 2);
     await Promise.all([paused.close(), over]);
   }));
+
+for (const form of ["a transaction that has not noticed it", "a transaction", "commit"]) {
+  test(`a record of a deleted topic is not committed for its successor by ${form}`, () =>
+    scene.play(async () => {
+      const topic = form.replaceAll(" ", "-");
+      await scene.createTopic(topic, 5);
+      const kafka = scene.connect();
+      const options = { group: topic, topics: topic, from: "earliest", value: text, autoCommit: false } as const;
+      const consumer = kafka.consumer({ ...options, protocol: "classic" });
+      const records = consumer[Symbol.asyncIterator]();
+      for (let skipped = 0; skipped < 4; skipped++) await records.next();
+      const { value: old } = await records.next();
+      assert(old !== undefined);
+      consumer.pause();
+      await sleep(1000);
+      const { topics, groups } = scene.kafka.admin();
+      await topics.delete([topic]);
+      await scene.createTopic(topic, 8);
+      const inTransaction = () => kafka.producer({ transactionalId: topic }).transaction((transaction) => transaction.commit(old));
+      if (form.endsWith("noticed it")) await assert.rejects(inTransaction, /the topic of the records was deleted/);
+      else {
+        consumer.resume();
+        assert.equal((await records.next()).value?.offset, 0);
+      }
+      await (form === "commit" ? consumer.commit(old) : inTransaction());
+      assert.deepEqual(await groups.offsets(topic), []);
+      await kafka.close();
+    }));
+}

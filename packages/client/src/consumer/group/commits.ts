@@ -84,7 +84,7 @@ export class Commits implements RecordReader {
    */
   async commit(records: readonly Committable[] | undefined, deadline: Deadline): Promise<void> {
     const { partitions } = this.#options;
-    const claims = (records ?? []).map((record) => ({
+    const claims = this.#ofCurrentTopics(records ?? []).map((record) => ({
       state: this.#stateOf(record),
       claim: (progress: Progress) => progress.commit(record.offset, record.leaderEpoch),
     }));
@@ -128,7 +128,7 @@ export class Commits implements RecordReader {
   }
 
   async leave(records: readonly Committable[]): Promise<LeftRecords> {
-    const left = lastOfPartitions(records).map((record) => {
+    const left = lastOfPartitions(this.#ofCurrentTopics(records)).map((record) => {
       const state = this.#stateOf(record);
       return { record, state, progress: state.progress };
     });
@@ -137,9 +137,9 @@ export class Commits implements RecordReader {
     const offsets = () =>
       left.flatMap(({ state, record }) => {
         if (state.isGone) throw goneError(state);
-        if (this.#isOfDeletedTopic(state)) return [];
-        const { topic, partition, offset, leaderEpoch } = record;
-        return { topic, partition, offset: offset + 1, leaderEpoch };
+        const { topic, topicId = state.topicId, partition, offset, leaderEpoch } = record;
+        if (this.#isOfDeletedTopic({ topic, topicId })) return [];
+        return { topic, topicId, partition, offset: offset + 1, leaderEpoch };
       });
     return {
       now: () => this.#now(offsets),
@@ -150,6 +150,11 @@ export class Commits implements RecordReader {
         }
       },
     };
+  }
+
+  /** Leaves out the records of a deleted topic, whose successor this consumer may already read. */
+  #ofCurrentTopics(records: readonly Committable[]): Committable[] {
+    return records.filter((record) => !this.#isOfDeletedTopic(record));
   }
 
   #stateOf(record: TopicPartition): PartitionState {
@@ -188,7 +193,7 @@ export class Commits implements RecordReader {
   }
 
   /** Whether another topic has the name now. */
-  #isOfDeletedTopic({ topic, topicId }: PartitionState): boolean {
+  #isOfDeletedTopic({ topic, topicId }: Pick<Committable, "topic" | "topicId">): boolean {
     const id = this.#options.cluster.metadata.topics.get(topic)?.id;
     return id !== undefined && topicId !== undefined && id !== topicId;
   }

@@ -5,7 +5,7 @@
  * Invariant: a producer that was fenced stays fenced. It never requests a new epoch, because that would fence the
  * producer that has replaced it.
  */
-import { errorCode } from "@samsa/protocol";
+import { errorCode, zeroUuid } from "@samsa/protocol";
 import { addOffsetsToTxnRequest } from "@samsa/protocol/messages/add-offsets-to-txn-request";
 import { addOffsetsToTxnResponse } from "@samsa/protocol/messages/add-offsets-to-txn-response";
 import { addPartitionsToTxnRequest } from "@samsa/protocol/messages/add-partitions-to-txn-request";
@@ -36,6 +36,7 @@ const addOffsetsApi = { request: addOffsetsToTxnRequest, response: addOffsetsToT
  */
 const lastOldVersion = 4;
 const memberVersion = 3;
+const topicIdVersion = 6;
 
 export interface Trying {
   readonly deadline: Deadline;
@@ -156,6 +157,7 @@ export class TransactionRequests {
   /** `now` is called for each try. */
   async commitOffsets(now: () => Commit, { deadline, check }: Trying): Promise<void> {
     const api = { request: txnOffsetCommitRequest, response: txnOffsetCommitResponse, ...this.#versions };
+    const apiWithIds = this.isAddedByBrokers ? { ...api, highestVersion: topicIdVersion } : api;
     const cluster = this.#cluster;
     const target: Target = { group: now().group.groupId };
     await cluster.persist(
@@ -164,10 +166,19 @@ export class TransactionRequests {
       async () => {
         check();
         const asked = now();
-        const answer = await cluster.ask(target, api, this.#offsetsMessage(asked), { deadline });
-        for (const { partitions } of answer.topics)
-          for (const { errorCode: code } of partitions)
-            if (code !== errorCode.NONE) throw refusal(code, "TxnOffsetCommit", asked);
+        const hasIds = asked.offsets.every(({ topicId = zeroUuid }) => topicId !== zeroUuid);
+        const answer = await cluster.ask(target, hasIds ? apiWithIds : api, this.#offsetsMessage(asked), { deadline });
+        const codes = answer.topics.flatMap(({ partitions }) => partitions.map((partition) => partition.errorCode));
+        if (codes.includes(errorCode.UNKNOWN_TOPIC_ID)) {
+          // If the topic was created again, the next try leaves out its offsets.
+          await cluster.refresh(deadline);
+          // Without any offset, the coordinator may not know the transaction, and would refuse to commit it.
+          if (now().offsets.length === 0) {
+            const message = "the topic of the records was deleted, so their offsets cannot be committed";
+            throw new KafkaError("UNKNOWN_TOPIC_ID", message, { retriable: false });
+          }
+        }
+        for (const code of codes) if (code !== errorCode.NONE) throw refusal(code, "TxnOffsetCommit", asked);
       },
       target,
     );
@@ -194,11 +205,15 @@ export class TransactionRequests {
       committedLeaderEpoch: leaderEpoch ?? -1,
       committedMetadata: metadata ?? "",
     }));
+    const ids = new Map(offsets.map(({ topic, topicId = zeroUuid }) => [topic, topicId]));
     return (version: number) => ({
       ...this.#producer,
       groupId,
       ...(version >= memberVersion ? { generationIdOrMemberEpoch, memberId, groupInstanceId } : {}),
-      topics,
+      topics:
+        version >= topicIdVersion
+          ? topics.map(({ name, partitions }) => ({ topicId: ids.get(name) ?? zeroUuid, partitions }))
+          : topics,
     });
   }
 
