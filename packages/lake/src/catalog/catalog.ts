@@ -9,6 +9,7 @@ import type { TableVersion } from "../table/table-versions.ts";
 import { applyUpdates, checkRequirements, type Requirement, type Update } from "../table/updates.ts";
 import type { CatalogRights } from "../topics/rights.ts";
 import type { Tables } from "../topics/tables.ts";
+import { withoutMerge } from "./merges-files.ts";
 import { mayRemoveRows } from "./removes-rows.ts";
 
 export interface CatalogRequest {
@@ -103,7 +104,8 @@ export class Catalog {
     checkRequirements(version.metadata, requirements);
     const nowMs = this.#nowMs();
     const changed = checkUpdates(version.metadata, updates, nowMs);
-    if (mayRemoveRows(version.metadata, changed)) await rights.require("DELETE", this.#tables.topicOf(table));
+    const besidesMerge = await withoutMerge(versions.warehouse, version.metadata, changed);
+    if (mayRemoveRows(version.metadata, besidesMerge)) await rights.require("DELETE", this.#tables.topicOf(table));
     try {
       return loaded(await versions.commit(version, { requirements, updates, nowMs }));
     } catch (error) {

@@ -3,8 +3,8 @@ import { exactText } from "../exact-json.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 
 /**
- * Whether rows or values may be missing after a change. Any other set of snapshots counts, also a merge of files: what a
- * snapshot says about itself cannot be trusted.
+ * Whether rows or values may be missing after a change. Any other set of snapshots counts; `withoutMerge` finds the
+ * exception.
  */
 export function mayRemoveRows(before: TableMetadata, after: TableMetadata): boolean {
   const snapshotsOf = (metadata: TableMetadata): string =>

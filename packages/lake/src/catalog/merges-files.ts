@@ -1,0 +1,49 @@
+/** Recognizes the commits of other engines that merge or append files, and so need no permission to delete records. */
+import { ObjectStoreError } from "@samsa/env";
+import { exactText } from "../exact-json.ts";
+import { readManifestList } from "../files/manifest.ts";
+import type { Snapshot, TableMetadata } from "../table/table-metadata.ts";
+import type { Warehouse } from "../table/warehouse.ts";
+
+const keepingRows: readonly unknown[] = ["replace", "append"];
+
+/**
+ * Returns `after` without its new snapshot if that keeps all rows. The operation that a snapshot names is trusted only
+ * if a manifest was written for it: a user who can write the table's files could destroy them anyway. Rejects with
+ * `ObjectStoreError` if the store is unavailable.
+ */
+export async function withoutMerge(
+  warehouse: Pick<Warehouse, "read">,
+  before: TableMetadata,
+  after: TableMetadata,
+): Promise<TableMetadata> {
+  const added = after.snapshots[before.snapshots.length];
+  if (added === undefined || !keepingRows.includes(added.summary?.operation)) return after;
+  const id = exactText(added["snapshot-id"]);
+  const isNext =
+    exactText(added["parent-snapshot-id"] ?? null) === exactText(before["current-snapshot-id"] ?? null) &&
+    exactText(after["current-snapshot-id"] ?? null) === id &&
+    exactText(after.refs.main?.["snapshot-id"] ?? null) === id;
+  if (!isNext || !(await hasOwnManifest(warehouse, before, added))) return after;
+  const snapshots = after.snapshots.filter((snapshot) => snapshot !== added);
+  const hasOtherReferences = exactText({ ...after.refs, main: 0 }) !== exactText({ ...before.refs, main: 0 });
+  return hasOtherReferences ? after : { ...before, schemas: after.schemas, "current-schema-id": after["current-schema-id"], snapshots };
+}
+
+/** The sequence number rules out the files of earlier snapshots. */
+async function hasOwnManifest(warehouse: Pick<Warehouse, "read">, before: TableMetadata, added: Snapshot): Promise<boolean> {
+  const url = String(added["manifest-list"]);
+  // Hadoop writes `file:/path`.
+  const pathOf = (text: string): string => text.replace(/^[a-z0-9]+:\/*/i, "");
+  if (!pathOf(url).startsWith(`${pathOf(before.location)}/`) || url.split("/").includes("..")) return false;
+  try {
+    return (await readManifestList(await warehouse.read(url))).some(
+      (manifest) =>
+        exactText(manifest.added_snapshot_id) === exactText(added["snapshot-id"]) &&
+        manifest.sequence_number > before["last-sequence-number"],
+    );
+  } catch (error) {
+    if (error instanceof ObjectStoreError && error.problem === "unavailable") throw error;
+    return false;
+  }
+}
