@@ -85,6 +85,10 @@ export interface NodeConfig {
   readonly brokerLifecycle: BrokerLifecycleConfig;
   /** Undefined unless `remote.log.storage.system.enable` is true. */
   readonly remoteStorage?: RemoteStorageConfig;
+  /** The absolute path of `samsa.tables.place` if that is a folder. DescribeConfigs reports it to nodes that join. */
+  readonly tablesFolder?: string | undefined;
+  /** Whether the broker compares its defaults for topics with those of the others. */
+  readonly comparesDefaults?: boolean;
   /** `request.timeout.ms`: the timeout of controller requests, forwarded or in-process. */
   readonly requestTimeoutMs: number;
   /**

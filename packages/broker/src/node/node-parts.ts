@@ -6,6 +6,7 @@ import { emptyImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
 import { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
 import { CordonedDirectories } from "../configuration/cordoned-directories.ts";
+import { DifferingDefaults } from "../configuration/differing-defaults.ts";
 import { DynamicLimits } from "../configuration/dynamic-limits.ts";
 import type { RegisteredListener } from "../configuration/node-config.ts";
 import { advertisedListeners, isControllerListener } from "../configuration/node-config-check.ts";
@@ -115,6 +116,12 @@ async function openParts(opening: Opening, configuration: ConfigurationInForce) 
     replication.remoteRecords = remoteStorage;
     opened.whenVisible((image) => remoteStorage.update(image));
     opening.closeWith(() => remoteStorage.close());
+  }
+  if (config.comparesDefaults === true && config.roles.includes("broker")) {
+    const way = opening.options.ways.atBrokers;
+    const defaults = new DifferingDefaults(world, config, { configuration, way, image: partitions.visible });
+    opened.whenVisible((image) => defaults.update(image));
+    opening.closeWith(() => defaults.close());
   }
   const tables = new TopicTables(config, partitions);
   opened.whenVisible((image) => tables.update(image));

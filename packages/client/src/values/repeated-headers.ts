@@ -4,7 +4,9 @@ import type { HeaderToWrite } from "@samsa/protocol/records";
 /** Only in objects that lack a header of their list. Spreading copies a symbol, while entries and JSON omit it. */
 const listKey = Symbol("headerList");
 
-type HeadersByName = Readonly<Record<string, HeaderToWrite["value"]>> & { readonly [listKey]?: readonly HeaderToWrite[] };
+type HeadersByName = Readonly<Record<string, HeaderToWrite["value"]>> & {
+  readonly [listKey]?: readonly HeaderToWrite[];
+};
 
 /** A repeated name has its last value. */
 export function headersByName(

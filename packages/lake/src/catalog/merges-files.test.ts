@@ -7,7 +7,15 @@ import { withoutMerge } from "./merges-files.ts";
 import { mayRemoveRows } from "./removes-rows.ts";
 
 const location = "s3://lake/orders";
-const empty = newMetadata({ uuid: "u", topic: "orders", topicId: "1", nowMs: 1, location, columns: [], lastColumnId: 0 });
+const empty = newMetadata({
+  uuid: "u",
+  topic: "orders",
+  topicId: "1",
+  nowMs: 1,
+  location,
+  columns: [],
+  lastColumnId: 0,
+});
 
 function withSnapshot(metadata: TableMetadata, id: number, changes: Partial<Snapshot> = {}): TableMetadata {
   const snapshot: Snapshot = {
@@ -38,7 +46,8 @@ async function read(url: string): Promise<Buffer> {
 test("a merge with a manifest of its own needs no DELETE, and every other change of snapshots does", async () => {
   const before = withSnapshot(withSnapshot(empty, 1), 2);
   const merged = withSnapshot(before, 3);
-  const needsDelete = async (after: TableMetadata) => mayRemoveRows(before, await withoutMerge({ read }, before, after));
+  const needsDelete = async (after: TableMetadata) =>
+    mayRemoveRows(before, await withoutMerge({ read }, before, after));
   assert.equal(await needsDelete(merged), false);
   const others = {
     "a deletion": withSnapshot(before, 3, { summary: { operation: "delete" } }),

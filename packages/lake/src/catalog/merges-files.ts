@@ -27,11 +27,17 @@ export async function withoutMerge(
   if (!isNext || !(await hasOwnManifest(warehouse, before, added))) return after;
   const snapshots = after.snapshots.filter((snapshot) => snapshot !== added);
   const hasOtherReferences = exactText({ ...after.refs, main: 0 }) !== exactText({ ...before.refs, main: 0 });
-  return hasOtherReferences ? after : { ...before, schemas: after.schemas, "current-schema-id": after["current-schema-id"], snapshots };
+  return hasOtherReferences
+    ? after
+    : { ...before, schemas: after.schemas, "current-schema-id": after["current-schema-id"], snapshots };
 }
 
 /** The sequence number rules out the files of earlier snapshots. */
-async function hasOwnManifest(warehouse: Pick<Warehouse, "read">, before: TableMetadata, added: Snapshot): Promise<boolean> {
+async function hasOwnManifest(
+  warehouse: Pick<Warehouse, "read">,
+  before: TableMetadata,
+  added: Snapshot,
+): Promise<boolean> {
   const url = String(added["manifest-list"]);
   // Hadoop writes `file:/path`.
   const pathOf = (text: string): string => text.replace(/^[a-z0-9]+:\/*/i, "");

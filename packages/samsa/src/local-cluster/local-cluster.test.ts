@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface, type Interface } from "node:readline";
@@ -233,10 +233,18 @@ test("a node joins a single one and votes; new topics have two replicas at once,
   assert.deepEqual(await once(elsewhere.process, "exit"), [1, null], "it listens where it did before");
 });
 
-test("a node that joins one whose configuration says one replica tells how new topics get more; it may have several directories", async (context) => {
+test("a node that joins one whose configuration says one replica tells how new topics get more; it may have several directories, and takes the folder of tables", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-join-"));
   const port = await firstOfFreePorts(3);
-  const single = start(directory, "--port", String(port), "--override", "default.replication.factor=1");
+  const single = start(
+    directory,
+    "--port",
+    String(port),
+    "--override",
+    "default.replication.factor=1",
+    "--tables",
+    ".",
+  );
   context.after(() => {
     single.process.kill("SIGKILL");
     rmSync(directory, { recursive: true, force: true });
@@ -247,6 +255,9 @@ test("a node that joins one whose configuration says one replica tells how new t
   context.after(() => joining.process.kill("SIGKILL"));
   const told = await said(joining, "Node 1 creates new topics with one replica");
   assert(told.includes("--override default.replication.factor=2 --override offsets.topic.replication.factor=2"));
+  assert(
+    readFileSync(join(directory, "second/server.properties"), "utf8").includes(`samsa.tables.place=${directory}\n`),
+  );
 });
 
 /** Finds the processes by the directories in their titles. */

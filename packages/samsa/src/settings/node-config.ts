@@ -18,6 +18,7 @@ import {
   readListeners,
 } from "@samsa/metadata/configuration";
 import { isOpenToAll } from "@samsa/servers/machine-name";
+import { tablesPlaceKey } from "@samsa/servers/server-keys";
 import { readTokenKeys } from "../logins/token-keys.ts";
 import { openFilesMax } from "../process/open-files.ts";
 import { replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";
@@ -52,12 +53,22 @@ export function nodeConfigOf(config: BrokerConfig, machineName = hostname()): No
     logDirectories: directories,
     metadataLogDirectory: metadataLogDirectory(config),
     ...(remoteStorage === undefined ? {} : { remoteStorage }),
+    tablesFolder: tablesFolderOf(config),
+    comparesDefaults: true,
     requestTimeoutMs: config.number("request.timeout.ms"),
     properties: config.layers.fixed,
     ...quorumSettings(config),
     ...logSettings(config),
     ...servingSettings(config),
   };
+}
+
+function tablesFolderOf(config: BrokerConfig): string | undefined {
+  const location = config.layers.fixed
+    .get(tablesPlaceKey)
+    ?.trim()
+    .replace(/^file:\/\/(?=\/)/i, "");
+  return location && !location.includes("://") ? resolve(location) : undefined;
 }
 
 /** Returns the absolute path of `metadata.log.dir`, or by default of the first log directory. */

@@ -19,7 +19,7 @@ import { checkedWithValues } from "../settings/read-server-properties.ts";
 import { writeProperties } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";
 import { voterOf } from "../storage/voter-of-file.ts";
-import { defaultsToJoin, refuseMissingTables } from "./join-defaults.ts";
+import { defaultsToJoin, tablesToJoin } from "./join-defaults.ts";
 import { refuseStrangeCertificate, securityToJoin } from "./join-security.ts";
 
 export interface JoinRequest {
@@ -58,7 +58,7 @@ export async function joinCluster(world: World, request: JoinRequest): Promise<s
     );
   }
   const { clusterId, settings } = await withKafka(connectionOf(request), async (kafka) =>
-    settingsToJoin(kafka.admin(), { ...request, directories }),
+    settingsToJoin(world, kafka.admin(), { ...request, directories }),
   );
   // The listeners are registered with the cluster, so these overrides must also apply to later starts.
   for (const [key, value] of request.overrides) if (key.endsWith("listeners")) settings.set(key, value);
@@ -92,7 +92,7 @@ function refuseOtherWishes(file: string, { isController, port }: JoinRequest): v
     );
 }
 
-async function settingsToJoin(admin: Admin, request: JoinRequest) {
+async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) {
   const [{ clusterId, brokers }, quorum] = await Promise.all([
     admin.cluster.describe({ includeFenced: true }),
     admin.cluster.quorum(),
@@ -110,13 +110,14 @@ async function settingsToJoin(admin: Admin, request: JoinRequest) {
   const broker = brokers.find(({ isFenced }) => !isFenced)?.id ?? nodeId;
   const overrides = new Map(request.overrides);
   const security = await securityToJoin(admin, broker, { file: request.commandConfig, overrides });
-  await refuseMissingTables(admin, overrides);
+  const isLocal = brokers.every(({ host }) => isLoopback(host));
   const settings = new Map([
     ...security.settings,
     ...(await defaultsToJoin(admin, broker, overrides)),
+    ...(await tablesToJoin(world, admin, { broker, isLocal, overrides })),
     ["node.id", String(nodeId)],
     ["process.roles", request.isController ? "broker,controller" : "broker"],
-    ["listeners", await listenersFor(request, brokers, { ...security, controllerListener })],
+    ["listeners", await listenersFor(request, isLocal, { ...security, controllerListener })],
     ["controller.listener.names", controllerListener],
     ["controller.quorum.bootstrap.servers", controllers.map(({ address }) => address).join()],
     ["log.dirs", request.directories.join()],
@@ -137,10 +138,10 @@ async function refuseFixedVoters(admin: Admin): Promise<void> {
 /** If all brokers are on this machine, the node listens on loopback only, otherwise on all addresses. */
 async function listenersFor(
   { port, isController }: JoinRequest,
-  brokers: readonly { readonly host: string }[],
+  isLocal: boolean,
   names: { readonly listeners: readonly string[]; readonly controllerListener: string },
 ): Promise<string> {
-  const host = brokers.every((broker) => isLoopback(broker.host)) ? "127.0.0.1" : "";
+  const host = isLocal ? "127.0.0.1" : "";
   const listeners: string[] = [];
   let next = port ?? (await freePort(host, firstPort));
   for (const name of [...names.listeners, ...(isController ? [names.controllerListener] : [])]) {

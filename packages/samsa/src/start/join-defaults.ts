@@ -1,6 +1,6 @@
 /** The settings that a joining node must share with its cluster, because they decide how long records are kept. */
 import type { Admin } from "@samsa/client";
-import { StartError } from "@samsa/commands/calling";
+import type { World } from "@samsa/env";
 import { topicSynonyms, unitSynonyms } from "@samsa/metadata/configuration";
 import { tablesPlaceKey } from "@samsa/servers/server-keys";
 
@@ -28,14 +28,28 @@ export async function defaultsToJoin(admin: Admin, broker: number, overrides: Se
   return defaults;
 }
 
-/** Brokers do not report the location of their tables. Rejects with `StartError` if the node needs it. */
-export async function refuseMissingTables(admin: Admin, overrides: Settings): Promise<void> {
-  if (overrides.get(tablesPlaceKey)?.trim()) return;
+/**
+ * Returns the broker's folder of tables if it is on this machine. Otherwise warns if the node needs a location: a bucket
+ * or a catalog also needs credentials, which no broker reveals.
+ */
+export async function tablesToJoin(
+  { files, logger }: Pick<World, "files" | "logger">,
+  admin: Admin,
+  { broker, isLocal, overrides }: { readonly broker: number; readonly isLocal: boolean; readonly overrides: Settings },
+): Promise<Settings> {
+  if (overrides.has(tablesPlaceKey)) return new Map();
+  const [outcome] = await admin.configs.describe([{ type: "broker", name: String(broker) }], {
+    keys: [tablesPlaceKey],
+  });
+  const folder = isLocal ? outcome?.configs?.[0]?.value : undefined;
+  if (folder && (await files.status(folder).catch(() => undefined))?.isDirectory)
+    return new Map([[tablesPlaceKey, folder]]);
   const topics = (await admin.topics.list()).map(({ name }) => ({ type: "topic" as const, name }));
   const described = topics.length === 0 ? [] : await admin.configs.describe(topics, { keys: [tableNameKey] });
   const table = described.find(({ configs }) => configs?.some(({ name, value }) => name === tableNameKey && value));
-  if (table === undefined) return;
-  throw new StartError(
-    `This cluster writes tables, for example of topic ${table.name}, so each node needs their location. Add --tables with the folder, bucket or catalog of the other nodes.`,
-  );
+  if (table !== undefined)
+    logger.warn(
+      `This cluster writes tables, for example of topic ${table.name}, but this node does not have their location. It deletes no records of their topics, and a table is not written while this node leads its first partition. Start it with --tables and the folder, bucket or catalog of the other nodes`,
+    );
+  return new Map();
 }

@@ -133,7 +133,8 @@ for (const form of ["a transaction that has not noticed it", "a transaction", "c
       const { topics, groups } = scene.kafka.admin();
       await topics.delete([topic]);
       await scene.createTopic(topic, 8);
-      const inTransaction = () => kafka.producer({ transactionalId: topic }).transaction((transaction) => transaction.commit(old));
+      const inTransaction = () =>
+        kafka.producer({ transactionalId: topic }).transaction((transaction) => transaction.commit(old));
       if (form.endsWith("noticed it")) await assert.rejects(inTransaction, /the topic of the records was deleted/);
       else {
         consumer.resume();

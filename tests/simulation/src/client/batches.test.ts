@@ -83,10 +83,18 @@ test("a forwarded record keeps its repeated headers, except those that were chan
       read.push(record.headerList.map(({ key, value }) => `${key}=${value}`).join(" "));
       if (record.offset === 3) break;
       if (record.offset === 1) Object.assign(record.headers, { id: "new" });
-      await producer.send(topic, record.offset === 2 ? { value: "", headers: { ...record.headers, more: "4" } } : { ...record, value: "copy" });
+      await producer.send(
+        topic,
+        record.offset === 2 ? { value: "", headers: { ...record.headers, more: "4" } } : { ...record, value: "copy" },
+      );
     }
     await consumer.close();
-    assert.deepEqual(read, ["via=0 id=1 via=2 id=3", "via=0 id=1 via=2 id=3", "via=0 via=2 id=new", "via=0 via=2 id=new more=4"]);
+    assert.deepEqual(read, [
+      "via=0 id=1 via=2 id=3",
+      "via=0 id=1 via=2 id=3",
+      "via=0 via=2 id=new",
+      "via=0 via=2 id=new more=4",
+    ]);
   }));
 
 test("requests of a burst with the default options stay below the limit of Azure Event Hubs", () =>

@@ -139,7 +139,7 @@ function configsOf(resource: Resource, services: NodeServices): Described {
     case configResourceType.topic:
       return topicConfigs(resource.resourceName, broker, services);
     case configResourceType.broker:
-      return brokerConfigs(resource.resourceName, broker, services.config.nodeId);
+      return brokerConfigs(resource.resourceName, broker, services.config);
     case configResourceType.group:
       return resource.resourceName === ""
         ? invalid("Group name must not be empty")
@@ -175,11 +175,20 @@ function loggerConfigs(name: string, services: NodeServices): Described {
   return { configs: describedLevels(services) };
 }
 
-function brokerConfigs(name: string, broker: BrokerConfig, nodeId: number): Described {
+function brokerConfigs(
+  name: string,
+  broker: BrokerConfig,
+  { nodeId, tablesFolder }: NodeServices["config"],
+): Described {
   if (name === "") return { configs: describeClusterWideBrokerConfigs(broker) };
   if (!brokerIdForm.test(name)) return invalid(`Broker id must be an integer, but it is: ${name}`);
   if (Number(name) !== nodeId) {
     return invalid(`Unexpected broker id, expected ${nodeId} or empty string, but received ${name}`);
   }
-  return { configs: describeBrokerConfigs(broker) };
+  // Like all keys that Kafka does not know, it is hidden otherwise: the address of a catalog may have a password.
+  const withFolder = (config: DescribedConfig): DescribedConfig =>
+    config.name === "samsa.tables.place" && tablesFolder !== undefined
+      ? { ...config, value: tablesFolder, isSensitive: false }
+      : config;
+  return { configs: describeBrokerConfigs(broker).map(withFolder) };
 }
