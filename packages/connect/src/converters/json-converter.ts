@@ -43,7 +43,7 @@ export class JsonConverter implements Converter {
   }
 
   fromBytes(_: string, bytes: Buffer | null): Data {
-    if (bytes === null || bytes.length === 0) return { value: null };
+    if (bytes === null) return { value: null };
     const text = bytes.toString();
     // The scanner refuses bytes that are not UTF-8.
     const json = parseLosslessJson(text.includes("\ufffd") ? bytes : text);

@@ -23,7 +23,7 @@ export const maskField: TransformPlugin = transformPlugin({
       const data = { ...record[side], value };
       const masked = fields.flatMap((name): Field[] => {
         const field = fieldOf(data, name);
-        if (!Object.hasOwn(value, name) && field.schema === undefined) return [];
+        if (data.schema !== undefined && field.schema === undefined) return [];
         return [{ name, ...maskedType(field), value: maskOf(field, replacement) }];
       });
       return { ...record, [side]: withFields(data, masked, schemas) };
@@ -51,7 +51,8 @@ function maskOf({ schema, value }: Data, replacement: string | undefined): unkno
   if (typeof value === "string") return replacement ?? "";
   if (typeof value === "number" || typeof value === "bigint" || isExactNumber(value)) {
     if (replacement === undefined) return 0;
-    return castTo(schema?.type ?? (/^[+-]?\d+$/.test(replacement) ? "int64" : "double"), { value: replacement });
+    const number = castTo(/^[+-]?\d+$/.test(replacement) ? "int64" : "double", { value: replacement });
+    return schema === undefined ? number : castTo(schema.type, { value: number });
   }
   if (typeof value === "boolean") return false;
   if (ArrayBuffer.isView(value)) return Buffer.alloc(0);

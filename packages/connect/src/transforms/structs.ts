@@ -134,7 +134,8 @@ export function withRenamed(data: Data, rename: (name: string) => string | undef
   const value: Record<string, unknown> = {};
   for (const [name, each] of Object.entries(data.value as PlainObject)) {
     const renamed = rename(name);
-    if (renamed !== undefined) setField(value, renamed, each);
+    // Without a schema, a renamed field replaces the one that has its new name.
+    if (renamed !== undefined && (renamed !== name || !Object.hasOwn(value, name))) setField(value, renamed, each);
   }
   const kept = <Each>(name: string, renamed: (name: string) => Each): Each[] => {
     const found = rename(name);

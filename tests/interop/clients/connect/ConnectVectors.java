@@ -1,6 +1,7 @@
 // Runs cases through Kafka Connect's transforms and converters: one line of JSON in, one line of JSON out.
-// Keys, values and headers are JsonConverter's {schema, payload}. See tests/interop/src/connect/connect-vectors.test.ts.
+// Keys, values and headers are JsonConverter's {schema, payload}. See tests/interop/src/connect/vectors.
 import com.fasterxml.jackson.databind.*;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.*;
 import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.*;
@@ -15,7 +16,7 @@ import org.apache.kafka.connect.transforms.Transformation;
 
 public class ConnectVectors {
   static final ObjectMapper json = new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-      .setNodeFactory(JsonNodeFactory.withExactBigDecimals(true));
+      .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
   static final JsonConverter envelopes = new JsonConverter();
 
   static class Refused extends Exception {}

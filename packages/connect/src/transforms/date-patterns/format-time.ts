@@ -21,8 +21,9 @@ function fieldText({ letter, count, isFraction }: PatternField, moment: Moment):
   if (letter === "z") return count >= 4 ? "Coordinated Universal Time" : "UTC";
   if (letter === "Z") return "+0000";
   if (letter === "X") return "Z";
-  const digits = String(numbers[letter]?.(moment)).padStart(count, "0");
-  return count === 2 && (letter === "y" || letter === "Y") ? digits.slice(-2) : digits;
+  const number = numbers[letter]?.(moment) ?? 0;
+  const digits = String(Math.abs(number)).padStart(count, "0");
+  return (number < 0 ? "-" : "") + (count === 2 && (letter === "y" || letter === "Y") ? digits.slice(-2) : digits);
 }
 
 const hourOf = ({ ms }: Moment): number => Math.floor(ms / 3_600_000);

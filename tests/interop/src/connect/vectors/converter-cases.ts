@@ -70,7 +70,10 @@ const numberCases = [
 export const converterCases: readonly Json[] = [
   ...jsonCases,
   ...["storage.StringConverter", "storage.SimpleHeaderConverter"].flatMap((converter) => [
-    ...allValues.map((value) => ({ converter, value })),
+    // StringConverter prints the address of a byte array.
+    ...allValues
+      .filter(({ payload }) => payload !== "AP8=" || converter.includes("Header"))
+      .map((value) => ({ converter, value })),
     ...reading(converter, ["text", "", "Ã©", "ÿ"]),
   ]),
   ...reading("storage.SimpleHeaderConverter", ["7", "1.5", "true", "null", "[1,2]", '{"a":1}', "[INFO]", "007", "1e3"]),

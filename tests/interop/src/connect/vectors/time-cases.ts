@@ -35,11 +35,11 @@ const parsed: Readonly<Record<string, readonly string[]>> = {
   "HH:mm:ss.S": ["09:15:30.5", "09:15:30.123"],
   "HH:mm:ss.SSS": ["09:15:30.012", "09:15:30.5", "09:15:30.123456"],
   "HH:mm:ss.SSSSSS": ["09:15:30.123456"],
-  "HH:mm z": [
+  "yyyy HH:mm z": [
     ...["UTC", "GMT", "GMT+01:30", "GMT-8:00", "-0800", "PST", "pdt", "EST", "EDT", "CST", "CDT", "MST", "MDT"],
     ...["CET", "CEST", "EET", "EEST", "WET", "WEST", "JST", "KST", "AEST", "AEDT", "NZST", "NZDT", "HST", "AKST"],
     ...["AKDT", "MSK", "Z", "+01:00", "Europe/Rome"],
-  ].map((zone) => `09:15 ${zone}`),
+  ].map((zone) => `2024 09:15 ${zone}`),
   "HH:mmZ": ["09:15+0530", "09:15UTC", "09:15+2400", "09:15+05"],
   "HH:mmX": ["09:15Z", "09:15+05", "09:15-05:30"],
   "HH:mmXX": ["09:15-0530", "09:15-05:30"],
