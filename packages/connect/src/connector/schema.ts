@@ -51,7 +51,7 @@ export interface SchemaField extends Schema {
  */
 export interface Data {
   readonly schema?: Schema | undefined;
-  /** In a sink, the type of a value without a schema, if the record's header `samsa.types` has it. */
+  /** In a sink, the type of a value without a schema, from the header `samsa.types` or from a registry. */
   readonly logical?: Type | undefined;
   readonly value: unknown;
 }

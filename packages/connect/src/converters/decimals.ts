@@ -46,7 +46,5 @@ export function decimalNumber(value: unknown): unknown {
   return exactNumber(decimalText(digits, scale));
 }
 
-/** Until the registry's converters use `values`. */
-export function bytesToDecimal(bytes: Buffer, scale: number): string {
-  return decimalText(integerOfTwosComplement(bytes), scale);
-}
+export const decimalOfBytes = (bytes: Uint8Array, scale: number): string =>
+  decimalText(integerOfTwosComplement(bytes), scale);

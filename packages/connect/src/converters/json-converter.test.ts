@@ -1,7 +1,9 @@
-/** JSON with schemas, as Kafka Connect's JsonConverter writes and reads it. */
+/** JSON with schemas, as Kafka Connect's JsonConverter writes and reads it, and the default converter. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Schema } from "../connector/index.ts";
+import type { Data, Schema } from "../connector/index.ts";
+import { dateSchema, logicalNames, timestampSchema } from "../connector/logical-names.ts";
+import { plainConverter } from "./plain-converter.ts";
 import { JsonConverter } from "./json-converter.ts";
 
 const schema: Schema = {
@@ -24,3 +26,28 @@ for (const [replacesNull, expected] of [
     });
   });
 }
+
+const text = async (data: Data): Promise<string> => String(await plainConverter.toBytes("t", data));
+
+test("without a converter, text that is not JSON stays text, and numbers keep their digits", async () => {
+  const lines = ["[INFO] started", "{main} 1", "007", '{"a":1234567890.123456789012,"b":[9007199254740993,1e400,-0.0]}'];
+  for (const line of lines) assert.equal(await text(await plainConverter.fromBytes("t", Buffer.from(line))), line);
+  const invalid = Buffer.from('{"a":"\xff"}', "latin1");
+  assert.deepEqual((await plainConverter.fromBytes("t", invalid)).value, invalid);
+});
+
+test("without a schema, a Date, a Map, a Set, bytes and infinities are written, and an invalid Date is refused", async () => {
+  const value = [new Date(0), new Map([["a", 1n]]), new Map([[1, 2]]), new Set([1]), Uint8Array.of(255), -Infinity];
+  assert.equal(await text({ value }), '["1970-01-01T00:00:00.000Z",{"a":1},[[1,2]],[1],"/w==","-Infinity"]');
+  await assert.rejects(text({ value: { at: new Date(Number.NaN) } }), /Invalid Date/);
+});
+
+test("with a schema, a Date becomes the number of its type, and a misfit names its path", async () => {
+  const struct = (field: Schema): Schema => ({ type: "struct", fields: [{ type: "array", items: field, field: "a" }] });
+  const written = (field: Schema, item: unknown) => text({ schema: struct(field), value: { a: [item] } });
+  assert.equal(await written(timestampSchema, new Date(5)), '{"a":[5]}');
+  assert.equal(await written(dateSchema, new Date(86_400_000)), '{"a":[1]}');
+  await assert.rejects(written(dateSchema, new Date(5)), /a\[0\]: .* is not midnight/);
+  await assert.rejects(written({ type: "bytes", name: logicalNames.decimal }, "NaN"), /a\[0\]: "NaN" is not a decimal/);
+  await assert.rejects(written({ type: "int32" }, null), /a\[0\]: null is not allowed/);
+});

@@ -1,8 +1,8 @@
 /** The schemas that JsonConverter writes into records, and the values that it reads with them. */
 import {
-  bytesOfText,
-  decimalText,
-  integerOfTwosComplement,
+ 
+ 
+ 
   isExactNumber,
   isPlainObject,
   textOfPlain,
@@ -10,9 +10,9 @@ import {
 import { cached } from "../connector/cached.ts";
 import type { Schema, SchemaField } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
-import { decimalAtScale, scaleOf } from "./decimals.ts";
+import { decimalAtScale, decimalOfBytes, scaleOf } from "./decimals.ts";
 import { toJsonValue } from "./json-values.ts";
-import { type Change, entriesIn, listChange, misfit, structChange } from "./value-changes.ts";
+import { bytesIn, type Change, entriesIn, listChange, structChange } from "./value-changes.ts";
 
 const schemaTexts = new WeakMap<Schema, string>();
 
@@ -71,9 +71,6 @@ export function jsonDecoder(schema: Schema | undefined, replacesNull: boolean): 
   return (value) => (value === null ? forNull : value === undefined ? defaultValue : change(value));
 }
 
-const bytesIn = (value: unknown): Buffer =>
-  (typeof value === "string" ? bytesOfText(value, "base64") : undefined) ?? misfit(value, "is not base64");
-
 const specialFloats: ReadonlySet<unknown> = new Set(["NaN", "Infinity", "-Infinity"]);
 
 function presentDecoder(schema: Schema, replacesNull: boolean): Change {
@@ -81,7 +78,7 @@ function presentDecoder(schema: Schema, replacesNull: boolean): Change {
     const scale = scaleOf(schema);
     return (value) =>
       typeof value === "string"
-        ? decimalText(integerOfTwosComplement(bytesIn(value)), scale)
+        ? decimalOfBytes(bytesIn(value), scale)
         : decimalAtScale(value, scale);
   }
   switch (schema.type) {

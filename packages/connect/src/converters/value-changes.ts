@@ -1,6 +1,6 @@
 /** The parts from which converters compile the change of a whole value. They throw MisfitError. */
 import {
-  fieldOf,
+  bufferOf, bytesOfText, fieldOf,
   isMap,
   Misfit,
   MisfitError,
@@ -63,15 +63,25 @@ export function entriesIn(value: unknown): (readonly [unknown, unknown])[] {
   return typeof value === "object" && value !== null ? Object.entries(value) : misfit(value, "is not a map");
 }
 
+/** JSON has bytes in base64. */
+export function bytesIn(value: unknown): Buffer {
+  if (ArrayBuffer.isView(value)) return bufferOf(value);
+  return (typeof value === "string" ? bytesOfText(value, "base64") : undefined) ?? misfit(value, "is not base64");
+}
+
 const dayMs = 86_400_000;
 
-/** Turns a JavaScript Date into the number that the schema's name stands for. Other values stay as they are. */
+export const isDate = (value: unknown): value is { toJSON(): string } =>
+  typeof value === "object" && Object.prototype.toString.call(value) === "[object Date]";
+
+/** Turns a JavaScript Date into the number that the schema's name stands for, or into ISO text. Other values stay. */
 export function timeChange({ type, name }: Schema): Change {
-  const named = type === "string" ? undefined : typeOfConnectName(name);
+  const named = typeOfConnectName(name);
   return (value) => {
-    if (typeof value !== "object" || value === null || !("getTime" in value) || type === "string") return value;
+    if (!isDate(value)) return value;
     const ms = Number(value);
     if (Number.isNaN(ms)) return misfit(String(value), "is not a time");
+    if (type === "string") return value.toJSON();
     if (named?.kind === "date") return ms % dayMs === 0 ? ms / dayMs : misfit(value, "is not midnight in UTC");
     if (named === undefined || !("digits" in named)) return misfit(value, `does not fit ${type}`);
     return multiplyAdd(ms, 10 ** (named.digits - 3), 0);

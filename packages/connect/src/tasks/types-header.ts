@@ -1,4 +1,5 @@
 /** The header `samsa.types`: sources add it where a format would lose a type, and sinks get its types with the values. */
+import { plainName } from "@samsa/registry/types";
 import {
   defaultPlaceholder,
   envelopeType,
@@ -18,7 +19,6 @@ import type { Data, Schema } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
 import { encodedTypeOf } from "../connector/types.ts";
 import type { Converter } from "../converters/index.ts";
-import { plainName } from "../converters/registry/logical-names.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 
 interface WrittenHeader {
@@ -119,9 +119,9 @@ class DeclaredType {
   }
 
   apply(data: Data): Data {
-    const { schema, value } = data;
+    const { schema, logical, value } = data;
     if (!isPlainObject(value)) return data;
-    if (schema === undefined) return { value, logical: this.#type };
+    if (schema === undefined) return { value, logical: logical ?? this.#type };
     return { schema: cached(this.#schemas, schema, () => withLogical(schema, this.#type)), value };
   }
 }

@@ -1,10 +1,6 @@
 /** The converters for the formats of a schema registry. */
 import type { Settings } from "../../connector/index.ts";
 import { type ConverterPlugin, type ConverterUse, converterPlugin } from "../converter.ts";
-import type { DecimalFormat } from "../json-values.ts";
-import { avroTextOf } from "./avro-text.ts";
-import { jsonSchemaTextOf } from "./json-schema-text.ts";
-import { protobufTextOf } from "./protobuf-text.ts";
 import { RegistryConverter } from "./registry-converter.ts";
 import { registryOptionsIn, registryRules, registrySettings, strategyNamed } from "./registry-settings.ts";
 import type { RegistryFormat } from "./schema-writers.ts";
@@ -12,16 +8,14 @@ import type { RegistryFormat } from "./schema-writers.ts";
 function converterFor(
   config: Settings<typeof registrySettings>,
   use: ConverterUse,
-  format: Pick<RegistryFormat, "type" | "textOf"> & { readonly decimals?: DecimalFormat },
+  format: Pick<RegistryFormat, "type"> & Partial<RegistryFormat>,
 ): RegistryConverter {
   const strategy = config[use.isKey ? "key.subject.name.strategy" : "value.subject.name.strategy"];
   return new RegistryConverter(
     {
       registry: registryOptionsIn(config),
-      format: {
-        ...format,
-        rules: { decimals: format.decimals, replacesNull: !config["ignore.default.for.nullables"] },
-      },
+      format: { decimals: "bytes", isOpen: false, ...format },
+      replacesNull: !config["ignore.default.for.nullables"],
       registers: config["auto.register.schemas"],
       normalizes: config["normalize.schemas"],
       strategy: strategyNamed(strategy) ?? "TopicNameStrategy",
@@ -35,7 +29,7 @@ export const registryConverters: readonly ConverterPlugin[] = [
     names: ["avro", "io.confluent.connect.avro.AvroConverter"],
     config: registrySettings,
     rules: registryRules,
-    create: (config, use) => converterFor(config, use, { type: "AVRO", textOf: avroTextOf }),
+    create: (config, use) => converterFor(config, use, { type: "AVRO" }),
   }),
   converterPlugin({
     names: ["json-schema", "io.confluent.connect.json.JsonSchemaConverter"],
@@ -57,20 +51,14 @@ export const registryConverters: readonly ConverterPlugin[] = [
     },
     rules: registryRules,
     create(config, use) {
-      const decimals = config["decimal.format"].toUpperCase() as DecimalFormat;
-      const isOpen = config["object.additional.properties"];
-      return converterFor(config, use, {
-        type: "JSON",
-        // Only closed objects can get more fields later.
-        textOf: (schema, isInferred) => jsonSchemaTextOf(schema, { decimals, isOpen: isOpen && !isInferred }),
-        decimals,
-      });
+      const decimals = config["decimal.format"].toUpperCase() === "NUMERIC" ? "number" : "bytes";
+      return converterFor(config, use, { type: "JSON", decimals, isOpen: config["object.additional.properties"] });
     },
   }),
   converterPlugin({
     names: ["protobuf", "io.confluent.connect.protobuf.ProtobufConverter"],
     config: registrySettings,
     rules: registryRules,
-    create: (config, use) => converterFor(config, use, { type: "PROTOBUF", textOf: protobufTextOf }),
+    create: (config, use) => converterFor(config, use, { type: "PROTOBUF" }),
   }),
 ];

@@ -2,7 +2,10 @@
  * Schemas for values that come without one. They grow with the records: all fields are optional, since others may lack
  * them, and a field is known from its first value on.
  */
+import { isExactNumber, isMap } from "@samsa/values";
 import type { Schema, SchemaField } from "../../connector/index.ts";
+import { logicalNames, timestampSchema } from "../../connector/logical-names.ts";
+import { entriesIn, isDate, misfit } from "../value-changes.ts";
 
 const depthMax = 50;
 const optional = true;
@@ -11,18 +14,19 @@ const optional = true;
 export function schemaWith(known: Schema | undefined, value: unknown, depth = 0): Schema {
   if (depth > depthMax) throw new Error(`The value has more than ${depthMax} levels.`);
   if (value === null || value === undefined) return known ?? { type: "string", optional };
-  if (Buffer.isBuffer(value)) return among(known, ["bytes"], "bytes");
+  if (ArrayBuffer.isView(value)) return among(known, ["bytes"], "bytes");
   if (Array.isArray(value)) {
     const items = known?.type === "array" ? known.items : undefined;
     const wanted = value.reduce<Schema | undefined>((schema, item) => schemaWith(schema, item, depth + 1), items);
     if (known?.type === "array" && wanted === items) return known;
     return { type: "array", items: wanted ?? { type: "string", optional }, optional };
   }
-  if (typeof value === "object") return structWith(known, value, depth);
+  if (isDate(value)) return known ?? { ...timestampSchema, optional };
+  if (typeof value === "object" && !isExactNumber(value)) return structWith(known, value, depth);
   if (typeof value === "boolean") return among(known, ["boolean"], "boolean");
+  if (known?.name === logicalNames.decimal) return known;
   if (typeof value === "string") return among(known, ["string"], "string");
-  const isDecimal = known?.type === "bytes" && known.name !== undefined;
-  if (isDecimal || known?.type === "double" || known?.type === "float") return known;
+  if (known?.type === "double" || known?.type === "float") return known;
   const isInteger = typeof value === "bigint" || Number.isSafeInteger(value);
   return isInteger ? among(known, ["int64", "int32", "int16", "int8"], "int64") : { type: "double", optional };
 }
@@ -33,8 +37,8 @@ function among(known: Schema | undefined, types: readonly Schema["type"][], type
 
 function structWith(known: Schema | undefined, value: object, depth: number): Schema {
   if (known?.type === "map") {
-    const values = Object.values(value).reduce<Schema | undefined>(
-      (schema, each) => schemaWith(schema, each, depth + 1),
+    const values = entriesIn(value).reduce<Schema | undefined>(
+      (schema, [, each]) => schemaWith(schema, each, depth + 1),
       known.values,
     );
     return values === known.values ? known : { ...known, values };
@@ -42,7 +46,9 @@ function structWith(known: Schema | undefined, value: object, depth: number): Sc
   const before = known?.type === "struct" ? (known.fields ?? []) : [];
   const fields = new Map<string, SchemaField>(before.map((field) => [field.field, field]));
   let hasChanged = known?.type !== "struct";
-  for (const [field, each] of Object.entries(value)) {
+  if (Symbol.iterator in value && !isMap(value)) misfit([...(value as Iterable<unknown>)], "is not an array");
+  for (const [key, each] of entriesIn(value)) {
+    const field = String(key);
     const present = fields.get(field);
     // Null says nothing about the type.
     if (each === null || each === undefined) continue;

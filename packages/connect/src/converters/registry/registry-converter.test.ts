@@ -3,6 +3,9 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { SmallRegistry } from "@samsa/registry/testing";
+import { decoder } from "@samsa/values";
+import { typesOf } from "../../connector/types.ts";
+import { DeclaredTypesReader, TypesHeaders } from "../../tasks/types-header.ts";
 import type { Data, Schema, SettingDefinitions, Settings } from "../../connector/index.ts";
 import { type Converter, Unavailable } from "../converter.ts";
 import { registryConverters } from "./index.ts";
@@ -153,4 +156,48 @@ test("a registry that is down is an outage, and one that refuses the schema is n
   await assert.rejects(async () => converter.toBytes("down", value), /incompatible/);
   registry.intercept = () => undefined;
   assert.ok(await converter.toBytes("down", value));
+});
+
+const struct = (fields: Readonly<Record<string, Schema>>): Schema => ({
+  type: "struct",
+  fields: Object.entries(fields).map(([field, schema]) => ({ ...schema, field })),
+});
+const decimal: Schema = { type: "bytes", name: `${connect}Decimal`, parameters: { scale: "12" } };
+
+for (const [name, settings] of [["avro"], ["protobuf"], ["json-schema"], ["json-schema", { "decimal.format": "NUMERIC" }]] as const)
+  test(`${name}${settings ? " with numbers" : ""}: values arrive equal, or their path is reported`, async () => {
+    const converter = converterNamed(name, settings);
+    const topic = `exact-${name}-${settings === undefined}`;
+    const schema = struct({ amounts: { type: "array", items: decimal }, ratio: { type: "float" }, size: { type: "double" } });
+    const value = { amounts: ["1234567890.123456789012", "-0.500000000000"], ratio: 12.3, size: 1e20 };
+    const through = async (data: Data, to = topic) => (await converter.fromBytes(to, await converter.toBytes(to, data))).value;
+    assert.deepEqual(await through({ schema, value }), value);
+    await assert.rejects(through({ schema, value: { ...value, amounts: ["1", "NaN"] } }), /amounts\[1\]: "NaN" is not/);
+    await assert.rejects(through({ schema, value: { ...value, size: 2n ** 53n + 1n } }), /size: 9007199254740993 does not/);
+    const own = { at: new Date(1_700_000_000_123), tags: new Map([["a", "b"]]) };
+    assert.deepEqual(await through({ value: own }, `${topic}-own`), { at: 1_700_000_000_123, tags: { a: "b" } });
+  });
+
+test("a union takes nothing from the fields beside it", async () => {
+  const fields = [
+    { name: "choice", type: ["int", "string"] },
+    { name: "price", type: { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 } },
+  ];
+  const id = registry.add("unions-value", JSON.stringify({ type: "record", name: "Offer", fields }));
+  const bytes = Buffer.from([0, 0, 0, 0, id, 0, 14, 4, 0x04, 0xce]);
+  const read = await converterNamed("avro").fromBytes("unions", bytes);
+  assert.deepEqual(read.value, { choice: 7, price: "12.30" });
+  assert.deepEqual(decoder(read.logical!)(read.value), [[0, 7], 1230n]);
+});
+
+test("a Decimal of the header keeps its text, and a string gets the header's type", async () => {
+  const converter = converterNamed("avro");
+  const logical = { kind: "decimal", precision: 10, scale: 2, encoding: "text" } as const;
+  const schema = struct({ "net price": { type: "string", logical }, tax: decimal });
+  const value = { schema, value: { "net price": "12.30", tax: "0.000000000001" } };
+  const converters = { key: converter, value: converter, header: converter };
+  const header = new TypesHeaders({ converters, own: {} }).of({ topic: "typed", key: { value: null }, value });
+  const read = await converter.fromBytes("typed", await converter.toBytes("typed", value));
+  const typed = new DeclaredTypesReader().apply(header?.value, "typed", { value: null }, read);
+  assert.deepEqual(decoder(typesOf(typed).value!)(typed.value.value), [1230n, 1n]);
 });

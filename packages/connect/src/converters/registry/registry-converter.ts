@@ -2,19 +2,18 @@
 import type { RecordOrigin, ValueType } from "@samsa/client";
 import { loggerOf } from "@samsa/client/internals";
 import { registrySettings as optionsOf, RegistryApi, type RegistryOptions } from "@samsa/registry/api";
-import { shapeOf, UnsupportedShape } from "@samsa/registry/shapes";
+import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
 import { decodeIndexes, registryValue, SchemaStore, schemaPlaceOf } from "@samsa/registry/values";
-import type { Data, Schema } from "../../connector/index.ts";
+import { parseLosslessJson } from "@samsa/values";
+import { cached } from "../../connector/cached.ts";
+import type { Data } from "../../connector/index.ts";
 import type { Converter, ConverterUse } from "../converter.ts";
-import { readerOf, schemaOfShape } from "./read-values.ts";
+import { readerOf } from "./read-values.ts";
+import { schemaOfType, typeOfValues } from "./registry-types.ts";
 import { patience } from "./registry-settings.ts";
 import { available, SchemaWriters, type SchemaWritersOptions } from "./schema-writers.ts";
 
-interface Reader {
-  /** Undefined if Connect has no such type. */
-  readonly schema: Schema | undefined;
-  readonly change: (value: unknown) => unknown;
-}
+type Reader = (plain: unknown) => Data;
 
 export class RegistryConverter implements Converter {
   readonly structs: NonNullable<Converter["structs"]>;
@@ -27,7 +26,7 @@ export class RegistryConverter implements Converter {
   constructor(options: Omit<SchemaWritersOptions, "isKey" | "schemas">, { isKey, world }: ConverterUse) {
     const logger = loggerOf({ logger: world.logger });
     const registry: RegistryOptions = { ...options.registry, world, logger };
-    this.structs = { hasSchema: true, decimals: options.format.rules.decimals === "NUMERIC" ? "number" : "bytes" };
+    this.structs = { hasSchema: true, decimals: options.format.decimals };
     this.#part = isKey ? "key" : "value";
     this.#schemas = new SchemaStore(new RegistryApi(world, logger, optionsOf(registry, logger)), world.clock);
     this.#values = registryValue({ schemas: this.#schemas, reader: undefined }, undefined);
@@ -46,24 +45,18 @@ export class RegistryConverter implements Converter {
   }
 
   #read(bytes: Buffer, origin: RecordOrigin | undefined): Data {
-    const value = this.#values.decode(bytes, origin);
-    const { key, rest } = schemaPlaceOf(bytes, origin);
+    const { key, rest, data } = schemaPlaceOf(bytes, origin);
     const { source } = this.#schemas.get(key);
+    // The registry's own decoder rounds decimals to doubles.
+    const plain = source.schemaType === "JSON" ? parseLosslessJson(data ?? rest) : this.#values.decode(bytes, origin);
     const message = source.schemaType === "PROTOBUF" ? decodeIndexes(rest).indexes : undefined;
-    const id = `${key} ${message ?? ""}`;
-    const reader = this.#readers.get(id) ?? readerFor(source, message);
-    this.#readers.set(id, reader);
-    return { schema: reader.schema, value: reader.change(value) };
+    return cached(this.#readers, `${key} ${message ?? ""}`, () => readerFor(typeOfSchema(source, message)))(plain);
   }
 }
 
-function readerFor(source: Parameters<typeof shapeOf>[0], message: readonly number[] | undefined): Reader {
-  try {
-    const shape = shapeOf(source, message);
-    return { schema: schemaOfShape(shape, false), change: readerOf(shape) };
-  } catch (error) {
-    // Such as a union of several types: the values come as they are.
-    if (error instanceof UnsupportedShape) return { schema: undefined, change: (value) => value };
-    throw error;
-  }
+/** If Connect has no schema for a field, such as a union, that field is left as it is, and the others keep their types. */
+function readerFor(type: AnnotatedType): Reader {
+  const [schema, change] = [schemaOfType(type), readerOf(type)];
+  const described = schema === undefined ? { schema, logical: typeOfValues(type) } : { schema };
+  return (plain) => ({ ...described, value: change(plain) });
 }

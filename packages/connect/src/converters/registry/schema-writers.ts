@@ -5,28 +5,29 @@
 import { KafkaError, type ValueType } from "@samsa/client";
 import { Registry } from "@samsa/registry";
 import { RegistryError, type RegistryOptions } from "@samsa/registry/api";
-import { shapeOf, UnsupportedShape } from "@samsa/registry/shapes";
-import type { SchemaStore, StoredSchema } from "@samsa/registry/values";
+import { omitNulls, plainName, schemaText, typeOfSchema } from "@samsa/registry/types";
+import type { SchemaStore } from "@samsa/registry/values";
 import { reasonOf } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
 import { Unavailable } from "../converter.ts";
 import { schemaWith } from "./inferred-schema.ts";
-import { plainName } from "./logical-names.ts";
-import { schemaOfShape } from "./read-values.ts";
 import { patience, type SubjectStrategy } from "./registry-settings.ts";
-import { type WritingRules, writerOf } from "./written-values.ts";
+import { registryTypeOf, schemaOfType } from "./registry-types.ts";
+import { writerOf } from "./written-values.ts";
 
 export interface RegistryFormat {
   readonly type: "AVRO" | "JSON" | "PROTOBUF";
-  /** `isInferred`: the schema is that of values without one, and gets more fields. Throws if the format lacks a type. */
-  readonly textOf: (schema: Schema, isInferred: boolean) => string;
-  readonly rules: WritingRules;
+  readonly decimals: "bytes" | "number";
+  /** Whether the objects of a JSON Schema may have more properties than it names. */
+  readonly isOpen: boolean;
 }
 
 export interface SchemaWritersOptions {
   readonly registry: RegistryOptions;
   readonly schemas: SchemaStore;
   readonly format: RegistryFormat;
+  /** Whether a field that is null gets its default, as those that are missing. */
+  readonly replacesNull: boolean;
   readonly isKey: boolean;
   readonly registers: boolean;
   readonly normalizes: boolean;
@@ -62,21 +63,27 @@ export class SchemaWriters {
   }
 
   async #register(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
-    const { format } = this.#options;
+    const { format, replacesNull } = this.#options;
     const subject = this.#subjectOf(topic, schema);
-    const text = format.textOf(schema, isInferred);
+    const text = schemaText(format.type, registryTypeOf(schema, format.decimals), {
+      dialect: "connect",
+      isNullable: format.type === "JSON" && schema.optional === true,
+      // Only closed objects can get more fields later.
+      isClosed: !format.isOpen || isInferred,
+    });
     const source = { schemaType: format.type, schema: text, references: [], dependencies: new Map() };
-    const change = writerOf(schema, shapeOf(source), format.rules);
+    const change = writerOf(schema, typeOfSchema(source), replacesNull);
     return this.#keep(topic, schema, change, await this.#typeOf(subject, text));
   }
 
   async #readNewest(topic: string): Promise<void> {
     const subject = this.#subjectOf(topic, undefined);
     const stored = await available(this.#options.schemas.version(subject, "latest", patience)).catch(notThere);
-    const schema = stored && schemaIn(stored);
-    if (stored !== undefined && schema !== undefined) {
-      const change = writerOf(schema, shapeOf(stored.source), this.#options.format.rules);
-      this.#keep(topic, schema, change, await this.#typeOf(subject, undefined));
+    const type = stored && typeOfSchema(stored.source);
+    const schema = type && schemaOfType(type);
+    if (type !== undefined && schema !== undefined) {
+      const [change, omit] = [writerOf(schema, type, this.#options.replacesNull), omitNulls(type)];
+      this.#keep(topic, schema, (value) => omit(change(value)), await this.#typeOf(subject, undefined));
     }
     this.#inferred.set(topic, schema);
   }
@@ -102,16 +109,6 @@ export class SchemaWriters {
     if (schema?.name === undefined) throw new Error(`The record's schema has no name, which ${strategy} needs.`);
     const record = schema.name.split(".").map(plainName).join(".");
     return strategy === "RecordNameStrategy" ? record : `${topic}-${record}`;
-  }
-}
-
-/** Undefined if Connect has no such types. */
-function schemaIn({ source }: StoredSchema): Schema | undefined {
-  try {
-    return schemaOfShape(shapeOf(source), false);
-  } catch (error) {
-    if (error instanceof UnsupportedShape) return undefined;
-    throw error;
   }
 }
 

@@ -1,6 +1,9 @@
 /** Values as Debezium 3.7.1 wrote them for the same columns; the recordings are in its JSON. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { decoder, parseLosslessJson, parseType, printType } from "@samsa/values";
+import { encodedTypeOf } from "../../../connector/types.ts";
+import { toJsonValue } from "../../../converters/json-values.ts";
 import type { PostgresType } from "../catalog/type-catalog.ts";
 import type { ValueModes } from "./codec.ts";
 import { codecOfType } from "./codec-of-type.ts";
@@ -120,4 +123,45 @@ test("a varbit keeps its leading zeros as a string, and names their loss as byte
     [isLost("varbit", "11"), isLost("varbit[]", "{1,NULL}"), isLost("bit", "01", 2)],
     [false, false, false],
   );
+});
+
+test("in every mode, the type of a column decodes its JSON to the same value", () => {
+  const times = ["adaptive_time_microseconds", "connect", "microseconds", "nanoseconds"] as const;
+  const allModes: readonly ValueModes[] = [
+    debezium,
+    readable,
+    ...times.map((mode) => ({ ...debezium, "time.precision.mode": mode })),
+    ...(["base64", "base64-url-safe"] as const).map((mode) => ({ ...debezium, "binary.handling.mode": mode })),
+  ];
+  const rows = [
+    ["numeric", numeric(30, 2), "-1234567890123456789012345678.90", "decimal(30,2)", -123456789012345678901234567890n],
+    ["numeric", numeric(2, 2045), "12000", "decimal(5,0)", 12000n],
+    ["numeric", numeric(2, 4), "0.0012", "decimal(4,4)", 12n],
+    ["numeric[]", -1, "{1.50,NULL}", "list<numeric>", ["1.50", null]],
+    ["money", -1, "-$92,233,720,368,547,758.08", "decimal(19,2)", -(2n ** 63n)],
+    ["date", -1, "0001-12-31 BC", "date", -719163],
+    ["time", 3, "10:11:12.5", "time(3)", 36672500],
+    ["timestamp", 3, "1969-12-31 23:59:59.5", "timestamp(3)", -500],
+    ["timestamptz", -1, "1970-01-01 00:00:00.000001+00", "timestamptz(6)", 1],
+    ["bytea", -1, "\\xfbff", "bytes", Buffer.from([0xfb, 0xff])],
+    ["jsonb", -1, '{"a": 1.10}', "json", '{"a": 1.10}'],
+  ] as const;
+  for (const modes of allModes)
+    for (const [name, modifier, text, column, expected] of rows) {
+      const { schema, read } = codecOfType(type(name), modifier, modes)!;
+      const written = encodedTypeOf(schema, { decimals: "number" });
+      const json = JSON.stringify(toJsonValue(schema, read(text), "NUMERIC"));
+      const declared = parseType(printType(written));
+      assert.equal(declared.kind, parseType(column).kind, json);
+      assert.deepEqual(decoder(declared, parseType(column))(parseLosslessJson(json)), expected, `${json} ${column}`);
+    }
+});
+
+test("a value without a counterpart in its schema is a misfit, also in an array", () => {
+  const misfitOf = (name: string, text: string, modes = debezium, modifier = -1) =>
+    codecOfType(type(name), modifier, modes)?.misfitOf?.(text) ?? "fits";
+  assert.match(misfitOf("numeric", "NaN", debezium, numeric(10, 2)), /^NaN, .*decimal.handling.mode=string/);
+  assert.match(misfitOf("numeric[]", "{1,Infinity}"), /^Infinity, /);
+  assert.match(misfitOf("timestamp", "9999-01-01 00:00:00", { ...debezium, "time.precision.mode": "nanoseconds" }), /range/);
+  assert.deepEqual([misfitOf("numeric", "NaN", readable), misfitOf("numeric[]", "{1,NULL}")], ["fits", "fits"]);
 });

@@ -1,0 +1,128 @@
+/** Connect's schemas as the registry's types, from which the schema text is written, and the other way round. */
+import type { AnnotatedType } from "@samsa/registry/types";
+import { type DecimalEncoding, type Type, typeOfConnectName } from "@samsa/values";
+import type { Schema, SchemaType } from "../../connector/index.ts";
+import { dateSchema, logicalNames, timeSchema, timestampSchema } from "../../connector/logical-names.ts";
+import { scaleOf } from "../decimals.ts";
+
+const unknownSchema: Schema = { type: "string", optional: true };
+/** As in Confluent's converters. */
+const defaultPrecision = 64;
+const connectTimes: ReadonlySet<unknown> = new Set([logicalNames.date, logicalNames.time, logicalNames.timestamp]);
+
+/** Only Connect's own logical types have a counterpart in the formats. `logical` is ignored. */
+export function registryTypeOf(schema: Schema, decimals: DecimalEncoding): AnnotatedType {
+  const { type, name, version, parameters, items = unknownSchema, values = unknownSchema } = schema;
+  const connect = { name, version, parameters };
+  const inner = (member: Schema): AnnotatedType => registryTypeOf(member, decimals);
+  if (name === logicalNames.decimal) {
+    const precision = Number(parameters?.["connect.decimal.precision"] ?? defaultPrecision);
+    return { kind: "decimal", precision, scale: scaleOf(schema), encoding: decimals, connect };
+  }
+  const time = connectTimes.has(name) ? typeOfConnectName(name) : undefined;
+  if (time !== undefined) return { ...time, connect };
+  switch (type) {
+    case "struct": {
+      const fields = (schema.fields ?? []).map((each) => ({
+        name: each.field,
+        type: inner(each),
+        isRequired: each.optional !== true,
+        default: each.default,
+        doc: each.doc,
+      }));
+      return { kind: type, fields, connect };
+    }
+    case "array":
+      return { kind: "list", items: inner(items), areItemsRequired: items.optional !== true, connect };
+    case "map": {
+      const areValuesRequired = values.optional !== true;
+      return { kind: type, keys: { kind: "string" }, values: inner(values), areValuesRequired, connect };
+    }
+    default:
+      return { kind: type === "float" ? "float32" : type === "double" ? "float64" : type, connect };
+  }
+}
+
+/** The form in which the codec has the values, without the meaning of a Debezium name. */
+export const physicalOf = (type: AnnotatedType): AnnotatedType => (type.kind === "decimal" ? type : (type.base ?? type));
+
+const schemaTypes: Readonly<Partial<Record<Type["kind"], SchemaType>>> = {
+  ...{ boolean: "boolean", int8: "int8", int16: "int16", int32: "int32", int64: "int64" },
+  ...{ uint32: "int64", uint64: "int64", float32: "float", float64: "double", string: "string", bytes: "bytes" },
+};
+
+/** Returns undefined if the type contains one that Connect lacks: a union, a recursion, or any JSON. */
+export function schemaOfType(given: AnnotatedType, optional = false): Schema | undefined {
+  const type = physicalOf(given);
+  const { name, version, parameters } = type.connect ?? {};
+  const named = { optional, ...(name && { name }), ...(version && { version }), ...(parameters && { parameters }) };
+  switch (type.kind) {
+    case "struct": {
+      const fields = type.fields.flatMap(({ name: field, type, isRequired }) => {
+        const schema = schemaOfType(type, isRequired !== true);
+        return schema === undefined ? [] : [{ ...schema, field }];
+      });
+      return fields.length < type.fields.length ? undefined : { type: "struct", ...named, fields };
+    }
+    case "list": {
+      const items = schemaOfType(type.items, true);
+      return items && { type: "array", ...named, items };
+    }
+    case "map": {
+      const [keys, values] = [schemaOfType(type.keys), schemaOfType(type.values, true)];
+      return keys && values && { type: "map", ...named, keys, values };
+    }
+    case "union":
+    case "json":
+      return undefined;
+    default:
+      return { ...named, ...scalarSchemaOf(type) };
+  }
+}
+
+type ScalarType = Exclude<Type, { readonly kind: "struct" | "list" | "map" | "union" | "json" }>;
+
+/** Debezium's names for the microseconds that Connect's own types lack. */
+const microsecondNames = { time: "io.debezium.time.MicroTime", timestamptz: "io.debezium.time.MicroTimestamp" };
+
+function scalarSchemaOf(type: ScalarType): Schema {
+  const logical = typeOfValues(type);
+  if (type.kind === "decimal" || type.kind === "numeric") {
+    const { precision, scale } = type.kind === "decimal" ? type : { precision: 38, scale: 0 };
+    const parameters = { scale: String(scale), "connect.decimal.precision": String(precision) };
+    const schema = { type: "bytes", name: logicalNames.decimal, version: 1, parameters } as const;
+    return type.kind === "decimal" ? schema : { ...schema, logical };
+  }
+  if (type.encoding === "text") return { type: "string", logical };
+  if (type.kind === "date") return dateSchema;
+  if ("digits" in logical) {
+    const { kind, digits } = logical;
+    if (kind === "timestamp" || digits === 9) return { type: "int64", logical };
+    if (digits === 6) return { type: "int64", name: microsecondNames[kind], version: 1, logical };
+    return kind === "time" ? timeSchema : timestampSchema;
+  }
+  const schemaType = schemaTypes[type.kind] ?? (type.encoding === "bytes" ? "bytes" : "string");
+  if (type.encoding === "wrapper")
+    return { type: "struct", fields: [{ type: schemaType, optional: true, field: "value" }], logical };
+  return /^u/.test(type.kind) ? { type: schemaType, logical } : { type: schemaType };
+}
+
+/** The type of the values that `readerOf` returns. */
+export function typeOfValues(type: AnnotatedType): Type {
+  switch (type.kind) {
+    case "struct":
+      return { kind: "struct", fields: type.fields.map(({ name, type }) => ({ name, type: typeOfValues(type) })) };
+    case "list":
+      return { kind: "list", items: typeOfValues(type.items) };
+    case "map":
+      return type.base ? typeOfValues(type.base) : { kind: "map", keys: type.keys, values: typeOfValues(type.values) };
+    case "decimal":
+      return { kind: "decimal", precision: type.precision, scale: type.scale, encoding: "text" };
+    case "numeric":
+      return type.base ? type : { kind: "numeric", encoding: "text" };
+    default:
+      if (type.encoding !== "message") return type;
+      // Connect's times have milliseconds.
+      return "digits" in type ? { kind: type.kind, digits: 3 } : { kind: type.kind };
+  }
+}
