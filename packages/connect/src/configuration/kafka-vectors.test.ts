@@ -106,7 +106,8 @@ const reasons: Readonly<Record<string, RegExp>> = {
   "Cast prints a decimal without an exponent": /"spec":"a:string".*E-8/,
   "Cast gives a whole value a schema": /"spec":"\w+"},"value":{"schema":null/,
   "Kafka prints only the time of day of moments before 1970": /(a:string|HeaderConverter).*(Date|Timestamp).*:-1}/,
-  "null stays null without replace.null.with.default": /^{"transform":"(Flatten|ReplaceField)(?!.*replace\.null).*"default"/,
+  "null stays null without replace.null.with.default":
+    /^{"transform":"(Flatten|ReplaceField)(?!.*replace\.null).*"default"/,
   "a tombstone passes": /^{"transform":"(MaskField|ValueToKey|HeaderFrom)[^\t]*"}}\t"error"/,
   "Kafka fails although there is a result": /^{"transform":"(InsertField|HeaderFrom|SetSchema|Flatten|Mask).*\t"error"/,
   "a time may have a fraction": /^{"transform":"TimestampConverter.*"a":1.5}/,
@@ -119,7 +120,8 @@ const reasons: Readonly<Record<string, RegExp>> = {
   "Kafka reads a number as null instead of bytes": /JsonConverter","bytes":.*bytes.*:7}/,
   "null with a schema is a tombstone, not the text null": /"schemas.enable":"false".*"payload":null}}/,
   "007 is not JSON": /JsonConverter.*"bytes":"007"/,
-  "StringConverter writes JSON and numbers, not Java's toString": /StringConverter","value".*(Date|Time|array|map|struct)/,
+  "StringConverter writes JSON and numbers, not Java's toString":
+    /StringConverter","value".*(Date|Time|array|map|struct)/,
   "Kafka replaces bytes that are not UTF-8": /(String|Header)Converter","bytes":"ÿ"/,
   "bytes and maps in headers are written as in JSON or unchanged": /HeaderConverter","value".*(AP8=|"map")/,
   "a header gets no narrow schema, and stays text unless it prints the same": /HeaderConverter","bytes"/,

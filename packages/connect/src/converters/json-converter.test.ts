@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Data, Schema } from "../connector/index.ts";
 import { dateSchema, logicalNames, timestampSchema } from "../connector/logical-names.ts";
-import { plainConverter } from "./plain-converter.ts";
 import { JsonConverter } from "./json-converter.ts";
+import { plainConverter } from "./plain-converter.ts";
 
 const schema: Schema = {
   type: "struct",
@@ -30,7 +30,12 @@ for (const [replacesNull, expected] of [
 const text = async (data: Data): Promise<string> => String(await plainConverter.toBytes("t", data));
 
 test("without a converter, text that is not JSON stays text, and numbers keep their digits", async () => {
-  const lines = ["[INFO] started", "{main} 1", "007", '{"a":1234567890.123456789012,"b":[9007199254740993,1e400,-0.0]}'];
+  const lines = [
+    "[INFO] started",
+    "{main} 1",
+    "007",
+    '{"a":1234567890.123456789012,"b":[9007199254740993,1e400,-0.0]}',
+  ];
   for (const line of lines) assert.equal(await text(await plainConverter.fromBytes("t", Buffer.from(line))), line);
   const invalid = Buffer.from('{"a":"\xff"}', "latin1");
   assert.deepEqual((await plainConverter.fromBytes("t", invalid)).value, invalid);

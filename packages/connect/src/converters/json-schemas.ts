@@ -1,12 +1,5 @@
 /** The schemas that JsonConverter writes into records, and the values that it reads with them. */
-import {
- 
- 
- 
-  isExactNumber,
-  isPlainObject,
-  textOfPlain,
-} from "@samsa/values";
+import { isExactNumber, isPlainObject, textOfPlain } from "@samsa/values";
 import { cached } from "../connector/cached.ts";
 import type { Schema, SchemaField } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
@@ -77,9 +70,7 @@ function presentDecoder(schema: Schema, replacesNull: boolean): Change {
   if (schema.name === logicalNames.decimal) {
     const scale = scaleOf(schema);
     return (value) =>
-      typeof value === "string"
-        ? decimalOfBytes(bytesIn(value), scale)
-        : decimalAtScale(value, scale);
+      typeof value === "string" ? decimalOfBytes(bytesIn(value), scale) : decimalAtScale(value, scale);
   }
   switch (schema.type) {
     case "bytes":

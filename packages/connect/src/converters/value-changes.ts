@@ -1,6 +1,8 @@
 /** The parts from which converters compile the change of a whole value. They throw MisfitError. */
 import {
-  bufferOf, bytesOfText, fieldOf,
+  bufferOf,
+  bytesOfText,
+  fieldOf,
   isMap,
   Misfit,
   MisfitError,

@@ -65,3 +65,17 @@ test("parseLosslessJson returns an ExactNumber only where a double would be prin
   const plain = parseLosslessJson("[12.30,1e3,0.30000000000000004,9007199254740993]");
   assert.deepEqual(plain, [12.3, 1000, 0.1 + 0.2, 9007199254740993n]);
 });
+
+test("parseLosslessJson returns the same for a text as the scanner does for its bytes", () => {
+  const numbers = ["9007199254740993", "-1234567890.123456789012e2", "01234567890123456", "1234567890123456", "1e400"];
+  const pieces = fc.constantFrom(...numbers, ...numbers, ...'[[]]{}""\\:,, ', '"__proto__":', '"\\u00001"', '"a":');
+  const result = (json: string | Buffer) => outcome(() => printJson([parseLosslessJson(json)]));
+  const texts = fc.array(pieces, { maxLength: 6 }).map((parts) => parts.join(""));
+  fc.assert(
+    fc.property(texts, fc.constantFrom("?", "[?]", '["?"]', "{?}", '{"a":?}', "{ ? :1}"), (inner, outer) => {
+      const text = outer.replace("?", inner);
+      assert.deepEqual(result(text), result(Buffer.from(text)));
+    }),
+    { seed: 1, numRuns: 10_000 },
+  );
+});

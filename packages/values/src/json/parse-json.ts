@@ -1,5 +1,7 @@
 /** Parses JSON without the losses of `JSON.parse`. All functions throw SyntaxError. */
 import { bufferOf } from "../scalars/bytes.ts";
+import { integerOf } from "../scalars/integers.ts";
+import { setField } from "./exact-number.ts";
 import { JsonScanner, type NumberMode } from "./json-scanner.ts";
 
 /** V8 searches several times faster for this than for `\d{16}`. */
@@ -23,7 +25,34 @@ const roundedNumber = new RegExp(`${"[\\d.]".repeat(16)}|\\d[eE][+-]?\\d\\d\\d`)
 
 /** Like `parseJson`, but a number that a double would round is an ExactNumber. `12.30` is the number 12.3. */
 export function parseLosslessJson(json: string | Uint8Array): unknown {
-  return typeof json === "string" && !roundedNumber.test(json) ? JSON.parse(json) : scan(json, "lossless");
+  if (typeof json !== "string") return scan(json, "lossless");
+  if (!roundedNumber.test(json)) return JSON.parse(json);
+  if (!needsScanner.test(json))
+    try {
+      return unmarked(JSON.parse(json.replace(longToken, '"\\u0000$&"')));
+    } catch {
+      // A mark within a string ends it before a backslash, which is a syntax error. The scanner decides.
+    }
+  return scan(json, "lossless");
+}
+
+/** Long numbers are parsed as strings behind a NUL, because `JSON.parse` is twice as fast as the scanner. */
+const longToken = new RegExp(String.raw`(?<![^:,[\s])-?${"[\\d.]".repeat(16)}[\d.eE+-]*(?![^,\]}\s]|\s+:)`, "g");
+const needsScanner = /\\u0000|\d[eE][+-]?\d\d\d+(?![^,\]}\s])/;
+
+/** Changes objects and lists in place. */
+function unmarked(value: unknown): unknown {
+  if (typeof value === "string" && value.charCodeAt(0) === 0) {
+    const text = value.slice(1);
+    return /^-?[1-9]\d*$/.test(text) ? integerOf(BigInt(text)) : scan(text, "lossless");
+  }
+  if (typeof value !== "object" || value === null) return value;
+  const members = value as Record<string, unknown>;
+  for (const name of Object.keys(members)) {
+    const member = unmarked(members[name]);
+    if (member !== members[name]) setField(members, name, member);
+  }
+  return value;
 }
 
 /** Halves of surrogate pairs have no UTF-8, so they are escaped. */

@@ -30,6 +30,32 @@ cases.set("rows that share a deferrable key within a transaction remain in the c
   }
 });
 
+cases.set(
+  "the header has the types of the columns, and NaN in a precise decimal is a bad record",
+  async (create, { kafka }) => {
+    const shop =
+      await create(`CREATE TABLE items (id uuid PRIMARY KEY, price numeric(10,2), at timestamptz, raw bytea[]);
+    INSERT INTO items VALUES (gen_random_uuid(), 12.30, now(), '{a}')`);
+    await shop.configure({ "decimal.handling.mode": "precise" });
+    await shop.addSink("items");
+    await shop.untilCopied("items");
+    const topic = `${shop.name}.public.items`;
+    const consumer = kafka.consumer({ topics: topic, from: "earliest" });
+    for await (const { headerList } of consumer) {
+      assert.deepEqual(JSON.parse(String(headerList.find(({ key }) => key === "samsa.types")?.value)), {
+        ...{ topic, envelope: "debezium", key: "struct<id uuid>" },
+        value: "struct<id uuid,price decimal(10,2) as number,at timestamptz(6) as text,raw list<bytes as hex>>",
+      });
+      break;
+    }
+    await consumer.close();
+    await shop.sql.unsafe("UPDATE items SET price = 'NaN'");
+    await shop.untilStatus(/FAILED.*public\.items\.price has NaN/);
+    await shop.configure();
+    await shop.untilCopied("items");
+  },
+);
+
 cases.set("offsets of an earlier version and ALTERs that change no value cause no snapshot", async (create) => {
   const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v varchar(10)) PARTITION BY RANGE (id);
     CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); INSERT INTO items VALUES (1, 'a');

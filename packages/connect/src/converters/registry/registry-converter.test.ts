@@ -4,9 +4,9 @@ import { after, before, test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { SmallRegistry } from "@samsa/registry/testing";
 import { decoder } from "@samsa/values";
+import type { Data, Schema, SettingDefinitions, Settings } from "../../connector/index.ts";
 import { typesOf } from "../../connector/types.ts";
 import { DeclaredTypesReader, TypesHeaders } from "../../tasks/types-header.ts";
-import type { Data, Schema, SettingDefinitions, Settings } from "../../connector/index.ts";
 import { type Converter, Unavailable } from "../converter.ts";
 import { registryConverters } from "./index.ts";
 
@@ -164,16 +164,29 @@ const struct = (fields: Readonly<Record<string, Schema>>): Schema => ({
 });
 const decimal: Schema = { type: "bytes", name: `${connect}Decimal`, parameters: { scale: "12" } };
 
-for (const [name, settings] of [["avro"], ["protobuf"], ["json-schema"], ["json-schema", { "decimal.format": "NUMERIC" }]] as const)
+for (const [name, settings] of [
+  ["avro"],
+  ["protobuf"],
+  ["json-schema"],
+  ["json-schema", { "decimal.format": "NUMERIC" }],
+] as const)
   test(`${name}${settings ? " with numbers" : ""}: values arrive equal, or their path is reported`, async () => {
     const converter = converterNamed(name, settings);
     const topic = `exact-${name}-${settings === undefined}`;
-    const schema = struct({ amounts: { type: "array", items: decimal }, ratio: { type: "float" }, size: { type: "double" } });
+    const schema = struct({
+      amounts: { type: "array", items: decimal },
+      ratio: { type: "float" },
+      size: { type: "double" },
+    });
     const value = { amounts: ["1234567890.123456789012", "-0.500000000000"], ratio: 12.3, size: 1e20 };
-    const through = async (data: Data, to = topic) => (await converter.fromBytes(to, await converter.toBytes(to, data))).value;
+    const through = async (data: Data, to = topic) =>
+      (await converter.fromBytes(to, await converter.toBytes(to, data))).value;
     assert.deepEqual(await through({ schema, value }), value);
     await assert.rejects(through({ schema, value: { ...value, amounts: ["1", "NaN"] } }), /amounts\[1\]: "NaN" is not/);
-    await assert.rejects(through({ schema, value: { ...value, size: 2n ** 53n + 1n } }), /size: 9007199254740993 does not/);
+    await assert.rejects(
+      through({ schema, value: { ...value, size: 2n ** 53n + 1n } }),
+      /size: 9007199254740993 does not/,
+    );
     const own = { at: new Date(1_700_000_000_123), tags: new Map([["a", "b"]]) };
     assert.deepEqual(await through({ value: own }, `${topic}-own`), { at: 1_700_000_000_123, tags: { a: "b" } });
   });

@@ -9,8 +9,8 @@ import { cached } from "../../connector/cached.ts";
 import type { Data } from "../../connector/index.ts";
 import type { Converter, ConverterUse } from "../converter.ts";
 import { readerOf } from "./read-values.ts";
-import { schemaOfType, typeOfValues } from "./registry-types.ts";
 import { patience } from "./registry-settings.ts";
+import { schemaOfType, typeOfValues } from "./registry-types.ts";
 import { available, SchemaWriters, type SchemaWritersOptions } from "./schema-writers.ts";
 
 type Reader = (plain: unknown) => Data;

@@ -44,7 +44,8 @@ export function registryTypeOf(schema: Schema, decimals: DecimalEncoding): Annot
 }
 
 /** The form in which the codec has the values, without the meaning of a Debezium name. */
-export const physicalOf = (type: AnnotatedType): AnnotatedType => (type.kind === "decimal" ? type : (type.base ?? type));
+export const physicalOf = (type: AnnotatedType): AnnotatedType =>
+  type.kind === "decimal" ? type : (type.base ?? type);
 
 const schemaTypes: Readonly<Partial<Record<Type["kind"], SchemaType>>> = {
   ...{ boolean: "boolean", int8: "int8", int16: "int16", int32: "int32", int64: "int64" },

@@ -162,6 +162,9 @@ test("a value without a counterpart in its schema is a misfit, also in an array"
     codecOfType(type(name), modifier, modes)?.misfitOf?.(text) ?? "fits";
   assert.match(misfitOf("numeric", "NaN", debezium, numeric(10, 2)), /^NaN, .*decimal.handling.mode=string/);
   assert.match(misfitOf("numeric[]", "{1,Infinity}"), /^Infinity, /);
-  assert.match(misfitOf("timestamp", "9999-01-01 00:00:00", { ...debezium, "time.precision.mode": "nanoseconds" }), /range/);
+  assert.match(
+    misfitOf("timestamp", "9999-01-01 00:00:00", { ...debezium, "time.precision.mode": "nanoseconds" }),
+    /range/,
+  );
   assert.deepEqual([misfitOf("numeric", "NaN", readable), misfitOf("numeric[]", "{1,NULL}")], ["fits", "fits"]);
 });
