@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { printJson } from "@samsa/values";
 import { parseSchema, type SchemaSource, type SchemaType } from "../schemas/index.ts";
+import { linearPattern } from "../schemas/json/index.ts";
+import { plainValue } from "../value-text.ts";
 import { avroDecoder, protobufDecoders, Slab, writingOf } from "./index.ts";
 import { textParser } from "./text-parser.ts";
 
@@ -94,12 +96,29 @@ test("Avro values are resolved to the reader's schema, but never to another unit
 
 test("a few bytes of Avro that stand for billions of values are refused", () => {
   const huge = hex("80808080808001");
-  assert.throws(() => read(avro({ type: "array", items: "null" }), huge), /more than 16 records and items/);
+  assert.throws(() => read(avro({ type: "array", items: "null" }), huge), /more than 16 fields and items/);
   assert.throws(() => read(avro({ type: "map", values: "int" }), huge), /end too early/);
   let doubling: object = record("L0");
   for (let level = 1; level < 40; level++)
     doubling = record(`L${level}`, { name: "a", type: doubling }, { name: "b", type: `L${level - 1}` });
-  assert.throws(() => read(avro(doubling), Buffer.alloc(0)), /more than 16 records and items/);
+  assert.throws(() => read(avro(doubling), Buffer.alloc(0)), /more than 16 fields and items/);
+});
+
+test("empty Protobuf messages that stand for many millions of fields are refused", () => {
+  const fields = Array.from({ length: 1000 }, (_, index) => `repeated bool f${index} = ${index + 2};`);
+  const source = proto(`repeated M a = 1; ${fields.join("")}`);
+  assert.throws(() => read(source, hex("0a00".repeat(50_000))), /more than 20000000 fields/);
+  assert.match(read(source, hex("0a00")), /^{"a":\[{"a":\[],"f0":\[]/);
+});
+
+test("an Avro record may be an instance of a class with getters, and is not changed", () => {
+  class Order {
+    get a(): number {
+      return 1;
+    }
+  }
+  const source = sourceOf("AVRO", record("R", { name: "a", type: "int" }, { name: "b", type: "int", default: 2 }));
+  for (const value of [new Order(), { a: 1 }]) assert.deepEqual(write(source, Object.freeze(value)), hex("0204"));
 });
 
 test("a Map is written as a map in all formats", () => {
@@ -154,6 +173,7 @@ test("JSON that users write may have the standard forms of Avro and Protobuf, an
   for (const [source, standard, printed] of forms)
     for (const text of [standard, printed])
       assert.equal(read(source, write(source, textParser(source)(`{"a":${text}}`))), `{"a":${printed}}`);
+  assert.deepEqual(plainValue([Number.NaN, 2n ** 53n, hex("ff")]), ["NaN", "9007199254740992", "/w=="]);
   assert.throws(() => textParser(avro(["null", inner]))('{"a":{"bb":""}}'), /the schema has no field a\.bb/);
 });
 
@@ -168,6 +188,19 @@ test("no JSON Schema occupies the validator", () => {
   assert.throws(() => write(json({ uniqueItems: true }), [{ id: 0 }, ...items]), /duplicate items/);
 });
 
+test("a pattern in linear time has the meaning that it has in JavaScript", () => {
+  const texts = ["a", " ", "\u00a0", "\v", "\r", "\n", "\u2028", "\ufeff", "\u200b", "😀", "[", ".", ":", ""];
+  for (const pattern of [/^\s$/u, /^\S$/u, /^[^\s.]$/u, /^[\S\n]$/u, /^.$/u, /^\.$/u, /^[[:a]$/u, /^[\]\s]$/u]
+    .map(({ source }) => source)
+    .concat("^[^]$", "^[]$"))
+    for (const text of texts)
+      assert.equal(
+        linearPattern(pattern)?.test(text),
+        new RegExp(pattern, "u").test(text),
+        `${pattern} ${JSON.stringify(text)}`,
+      );
+});
+
 test("a JSON Schema that the registry accepts validates values", () => {
   const drafts = ["draft-04/", "draft-06/", "draft-07/", "draft/2019-09/", "draft/2020-12/", ""];
   const schemas = [
@@ -176,6 +209,8 @@ test("a JSON Schema that the registry accepts validates values", () => {
       maxLength: 3,
     })),
     { id: "old", nullable: true, $async: true, maxLength: 3 },
+    { $ref: "http://json-schema.org/draft-04/schema#", maxLength: 3 },
+    { properties: Object.fromEntries(Array.from({ length: 3000 }, (_, at) => [at, { type: "null" }])), maxLength: 3 },
     { pattern: "^[a\\-\\_]+$" },
     { pattern: "^(?!x)[a\\-\\_]+$" },
     { allOf: [{ pattern: "^a" }, { pattern: "^\\p{L}\\u002d_$" }] },

@@ -11,8 +11,8 @@ export function jsonEncoder(source: SchemaSource): Encoder {
   const check = checkOf(source);
   return {
     encode(value, prefix, slab) {
-      const text = textOf(value);
-      check(text);
+      const { text, isPlain } = textOf(value);
+      check(isPlain ? value : JSON.parse(text), text);
       const length = prefix.length + Buffer.byteLength(text);
       return slab.write((bytes, at) => {
         const missing = at + length - bytes.length;
@@ -25,48 +25,56 @@ export function jsonEncoder(source: SchemaSource): Encoder {
   };
 }
 
+const longNumber = /\d{16}/;
+
 /** If `reader` is undefined, values are not validated. */
 export function jsonDecoder(reader: SchemaSource | undefined): Decoder {
   const check = reader === undefined ? undefined : checkOf(reader);
   return {
     decode(bytes, start) {
       const text = bytes.toString("utf8", start);
-      const value = parseJson(text);
-      check?.(text, value);
-      return value;
+      if (check === undefined) return parseJson(text);
+      const rounded: unknown = JSON.parse(text);
+      check(rounded, text);
+      return longNumber.test(text) ? parseJson(text) : rounded;
     },
   };
 }
 
-/** `printJson` would turn NaN into a string, which a schema without types accepts. */
-function textOf(value: unknown): string {
+/** `isPlain` says that parsing the text would return an equal value. `printJson` would turn NaN into a string. */
+function textOf(value: unknown): { readonly text: string; readonly isPlain: boolean } {
+  let isPlain = true;
   const text = JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name, each: unknown) {
-    if (typeof each === "bigint") return exactNumber(String(each));
-    if (Object.is(each, -0)) return exactNumber("-0");
-    // JavaScript pads such a number with zeros, and other parsers would take them for its digits.
-    if (Number.isInteger(each) && !Number.isSafeInteger(each) && Math.abs(each as number) < 1e21)
-      return exactNumber(String(BigInt(each as number)));
-    if (typeof each === "number" && !Number.isFinite(each))
-      throw new Error(`${name || "the value"} is ${each}, which JSON does not have`);
-    if (typeof each !== "object" || each === null) return each;
     const original = this[name];
-    return isBytes(original)
-      ? bufferOf(original).toString("base64")
-      : isMap(each)
-        ? Object.fromEntries(each as Map<string, unknown>)
-        : each;
+    if (typeof original === "string" || typeof original === "boolean" || original === null) return each;
+    const json = typeof each === "number" ? jsonNumber(each, name) : jsonForm(original, each);
+    isPlain &&= json === original && (typeof json === "number" || Array.isArray(json) || json?.constructor === Object);
+    return json;
   });
   if (text === undefined) throw new Error(`a ${typeof value} has no form in JSON`);
-  return text;
+  return { text, isPlain };
 }
 
-/** The text is what counts: dates are strings there. A `value` that was parsed from it saves parsing it again. */
-function checkOf(source: SchemaSource): (text: string, value?: unknown) => void {
+function jsonNumber(number: number, name: string): unknown {
+  if (!Number.isFinite(number)) throw new Error(`${name || "the value"} is ${number}, which JSON does not have`);
+  if (Object.is(number, -0)) return exactNumber("-0");
+  // JavaScript pads such a number with zeros, and other parsers would take them for its digits.
+  const isPadded = Math.abs(number) > Number.MAX_SAFE_INTEGER && Math.abs(number) < 1e21;
+  return isPadded ? exactNumber(String(BigInt(number))) : number;
+}
+
+/** `converted` is the result of `toJSON`, if the original has it. */
+function jsonForm(original: unknown, converted: unknown): unknown {
+  if (typeof converted === "bigint") return exactNumber(String(converted));
+  if (original?.constructor === Object || Array.isArray(original)) return converted;
+  if (isBytes(original)) return bufferOf(original).toString("base64");
+  return isMap(converted) ? Object.fromEntries(converted as Map<string, unknown>) : converted;
+}
+
+function checkOf(source: SchemaSource): (value: unknown, text: string) => void {
   const validate = jsonValidator(source);
-  return (text, value) => {
-    const problem = validate(value === undefined || longNumber.test(text) ? JSON.parse(text) : value, text.length);
+  return (value, text) => {
+    const problem = validate(value, text.length);
     if (problem !== undefined) throw new Error(problem);
   };
 }
-
-const longNumber = /\d{16}/;

@@ -4,7 +4,7 @@
  */
 // biome-ignore lint/style/noRestrictedImports: nothing else can interrupt a regular expression
 import { createContext, Script } from "node:vm";
-import type { Ajv } from "ajv";
+import type { Ajv, Options } from "ajv";
 import formats from "ajv-formats";
 import { createAjv, linearPattern, mistakeOf, readSchema } from "../schemas/json/index.ts";
 import { isSchemaObject, type JsonSchema, valueKeywords } from "../schemas/json/json-documents.ts";
@@ -21,6 +21,16 @@ const stepKeyword = "samsa:step";
 export type Validate = (value: unknown, length: number) => string | undefined;
 
 export function jsonValidator(source: SchemaSource): Validate {
+  try {
+    return compile(source, { allErrors: false });
+  } catch (error) {
+    if ((error as Error).name !== "RangeError") throw error;
+    // To stop at the first error, the generated code nests one level for each property. Thousands exceed the stack.
+    return compile(source, { allErrors: true });
+  }
+}
+
+function compile(source: SchemaSource, options: Options): Validate {
   let isBacktracking = false;
   let stepsLeft = 0;
   const regExp = (pattern: string) => {
@@ -33,7 +43,9 @@ export function jsonValidator(source: SchemaSource): Validate {
   };
   const schema = readSchema(source.schema);
   const code = { regExp: Object.assign(regExp, { code: "regExp" }) };
-  const ajv = withFormats(createAjv(schema, { validateFormats: true, validateSchema: false, inlineRefs: false, code }));
+  const ajv = configured(
+    createAjv(schema, { ...options, validateFormats: true, validateSchema: false, inlineRefs: false, code }),
+  );
   ajv.addKeyword({
     keyword: stepKeyword,
     before: "$ref",
@@ -66,18 +78,25 @@ function nativePattern(pattern: string): RegExp {
   }
 }
 
-function withFormats(ajv: Ajv): Ajv {
+const metaSchemas = ["draft-04", "draft-06", "draft-07", "draft/2019-09", "draft/2020-12"].flatMap((draft) =>
+  ["http", "https"].map((scheme) => `${scheme}://json-schema.org/${draft}/schema`),
+);
+
+function configured(ajv: Ajv): Ajv {
   formats.default(ajv);
   // The library's expression for this format backtracks, and JSON Schema does not define it.
   ajv.addFormat("url", (text) => URL.canParse(text));
   // The library refuses `id`, which is an unknown keyword since draft-06.
-  return ajv.removeKeyword("id");
+  ajv.removeKeyword("id");
+  // References to the meta-schemas of other drafts are not checked.
+  for (const uri of metaSchemas) if (!(uri in ajv.refs || uri in ajv.schemas)) ajv.addSchema(true, uri);
+  return ajv;
 }
 
 /** These keywords contain schemas by name. */
 const nameKeywords = /^(properties|patternProperties|definitions|\$defs|dependencies|dependentSchemas)$/;
 
-/** Counts each reference as a step, and removes the library's own keywords where they would prevent compilation. */
+/** Counts each reference as a step, and replaces what the library cannot compile. */
 function prepared(schema: unknown): unknown {
   if (Array.isArray(schema)) return schema.map(prepared);
   if (!isSchemaObject(schema)) return schema;
@@ -88,6 +107,7 @@ function prepared(schema: unknown): unknown {
         [stepKeyword, true],
         [keyword, each],
       ];
+    if (keyword === "enum" && Array.isArray(each) && each.length === 0) return [["not", {}]];
     if (valueKeywords.has(keyword)) return [[keyword, each]];
     if (!nameKeywords.test(keyword) || !isSchemaObject(each)) return [[keyword, prepared(each)]];
     return [[keyword, Object.fromEntries(Object.entries(each).map(([name, inner]) => [name, prepared(inner)]))]];

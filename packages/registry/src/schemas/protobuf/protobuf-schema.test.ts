@@ -244,3 +244,11 @@ test("message indexes count the entry type of a map where the compiled schema ha
   const ofJava = parse(first.canonicalText.replace("repeated TagsEntry", "repeated .Order.TagsEntry"));
   assert.deepEqual([...incompatibilities(ofJava, plain), ...incompatibilities(plain, ofJava)], []);
 });
+
+test("a message with too many fields is refused before it is parsed", () => {
+  const fields = Array.from({ length: 5100 }, (_, index) => `bool f${index} = ${index + 1} [json_name = "}"]; // }\n`);
+  for (const body of [fields.join(""), fields.map((field, index) => `oneof o${index} { ${field} }`).join("")])
+    assert.throws(() => parse(contact(body)), /one may have 5000 fields/);
+  const symbols = Array.from({ length: 5100 }, (_, index) => `S${index} = ${index};`);
+  assert.match(parse(contact(`enum E { ${symbols.join("")} }`)).canonicalText, /S5099 = 5099/);
+});

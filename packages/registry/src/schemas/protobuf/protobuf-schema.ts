@@ -5,6 +5,7 @@ import { InvalidSchema, type ParsedSchema, type SchemaSource } from "../schema.t
 import { serializedDescriptor, textOfDescriptor } from "./descriptors.ts";
 import { addKnownImport } from "./known-imports.ts";
 import { withMaps } from "./map-entries.ts";
+import { checkMessageSizes } from "./message-sizes.ts";
 import { normalized } from "./normalize-proto.ts";
 import { keywordOf, printStatements, readStatements, type Statement } from "./proto-statements.ts";
 
@@ -23,6 +24,7 @@ export function parseProtobuf(
 ): ProtobufSchema {
   const text = textOf(schema);
   const references = new Map(Array.from(dependencies, ([name, each]) => [name, textOf(each)]));
+  checkMessageSizes([...references.values(), text]);
   const file = readFiles(text, references);
   const statements = readStatements(text);
   const hasEntries = [text, ...references.values()].some((each) => each.includes("map_entry"));

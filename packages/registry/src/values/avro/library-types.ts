@@ -86,6 +86,7 @@ interface Tap {
 }
 
 interface Internals {
+  readonly fields: readonly unknown[];
   readonly itemsType: Internals;
   readonly valuesType: Internals;
   _read(tap: Tap): unknown;
@@ -95,14 +96,15 @@ interface Internals {
 type TypeClass = new (schema: unknown, options: object) => Internals;
 const library = avsc.types as unknown as Record<"ArrayType" | "MapType" | "RecordType" | "WrappedUnionType", TypeClass>;
 
-/** Records and nulls take no bytes, so a few bytes can stand for billions of values. Each record and item is a step. */
+/** Records and nulls take no bytes, so a few bytes can stand for billions of values. Each field and item is a step. */
 const freeSteps = 100_000;
 const stepsPerByte = 16;
 let stepsLeft = 0;
 
-function step(tap: Tap): void {
+function step(tap: Tap, count = 1): void {
   if (!tap.isValid()) throw new Error("the data end too early");
-  if (--stepsLeft < 0) throw new Error(`the data have more than ${stepsPerByte} records and items for each byte`);
+  stepsLeft -= count;
+  if (stepsLeft < 0) throw new Error(`the data have more than ${stepsPerByte} fields and items for each byte`);
 }
 
 /** The number of items in the next block of an array or map; 0 at the end. */
@@ -137,8 +139,9 @@ class LimitedMap extends library.MapType {
 class LimitedRecord extends library.RecordType {
   override _createReader(): (tap: Tap) => unknown {
     const read = super._createReader();
+    const count = this.fields.length;
     return (tap) => {
-      step(tap);
+      step(tap, count);
       return read(tap);
     };
   }

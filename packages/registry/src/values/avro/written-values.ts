@@ -1,6 +1,6 @@
 /** Checks a value against its schema, and returns it as the library writes it: with defaults, and Maps as objects. */
 import { setField } from "@samsa/values";
-import type { AvroType, Field, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
+import type { AvroType, Field, Primitive, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
 import { branchName, defaultValue, isWrapped, type PlainKind, plainKinds } from "../../schemas/avro/plain-values.ts";
 import { described, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "../codec.ts";
 import { libraryBranchName, libraryName } from "./library-types.ts";
@@ -52,15 +52,18 @@ function nameOf(type: AvroType): string {
   return type.kind === "bytes" ? "bytes (a Buffer)" : type.kind;
 }
 
-const checks = {
-  null: (value: unknown) => value === null,
-  boolean: (value: unknown) => typeof value === "boolean",
-  int: (value: unknown) => typeof value === "number" && value === (value | 0),
-  long: (value: unknown) =>
-    Number.isSafeInteger(value) || (typeof value === "bigint" && BigInt.asIntN(64, value) === value),
-  float: fitsFloat,
-  double: (value: unknown) => typeof value === "number",
-  string: (value: unknown) => typeof value === "string" && value.isWellFormed(),
+const isString = (value: unknown): value is string => typeof value === "string" && value.isWellFormed();
+const isLong = (value: unknown): boolean =>
+  Number.isSafeInteger(value) || (typeof value === "bigint" && BigInt.asIntN(64, value) === value);
+
+const primitives: Readonly<Record<Exclude<Primitive, "bytes">, (type: AvroType) => Prepare>> = {
+  null: (type) => (value) => (value === null ? value : refuse(type, value)),
+  boolean: (type) => (value) => (typeof value === "boolean" ? value : refuse(type, value)),
+  int: (type) => (value) => (typeof value === "number" && value === (value | 0) ? value : refuse(type, value)),
+  long: (type) => (value) => (isLong(value) ? value : refuse(type, value)),
+  float: (type) => (value) => (fitsFloat(value) ? value : refuse(type, value)),
+  double: (type) => (value) => (typeof value === "number" ? value : refuse(type, value)),
+  string: (type) => (value) => (isString(value) ? value : refuse(type, value)),
 };
 
 type Records = Map<RecordType, Prepare>;
@@ -79,16 +82,25 @@ function preparerOf(type: AvroType, records: Records): Prepare {
     }
     case "array": {
       const prepare = preparerOf(type.items, records);
-      return (value) =>
-        Array.isArray(value) ? Array.from(value, (item, index) => within(index, prepare, item)) : refuse(type, value);
+      return (value) => {
+        if (!Array.isArray(value)) refuse(type, value);
+        let copy: unknown[] | undefined;
+        for (let index = 0; index < value.length; index++) {
+          const prepared = within(index, prepare, value[index]);
+          if (copy === undefined && Object.is(prepared, value[index])) continue;
+          copy ??= [...value];
+          copy[index] = prepared;
+        }
+        return copy ?? value;
+      };
     }
     case "map": {
       const prepare = preparerOf(type.values, records);
       return (value) => {
         const result = {};
         for (const [key, item] of entriesOf(value) ?? refuse(type, value)) {
-          if (!checks.string(key)) refuse({ kind: "string", properties: {} }, key);
-          setField(result, key as string, within(key as string, prepare, item));
+          if (!isString(key)) refuse({ kind: "string", properties: {} }, key);
+          setField(result, key, within(key, prepare, item));
         }
         return result;
       };
@@ -97,22 +109,25 @@ function preparerOf(type: AvroType, records: Records): Prepare {
       return isWrapped(type) ? ofWrappedUnion(type, records) : ofBareUnion(type, records);
     case "record":
       return records.get(type) ?? ofRecord(type, records);
-    default: {
-      const isValid = checks[type.kind];
-      return (value) => (isValid(value) ? value : refuse(type, value));
-    }
+    default:
+      return primitives[type.kind](type);
   }
 }
 
+/** Most values need no change, and are not copied. */
 function ofRecord(type: RecordType, records: Records): Prepare {
+  const isRenamed = type.fields.some(({ name }) => libraryName(name) !== name);
   const prepare: Prepare = (value) => {
     if (!isRecord(value)) refuse(type, value);
-    const result: Record<string, unknown> = {};
+    let copy: Record<string, unknown> | undefined = isRenamed ? {} : undefined;
     for (const field of fields) {
-      const given = field.read(value);
-      result[field.libraryName] = within(field.name, field.prepare, given === undefined ? field.default() : given);
+      const given = isRenamed ? field.read(value) : value[field.name];
+      const prepared = within(field.name, field.prepare, given === undefined ? field.default() : given);
+      if (copy === undefined && Object.is(prepared, given)) continue;
+      copy ??= Object.getPrototypeOf(value) === Object.prototype ? { ...value } : copyOf(value, type);
+      copy[field.libraryName] = prepared;
     }
-    return result;
+    return copy ?? value;
   };
   records.set(type, prepare);
   const fields = type.fields.map((field) => ({
@@ -123,6 +138,13 @@ function ofRecord(type: RecordType, records: Records): Prepare {
     default: cachedDefault(field),
   }));
   return prepare;
+}
+
+/** Spreading would miss the getters of a class. */
+function copyOf(value: Readonly<Record<string, unknown>>, { fields }: RecordType): Record<string, unknown> {
+  const copy: Record<string, unknown> = {};
+  for (const { name } of fields) copy[name] = value[name];
+  return copy;
 }
 
 function cachedDefault(field: Field): () => unknown {

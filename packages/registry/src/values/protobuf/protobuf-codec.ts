@@ -50,8 +50,35 @@ export function protobufDecoders(
     if (read !== undefined && read.name !== type.name)
       throw new Error(`the record is a ${type.fullName.slice(1)}, not a ${read.fullName.slice(1)}`);
     const as = read ?? type;
-    return { decode: (bytes, start) => objectOf(as, as.decode(bytes.subarray(start))) };
+    countFields(as);
+    return {
+      decode(bytes, start) {
+        fieldsLeft = fieldsMax;
+        return objectOf(as, as.decode(bytes.subarray(start)));
+      },
+    };
   };
+}
+
+/** For one record. An empty message takes two bytes, and its value has all fields of its type. */
+const fieldsMax = 20_000_000;
+let fieldsLeft = 0;
+const counted = new WeakSet<protobuf.Type>();
+
+/** Replaces the constructors that the library calls for a message and all that it can contain. */
+function countFields(message: protobuf.Type): void {
+  const types = [message];
+  for (const type of types) {
+    if (counted.has(type)) continue;
+    counted.add(type);
+    const count = type.fieldsArray.length;
+    type.ctor = function Message() {
+      fieldsLeft -= count;
+      if (fieldsLeft < 0) throw new Error(`the messages of the record have more than ${fieldsMax} fields`);
+    } as never;
+    for (const { resolvedType } of type.fieldsArray)
+      if (resolvedType instanceof protobuf.Type) types.push(resolvedType);
+  }
 }
 
 function indexesOf(type: protobuf.Type, { messages }: ProtobufSchema): readonly number[] {
