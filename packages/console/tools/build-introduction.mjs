@@ -5,6 +5,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { brotliCompressSync, constants } from "node:zlib";
 import { build } from "esbuild";
 import { bundleForBrowser } from "./bundle-for-browser.mjs";
 
@@ -28,7 +29,9 @@ export async function buildIntroduction(outDir) {
     logLevel: "warning",
   });
   const engine = await bundleForBrowser(join(introduction, "engine-worker.ts"), { minify: true });
-  writeFileSync(join(target, "engine.js"), engine.script);
+  // Two megabytes of the package otherwise. The server decompresses it.
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 9 };
+  writeFileSync(join(target, "engine.js.br"), brotliCompressSync(engine.script, { params }));
   writeFileSync(join(target, "icon.svg"), readFileSync(join(browser, "look/icon.svg")));
   writeFileSync(join(outDir, "introduction.html"), page());
   return engine.inputs;

@@ -18,7 +18,7 @@ execFileSync(process.execPath, [join(import.meta.dirname, "build.mjs"), ...proce
   stdio: "inherit",
 });
 await runOnce();
-const parts = globSync(["samsa.js", "chunks/*.js"], { cwd: outdir });
+const parts = globSync(["samsa.js", "*.cjs", "chunks/*.cjs"], { cwd: outdir });
 const bytes = parts.reduce((sum, part) => sum + statSync(join(outdir, part)).size, 0);
 console.log(`dist/samsa.js: ${(bytes / 1024).toFixed(0)} KB with its parts`);
 

@@ -55,6 +55,7 @@ export async function buildClientForPages(outdir) {
   const bundle = await rolldown({
     input: { client: library.client },
     cwd: root,
+    checks: { bundlerTimings: false },
     platform: "browser",
     resolve: {
       conditionNames: ["page", "browser", "import", "module", "default"],

@@ -16,6 +16,7 @@ export async function declarationsOf(name) {
   const bundle = await rolldown({
     input: { [name]: library[name] },
     cwd: root,
+    checks: { bundlerTimings: false },
     external: ["@samsa/client"],
     plugins: [dts({ generator: "oxc", oxc: { stripInternal: true }, dtsOnly: true, cwd: root })],
   });

@@ -8,14 +8,19 @@ const packagePath = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
 /** @param {readonly string[]} paths of the bundled files, relative to the repository's root */
 export function licencesOf(paths) {
   const packages = new Set(paths.flatMap((path) => packagePath.exec(path) ?? []));
-  return [...packages].sort().map(licenceOf).join("\n");
+  // Many libraries have the same text, which follows the list of their names once.
+  const names = new Map();
+  for (const { title, text } of [...packages].sort().map(licenceOf))
+    names.set(text, `${names.get(text) ?? ""}${title}\n`);
+  return Array.from(names, ([text, titles]) => `${titles}\n${text}`).join("\n");
 }
 
 /** @param {string} path */
 function licenceOf(path) {
   const { name, version, license } = JSON.parse(readFileSync(join(root, path, "package.json"), "utf8"));
   // The Unlicense does not have to be included.
-  return `${name} ${version}, ${license}\n\n${license === "Unlicense" ? "" : licenceText(join(root, path), license)}`;
+  const text = license === "Unlicense" ? "" : licenceText(join(root, path), license);
+  return { title: `${name} ${version}, ${license}`, text };
 }
 
 /** @param {string} directory @param {string} license */

@@ -51,7 +51,7 @@ const client = {
 };
 
 pack(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "./")), (staged) => {
-  for (const name of ["client.cjs", "client.d.ts", "client.d.cts", "page"])
+  for (const name of ["client.d.ts", "client.d.cts", "page"])
     cpSync(join(root, "dist", name), join(staged, name), { recursive: true });
   for (const [page, name] of [
     ["client.md", "README.md"],
@@ -61,12 +61,10 @@ pack(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "./")), (staged) =>
     writeFileSync(join(staged, name), text.replaceAll('"samsa/client"', '"@samsa/client"'));
   }
   // Bundled separately, without chunks that it would share with the broker.
-  buildSync({
-    ...bundling,
-    entryPoints: [join(root, "packages/client/src/index.ts")],
-    outfile: join(staged, "client.js"),
-    format: "esm",
-  });
+  const options = { ...bundling, entryPoints: [join(root, "packages/client/src/index.ts")] };
+  buildSync({ ...options, outfile: join(staged, "client.js"), format: "esm" });
+  // Jest supports neither ES modules nor `import()` by default.
+  buildSync({ ...options, outfile: join(staged, "client.cjs"), format: "cjs", supported: { "dynamic-import": false } });
 });
 
 // Programs in the clone import the sources again.
@@ -84,11 +82,9 @@ function pack(published: object, fill: (staged: string) => void): void {
     fill(staged);
     for (const name of ["LICENSE", "NOTICE"]) cpSync(join(root, name), join(staged, name));
     writeFileSync(join(staged, "package.json"), `${JSON.stringify(published, null, 2)}\n`);
-    execFileSync(isWindows ? "npm.cmd" : "npm", ["pack", "--pack-destination", destination], {
-      cwd: staged,
-      stdio: "inherit",
-      shell: isWindows,
-    });
+    // With the default level, npm lists every file.
+    const command = ["pack", "--loglevel=warn", "--pack-destination", destination];
+    execFileSync(isWindows ? "npm.cmd" : "npm", command, { cwd: staged, stdio: "inherit", shell: isWindows });
   } finally {
     rmSync(staged, { recursive: true, force: true });
   }

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { brotliDecompressSync } from "node:zlib";
 
 /** Nothing may be loaded from elsewhere. The worker is created from the embedded text. */
 const contentPolicy = [
@@ -13,6 +14,11 @@ const contentPolicy = [
   "img-src data:",
   "worker-src blob:",
 ].join("; ");
+
+/** Returns the script of the introduction's broker, which is stored compressed. */
+export function engineScript(pagesDirectory: string): string {
+  return brotliDecompressSync(readFileSync(join(pagesDirectory, "introduction/engine.js.br"))).toString();
+}
 
 /** `pagesDirectory` has the built page. */
 export function offlineIntroduction(pagesDirectory: string): string {
@@ -31,7 +37,7 @@ export function offlineIntroduction(pagesDirectory: string): string {
     [/<a class="brand"[^>]*>(.*?)<\/a>/, '<span class="brand">Samsa</span>'],
     [
       /<\/body>/,
-      `<script type="text/plain" id="engine-script">${insideOfPage(read("introduction/engine.js"))}</script>` +
+      `<script type="text/plain" id="engine-script">${insideOfPage(engineScript(pagesDirectory))}</script>` +
         `<script>${insideOfPage(read("introduction/page.js"))}</script></body>`,
     ],
   ];

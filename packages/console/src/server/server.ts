@@ -11,6 +11,7 @@ import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest }
 import { serveCluster } from "./cluster-routes.ts";
 import type { ConsoleContext, Surroundings } from "./context.ts";
 import { guard } from "./guard.ts";
+import { engineScript } from "./offline-introduction.ts";
 import { everybodysSession, requireSession } from "./sign-in/access.ts";
 import { type People, Sessions } from "./sign-in/sessions.ts";
 import { serveSignIn } from "./sign-in/sign-in-routes.ts";
@@ -86,6 +87,11 @@ export async function createConsoleServer(options: ConsoleServerOptions): Promis
   const introduction = join(pagesDirectory, "introduction.html");
   const page = join(pagesDirectory, "index.html");
   server.get("/introduction", (request, reply) => sendPage(request, reply, introduction));
+  let engine: string | undefined;
+  server.get("/introduction/engine.js", (_, reply) => {
+    engine ??= engineScript(pagesDirectory);
+    return reply.type("text/javascript; charset=utf-8").send(engine);
+  });
   // Every other path is a view of the page, except for files of a page that is older than this server.
   server.setNotFoundHandler((request, reply) =>
     request.method === "GET" && !request.url.startsWith("/assets/")

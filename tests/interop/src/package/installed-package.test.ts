@@ -18,6 +18,9 @@ const compiler = join(root, "node_modules/typescript/bin/tsc");
 const env = { npm_config_allow_git: "root", npm_config_audit: "false", npm_config_fund: "false" };
 const ports = "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0";
 
+/** On Linux, where the package has LMDB for all four kinds of machines. */
+const installedBytesMax = 18_000_000;
+
 const embedding = `
 import { startNode } from "samsa";
 const node = await startNode({ topics: { orders: 3 } });
@@ -32,6 +35,28 @@ test("a node in a test", async () => {
   await expect(startNode({ port: node.port })).rejects.toThrow("the port is in use");
   await node.stop();
 });
+`;
+
+/** Parts that are loaded late work without `import()`, and results are objects of the test's own realm. */
+const jestRealm = `
+test("SQL in a test", async () => {
+  const node = await startNode();
+  const db = await require("samsa/sql").openSql({ brokers: node.bootstrapServers });
+  await db.run\`CREATE STREAM notes (id VARCHAR KEY, tags ARRAY<INT>) WITH (KAFKA_TOPIC = 'notes', PARTITIONS = 1, VALUE_FORMAT = 'JSON')\`;
+  await db.insert("notes", [{ id: "a", tags: [1] }]);
+  expect((await db.one\`SELECT tags FROM notes\`).TAGS).toStrictEqual([1]);
+  await db[Symbol.asyncDispose]();
+  await node.stop();
+}, 60000);
+`;
+
+const crashing = `
+import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+import { Kafka } from "samsa/client";
+for (const entry of ["", "/client", "/streams", "/sql", "/connect", "/registry"])
+  assert.deepEqual({ ...(await import("samsa" + entry)) }, { ...createRequire(import.meta.url)("samsa" + entry) });
+new Kafka({ brokers: 5 });
 `;
 
 const typed = `
@@ -164,7 +189,14 @@ async function connectorsConnect(project: string): Promise<void> {
 }
 
 test("a file that npm run pack made", async (context) => {
-  const project = await install("of-file", await packSamsa(place), "jest", "vitest");
+  const file = await packSamsa(place);
+  await context.test("it takes at most 18 MB with its dependencies", async () => {
+    const { stdout } = await run("du", ["-sb", "node_modules"], { cwd: await install("alone", file) });
+    const bytes = Number.parseInt(stdout.toString(), 10);
+    context.diagnostic(`${bytes} bytes`);
+    assert(bytes <= installedBytesMax, `${bytes} bytes`);
+  });
+  const project = await install("of-file", file, "jest", "vitest");
   assert(!existsSync(join(project, "node_modules", "samsa", "node_modules")), "one copy of everything");
   assert(!existsSync(join(project, "node_modules", ".bin", "node")), "the project's own Node stays");
   await context.test("the command", () => commandServes(project));
@@ -180,8 +212,14 @@ test("a file that npm run pack made", async (context) => {
     const { stdout } = await run(process.execPath, ["asking.mjs"], { cwd: project });
     assert.equal(stdout.toString(), askingOutput);
   });
+  await context.test("require and import give the same exports, and a crash shows functions by name", async () => {
+    writeFileSync(join(project, "crashing.mjs"), crashing);
+    const { stderr } = await run(process.execPath, ["crashing.mjs"], { cwd: project, exitCodes: [1] });
+    assert.match(stderr, /at checkOption .*\n +at checkOptions .*\n +at kafkaSettings .*\n +at new Kafka /);
+    assert(stderr.length < 3000, stderr);
+  });
   await context.test("in Jest", async () => {
-    writeFileSync(join(project, "jest.test.js"), `const { startNode } = require("samsa");${runnerTest}`);
+    writeFileSync(join(project, "jest.test.js"), `const { startNode } = require("samsa");${runnerTest}${jestRealm}`);
     await run("npx", ["jest", "jest.test.js"], { cwd: project });
   });
   await context.test("in Vitest", async () => {

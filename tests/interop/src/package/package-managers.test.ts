@@ -73,11 +73,3 @@ for (const { name, program, add, again, node } of managers) {
     assert(stdout.toString().includes(countingOutput), stdout.toString());
   });
 }
-
-/** 33 MB on Linux; LMDB's package with all its binaries would add 13 MB. */
-const installedKilobytesMax = 35_000;
-
-test("it takes little of the disk", async () => {
-  const { stdout } = await run("du", ["-sk", "--apparent-size", "node_modules"], { cwd: join(place, "npm") });
-  assert(Number.parseInt(stdout.toString(), 10) < installedKilobytesMax, stdout.toString());
-});
