@@ -11,6 +11,10 @@ export interface ClusterCommand {
 }
 
 export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
+  status: {
+    description: "show the brokers and the servers beside them, with their addresses and states",
+    load: () => import("./servers/status.ts"),
+  },
   topics: {
     description: "list, describe, create, alter and delete topics",
     load: () => import("./topics/topics.ts"),

@@ -25,7 +25,7 @@ export const allClusterCommands: Readonly<Record<string, ClusterCommand>> = {
   },
   tables: {
     description: "show the topics that are tables, for DuckDB, pandas and Spark",
-    load: () => import("./commands/tables.ts"),
+    load: () => import("@samsa/commands/tables"),
   },
   quorum: {
     description: "show the controller quorum: leader, voters and replication progress",

@@ -8,6 +8,7 @@ import { callersPath, firstFailure, speaksForItself } from "@samsa/commands/call
 import { linesWithoutControls, processTerminal } from "@samsa/commands/terminal";
 import { logLevels } from "@samsa/servers/log-lines";
 import { addLogOptions } from "@samsa/servers/log-options";
+import { addServerOptions } from "@samsa/servers/start-options";
 import { Argument, Command, InvalidArgumentError, Option } from "commander";
 import packageJson from "../package.json" with { type: "json" };
 import { allClusterCommands } from "./cluster-commands.ts";
@@ -66,7 +67,6 @@ function addCompletion(program: Command): void {
 /** Has no default value, because the help would show it. */
 const collect = (value: string, previous: readonly string[] = []) => [...previous, value];
 const path = (value: string) => callersPath(value);
-const tablesPlace = (value: string) => (/^\w+:\/\//.test(value) ? value : callersPath(value));
 
 function addStart(program: Command): void {
   const start = program
@@ -96,18 +96,10 @@ function addStart(program: Command): void {
       "a folder or s3://BUCKET/PREFIX for the old segments of topics that are kept for ever",
     )
     .option(
-      "--tables <place>",
-      "a folder, s3://BUCKET/PREFIX or the https:// address of an Iceberg catalog, for the tables of topics; ./tables without a file",
-      tablesPlace,
-    )
-    .option("--sql", "also start a SQL server on port 8088, for clients of ksqlDB")
-    .option("--registry", "also start a schema registry on port 8081, for clients of Confluent's")
-    .option("--connect", "also start a Connect worker on port 8083, for clients of Kafka Connect")
-    .option("--web", "also let web pages use the client, on port 9081")
-    .option(
       "--from-environment",
       "read settings from variables, as Apache Kafka's Docker image does: KAFKA_NUM_PARTITIONS=3 sets num.partitions",
     );
+  addServerOptions(start);
   addLogOptions(start);
   start
     .addOption(new Option("--audit-level <level>", "the minimum level of the audit log").choices(logLevels))

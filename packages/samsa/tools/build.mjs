@@ -44,7 +44,7 @@ async function buildModules() {
     write: false,
     entryPoints: {
       samsa: join(root, "packages/samsa/src/packed.ts"),
-      console: join(root, "packages/servers/src/console/page-program.ts"),
+      server: join(root, "packages/servers/src/program/server-program.ts"),
       ...library,
     },
     format: "esm",

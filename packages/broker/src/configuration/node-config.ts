@@ -6,7 +6,7 @@
  * metadata image. Such keys appear here only where the node needs them before it has an image.
  */
 
-import type { SaslOptions } from "@samsa/client/connections";
+import type { SaslOptions, ServerDescription } from "@samsa/client/connections";
 import type { ObjectStore, World } from "@samsa/env";
 import type { ScrubConfig } from "@samsa/log";
 import type { SecurityProtocol } from "@samsa/metadata/configuration";
@@ -70,6 +70,8 @@ export interface NodeConfig {
   readonly ownLogins?: { readonly atBrokers: SaslOptions | undefined; readonly atControllers: SaslOptions | undefined };
   /** Loads the keys that verify tokens (OAUTHBEARER). */
   readonly readTokenKeys?: ReadTokenKeys;
+  /** Returns the servers beside this node, for its clients. */
+  readonly describeServers?: () => readonly ServerDescription[];
   /** The names of the TLS listeners at which this node connects to the others; undefined where it needs no TLS. */
   readonly encryptedAt?: { readonly brokers: string | undefined; readonly controllers: string | undefined };
   readonly quorum: QuorumTimings;

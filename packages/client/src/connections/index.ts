@@ -10,3 +10,10 @@ export { authenticator, type PasswordLogin, type SaslOptions } from "./sasl/auth
 export { forwardedAddress, forwardedFor, noUser, type Voucher } from "./sasl/forwarded-for.ts";
 export { type LoginMessage, loginMessage } from "./sasl/login-message.ts";
 export { versionsMessage } from "./sasl/versions-message.ts";
+export {
+  type ServerDescription,
+  type ServerState,
+  type ServersOfBroker,
+  serversRequest,
+  serversResponse,
+} from "./servers-message.ts";

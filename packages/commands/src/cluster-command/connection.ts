@@ -36,27 +36,32 @@ export function addAnswerOptions(command: Command): void {
     .option("--timeout <ms>", "the timeout for the cluster's response", wholeNumber, usualTimeoutMs);
 }
 
+/** Does not connect yet. */
+export async function openKafka(options: ClusterOptions, others: Partial<KafkaOptions> = {}): Promise<Kafka> {
+  if (options.bootstrapController !== undefined)
+    throw new StartError(
+      "--bootstrap-controller is not supported; use --bootstrap-server, because brokers forward requests to the controller.",
+    );
+  const { commandConfig, bootstrapServer, timeout = usualTimeoutMs } = options;
+  return new Kafka({
+    clientId: "samsa",
+    // Requests about a missing topic must not create it.
+    allowAutoTopicCreation: false,
+    timeoutMs: timeout,
+    connectTimeoutMs: Math.min(connectTimeoutMs, timeout),
+    ...(commandConfig === undefined ? {} : await clientOptionsOf(callersPath(commandConfig))),
+    ...others,
+    brokers: bootstrapServer,
+  });
+}
+
 /** Fails at once if no broker can be reached at the address. */
 export async function withKafka<Result>(
   options: ClusterOptions,
   work: (kafka: Kafka) => Promise<Result>,
   others: Partial<KafkaOptions> = {},
 ): Promise<Result> {
-  if (options.bootstrapController !== undefined)
-    throw new StartError(
-      "--bootstrap-controller is not supported; use --bootstrap-server, because brokers forward requests to the controller.",
-    );
-  const { commandConfig, bootstrapServer, timeout = usualTimeoutMs } = options;
-  const kafka = new Kafka({
-    clientId: "samsa",
-    // Requests about a missing topic must not create it.
-    allowAutoTopicCreation: false,
-    timeoutMs: timeout,
-    connectTimeoutMs: Math.min(connectTimeoutMs, timeout),
-    ...(commandConfig === undefined ? {} : await clientOptionsOf(commandConfig)),
-    ...others,
-    brokers: bootstrapServer,
-  });
+  const kafka = await openKafka(options, others);
   try {
     // The command runs in parallel with connecting, so that invalid arguments are reported even if the cluster cannot
     // be reached.

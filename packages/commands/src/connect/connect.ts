@@ -1,11 +1,12 @@
 /** `samsa connect`: what connectors do, and how to add, stop and remove them, at a worker of Samsa or Kafka. */
+
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
 import { callersPath } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { propertiesOf } from "../cluster-command/properties.ts";
-import { accessBy, type LoginOptions } from "../sql-prompt/access.ts";
+import { addServerOptions, findServer, type ServerOptions, serverKinds } from "../servers/find-server.ts";
 import { print } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -20,19 +21,18 @@ import {
 import { stateOf } from "./connector-state.ts";
 import { connectorTable } from "./connector-table.ts";
 
-interface ConnectOptions extends LoginOptions {
-  readonly url: string;
+interface ConnectOptions extends ServerOptions {
+  readonly url?: string;
   readonly json?: true;
 }
-
-const passwordVariable = "SAMSA_CONNECT_PASSWORD";
 
 const startMsMax = 10_000;
 const lookMs = 200;
 
 export function define(command: Command, terminal: Terminal): void {
   addServiceOptions(command).action(async (_: unknown, called: Command) => {
-    const { options, service } = await opened(called, terminal);
+    await using worker = await opened(called, terminal);
+    const { options, service } = worker;
     const answer = await service.ask<Record<string, ListedConnector>>(
       "GET",
       "/connectors?expand=status&expand=progress",
@@ -50,7 +50,8 @@ export function define(command: Command, terminal: Terminal): void {
     .argument("[settings...]", "as key=value")
     .option("--config <file>", "settings from a JSON or .properties file; those of the command line are stronger")
     .action(async (name: string, connector: string, pairs: string[], _: unknown, called: Command) => {
-      const { options, service } = await opened(called, terminal);
+      await using worker = await opened(called, terminal);
+      const { options, service } = worker;
       const { config } = called.opts<{ readonly config?: string }>();
       const given = { ...configIn(config), ...Object.fromEntries(propertiesOf(pairs)) };
       await service.ask("PUT", `${pathOf(name)}/config`, { ...given, "connector.class": connector });
@@ -63,7 +64,8 @@ export function define(command: Command, terminal: Terminal): void {
       .description(description)
       .argument("<name...>", "of the connectors")
       .action(async (names: string[], _: unknown, called: Command) => {
-        const { options, service } = await opened(called, terminal);
+        await using worker = await opened(called, terminal);
+        const { options, service } = worker;
         const lines: string[] = [];
         for (const name of names) {
           const answer = await service.ask<Partial<ConnectorStatus> | undefined>(method, pathOf(name) + path);
@@ -85,7 +87,8 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--reset", "delete the offsets, so that the connector starts from the beginning; it must be stopped")
     .addOption(new Option("--set <json>", 'set offsets, as [{"partition": {…}, "offset": {…}}]').conflicts("reset"))
     .action(async (name: string, _: unknown, called: Command) => {
-      const { options, service } = await opened(called, terminal);
+      await using worker = await opened(called, terminal);
+      const { options, service } = worker;
       const { reset, set } = called.opts<{ readonly reset?: true; readonly set?: string }>();
       const path = `${pathOf(name)}/offsets`;
       if (reset === true) await service.ask("DELETE", path);
@@ -105,7 +108,8 @@ export function define(command: Command, terminal: Terminal): void {
     .description("the connectors that there are, or the settings of one")
     .argument("[connector]", "show its settings")
     .action(async (connector: string | undefined, _: unknown, called: Command) => {
-      const { options, service } = await opened(called, terminal);
+      await using worker = await opened(called, terminal);
+      const { options, service } = worker;
       if (connector !== undefined) {
         const settings = await service.ask<readonly PluginSetting[]>("GET", pluginPath(connector));
         print(terminal, options, settings, () => settingsTable(settings));
@@ -126,22 +130,16 @@ export function define(command: Command, terminal: Terminal): void {
 }
 
 function addServiceOptions(command: Command): Command {
-  return command
-    .option("--url <address>", "of the worker", "http://localhost:8083")
-    .option("-u, --user <name>", "log in as this user; prompts for the password")
-    .option("--password-file <file>", `or it is the first line of a file, or in the variable ${passwordVariable}`)
-    .option("--command-config <file>", "whom to trust and how to sign in: a file with the keys of Kafka's clients")
+  return addServerOptions(command, serverKinds.connect)
+    .option("--url <address>", "the address of the worker; by default that of the cluster")
     .option("--json", "for scripts: one JSON value");
 }
 
 /** Options may stand before or after the sub-command. */
 async function opened(called: Command, terminal: Terminal) {
-  const before = called.parent?.opts<Partial<ConnectOptions>>() ?? {};
-  const own = called.opts<ConnectOptions>();
-  const isOwnUrl = called.getOptionValueSource("url") !== "default";
-  const options: ConnectOptions = { ...before, ...own, url: isOwnUrl ? own.url : (before.url ?? own.url) };
-  const access = await accessBy(options, terminal, passwordVariable);
-  return { options, service: new ConnectService(options.url, access) };
+  const options: ConnectOptions = { ...called.parent?.opts(), ...called.opts() };
+  const found = await findServer(options.url, { kind: serverKinds.connect, options, terminal, urlOption: "--url" });
+  return { ...found, options, service: new ConnectService(found.url, found.access) };
 }
 
 function pathOf(name: string): string {

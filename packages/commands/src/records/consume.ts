@@ -2,6 +2,7 @@
  * `samsa consume`: kafka-console-consumer.sh. Prints records as they arrive, until the requested number, the end, a timeout or
  * Ctrl-C.
  */
+
 import type { ConsumedRecord, ConsumerOptions, Kafka } from "@samsa/client";
 import { type Command, Option } from "commander";
 import { callersPath } from "../calling/invocation.ts";
@@ -17,6 +18,7 @@ import { propertiesOf } from "../cluster-command/properties.ts";
 import { chooseTopics, wholeName } from "../cluster-command/topic-names.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { warningsTo } from "../terminal/warnings.ts";
+import { ClusterRegistry } from "./cluster-registry.ts";
 import { formatterKeys, jsonFormatter, type RecordFormatter, recordFormatter } from "./consume-format.ts";
 import { typeOfClass, type ValueType, valueTypes } from "./consume-values.ts";
 import { type ReadValue, registryValues, splitProperties } from "./registry-values.ts";
@@ -38,7 +40,8 @@ interface ConsumeOptions extends ClusterOptions {
   readonly formatter?: string;
   readonly key?: ValueType;
   readonly value?: ValueType;
-  readonly registry?: string;
+  /** False for --no-registry. */
+  readonly registry?: string | false;
   readonly keyDeserializer?: string;
   readonly valueDeserializer?: string;
   readonly commandProperty?: readonly string[];
@@ -66,7 +69,8 @@ export function define(command: Command, terminal: Terminal): void {
       ).choices(valueTypes),
     )
     .addOption(new Option("--key <type>", "also print keys, with this type").choices(valueTypes))
-    .option("--registry <url>", "decode keys and values by their schemas in this registry")
+    .option("--registry <url>", "decode keys and values by their schemas in this registry; by default in the cluster's")
+    .option("--no-registry", "print keys and values with a schema as they are stored")
     .option("--group <name>", "join this consumer group, which commits offsets")
     .option("--max-messages <number>", "exit after this number of records", wholeNumber)
     .option("--until-end", "exit after the last record that exists now")
@@ -104,7 +108,7 @@ export function define(command: Command, terminal: Terminal): void {
       propertiesOf(
         [
           ...(key === undefined ? [] : ["print.key=true"]),
-          ...(options.registry === undefined ? [] : [`schema.registry.url=${options.registry}`]),
+          ...(typeof options.registry !== "string" ? [] : [`schema.registry.url=${options.registry}`]),
           ...(options.formatterProperty ?? []),
           ...(options.property ?? []),
         ],
@@ -120,13 +124,18 @@ export function define(command: Command, terminal: Terminal): void {
     await withKafka(
       options,
       async (kafka) => {
-        const type = await registryValues(ofRegistry, warningsTo(terminal));
+        await using ofCluster = new ClusterRegistry(kafka, options, terminal);
+        // Kafka's own tool prints the bytes.
+        const usesCluster = options.registry !== false && !terminal.isForKafkaScripts;
+        const named = await registryValues(ofRegistry, warningsTo(terminal));
+        const type = named ?? (usesCluster ? ofCluster.values() : undefined);
+        const isHinted = named === undefined && options.registry !== false && types.valueType === undefined;
         const read = {
           ...(type === undefined || types.keyType !== undefined ? {} : { key: type }),
           ...(type === undefined || types.valueType !== undefined ? {} : { value: type }),
         };
         const settings = { ...(await consumerOptions(kafka, name ?? options.topic, options)), ...read };
-        await printRecords(terminal, kafka, settings, { ...options, format });
+        await printRecords(terminal, kafka, settings, { ...options, format, isHinted });
       },
       { logger: warningsTo(terminal) },
     );
@@ -183,7 +192,12 @@ async function printRecords(
   terminal: Terminal,
   kafka: Kafka,
   settings: Options,
-  { format, maxMessages, timeoutMs }: ConsumeOptions & { readonly format: RecordFormatter },
+  {
+    format,
+    isHinted,
+    maxMessages,
+    timeoutMs,
+  }: ConsumeOptions & { readonly format: RecordFormatter; readonly isHinted: boolean },
 ): Promise<void> {
   const consumer = kafka.consumer<ReadValue, ReadValue>(settings);
   const end = () => void consumer.close();
@@ -196,7 +210,7 @@ async function printRecords(
   const timer = timeoutMs === undefined ? undefined : setTimeout(endInTime, Math.min(timeoutMs, timerMsMax));
   let count = 0;
   // In a pipe, nobody looks at the bytes.
-  let isHintUseful = terminal.isForEyes && settings.value === undefined;
+  let isHintUseful = terminal.isForEyes && isHinted;
   try {
     if (maxMessages === 0) return;
     for await (const record of consumer as AsyncIterable<ConsumedRecord<ReadValue, ReadValue>>) {

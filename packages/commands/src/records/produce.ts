@@ -1,4 +1,5 @@
 /** `samsa produce`: kafka-console-producer.sh. Each input line becomes a record; properties add a key and headers. */
+
 import type { ProducerOptions } from "@samsa/client";
 import { type Command, Option } from "commander";
 import { callersPath } from "../calling/invocation.ts";
@@ -15,6 +16,7 @@ import { propertiesOf } from "../cluster-command/properties.ts";
 import { linesOf, withoutMark } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { warningsTo } from "../terminal/warnings.ts";
+import { ClusterRegistry } from "./cluster-registry.ts";
 import { encodedLines, lineParser, readerKeys } from "./produce-lines.ts";
 import { registryWriters, splitProperties } from "./registry-values.ts";
 
@@ -23,7 +25,8 @@ interface ProduceOptions extends ClusterOptions {
   readonly readerProperty?: readonly string[];
   readonly property?: readonly string[];
   readonly readerConfig?: string;
-  readonly registry?: string;
+  /** False for --no-registry. */
+  readonly registry?: string | false;
   readonly commandProperty?: readonly string[];
   readonly producerProperty?: readonly string[];
   readonly compressionCodec?: string | true;
@@ -57,7 +60,11 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--reader-property <key=value>", `the input format: ${readerKeys.join(", ")}; may be repeated`, collect)
     .addOption(new Option("--property <key=value>", "same as --reader-property").argParser(collect).hideHelp())
     .option("--reader-config <file>", "a file with reader properties", (path) => callersPath(path))
-    .option("--registry <url>", "lines are JSON, and are encoded with the topic's newest schemas in this registry")
+    .option(
+      "--registry <url>",
+      "lines are JSON, and are encoded with the topic's newest schemas in this registry; by default in the cluster's, if it has any",
+    )
+    .option("--no-registry", "send lines as they are, even if the topic has a schema")
     .option("--compression-codec [codec]", "none, gzip (the default of this option), snappy, lz4 or zstd")
     .option(
       "--request-required-acks <acks>",
@@ -93,12 +100,16 @@ export function define(command: Command, terminal: Terminal): void {
       async (kafka) => {
         const settings = producerOptions(options, lingerMs);
         const ofReader = [...(options.readerProperty ?? []), ...(options.property ?? [])];
-        const ofOption = options.registry === undefined ? [] : [`schema.registry.url=${options.registry}`];
+        const ofOption = typeof options.registry !== "string" ? [] : [`schema.registry.url=${options.registry}`];
         const [ofRegistry, properties] = splitProperties(
           propertiesOf([...ofOption, ...ofReader], options.readerConfig),
         );
         const parseLine = lineParser(properties);
-        const writers = await registryWriters(ofRegistry, topic);
+        await using ofCluster = new ClusterRegistry(kafka, cluster, terminal);
+        // Kafka's own tool sends the bytes.
+        const usesCluster = options.registry !== false && !terminal.isForKafkaScripts;
+        const named = await registryWriters(ofRegistry, topic);
+        const writers = named ?? (usesCluster ? await ofCluster.writers(topic) : undefined);
         const parse = writers === undefined ? parseLine : encodedLines(parseLine, writers);
         await using producer = kafka.producer(settings);
         if (terminal.isTyped) terminal.writeMessage("Each line is sent as a record; Ctrl-D ends the input.");

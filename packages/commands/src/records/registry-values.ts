@@ -42,7 +42,10 @@ export async function registryValues(
   logger: Logger,
 ): Promise<ValueType<ReadValue> | undefined> {
   const options = await optionsIn(properties);
-  if (options === undefined) return undefined;
+  return options && valuesAt(options, logger);
+}
+
+export async function valuesAt(options: RegistryOptions, logger: Logger): Promise<ValueType<ReadValue>> {
   const { Registry, RegistryError } = await import("@samsa/registry");
   const type = new Registry({ ...options, logger }).value();
   const logged = new Set<string>();
@@ -83,16 +86,22 @@ export async function registryWriters(
 ): Promise<TextWriters | undefined> {
   const options = await optionsIn(properties);
   if (options === undefined) return undefined;
+  const writers = await writersAt(options, topic);
+  if (writers !== undefined) return writers;
+  throw new StartError(
+    `The registry has no schema ${topic}-value. To register one: samsa schemas register ${topic}-value FILE`,
+  );
+}
+
+/** Returns undefined if the registry has no schema for the topic's values. Throws `StartError`. */
+export async function writersAt(options: RegistryOptions, topic: string): Promise<TextWriters | undefined> {
   const { textWriter } = await import("@samsa/registry/text-writer");
   const [key, value] = await Promise.all(["key", "value"].map((part) => textWriter(options, `${topic}-${part}`))).catch(
     (error: unknown) => {
       throw new StartError(messageOf(error), { cause: error });
     },
   );
-  if (value !== undefined) return { key, value };
-  throw new StartError(
-    `The registry has no schema ${topic}-value. To register one: samsa schemas register ${topic}-value FILE`,
-  );
+  return value && { key, value };
 }
 
 async function optionsIn(properties: ReadonlyMap<string, string>): Promise<RegistryOptions | undefined> {

@@ -7,15 +7,22 @@ import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addActions, askedFor, required } from "../cluster-command/actions.ts";
 import { collect, wholeNumber } from "../cluster-command/connection.ts";
-import { accessBy, type LoginOptions } from "../sql-prompt/access.ts";
+import {
+  addServerOptions,
+  type FoundServer,
+  findServer,
+  registryOptionsOf,
+  type ServerOptions,
+  serverKinds,
+} from "../servers/find-server.ts";
 import { confirmed } from "../terminal/confirm.ts";
 import { print } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { readSchemaFile, type SchemaTypeName, schemaTypes } from "./schema-file.ts";
 
-interface SchemasOptions extends LoginOptions {
-  readonly registry: string;
+interface SchemasOptions extends ServerOptions {
+  readonly registry?: string;
   readonly version?: string;
   readonly type?: SchemaTypeName;
   readonly reference?: readonly string[];
@@ -39,13 +46,12 @@ const actions = ["list", "show", "register", "check", "level", "delete"] as cons
 const levels = ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
 /** Instead of a level: removes the subject's own, so that the global one applies. */
 const noLevel = "DEFAULT";
-const passwordVariable = "SAMSA_REGISTRY_PASSWORD";
 const usualTimeoutMs = 30_000;
 
 export function define(command: Command, terminal: Terminal): void {
   addActions(command, actions, { asFlags: false });
-  command
-    .option("--registry <url>", "the address of the registry", "http://localhost:8081")
+  addServerOptions(command, serverKinds.registry)
+    .option("--registry <url>", "the address of the registry; by default that of the cluster")
     .option("--version <number>", "show, check, delete: this version of the subject, or latest", versionNumber)
     .addOption(
       new Option("--type <type>", "register, check: the type of the schema; by default from the file name")
@@ -61,15 +67,18 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--deleted", "list, show: include deleted schemas")
     .option("--permanent", "delete: also delete the schema for readers of old records")
     .option("--yes", "delete: do not prompt for confirmation")
-    .option("-u, --user <name>", "the user name; the password is prompted for")
-    .option("--password-file <file>", `read the password from the first line of a file; or set ${passwordVariable}`)
     .addOption(new Option("-p, --password <password>").hideHelp())
-    .option("--command-config <file>", "a configuration file for Kafka's clients, with the truststore and the login")
     .option("--json", "print JSON")
     .option("--timeout <ms>", "how long to wait for an answer", wholeNumber, usualTimeoutMs);
   command.action(async (words: readonly string[], options: SchemasOptions) => {
     const { action = "list", names } = askedFor(command, actions, words);
-    const registry = await registryAt(options, terminal);
+    await using found = await findServer(options.registry, {
+      kind: serverKinds.registry,
+      options,
+      terminal,
+      urlOption: "--registry",
+    });
+    const registry = registryAt(found, options);
     await run[action]({ terminal, options, names, registry });
   });
 }
@@ -98,20 +107,15 @@ interface Asked {
 type AskRegistry = <Answer>(method: Method, path: string, body?: object) => Promise<Answer>;
 type Method = "GET" | "POST" | "PUT" | "DELETE";
 
-async function registryAt(options: SchemasOptions, terminal: Terminal): Promise<AskRegistry> {
-  const { login, ca } = await accessBy(options, terminal, passwordVariable);
-  const colon = login?.indexOf(":") ?? 0;
-  const access = {
-    ...(login === undefined ? {} : { username: login.slice(0, colon), password: login.slice(colon + 1) }),
-    ...(ca === undefined ? {} : { tls: { ca } }),
-  };
+function registryAt(found: FoundServer, options: SchemasOptions): AskRegistry {
   const failed = (error: unknown): never => {
     const message = Error.isError(error) ? error.message : String(error);
-    const hint = RegistryError.is(error) && error.code === 401 && login === undefined ? " --user NAME logs in." : "";
+    const hint =
+      RegistryError.is(error) && error.code === 401 && found.user === undefined ? " --user NAME logs in." : "";
     throw new StartError(`${message.replace(/^new Registry: url/, "--registry")}${hint}`, { cause: error });
   };
   try {
-    const settings = registrySettings({ url: options.registry, ...access }, silentLogger);
+    const settings = registrySettings(registryOptionsOf(found), silentLogger);
     const api = new RegistryApi(createRealWorld({ logger: silentLogger }), silentLogger, settings);
     // A person sees the first failure at once, and tries again.
     const patience = { forMs: 0, requestMs: options.timeout };

@@ -25,7 +25,7 @@ export interface TableState {
   readonly isRefused: boolean;
 }
 
-export const usualTablesUrl = "http://localhost:8181";
+const usualTablesUrl = "http://localhost:8181";
 const answerMsMax = 30_000;
 
 /** Nobody listens at the address. */

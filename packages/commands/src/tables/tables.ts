@@ -1,37 +1,48 @@
 /** `samsa tables`: the topics that are tables, how complete they are, and how to read them. */
+
 import type { Command } from "commander";
 import { commandForm } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { accessBy, type LoginOptions } from "../sql-prompt/access.ts";
+import {
+  addServerOptions,
+  type FoundServer,
+  findServer,
+  NoServer,
+  type ServerOptions,
+  serverKinds,
+} from "../servers/find-server.ts";
 import { confirmed } from "../terminal/confirm.ts";
 import { print } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
 import { table, unknown } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { NoTablesServer, type TableState, TablesService, usualTablesUrl } from "./tables-service.ts";
+import { NoTablesServer, type TableState, TablesService } from "./tables-service.ts";
 
-interface TablesOptions extends LoginOptions {
-  readonly url: string;
+interface TablesOptions extends ServerOptions {
+  readonly url?: string;
   readonly json?: true;
   readonly yes?: true;
 }
 
-const passwordVariable = "SAMSA_TABLES_PASSWORD";
-
 export function define(command: Command, terminal: Terminal): void {
   addServiceOptions(command.argument("[names...]", "the tables; all by default")).action(
     async (names: readonly string[], options: TablesOptions) => {
-      const access = await accessBy(options, terminal, passwordVariable);
-      const service = new TablesService(options.url, access);
-      const tables = await service.list().catch((error: unknown) => {
-        if (error instanceof NoTablesServer) throw new StartError(`${error.message} ${howToBegin()}`);
+      await using found = await findCatalog(options, terminal).catch((error: unknown) => {
+        // A node starts the server with its first table.
+        if (error instanceof NoServer && (error.reason === "idle" || error.reason === "none")) return undefined;
         throw error;
       });
+      const service = found && new TablesService(found.url, found.access);
+      const tables =
+        (await service?.list().catch((error: unknown) => {
+          if (error instanceof NoTablesServer) throw new StartError(`${error.message} ${howToBegin()}`);
+          throw error;
+        })) ?? [];
       const chosen = names.length === 0 ? tables : names.map((name) => tableCalled(name, tables));
       print(terminal, options, chosen, () =>
-        chosen.length === 0
+        service === undefined || chosen.length === 0
           ? `There are no tables. ${howToBegin()}\n`
-          : shown(chosen, attachLine(service.address, access.login?.split(":")[0])),
+          : shown(chosen, attachLine(service.address, found?.user)),
       );
     },
   );
@@ -41,7 +52,8 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--yes", "do not prompt for confirmation")
     .action(async (name: string, _: unknown, called: Command) => {
       const options = called.optsWithGlobals<TablesOptions>();
-      const service = await serviceOf(options, terminal);
+      await using found = await findCatalog(options, terminal);
+      const service = new TablesService(found.url, found.access);
       const { rows, topic } = tableCalled(name, await service.list());
       const question = `The table ${name} has ${rows} rows. It gets only those back that the topic ${topic} still has. Rebuild it?`;
       if (options.yes !== true && !(await confirmed(terminal, question))) return;
@@ -56,16 +68,13 @@ export function define(command: Command, terminal: Terminal): void {
 }
 
 function addServiceOptions(command: Command): Command {
-  return command
-    .option("--url <address>", "the address of the tables' catalog", usualTablesUrl)
-    .option("-u, --user <name>", "the user name; the password is prompted for")
-    .option("--password-file <file>", `read the password from the first line of a file; or set ${passwordVariable}`)
-    .option("--command-config <file>", "a configuration file for Kafka's clients, with the truststore and the login")
+  return addServerOptions(command, serverKinds.tables)
+    .option("--url <address>", "the address of the tables' catalog; by default that of the cluster")
     .option("--json", "print JSON");
 }
 
-async function serviceOf(options: TablesOptions, terminal: Terminal): Promise<TablesService> {
-  return new TablesService(options.url, await accessBy(options, terminal, passwordVariable));
+function findCatalog(options: TablesOptions, terminal: Terminal): Promise<FoundServer> {
+  return findServer(options.url, { kind: serverKinds.tables, options, terminal, urlOption: "--url" });
 }
 
 function howToBegin(): string {

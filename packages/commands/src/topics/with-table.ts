@@ -1,21 +1,29 @@
 /** `samsa topics create NAME --table`: waits until the topic's table exists, or says why it cannot. */
+
 import type { Admin, KafkaError } from "@samsa/client";
 import { type Command, Option } from "commander";
 import { commandForm } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { accessBy } from "../sql-prompt/access.ts";
-import { NoTablesServer, type TableState, TablesService, usualTablesUrl } from "../tables/tables-service.ts";
+import {
+  type FoundServer,
+  findServer,
+  NoServer,
+  type ServerOptions,
+  serverAt,
+  serverKinds,
+} from "../servers/find-server.ts";
+import { NoTablesServer, type TableState, TablesService } from "../tables/tables-service.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-export interface TableOptions {
+export interface TableOptions extends ServerOptions {
+  readonly bootstrapServer: string;
   /** False for --no-table. */
   readonly table?: boolean;
   /** Only the latest row of each key. */
   readonly latest?: true;
   readonly tableName?: string;
   readonly replaceTable?: true;
-  readonly tablesUrl: string;
-  readonly commandConfig?: string;
+  readonly tablesUrl?: string;
 }
 
 const tableNameKey = "samsa.table.name";
@@ -31,7 +39,12 @@ export function addTableOptions(command: Command): void {
     .option("--latest", "with --table: only the latest row of each key; a null value deletes it")
     .option("--table-name <name>", "with --table: a name that is not that of the topic")
     .option("--replace-table", "with --table: replace a table that belongs to a deleted topic, or that has other rows")
-    .option("--tables-url <address>", "the address of the tables' catalog", usualTablesUrl);
+    .option("--tables-url <address>", "the address of the tables' catalog; by default that of the cluster")
+    .option("--user <name>", "with --table: log in to the catalog as this user; the password is prompted for")
+    .option(
+      "--password-file <file>",
+      `read it from the first line of a file; or set ${serverKinds.tables.passwordVariable}`,
+    );
 }
 
 /** Returns the topic's configuration. Throws `StartError` if the options contradict each other. */
@@ -77,8 +90,12 @@ export async function tableMade(
   topic: string,
   options: TableOptions,
 ): Promise<TableState | undefined> {
-  const access = await accessBy({ ...(options.commandConfig && { commandConfig: options.commandConfig }) }, terminal);
-  const service = new TablesService(options.tablesUrl, access);
+  await using found = await findCatalog(options, terminal);
+  if (found === undefined) {
+    if (options.replaceTable === true) terminal.writeMessage(notReplaced(options.tableName ?? topic));
+    return undefined;
+  }
+  const service = new TablesService(found.url, found.access);
   const endMs = Date.now() + waitMsMax;
   let isReplaced = false;
   // The server may still list a deleted topic of the same name.
@@ -112,8 +129,7 @@ export async function tableMade(
       }
       isReplaced = true;
     } else if (Date.now() > endMs) {
-      const reason =
-        state?.problem ?? `no catalog of tables answers at ${service.address}, which a node with --tables PLACE has`;
+      const reason = state?.problem ?? `no catalog of tables answers at ${service.address}`;
       terminal.writeMessage(
         `The table does not exist yet: ${reason.replace(/\.$/, "")}. ${commandForm()} tables shows when it does.`,
       );
@@ -121,6 +137,20 @@ export async function tableMade(
       return undefined;
     }
     await new Promise((resolve) => setTimeout(resolve, lookMs));
+  }
+}
+
+/** Resolves to undefined if the cluster has no catalog that this command can use, and says so. */
+async function findCatalog(options: TableOptions, terminal: Terminal): Promise<FoundServer | undefined> {
+  const search = { kind: serverKinds.tables, options, terminal, urlOption: "--tables-url", waitsForIdle: true };
+  try {
+    return await findServer(options.tablesUrl, search);
+  } catch (error) {
+    if (!(error instanceof NoServer)) throw error;
+    // Brokers of earlier releases do not report their catalog.
+    if (error.reason === "unknown") return serverAt(search.kind.defaultUrl, search);
+    terminal.writeMessage(`It could not be checked whether the table exists: ${error.message}`);
+    return undefined;
   }
 }
 

@@ -64,13 +64,15 @@ export interface ConfigurationContext {
   readonly secrets: Secrets;
   /** `key.converter`, `value.converter` and theirs, for connectors that set none. */
   readonly defaults: Texts;
+  /** The settings of converters for the worker's own registry. They apply where `schema.registry.url` is not set. */
+  readonly registry?: Texts | undefined;
   readonly world: World;
 }
 
 /** Rejects with ConnectError if there is no such connector. */
 export async function readConfiguration(
   stored: Texts,
-  { plugins, secrets, defaults: usual, world }: ConfigurationContext,
+  { plugins, secrets, defaults: usual, registry, world }: ConfigurationContext,
 ): Promise<ConnectorConfiguration> {
   const { plugin, connector } = await loadConnector(plugins, stored["connector.class"] ?? "");
   const written = withOwnDefaults(stored, plugin, connector.config);
@@ -91,7 +93,7 @@ export async function readConfiguration(
   const used: Record<string, SettingDefinitions[string]> = {};
   const rules: SettingRules[] = [connector.rules ?? {}, commonRules(chain.definitions)];
   const converter = (setting: string, available: readonly ConverterPlugin[], usual: Converter): Converter => {
-    const found = converterIn(setting, available, given, { defaults, world });
+    const found = converterIn(setting, available, given, { defaults, registry, world });
     if (found === undefined) return usual;
     for (const [name, definition] of Object.entries(found.definitions)) used[`${setting}.${name}`] = definition;
     rules.push(rulesBehind(`${setting}.`, found.rules));
@@ -164,7 +166,7 @@ function converterIn(
   setting: string,
   available: readonly ConverterPlugin[],
   given: GivenSettings,
-  { defaults, world }: Pick<ConfigurationContext, "defaults" | "world">,
+  { defaults, registry, world }: Pick<ConfigurationContext, "defaults" | "registry" | "world">,
 ): FoundConverter | undefined {
   const isOwn = given.texts[setting] !== undefined;
   const settings = isOwn ? given : { written: defaults, texts: defaults };
@@ -181,7 +183,11 @@ function converterIn(
     const message = `There is no converter ${written.slice(0, 200)}.${hint}`;
     return { converter: undefined, definitions: {}, mistakes: [{ setting, message }] };
   }
-  const { values, mistakes } = readSettings(plugin.config, settings, `${setting}.`);
+  const { values, mistakes } = readSettings(
+    plugin.config,
+    withRegistry(settings, `${setting}.`, registry),
+    `${setting}.`,
+  );
   const found = isOwn ? { definitions: plugin.config, rules: plugin.rules } : { definitions: {} };
   if (mistakes.length > 0) return { ...found, converter: undefined, mistakes };
   try {
@@ -190,6 +196,13 @@ function converterIn(
   } catch (error) {
     return { ...found, converter: undefined, mistakes: [{ setting, message: reasonOf(error) }] };
   }
+}
+
+/** The registry's address and its login only apply together, so the login is never sent to a user's address. */
+function withRegistry(settings: GivenSettings, prefix: string, registry: Texts | undefined): GivenSettings {
+  if (registry === undefined || settings.written[`${prefix}schema.registry.url`] !== undefined) return settings;
+  const added = Object.fromEntries(Object.entries(registry).map(([name, value]) => [prefix + name, value]));
+  return { written: { ...settings.written, ...added }, texts: { ...settings.texts, ...added } };
 }
 
 /** Comments, since JSON has none, and the versions of plug-ins (KIP-891), of which a worker has only one. */

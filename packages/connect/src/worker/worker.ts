@@ -41,6 +41,8 @@ export interface WorkerOptions {
   readonly secrets: Secrets;
   /** Converters for connectors that set none. */
   readonly defaults: Texts;
+  /** The settings of converters for the registry that applies where `schema.registry.url` is not set. */
+  readonly registry?: Texts | undefined;
   readonly groupId: string;
   readonly topics: StorageTopics;
   /** After this time without an answer, a worker's tasks move to others; 10 seconds by default. */

@@ -4,14 +4,16 @@
  * Node's timers have a resolution of one millisecond, so they can fire up to a millisecond early, and a delay over 2^31
  * ms fires at once. This clock corrects both: a timer that fires too early waits for the rest.
  */
+
 import assert from "node:assert";
 import { performance } from "node:perf_hooks";
 import type { Clock, Timer } from "../clock.ts";
+import { clearTimeout, nowMs, setImmediate, setTimeout } from "./timers.ts";
 
 const timeoutMsMax = 2 ** 31 - 1;
 
 export const realClock: Clock = {
-  nowMs: () => Date.now(),
+  nowMs,
   monotonicMs: () => performance.now(),
   setTimer: (delayMs, callback, options) => new RealTimer(delayMs, callback, options?.background ?? false),
   defer,

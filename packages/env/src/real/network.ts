@@ -5,6 +5,7 @@
  * returns a buffer of its own, which is copied; used where the socket's handle does not have the expected properties
  * (docs/design/network.md#reading).
  */
+
 import assert from "node:assert";
 import dns from "node:dns";
 import net from "node:net";
@@ -12,6 +13,7 @@ import type { Logger } from "../logger.ts";
 import type { Connection, ConnectionOwner, Destination, Listener, Network, TlsListenerOptions } from "../network.ts";
 import { realClock } from "./clock.ts";
 import { RealConnection } from "./connection.ts";
+import { setImmediate } from "./timers.ts";
 import { TlsListener } from "./tls-listener.ts";
 import { WebSocketConnection } from "./web-socket.ts";
 

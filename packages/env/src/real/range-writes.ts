@@ -66,7 +66,8 @@ export class RangeWrites implements RangeSocket {
       if (socket.destroyed) return;
       this.#writes.shift();
       // Deferred, so that a write in the callback does not start a second loop.
-      queueMicrotask(next.written);
+      // Jest fakes `queueMicrotask`.
+      void Promise.resolve().then(next.written);
     }
     socket.allowHalfOpen = false;
     if (this.#afterwards !== undefined) this.#afterwards();

@@ -8,12 +8,14 @@
  * Invariants: each socket is removed from `#strangers` when its handshake is done or when it is closed; `encrypted` is
  * called at most once for it.
  */
+
 import type net from "node:net";
 import type { Server, TLSSocket } from "node:tls";
 import type { Logger } from "../logger.ts";
 import type { TlsListenerOptions } from "../network.ts";
 import { realClock } from "./clock.ts";
 import { carrierOf, sendAlert } from "./socket-handle.ts";
+import { setImmediate } from "./timers.ts";
 import { certificateFailure, handshakeFailure, weaknessOf } from "./tls-failure.ts";
 import { allowPartialTrustChain, trusting } from "./trust-anchors.ts";
 

@@ -29,7 +29,7 @@ export class InflationTurns {
   /** At most one for each partition. */
   #waiting: (() => void)[] = [];
   /** Runs after all deferred callbacks of this turn. */
-  readonly #behindDeferred = (): void => queueMicrotask(this.#turn);
+  readonly #behindDeferred = (): void => void Promise.resolve().then(this.#turn);
   readonly #turn = (): void => {
     this.#isScheduled = false;
     this.#spentBytes = 0;

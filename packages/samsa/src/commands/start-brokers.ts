@@ -2,14 +2,14 @@
  * `samsa start --brokers 3`: several nodes of one cluster on this machine, each in its own process, until a signal
  * stops them all.
  */
+
 import { dirname, join, resolve } from "node:path";
 import { commandForm, StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger } from "@samsa/env";
+import { addressKeys, flagsOf, type ServerRequest, serverTable, tablesPlaceKey } from "@samsa/servers";
 import { startNodeProcess } from "@samsa/servers/node-process";
-import { connectPortKey, consolePortKey, registryPortKey, sqlPortKey, tablesPortKey } from "@samsa/servers/server-keys";
 import { stopOnSignals } from "@samsa/servers/stop-on-signals";
 import { Supervisor } from "@samsa/servers/supervisor";
-import { webPortKey } from "@samsa/servers/web-settings";
 import { brokerPort, host } from "../local-cluster/cluster-file.ts";
 import { commonSettingsOf, withoutFile } from "../local-cluster/common-settings.ts";
 import { refuseOwnKeys } from "../local-cluster/node-settings.ts";
@@ -29,6 +29,7 @@ function directoryFor(file: string | undefined): string {
 export async function runBrokers(
   file: string | undefined,
   options: StartOptions & { readonly brokers: number },
+  request: ServerRequest,
   logger: Logger,
 ): Promise<number> {
   if (options.fromEnvironment === true)
@@ -47,13 +48,24 @@ export async function runBrokers(
   const files = new Map(nodes.map(({ id, configFile }) => [id, configFile]));
   const given = overrides.flatMap(([key, value]) => ["--override", `${key}=${value}`]);
   const audit = options.auditLevel === undefined ? [] : ["--audit-level", options.auditLevel];
+  const defaultPlace =
+    file === undefined ? "tables" : request.names.includes("all") ? join(dirname(file), "tables") : undefined;
+  const tablesPlace =
+    new Map(overrides).get(tablesPlaceKey) ?? (common.settings.has(tablesPlaceKey) ? undefined : defaultPlace);
   const supervisor = new Supervisor({
     clock: world.clock,
     logger,
     nodes: [...files.keys()],
     nameOf: (id) => `Node ${id}`,
     start: (id) => {
-      const args = [files.get(id) ?? "", ...given, ...besideNode(id), "--log-level", options.logLevel, ...audit];
+      const args = [
+        files.get(id) ?? "",
+        ...given,
+        ...serverArgs(id, request, tablesPlace),
+        "--log-level",
+        options.logLevel,
+        ...audit,
+      ];
       return startNodeProcess(id, args, options.logFormat);
     },
     allReady() {
@@ -63,20 +75,6 @@ export async function runBrokers(
       logger.info(`New nodes have no partitions yet (${added.join(", ")}). To move some to them: ${command}`);
     },
   });
-  /** Only the first node has the console and the other servers beside it; they cover the whole cluster. */
-  function besideNode(id: number): readonly string[] {
-    return [...tablesArgs(id, options.tables ?? (file === undefined ? "tables" : undefined)), ...serversBeside(id)];
-  }
-  function serversBeside(id: number): readonly string[] {
-    if (id === firstNode)
-      return (["sql", "registry", "connect", "web"] as const)
-        .filter((name) => options[name] === true)
-        .map((name) => `--${name}`);
-    return [consolePortKey, sqlPortKey, registryPortKey, connectPortKey, webPortKey].flatMap((key) => [
-      "--override",
-      `${key}=-1`,
-    ]);
-  }
   const ended = supervisor.run();
   stopOnSignals(
     async () => {
@@ -89,9 +87,12 @@ export async function runBrokers(
   return (await ended) ? 0 : 1;
 }
 
-/** Each node writes the tables whose topics it leads, to the same place. The first one has the catalog. */
-function tablesArgs(id: number, place: string | undefined): readonly string[] {
-  const isFolder = place !== undefined && !/^\w+:\/\//.test(place);
-  const placeArgs = place === undefined ? [] : ["--tables", isFolder ? resolve(place) : place];
-  return id === firstNode ? placeArgs : [...placeArgs, "--override", `${tablesPortKey}=-1`];
+/** Only the first node has servers; they cover the whole cluster. Each node writes the tables whose topics it leads. */
+function serverArgs(id: number, request: ServerRequest, tablesPlace: string | undefined): readonly string[] {
+  const isTablesFlag = id === firstNode && request.names.includes("tables");
+  const place = tablesPlace === undefined || /^\w+:\/\//.test(tablesPlace) ? tablesPlace : resolve(tablesPlace);
+  const tables =
+    place === undefined ? [] : isTablesFlag ? ["--tables", place] : ["--override", `${tablesPlaceKey}=${place}`];
+  if (id === firstNode) return [...tables, ...flagsOf(request)];
+  return [...tables, ...serverTable.flatMap((server) => ["--override", `${addressKeys(server).port}=-1`])];
 }

@@ -2,7 +2,6 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger } from "@samsa/env";
-import { tablesPlaceKey } from "@samsa/servers/server-keys";
 import { refuseOwnKeys } from "../local-cluster/node-settings.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
 import { joinCluster } from "../start/join-cluster.ts";
@@ -32,6 +31,6 @@ export async function fileToJoin(
     directories: directoriesIn(overrides.findLast(([key]) => key === "log.dirs")?.[1] ?? defaultDirectory),
     isController: options.controller === true,
     port: options.port,
-    overrides: options.tables === undefined ? overrides : [[tablesPlaceKey, options.tables], ...overrides],
+    overrides,
   });
 }

@@ -2,28 +2,19 @@
  * `samsa start [server.properties] [--override key=value …] [--from-environment]`: one node in the foreground until a
  * signal stops it.
  */
-import { resolve } from "node:path";
+
+import { dirname, resolve } from "node:path";
 import type { Node } from "@samsa/broker";
 import { StartError, speaksForItself } from "@samsa/commands/calling";
 import { shownAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
 import { auditLoggerName, type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
+import { metricsSettingsOf, NodeServers, requestOfOptions } from "@samsa/servers";
 import { idleRatioOfProcess } from "@samsa/servers/idle-ratio";
 import { type LogFormat, type LogLevel, type LogLines, logToOutput } from "@samsa/servers/log-lines";
 import { machineNameFor } from "@samsa/servers/machine-name";
-import { type OpenPage, openPage } from "@samsa/servers/open-page";
 import { openWatchPort } from "@samsa/servers/open-watch-port";
-import {
-  connectSettingsOf,
-  consoleSettingsOf,
-  metricsSettingsOf,
-  registrySettingsOf,
-  sqlSettingsOf,
-  tablesPlaceKey,
-  tablesSettingsOf,
-} from "@samsa/servers/server-keys";
 import { sendReady, stopOnSignals } from "@samsa/servers/stop-on-signals";
-import { webSettingsOf } from "@samsa/servers/web-settings";
 import { growDescriptorTable } from "../process/descriptor-table.ts";
 import { setFlagsForLongRun } from "../process/engine-flags.ts";
 import { keepHeapRoom } from "../process/heap-room.ts";
@@ -35,6 +26,7 @@ import { explainFailures } from "../start/start-failure.ts";
 import { startSettings } from "../start/start-settings.ts";
 import { type PrepareOptions, prepareDirectories } from "../storage/prepare-directories.ts";
 
+/** The options for servers are read with `requestOfOptions`. */
 export interface StartOptions {
   readonly override?: readonly string[];
   readonly fromEnvironment?: true;
@@ -50,16 +42,6 @@ export interface StartOptions {
   readonly port?: number;
   /** The folder or the bucket for the old segments of tiered topics. */
   readonly remoteStorage?: string;
-  /** The folder, the bucket or the catalog for the tables of topics. */
-  readonly tables?: string;
-  /** Also start a SQL server. */
-  readonly sql?: true;
-  /** Also start a schema registry. */
-  readonly registry?: true;
-  /** Also start a Connect worker. */
-  readonly connect?: true;
-  /** Also let web pages connect. */
-  readonly web?: true;
   readonly logFormat: LogFormat;
   readonly logLevel: LogLevel;
   /** Applies to the audit log only. */
@@ -71,7 +53,9 @@ export async function start(file: string | undefined, given: StartOptions): Prom
   const startedMs = performance.now();
   const logger = logToOutput(given.logLevel, given.logFormat);
   try {
-    const options = withRemoteStorage(given);
+    const request = requestOfOptions(given);
+    const options = withRemoteStorage({ ...given, override: [...request.overrides, ...(given.override ?? [])] });
+    const run = { logger, startedMs, requested: request.names };
     const { brokers, join } = options;
     const isConfigured = (file !== undefined && brokers === undefined) || options.fromEnvironment === true;
     if (options.port !== undefined && isConfigured)
@@ -81,11 +65,11 @@ export async function start(file: string | undefined, given: StartOptions): Prom
       throw new StartError("--command-config requires --join.");
     if (brokers !== undefined) {
       const { runBrokers } = await import("./start-brokers.ts");
-      return await runBrokers(file, { ...options, brokers }, logger);
+      return await runBrokers(file, { ...options, brokers }, request, logger);
     }
-    if (join === undefined) return await runNode(file, options, { logger, startedMs });
+    if (join === undefined) return await runNode(file, options, run);
     const { fileToJoin } = await import("./start-join.ts");
-    return await runNode(await fileToJoin(file, { ...options, join }, logger), options, { logger, startedMs });
+    return await runNode(await fileToJoin(file, { ...options, join }, logger), options, run);
   } catch (error) {
     // Programs that parse the JSON log read nothing else. For people, the message on standard error is enough.
     if (given.logFormat === "json") logFailure(logger, error);
@@ -101,38 +85,42 @@ function logFailure(logger: Logger, error: unknown): void {
 interface Run {
   readonly logger: LogLines;
   readonly startedMs: number;
+  /** The names of the servers that flags have requested. */
+  readonly requested: readonly string[];
 }
 
-async function runNode(file: string | undefined, options: StartOptions, { logger, startedMs }: Run): Promise<number> {
+async function runNode(
+  file: string | undefined,
+  options: StartOptions,
+  { logger, startedMs, requested }: Run,
+): Promise<number> {
   const { config, warnings, prepare } = await startSettings({
     file,
-    overrides: [
-      ...(options.tables === undefined ? [] : [`${tablesPlaceKey}=${options.tables}`]),
-      ...(options.override ?? []),
-    ],
+    overrides: options.override ?? [],
     environment: options.fromEnvironment ? process.env : undefined,
     port: options.port,
     javaOptions: process.env.KAFKA_OPTS,
   });
   nameProcess(config);
-  for (const warning of [...warnings, ...warningsOfStrangers(config, options)]) logger.warn(warning);
+  for (const warning of [...warnings, ...warningsOfStrangers(config, requested)]) logger.warn(warning);
   if (prepare.configFile === undefined && !options.fromEnvironment) logDefaults(logger, config);
   logUnexpected(logger);
   const auditLevel = options.auditLevel ?? auditLevelOf(config.layers.fixed) ?? options.logLevel;
   const world = createRealWorld({ logger: logger.withLevel(auditLoggerName, auditLevel) });
-  let stopServers = (): Promise<void> => Promise.resolve();
-  const node = await explainFailures(world, config, () =>
-    startedNode(world, config, { prepare, first: () => stopServers() }),
-  );
+  const servers = new NodeServers({
+    ...{ world, config, requested },
+    folder: dirname(resolve(logDirectories(config)[0] ?? "")),
+    log: { logFormat: options.logFormat, logLevel: options.logLevel },
+    howToSet: (setting) => `--override ${setting}`,
+  });
+  const node = await explainFailures(world, config, () => startedNode(world, config, { prepare, servers }));
   if (node === undefined) {
     logger.info("The node was stopped during its start");
     return 0;
   }
-  const page = await pageOf(node, config, logger, options);
-  stopServers = await serversBeside(node, config, { options, world });
   logger.info("Samsa is ready", {
     ...Object.fromEntries(node.listeners.map(({ name, advertised }) => [name, shownAddress(advertised)])),
-    ...(page === undefined ? {} : { console: page.address }),
+    ...servers.urls,
     sinceProcessStartMs: Math.round(performance.now()),
     sinceCommandMs: Math.round(performance.now() - startedMs),
   });
@@ -147,8 +135,7 @@ async function runNode(file: string | undefined, options: StartOptions, { logger
   idleRatioOfProcess();
   void growDescriptorTable();
   const failure = await node.stopped;
-  page?.close();
-  void stopServers();
+  void servers.stop();
   if (failure === undefined) return 0;
   logger.error("The node has shut itself down", { error: failure });
   return 1;
@@ -162,34 +149,11 @@ function withRemoteStorage(options: StartOptions): StartOptions {
   return { ...options, override: [...settings, ...override] };
 }
 
-/** Opens the console. If that fails, the node keeps running without it. */
-async function pageOf(
-  node: Node,
-  config: BrokerConfig,
-  logger: Logger,
-  options: Pick<StartOptions, "registry" | "connect">,
-): Promise<OpenPage | undefined> {
-  const settings = consoleSettingsOf(config.layers.fixed);
-  const registry = registrySettingsOf(config.layers.fixed, options.registry);
-  const connect = connectSettingsOf(config.layers.fixed, options.connect);
-  try {
-    const tables = tablesSettingsOf(config.layers.fixed);
-    return await openPage({ settings, node, config, logger, registry, connect, tables });
-  } catch (error) {
-    if (!Error.isError(error)) throw error;
-    const reason = "code" in error && error.code === "EADDRINUSE" ? "the port is in use" : error.message;
-    logger.info(
-      `The console could not start on port ${settings.port}: ${reason}. --override samsa.console.port=NUMBER changes the port, -1 disables the console`,
-    );
-    return undefined;
-  }
-}
-
 /** Opens the metrics port. If that fails, the node keeps running without it. */
-async function openWatch(node: Node, config: BrokerConfig, logger: Logger): Promise<void> {
+async function openWatch(node: Node, servers: NodeServers, config: BrokerConfig, logger: Logger): Promise<void> {
   const settings = metricsSettingsOf(config.layers.fixed);
   try {
-    const port = await openWatchPort(settings, { node, config });
+    const port = await openWatchPort(settings, { node: servers.watched(node), config });
     if (port === undefined) return;
     logger.info(`Metrics are at ${port.address}`);
     void node.stopped.then(() => port.close());
@@ -197,57 +161,6 @@ async function openWatch(node: Node, config: BrokerConfig, logger: Logger): Prom
     if (!Error.isError(error)) throw error;
     logger.warn(`The metrics port ${settings.port} (samsa.metrics.port) cannot be opened: ${error.message}`);
   }
-}
-
-const siblingTokenBytes = 32;
-
-/** Starts the servers beside the node that are configured. Returns a function that stops them. */
-async function serversBeside(
-  node: Node,
-  config: BrokerConfig,
-  { options, world }: { readonly options: StartOptions; readonly world: World },
-): Promise<() => Promise<void>> {
-  if (!config.list("process.roles").includes("broker")) return () => Promise.resolve();
-  const sql = sqlSettingsOf(config.layers.fixed, options.sql);
-  const registry = registrySettingsOf(config.layers.fixed, options.registry);
-  const connect = connectSettingsOf(config.layers.fixed, options.connect);
-  const stops: (() => Promise<void>)[] = [];
-  const siblingToken = world.random.bytes(siblingTokenBytes).toString("hex");
-  let registryUrl: string | undefined;
-  if (registry.port >= 0) {
-    const { runRegistryBesideNode } = await import("@samsa/servers/registry-server-beside-node");
-    const { addressBesideNode } = await import("@samsa/servers/address-beside-node");
-    registryUrl = addressBesideNode(config, registry);
-    stops.push(await runRegistryBesideNode(node, config, { settings: registry, siblingToken, log: options, world }));
-  }
-  if (sql.port >= 0) {
-    const { runSqlBesideNode } = await import("@samsa/servers/sql-server-beside-node");
-    const { addressBesideNode } = await import("@samsa/servers/address-beside-node");
-    const others = {
-      registry: registryUrl,
-      connect: connect.port < 0 ? undefined : addressBesideNode(config, connect),
-    };
-    stops.push(await runSqlBesideNode(node, config, { settings: sql, ...others, siblingToken, log: options, world }));
-  }
-  if (connect.port >= 0) {
-    const { runConnectBesideNode } = await import("@samsa/servers/connect-server-beside-node");
-    stops.push(await runConnectBesideNode(node, config, { settings: connect, siblingToken, log: options, world }));
-  }
-  const tables = tablesSettingsOf(config.layers.fixed);
-  if (tables !== undefined) {
-    const { runTablesBesideNode } = await import("@samsa/servers/tables-server-beside-node");
-    stops.push(
-      runTablesBesideNode(node, config, { settings: tables, registry: registryUrl, siblingToken, log: options, world }),
-    );
-  }
-  const web = webSettingsOf(config.layers.fixed, options.web);
-  if (web.port >= 0) {
-    const { runGatewayBesideNode } = await import("@samsa/servers/web-gateway-beside-node");
-    stops.push(runGatewayBesideNode(node, config, { settings: web, log: options, world }));
-  }
-  return async () => {
-    await Promise.all(stops.map((stop) => stop()));
-  };
 }
 
 /** If this fails, the node keeps running. */
@@ -277,15 +190,14 @@ function nameProcess(config: BrokerConfig): void {
 
 interface NodeStart {
   readonly prepare: PrepareOptions;
-  /** Runs before the node is stopped. */
-  readonly first: () => Promise<void>;
+  readonly servers: NodeServers;
 }
 
-/** Returns undefined if a signal stopped the node during its start. */
+/** Starts the node and its servers. Returns undefined if a signal stopped them during the start. */
 async function startedNode(
   world: World,
   config: BrokerConfig,
-  { prepare, first }: NodeStart,
+  { prepare, servers }: NodeStart,
 ): Promise<Node | undefined> {
   // The broker's modules load while the directories are being read.
   const [{ createNode }, machineName] = await Promise.all([
@@ -293,13 +205,16 @@ async function startedNode(
     machineNameFor(config),
     prepareDirectories(world, config, prepare),
   ]);
-  const node = await createNode(world, nodeConfigOf(config, machineName));
+  const node = await createNode(world, {
+    ...nodeConfigOf(config, machineName),
+    describeServers: () => servers.describe(),
+  });
   // Opened before the node starts, because a start may take long and liveness probes must succeed meanwhile.
-  await openWatch(node, config, world.logger);
+  await openWatch(node, servers, config, world.logger);
   let isStopping = false;
   stopOnSignals(async () => {
     isStopping = true;
-    await first();
+    await servers.stop();
     await node.stop();
   }, world.logger);
   try {
@@ -309,7 +224,16 @@ async function startedNode(
     if (isStopping && (await node.stopped) === undefined) return undefined;
     throw error;
   }
-  return node;
+  try {
+    await servers.start(node);
+  } catch (error) {
+    await servers.stop();
+    await node.stop();
+    if (!isStopping) throw error;
+  }
+  if (!isStopping) return node;
+  await node.stopped;
+  return undefined;
 }
 
 function logDefaults(logger: Logger, config: BrokerConfig): void {

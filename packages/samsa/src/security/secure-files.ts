@@ -4,7 +4,7 @@
  *
  * Invariant: files with a private key can only be read by their owner.
  */
-import { X509Certificate } from "node:crypto";
+import { randomBytes, X509Certificate } from "node:crypto";
 import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { StartError } from "@samsa/commands/calling";
@@ -38,6 +38,8 @@ const secretMode = 0o600;
 const administrator = "admin";
 const administratorFile = "client.properties";
 const nodeUser = "node";
+const tokenKey = "delegation.token.secret.key";
+const tokenKeyBytes = 32;
 const superUsers = ["super.users", `User:${administrator};User:${nodeUser}`] as const;
 
 /** Rejects with `StartError` if one of the files already exists. */
@@ -62,7 +64,15 @@ export async function writeSecureFiles(request: SecureFilesRequest): Promise<voi
     ["server.properties", textOf(settings)],
     [administratorFile, textOf(clientSettings(admin, authority.cert))],
     // The client configuration with which another node joins.
-    ["node.properties", textOf([["security.protocol", "SSL"], ...storeSettings(directory, "node.pem"), superUsers])],
+    [
+      "node.properties",
+      textOf([
+        ["security.protocol", "SSL"],
+        ...storeSettings(directory, "node.pem"),
+        superUsers,
+        [tokenKey, settings.get(tokenKey) ?? ""],
+      ]),
+    ],
   ];
   for (const [file, text] of files) await writeNew(join(directory, file), text);
   const { config } = checkedProperties(settings);
@@ -146,6 +156,8 @@ function nodeSettings({ directory, hosts, port }: SecureFilesRequest): ReadonlyM
     ["ssl.client.auth", "required"],
     // Maps the certificate CN=shop to the user shop.
     ["ssl.principal.mapping.rules", "RULE:CN=([^,]*)/$1/,DEFAULT"],
+    // Lets a client with a certificate log in to the HTTP servers, with a delegation token.
+    [tokenKey, randomBytes(tokenKeyBytes).toString("base64url")],
     ["authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"],
     superUsers,
   ]);

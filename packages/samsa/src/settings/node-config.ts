@@ -17,8 +17,8 @@ import {
   parseQuorumVoters,
   readListeners,
 } from "@samsa/metadata/configuration";
+import { tablesPlaceKey } from "@samsa/servers";
 import { isOpenToAll } from "@samsa/servers/machine-name";
-import { tablesPlaceKey } from "@samsa/servers/server-keys";
 import { readTokenKeys } from "../logins/token-keys.ts";
 import { openFilesMax } from "../process/open-files.ts";
 import { replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";

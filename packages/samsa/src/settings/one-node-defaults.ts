@@ -3,7 +3,7 @@
  * working directory, and topics that need only one replica until other nodes join.
  */
 
-import { tablesPlaceKey } from "@samsa/servers/server-keys";
+import { tablesPlaceKey } from "@samsa/servers";
 import { replicationFactorMaxKey } from "./own-keys.ts";
 
 /** The number of replicas of each partition, once the cluster has enough brokers. */

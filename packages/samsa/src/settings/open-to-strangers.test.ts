@@ -6,8 +6,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readListeners } from "@samsa/metadata/configuration";
 import { isLoopback } from "@samsa/servers/open-listener";
-import { connectSettingsOf, consoleSettingsOf, registrySettingsOf, sqlSettingsOf } from "@samsa/servers/server-keys";
-import { webSettingsOf } from "@samsa/servers/web-settings";
 import { environmentSettings } from "./environment-settings.ts";
 import { oneNodeSettings, oneNodeSettingsAt } from "./one-node-defaults.ts";
 import { warningsOfStrangers } from "./open-to-strangers.ts";
@@ -29,17 +27,9 @@ const openWith = (settings: Record<string, string>, wanted?: Parameters<typeof w
 test("without a word about it all is on loopback: the listeners and the servers beside the node", () => {
   for (const settings of [oneNodeSettings, oneNodeSettingsAt(9192)]) {
     const { listeners } = readListeners(checkedProperties(settings).config);
-    const servers = [
-      consoleSettingsOf(settings),
-      sqlSettingsOf(settings, true),
-      registrySettingsOf(settings, true),
-      connectSettingsOf(settings, true),
-      webSettingsOf(settings, true),
-    ];
-    const hosts = [...listeners, ...servers].map(({ host }) => host);
-    assert.equal(hosts.length, 7);
+    const hosts = listeners.map(({ host }) => host);
     assert(hosts.every(isLoopback), hosts.join());
-    assert.equal(openAt(settings, { sql: true, registry: true, connect: true, web: true }), undefined);
+    assert.equal(openAt(settings, ["all"]), undefined);
   }
 });
 
@@ -54,10 +44,10 @@ test("who says where to listen is told what others may do there", () => {
     assert.equal(openWith({ listeners: `PLAINTEXT://${host}:9092,CONTROLLER://${host}:9093` }), undefined, host);
   assert.equal(openWith({ "samsa.console.host": "0.0.0.0" }), "the console (port 9080)");
   assert.equal(openWith({ "samsa.console.host": "0.0.0.0", "samsa.console.port": "-1" }), undefined);
-  assert.equal(openWith({ "samsa.sql.host": "" }, { sql: true }), "the SQL server (port 8088)");
-  assert.equal(openWith({ "samsa.registry.host": "" }, { registry: true }), "the schema registry (port 8081)");
-  assert.equal(openWith({ "samsa.connect.host": "" }, { connect: true }), "the Connect worker (port 8083)");
-  assert.equal(openWith({ "samsa.web.host": "" }, { web: true }), "the port for web pages (port 9081)");
+  assert.equal(openWith({ "samsa.sql.host": "" }, ["sql"]), "the SQL server (port 8088)");
+  assert.equal(openWith({ "samsa.registry.host": "" }, ["registry"]), "the schema registry (port 8081)");
+  assert.equal(openWith({ "samsa.connect.host": "" }, ["connect"]), "the Connect worker (port 8083)");
+  assert.equal(openWith({ "samsa.web.host": "" }, ["web"]), "the gateway for web pages (port 9081)");
 });
 
 test("a file that says nothing of listeners means what it means to Kafka: every address", () => {
@@ -86,7 +76,7 @@ test("where people sign in, the console and the SQL server are no matter for a w
     "samsa.console.host": "0.0.0.0",
     "samsa.sql.host": "0.0.0.0",
   };
-  assert.equal(openWith(settings, { sql: true }), undefined);
+  assert.equal(openWith(settings, ["sql"]), undefined);
 });
 
 test("a listener that wants a login or a certificate, and a node with permissions, are no matter for a warning", () => {

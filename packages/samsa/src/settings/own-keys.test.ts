@@ -1,7 +1,6 @@
 /** Samsa's own configuration keys are accepted beside Kafka's, validated at the start, and applied to the node. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { consoleSettingsOf } from "@samsa/servers/server-keys";
 import { nodeConfigOf } from "./node-config.ts";
 import { oneNodeSettings } from "./one-node-defaults.ts";
 import { auditLevelOf } from "./own-keys.ts";
@@ -21,24 +20,6 @@ test("the scrub is on at a low rate unless it is set otherwise", () => {
     { intervalMs: 1000, bytesPerSecondMax: 100_000 },
   );
   assert.equal(scrubOf({ "samsa.log.scrub.interval.ms": "-1" }).intervalMs, Number.POSITIVE_INFINITY);
-});
-
-test("the console's page is on this machine alone unless it is set otherwise", () => {
-  const consoleOf = (own: Record<string, string>) => {
-    const { config } = checkedProperties(settings(own), { unknownKeys: "refused" });
-    return consoleSettingsOf(config.layers.fixed);
-  };
-  assert.deepEqual(consoleOf({}), { port: 9080, host: "127.0.0.1", allowedHosts: [], isReadOnly: false });
-  const own = {
-    "samsa.console.port": "-1",
-    "samsa.console.host": "",
-    "samsa.console.hosts": "kafka.example.org, console:8443",
-    "samsa.console.read.only": "true",
-  };
-  const allowedHosts = ["kafka.example.org", "console:8443"];
-  assert.deepEqual(consoleOf(own), { port: -1, host: "", allowedHosts, isReadOnly: true });
-  assert.throws(() => consoleOf({ "samsa.console.port": "70000" }), /samsa\.console\.port: must be at most 65535/);
-  assert.throws(() => consoleOf({ "samsa.console.read.only": "yes" }), /samsa\.console\.read\.only: /);
 });
 
 test("a value that is no number in range, and a slip of the pen, are refused by name", () => {

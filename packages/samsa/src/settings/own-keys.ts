@@ -5,8 +5,8 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { defaultScrubConfig, type ScrubConfig } from "@samsa/log";
+import { numberOf, serverKeyNames } from "@samsa/servers";
 import { type LogLevel, logLevels } from "@samsa/servers/log-lines";
-import { numberOf, serverKeyNames } from "@samsa/servers/server-keys";
 
 /** -1 disables scrubbing. */
 const scrubIntervalKey = "samsa.log.scrub.interval.ms";

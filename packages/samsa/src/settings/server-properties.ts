@@ -5,6 +5,7 @@
  *
  * Invariant: the returned configuration is valid and needs no unsupported feature.
  */
+
 import { nearestKey, StartError } from "@samsa/commands/calling";
 import {
   allowedPlacesKeys,
@@ -16,15 +17,7 @@ import {
   listenerKey,
   unbuiltFeaturesOf,
 } from "@samsa/metadata/configuration";
-import {
-  connectSettingsOf,
-  consoleSettingsOf,
-  registrySettingsOf,
-  sqlSettingsOf,
-  tablesSettingsOf,
-} from "@samsa/servers/server-keys";
-import { tablesPlaceOf } from "@samsa/servers/tables-place";
-import { webKeyNames, webSettingsOf } from "@samsa/servers/web-settings";
+import { checkServerSettings } from "@samsa/servers";
 import { ownKeyNames, replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";
 
 export interface ServerProperties {
@@ -55,13 +48,7 @@ export function checkedProperties(
   scrubConfigOf(settings);
   sendfileBytesMinOf(settings);
   replicationFactorMaxOf(settings);
-  consoleSettingsOf(settings);
-  sqlSettingsOf(settings);
-  registrySettingsOf(settings);
-  connectSettingsOf(settings);
-  webSettingsOf(settings);
-  const tables = tablesSettingsOf(settings);
-  if (tables !== undefined && tables.catalog === undefined) tablesPlaceOf(tables.place);
+  checkServerSettings(config);
   if (options.unknownKeys === "refused" && unknown.length > 0) throw new StartError(unknown.map(complaint).join("\n"));
   const ignored = unknown.map(({ name, hint }) => `${unknownKey(name)}: ignored${hint}`);
   return { config, warnings: [...ignored, ...unadvisable(config)] };
@@ -91,7 +78,6 @@ const complaint = ({ name, hint }: UnknownKey) => `${unknownKey(name)}${hint}`;
 
 const keysOfNoTable = [
   ...ownKeyNames,
-  ...webKeyNames,
   ...authorizerKeys,
   ...allowedPlacesKeys,
   // A setting of Kafka's clients, which its brokers do not have.

@@ -2,7 +2,7 @@
 import type { Admin } from "@samsa/client";
 import type { World } from "@samsa/env";
 import { topicSynonyms, unitSynonyms } from "@samsa/metadata/configuration";
-import { tablesPlaceKey } from "@samsa/servers/server-keys";
+import { tablesPlaceKey } from "@samsa/servers";
 
 type Settings = ReadonlyMap<string, string>;
 

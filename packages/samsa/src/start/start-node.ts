@@ -3,17 +3,17 @@
  * startNode();`
  */
 
+import { resolve } from "node:path";
 import { createNode } from "@samsa/broker";
 import { KafkaError } from "@samsa/client";
 import { checkCall } from "@samsa/client/internals";
 import { StartError } from "@samsa/commands/calling";
 import { shownAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger } from "@samsa/env";
+import { addressKeys, metricsKeys, metricsSettingsOf, NodeServers, serverTable } from "@samsa/servers";
 import { createLogLines } from "@samsa/servers/log-lines";
 import { machineNameFor } from "@samsa/servers/machine-name";
-import { openPage } from "@samsa/servers/open-page";
 import { openWatchPort } from "@samsa/servers/open-watch-port";
-import { consolePortKey, consoleSettingsOf, metricsPortKey, metricsSettingsOf } from "@samsa/servers/server-keys";
 import { functions } from "../generated/calls.ts";
 import { nodeConfigOf } from "../settings/node-config.ts";
 import { oneReplicaSettings } from "../settings/one-node-defaults.ts";
@@ -33,6 +33,18 @@ export interface StartNodeOptions {
   readonly port?: number;
   /** Topics to create before the promise resolves, with their number of partitions: `{ orders: 3 }`. */
   readonly topics?: Readonly<Record<string, number>>;
+  /** Start a schema registry on a free port, at `registryAddress`. */
+  readonly registry?: boolean;
+  /** Start a Connect worker on a free port, at `connectAddress`. Properties such as `samsa.connect.files` configure it. */
+  readonly connect?: boolean;
+  /** Start a SQL server on a free port, at `sqlAddress`. */
+  readonly sql?: boolean;
+  /** Write the tables of topics, and serve their Iceberg catalog on a free port, at `tablesAddress`. */
+  readonly tables?: boolean;
+  /** Let web pages use the client, with `webAddress` as their `brokers`. */
+  readonly web?: boolean;
+  /** Serve the console on a free port, at `consoleAddress`. */
+  readonly console?: boolean;
   /** The port of the console on 127.0.0.1; 0 for a free port. By default there is no console. */
   readonly consolePort?: number;
   /**
@@ -67,6 +79,16 @@ export interface RunningNode extends AsyncDisposable {
   /** The port for the `--bootstrap-controller` option of Kafka's tools. */
   readonly controllerPort: number;
   readonly directory: string;
+  /** The URL of the schema registry; undefined if there is none. */
+  readonly registryAddress: string | undefined;
+  /** The URL of the Connect worker's REST API; undefined if there is none. */
+  readonly connectAddress: string | undefined;
+  /** The URL of the SQL server; undefined if there is none. */
+  readonly sqlAddress: string | undefined;
+  /** The URL of the tables' catalog; undefined if there is none. */
+  readonly tablesAddress: string | undefined;
+  /** The WebSocket URL for web pages; undefined if there is none. */
+  readonly webAddress: string | undefined;
   /** The address of the console; undefined if there is none. */
   readonly consoleAddress: string | undefined;
   /** The address that Prometheus scrapes; undefined if there is neither a metrics port nor a console. */
@@ -75,11 +97,24 @@ export interface RunningNode extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
+/** Returns the names of the servers that an option or a port in `properties` requests. */
+function requestedServers(options: StartNodeOptions): readonly string[] {
+  const { properties = {}, consolePort = -1 } = options;
+  const flags = new Map(Object.entries({ ...options, ...(consolePort >= 0 && { console: true }) }));
+  return serverTable
+    .filter((server) => flags.get(server.name) === true || Number(properties[addressKeys(server).port] ?? -1) >= 0)
+    .map(({ name }) => name);
+}
+
 function settingsOf(
-  { properties = {}, port = 0, consolePort = -1, metricsPort = -1, users }: StartNodeOptions,
+  options: StartNodeOptions,
   directory: string,
   certificate: FirstCertificate | undefined,
 ): ReadonlyMap<string, string> {
+  const { properties = {}, port = 0, consolePort, metricsPort = -1, users } = options;
+  const requested = requestedServers(options);
+  const listed = properties["samsa.servers"]?.split(",").map((name) => name.trim()) ?? [];
+  const hasPort = (name: string) => [...requested, ...listed].some((each) => each === name || each === "all");
   if (port !== 0 && properties.listeners !== undefined)
     throw new StartError("startNode accepts either port or the property listeners, not both");
   const isSecured = users !== undefined || certificate !== undefined;
@@ -97,8 +132,9 @@ function settingsOf(
     ["controller.quorum.voters", `${nodeId}@127.0.0.1:0`],
     ["log.dirs", directory],
     ["group.initial.rebalance.delay.ms", "0"],
-    [consolePortKey, String(consolePort)],
-    [metricsPortKey, String(metricsPort)],
+    ...serverTable.map((server) => [addressKeys(server).port, hasPort(server.name) ? "0" : "-1"] as const),
+    ...(consolePort === undefined ? [] : [[addressKeys({ name: "console" }).port, String(consolePort)] as const]),
+    [metricsKeys.port, String(metricsPort)],
     ...oneReplicaSettings,
     ...(certificate === undefined ? [] : [...encryptedListeners(port), ...certificate.settings]),
     ...(users === undefined ? [] : settingsForUsers(users, { port, isEncrypted: certificate !== undefined })),
@@ -116,7 +152,7 @@ const warningsOnly = (): Logger =>
   });
 
 /**
- * Resolves when the node is ready. Rejects with `StartError` if the properties, a port or the directory cannot be used,
+ * Resolves when the node and its servers are ready. Rejects with `StartError` if the properties, a port or the directory cannot be used,
  * otherwise with the system error.
  */
 export async function startNode(options: StartNodeOptions = {}): Promise<RunningNode> {
@@ -137,7 +173,16 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     );
     for (const warning of [...warnings, ...warningsOfStrangers(config)]) logger.warn(warning);
     const world = createRealWorld({ logger });
-    const nodeConfig = nodeConfigOf(config, await machineNameFor(config));
+    const servers = new NodeServers({
+      ...{ world, config, log: undefined },
+      requested: requestedServers(options),
+      folder: temporary?.siblingPath ?? `${resolve(directory)}-servers`,
+      howToSet: (setting) => `the property ${setting}`,
+    });
+    const nodeConfig = {
+      ...nodeConfigOf(config, await machineNameFor(config)),
+      describeServers: () => servers.describe(),
+    };
     const node = await explainFailures(world, config, async () => {
       await prepareDirectories(world, config, { formatEmpty: true, configFile: undefined });
       const created = await createNode(world, nodeConfig);
@@ -145,6 +190,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       return created;
     });
     const orStop = async (error: unknown) => {
+      await servers.stop();
       await node.stop();
       throw error;
     };
@@ -153,19 +199,17 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     const bootstrapServers = broker === undefined ? "" : shownAddress(broker.advertised);
     const clientOptions = { brokers: bootstrapServers, ...certificate?.clientOptions, ...loginOf(options.users) };
     if (options.users !== undefined) await addScramUsers(clientOptions, options.users).catch(orStop);
-    const settings = consoleSettingsOf(config.layers.fixed);
+    await servers.start(node).catch(orStop);
+    const { urls } = servers;
     const metricsSettings = metricsSettingsOf(config.layers.fixed);
-    const page = await openPage({ settings, node, config, logger }).catch((error: unknown) =>
-      orStop(new StartError(`The console cannot listen on port ${settings.port}`, { cause: error })),
+    const watch = await openWatchPort(metricsSettings, { node: servers.watched(node), config }).catch(
+      (error: unknown) =>
+        orStop(new StartError(`The metrics cannot be served on port ${metricsSettings.port}`, { cause: error })),
     );
-    const watch = await openWatchPort(metricsSettings, { node, config }).catch((error: unknown) => {
-      page?.close();
-      return orStop(new StartError(`The metrics cannot be served on port ${metricsSettings.port}`, { cause: error }));
-    });
     const controller = node.listeners.find(({ name }) => nodeConfig.controllerListenerNames.includes(name));
     const stop = async () => {
-      page?.close();
       watch?.close();
+      await servers.stop();
       await node.stop();
       await temporary?.remove();
     };
@@ -175,8 +219,14 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       port: broker?.port ?? 0,
       controllerPort: controller?.port ?? 0,
       directory,
-      consoleAddress: page?.address,
-      metricsAddress: watch?.address ?? page?.metricsAddress,
+      registryAddress: urls.registry,
+      connectAddress: urls.connect,
+      sqlAddress: urls.sql,
+      tablesAddress: urls.tables,
+      webAddress: urls.web,
+      consoleAddress: urls.console,
+      // The node serves the metrics without HTTPS.
+      metricsAddress: watch?.address ?? (urls.console && `${urls.console.replace("https:", "http:")}/metrics`),
       stop,
       [Symbol.asyncDispose]: stop,
     };

@@ -5,22 +5,27 @@
  * left.
  */
 import { spawn } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 export interface TemporaryDirectory {
   readonly path: string;
+  /** A second directory, which is removed with the first if somebody has created it. */
+  readonly siblingPath: string;
   remove(): Promise<void>;
 }
 
 export async function makeTemporaryDirectory(): Promise<TemporaryDirectory> {
-  const path = await mkdtemp(join(tmpdir(), "samsa-"));
-  const endWatch = watchProcess(path);
+  const parent = await mkdtemp(join(tmpdir(), "samsa-"));
+  const endWatch = watchProcess(parent);
+  const path = join(parent, "data");
+  await mkdir(path);
   return {
     path,
+    siblingPath: join(parent, "servers"),
     async remove() {
-      await rm(path, { recursive: true, force: true });
+      await rm(parent, { recursive: true, force: true });
       endWatch();
     },
   };

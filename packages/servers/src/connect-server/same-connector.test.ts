@@ -47,7 +47,7 @@ test("four ways lead to the same connector, and a Java class keeps its defaults 
     logFormat: "json",
     logLevel: "info",
   } as const;
-  const asker = connectAsker({ ...place, commandConfig: file }, { certificate: undefined });
+  const asker = connectAsker({ ...place, commandConfig: file });
   assert.ok(asker !== undefined);
   await using sql = await openService({
     brokers: node.bootstrapServers,

@@ -1,10 +1,8 @@
 /** Kafka Connect's REST API in front of a worker. What another worker has to carry out is forwarded to it. */
-import { createServer } from "node:http";
+
 import { ConnectError, OtherWorker, type Worker } from "@samsa/connect";
-import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
-import { reasonToRefuse } from "../http-security/foreign-pages.ts";
-import { httpsServer } from "../http-security/https-server.ts";
-import type { ServerCertificate } from "../http-security/server-certificate.ts";
+import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
 import { type Answer, ConnectCall, type Look, ok, parsedBody, type Route } from "./call.ts";
 import { serveConnectors } from "./endpoints/connectors.ts";
 import { serveLoggers } from "./endpoints/loggers.ts";
@@ -14,68 +12,39 @@ import { serveStates } from "./endpoints/states.ts";
 import { failureOf } from "./failure.ts";
 import { type ConnectLimits, usualLimits } from "./limits.ts";
 import { forwardedHeader, jsonType, OtherWorkers } from "./other-workers.ts";
-import type { ConnectVisit, SignIn } from "./sign-in.ts";
+import type { SignIn } from "./sign-in.ts";
 import { visibleTo } from "./viewer-responses.ts";
 
-export interface ConnectServerOptions {
+export interface ConnectServerOptions extends HttpOptions {
   /** Not closed together with the server. */
   readonly worker: Worker;
   readonly signIn: SignIn;
   readonly version: string;
-  /** If set, the server uses HTTPS. */
-  readonly certificate?: ServerCertificate | undefined;
-  /** The host names that it answers to, besides addresses; undefined for all. */
-  readonly ownNames?: readonly string[] | undefined;
   readonly limits?: Partial<ConnectLimits>;
 }
 
 /** Clients choose what they send by this version. */
 const kafkaVersion = "4.3.1";
 
-/** No route has a schema of fastify's, whose validation is as large as the rest of it. */
-const notNeeded = (): never => {
-  throw new Error("No route has a schema.");
-};
-
 export function createConnectServer(options: ConnectServerOptions): FastifyInstance {
-  const { worker, signIn, certificate, ownNames, version, limits: ownLimits = {} } = options;
+  const { worker, signIn, certificate, version, limits: ownLimits = {} } = options;
   const limits = { ...usualLimits, ...ownLimits };
-  const server = Fastify({
-    bodyLimit: limits.bodyBytesMax,
-    requestTimeout: limits.requestMsMax,
-    forceCloseConnections: true,
-    routerOptions: { maxParamLength: 3000, ignoreTrailingSlash: true },
-    schemaController: { compilersFactory: { buildValidator: notNeeded, buildSerializer: notNeeded } },
-    serverFactory: (answer) => {
-      const http = certificate === undefined ? createServer(answer) : httpsServer(certificate, answer);
-      http.maxConnections = limits.connectionsMax;
-      return http;
+  const { server, sessionOf, textOf } = createApiServer({
+    ...options,
+    realm: "connect",
+    limits,
+    router: { maxParamLength: 3000, ignoreTrailingSlash: true },
+    publicRoutes: ["/health"],
+    logIn: signIn,
+    contentType: jsonType,
+    parseBody: (text) => (text.trim() === "" ? undefined : parsedBody(text)),
+    errorResponse(error) {
+      const { status, failure } = failureOf(error);
+      return { status, body: JSON.stringify(failure) };
     },
+    notFound: () => "HTTP 404 Not Found",
   });
-  const bodies = new WeakMap<FastifyRequest, string>();
-  const visits = new WeakMap<FastifyRequest, ConnectVisit>();
   const others = new OtherWorkers(certificate && (() => certificate.clientTls));
-  server.addHook("onRequest", async ({ raw, method, headers }) => {
-    // curl sends every body as a form. All bodies are parsed as JSON.
-    raw.headers["content-type"] = jsonType;
-    const reason = reasonToRefuse({ method, headers }, ownNames);
-    if (reason !== undefined) throw new ConnectError(403, reason);
-  });
-  server.addHook("onRequest", async (request, reply) => {
-    // Probes need no login.
-    if (request.routeOptions.url === "/health") return;
-    // The header is only sent with a rejection; it names the supported authentication scheme.
-    reply.header("www-authenticate", 'Basic realm="connect", charset="UTF-8"');
-    const visit = await signIn(request);
-    reply.removeHeader("www-authenticate");
-    visits.set(request, visit);
-    reply.raw.once("close", () => visit[Symbol.dispose]());
-  });
-  server.removeAllContentTypeParsers();
-  server.addContentTypeParser(jsonType, { parseAs: "string" }, async (request: FastifyRequest, text: string) => {
-    bodies.set(request, text);
-    return text.trim() === "" ? undefined : parsedBody(text);
-  });
   const locationAt = (request: FastifyRequest, path: string): string =>
     `${certificate === undefined ? "http" : "https"}://${request.host}${path}`;
   const passOn = async (request: FastifyRequest, reply: FastifyReply, { worker: other }: OtherWorker) => {
@@ -87,10 +56,10 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
     if (other.url === worker.group.own?.url)
       throw new ConnectError(
         500,
-        `Several workers have the address ${other.url}, so changes cannot be forwarded. Each needs its own: set --host (samsa.connect.host for a node's worker) to an address that others can reach, or --endpoint.`,
+        `Several workers have the address ${other.url}, so changes cannot be forwarded. Each needs its own: set samsa.connect.host of its node to an address that others can reach, or use samsa connect worker --host or --endpoint.`,
       );
-    const { user = {} } = visits.get(request) ?? {};
-    const { status, body, headers } = await others.passOn(request, bodies.get(request) ?? "", other, user);
+    const { user } = sessionOf(request);
+    const { status, body, headers } = await others.passOn(request, textOf(request), other, user);
     // Whoever changes a connector here finds the change here.
     await worker.storage.configurationsCaughtUp();
     reply.code(status);
@@ -104,8 +73,7 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
       url,
       async handler(request, reply) {
         // To check a configuration the worker connects to what it names, with its own secrets.
-        const visit = visits.get(request);
-        if (visit === undefined) throw new Error("Nobody has signed in for this request.");
+        const visit = sessionOf(request);
         await visit.rights(method === "GET" ? "DESCRIBE" : "ALTER");
         const look: Look = (path) => {
           const isForwarded = request.headers[forwardedHeader] !== undefined;
@@ -136,15 +104,5 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
     status: "healthy",
     message: "Worker has completed startup and is ready to handle requests.",
   }));
-  server.setErrorHandler((error, _, reply) => {
-    const { status, failure } = failureOf(error);
-    return reply
-      .code(status)
-      .header("content-type", jsonType)
-      .send(Buffer.from(JSON.stringify(failure)));
-  });
-  server.setNotFoundHandler(() => {
-    throw new ConnectError(404, "HTTP 404 Not Found");
-  });
   return server;
 }

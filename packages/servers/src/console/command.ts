@@ -1,4 +1,5 @@
 /** `samsa console`: the web page for any Kafka cluster. */
+
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import type { RequestListener, Server } from "node:http";
@@ -26,6 +27,7 @@ import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import { logToOutput } from "../process/log-lines.ts";
 import { clustersOfFile, type NamedCluster, shownFile } from "./clusters-file.ts";
 import { createClustersServer } from "./clusters-server.ts";
+import { consoleServer } from "./definition.ts";
 import { createPageServer, type PageServerOptions } from "./page-server.ts";
 import { pagesDirectory } from "./pages-directory.ts";
 
@@ -43,11 +45,9 @@ interface ConsoleOptions extends ClusterOptions {
   readonly clusters?: string;
 }
 
-const usualPort = 9080;
-
 export function define(command: Command, terminal: Terminal): void {
   command
-    .option("--port <number>", "the port of the console", wholeNumber, usualPort)
+    .option("--port <number>", "the port of the console", wholeNumber, consoleServer.defaultPort)
     .option("--host <address>", "the address to bind to; 0.0.0.0 for all", "127.0.0.1")
     .option("--hosts <list>", "comma-separated additional host names that browsers may use", listOf)
     .option("--read-only", "do not allow changes to the cluster")
@@ -123,7 +123,7 @@ async function pageOf(
   terminal: Terminal,
   ofSeveral: Pick<PageServerOptions, "clusters" | "loginFile"> = {},
 ): Promise<PageServer> {
-  return createPageServer({
+  const server = await createPageServer({
     ...{ login, isReadOnly: options.readOnly ?? false, inside: undefined, ...ofSeveral },
     certificate: ofSeveral.clusters === undefined ? await certificateOf(options) : undefined,
     bootstrapServers: options.bootstrapServer,
@@ -133,6 +133,7 @@ async function pageOf(
     connect: options.connect === undefined ? undefined : { url: options.connect },
     tables: options.tables === undefined ? undefined : { url: options.tables },
   });
+  return server.get("/healthz", async () => "ok\n");
 }
 
 async function certificateOf({ httpsConfig }: ConsoleOptions): Promise<ServerCertificate | undefined> {

@@ -3,18 +3,16 @@ import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
-import { get, type IncomingMessage } from "node:http";
-import { type AddressInfo, createServer } from "node:net";
+import { Socket } from "node:net";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
+import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "samsa";
-import { PageProcess } from "./page-process.ts";
+import { idleMs, PageConnections } from "./page-connections.ts";
 
-/** No login, no encryption. */
-const plain = { allowedHosts: [], isReadOnly: false, signsIn: false, isEncrypted: false, isHttps: false };
 const started: ChildProcess[] = [];
 subscribe("child_process", (message) => void started.push((message as { readonly process: ChildProcess }).process));
-const pageProcesses = () => started.filter(({ spawnargs }) => spawnargs.some((text) => text.includes("page-program")));
+const pageProcesses = () => started.filter(({ spawnargs }) => spawnargs.some((text) => text.includes('"console"')));
 
 async function ask(address: string, operation: string): Promise<unknown> {
   const headers = { "content-type": "application/json", origin: address };
@@ -70,43 +68,43 @@ test("a node inside a program has a page when it is asked for one", async (conte
   if (last?.exitCode === null) await once(last, "exit");
 });
 
-test("the process ends when nobody looks, and comes back when somebody does", async () => {
-  const settings = { bootstrapServers: "127.0.0.1:1", ...plain, idleMs: 1 };
-  const node = {
-    inspectSegments: async () => new Map(),
-    inspectAcquired: () => new Map(),
-    inspectStored: () => new Map(),
-  };
-  const page = new PageProcess({ settings, node, logger: silentLogger });
-  const server = createServer({ pauseOnConnect: true }, (connection) => page.take(connection));
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+function simulatedPage() {
+  const simulation = createSimulation({ seed: 1 });
+  const events: unknown[] = [];
+  const page: PageConnections = new PageConnections({
+    world: { clock: simulation.world("node").clock, logger: silentLogger },
+    node: {
+      inspectSegments: () => Promise.reject(new Error("the log is closed")),
+      inspectAcquired: () => new Map(),
+      inspectStored: () => new Map(),
+    },
+    start: () => void events.push("start"),
+    stop() {
+      events.push("stop");
+      page.ended();
+    },
+    send: (message, connection) => void events.push(connection === undefined ? message : "connection"),
+  });
+  return { page, events, pass: (forMs: number) => simulation.run({ forMs, eventsMax: 100 }) };
+}
+
+test("the process is stopped when it is idle, and the next connection starts it again", async () => {
+  const { page, events, pass } = simulatedPage();
   for (const _ of ["first", "second"]) {
-    const before = pageProcesses().length;
-    // The connection is closed after the response; `fetch` would keep it alive.
-    const [response] = (await once(get(address, { agent: false }), "response")) as [IncomingMessage];
-    assert.equal(response.resume().statusCode, 200);
-    assert.equal(pageProcesses().length, before + 1);
-    const last = pageProcesses().at(-1);
-    if (last?.exitCode === null) await once(last, "exit");
+    page.take(new Socket(), Buffer.alloc(0));
+    page.ready();
+    // This report was sent before the process had the connection.
+    await page.receive({ kind: "idle", taken: 0 });
+    await pass(idleMs + 1);
+    assert.deepEqual(events.splice(0), ["start", "connection"]);
+    await page.receive({ kind: "idle", taken: 1 });
+    await pass(idleMs + 1);
+    assert.deepEqual(events.splice(0), ["stop"]);
   }
-  server.close();
 });
 
-test("segments that cannot be read leave the node and the page as they are", async () => {
-  await using cluster = await startNode({ topics: { orders: 1 } });
-  const settings = { bootstrapServers: cluster.bootstrapServers, ...plain, idleMs: 60_000 };
-  const node = {
-    inspectSegments: () => Promise.reject(new Error("the log is closed")),
-    inspectAcquired: () => new Map(),
-    inspectStored: () => new Map(),
-  };
-  const page = new PageProcess({ settings, node, logger: silentLogger });
-  const server = createServer({ pauseOnConnect: true }, (connection) => page.take(connection));
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const { partitions } = (await follow(address, "topicLog", { topic: "orders" })) as { partitions: unknown[] };
-  assert.equal(partitions.length, 1);
-  server.close();
-  page.end();
+test("segments that cannot be read are reported as none", async () => {
+  const { page, events } = simulatedPage();
+  await page.receive({ kind: "segments", id: 7, topic: "orders" });
+  assert.deepEqual(events, [{ kind: "segments", id: 7, partitions: [] }]);
 });

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { globSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { packedDirectory } from "./own-files.ts";
+import { packedDirectory } from "../process/own-files.ts";
 
 /** `log` is called before a build, which takes some seconds. */
 export function pagesDirectory(log: (line: string) => void): string {

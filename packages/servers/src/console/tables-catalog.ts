@@ -12,11 +12,13 @@ export interface TablesOfPage {
   readonly tls?: TlsOptions | undefined;
   /** The URL for other programs; by default the same. */
   readonly address?: string | undefined;
+  /** While it is false, another program could have the port, so no credentials are sent there. */
+  readonly isListening?: () => boolean;
 }
 
 /** Throws `StartError` if the address is invalid. */
 export function tablesCatalogs(
-  { url: written, tls, address }: TablesOfPage,
+  { url: written, tls, address, isListening = () => true }: TablesOfPage,
   signsIn: boolean,
 ): Pick<Surroundings, "tables" | "tablesFor"> {
   const url = serverUrl(written);
@@ -26,12 +28,14 @@ export function tablesCatalogs(
     const service = new TablesService(url.origin, accessOf(user));
     return {
       address: address ?? service.address,
-      read: (topic) =>
-        service.read(topic).catch((error: unknown) => {
-          // A node starts the server with its first table.
-          if (error instanceof NoTablesServer) return null;
-          throw error instanceof TablesRefusal && error.status === 401 ? wantsLogin() : error;
-        }),
+      read: async (topic) =>
+        !isListening()
+          ? null
+          : service.read(topic).catch((error: unknown) => {
+              // A node starts the server with its first table.
+              if (error instanceof NoTablesServer) return null;
+              throw error instanceof TablesRefusal && error.status === 401 ? wantsLogin() : error;
+            }),
     };
   };
   return signsIn ? { tablesFor: catalogFor } : { tables: catalogFor() };

@@ -1,6 +1,7 @@
 /** Logs a person in to the cluster with a name and a password, by any mechanism that the cluster supports. */
 import { Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
 import { forwardedFor as proofOf, type Voucher } from "@samsa/client/connections";
+import { describeServers, tokenIn } from "@samsa/commands/servers";
 import { silentLogger } from "@samsa/env";
 import { SignInRefused } from "./sign-in-refused.ts";
 
@@ -14,6 +15,8 @@ export interface Credentials {
 }
 
 export interface LoggedIn {
+  /** The name of the user. For a delegation token it is that of its owner. */
+  readonly name: string;
   /** To create further clients for the same person. */
   readonly options: KafkaOptions;
   readonly kafka: Kafka;
@@ -38,20 +41,28 @@ export function clusterLogin(connection: () => KafkaOptions, voucher?: Voucher):
   )[];
   const vouchFor = (username: string, address: string) =>
     voucher === undefined || address === "" ? undefined : proofOf(voucher, { username, address });
-  return async ({ name: username, password, address = "", forwardedFor = vouchFor(username, address) }, before) => {
+  return async (credentials, before) => {
+    const token = tokenIn(credentials.name);
+    const name = token?.owner ?? credentials.name;
+    const { password, address = "", forwardedFor = vouchFor(name, address) } = credentials;
+    const login = token === undefined ? { username: name } : { username: token.id, tokenAuth: true };
     const known = before?.options.sasl?.mechanism;
     let isOffered = false;
     for (const mechanism of mechanisms.toSorted((a, b) => Number(b === known) - Number(a === known))) {
+      if (token !== undefined && mechanism === "PLAIN") continue;
       const options = {
         ...connection(),
         logger: silentLogger,
-        sasl: { mechanism, username, password, ...(forwardedFor !== undefined && { forwardedFor }) },
+        sasl: { mechanism, ...login, password, ...(forwardedFor !== undefined && { forwardedFor }) },
       };
       const kafka = new Kafka(options);
       try {
         await kafka.connect();
+        // The owner is only a claim of the client until a broker confirms it.
+        if (token !== undefined && (await describeServers(kafka, "any")).ofBroker?.principal !== `User:${name}`)
+          throw new KafkaError("SASL_AUTHENTICATION_FAILED", "The token has another owner.");
         mechanisms = [mechanism, ...mechanisms.filter((other) => other !== mechanism)];
-        return { options, kafka };
+        return { name, options, kafka };
       } catch (error) {
         await kafka.close();
         if (!isRefusal(error)) throw error;

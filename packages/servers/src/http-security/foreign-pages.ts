@@ -5,23 +5,30 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { isIP } from "node:net";
 
-interface Asked {
+interface CheckedRequest {
   readonly method: string;
-  readonly headers: Pick<IncomingHttpHeaders, "origin" | "host">;
+  readonly headers: IncomingHttpHeaders;
 }
 
-/**
- * Returns why the request must be refused; undefined if it may pass. `ownNames`: the host names that the server answers
- * to, besides addresses; undefined for all.
- */
+/** Returns why the request must be refused; undefined if it may pass. `hostsSetting` sets `ownNames`. */
 export function reasonToRefuse(
-  { method, headers: { origin, host = "" } }: Asked,
+  { method, headers }: CheckedRequest,
   ownNames: readonly string[] | undefined,
+  hostsSetting: string,
 ): string | undefined {
-  if (origin !== undefined && method !== "GET" && method !== "HEAD")
-    return `This request comes from a web page (${origin}). Web pages of other sites may not change anything here.`;
-  const name = host.toLowerCase().replace(/:\d+$/, "");
+  if (headers.origin !== undefined && method !== "GET" && method !== "HEAD")
+    return `This request comes from a web page (${headers.origin}). Web pages of other sites may not change anything here.`;
+  const name = foreignHost(headers, ownNames);
+  return name && `This server does not accept the host name ${name}. Add it to ${hostsSetting}, or use the IP address.`;
+}
+
+/** Returns the host name of a request if it is not `localhost` or in `ownNames`. Undefined `ownNames` accepts all. */
+export function foreignHost(headers: IncomingHttpHeaders, ownNames: readonly string[] | undefined): string | undefined {
+  const name = nameIn(String(headers.host ?? headers[":authority"] ?? ""));
   if (ownNames === undefined || name === "" || isIP(name.replace(/^\[|\]$/g, "")) !== 0) return undefined;
-  if (["localhost", ...ownNames.map((own) => own.toLowerCase())].includes(name)) return undefined;
-  return `This server does not answer to the name ${name}. --endpoint sets its name.`;
+  return name === "localhost" || ownNames.some((own) => nameIn(own) === name) ? undefined : name;
+}
+
+function nameIn(host: string): string {
+  return host.toLowerCase().replace(/:\d+$/, "");
 }

@@ -18,7 +18,7 @@ function setUp() {
     if (!cluster.isThere) throw new KafkaError("CONNECTION_FAILED", "Nobody is there.");
     if (cluster.passwords.get(name) !== password) throw new SignInRefused("WRONG_LOGIN", "Wrong.");
     const options = { brokers: "127.0.0.1:1" };
-    return { options, kafka: new Kafka(options) };
+    return { name, options, kafka: new Kafka(options) };
   };
   const pass = (minutes: number) => simulation.run({ forMs: minutes * 60_000, eventsMax: 1000 });
   return { cluster, pass, people: new People({ clock, logIn }) };

@@ -42,7 +42,7 @@ export class PersonInside implements Person {
 
   constructor(options: PersonOptions) {
     this.#options = options;
-    this.name = options.credentials.name;
+    this.name = options.loggedIn.name;
     this.kafka = options.loggedIn.kafka;
     this.options = options.loggedIn.options;
     this.#checkLater();

@@ -1,4 +1,4 @@
-/** Starts nodes and SQL servers as child processes of the same program. */
+/** Starts nodes as child processes of the same program. */
 import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
@@ -14,13 +14,6 @@ export function startNodeProcess(node: number, args: readonly string[], format: 
   return supervised(child);
 }
 
-/** The child inherits standard output. `begun` may send it messages over the IPC channel. */
-export function samsaProcess(args: readonly string[], begun: (child: ChildProcess) => void): NodeProcess {
-  const child = spawnSamsa(args, ["ignore", "inherit", "inherit", "ipc"]);
-  begun(child);
-  return supervised(child);
-}
-
 /**
  * The child exits when the IPC channel closes, so it never outlives this process. It has its own process group, because
  * Ctrl-C must reach only this process, which forwards it once. Messages may contain maps and buffers.
@@ -30,7 +23,8 @@ function spawnSamsa(args: readonly string[], stdio: StdioOptions): ChildProcess 
   return spawn(process.execPath, [...program, ...args], { stdio, detached: true, serialization: "advanced" });
 }
 
-function supervised(child: ChildProcess): NodeProcess {
+/** The child must have an IPC channel. */
+export function supervised(child: ChildProcess): NodeProcess {
   return {
     ready: new Promise((resolve) => child.on("message", (message) => message === readyMessage && resolve())),
     ended: new Promise<Ending>((resolve) => {

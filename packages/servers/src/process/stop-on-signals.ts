@@ -18,7 +18,11 @@ const sameSignalMs = 1000;
  * The first signal stops the node cleanly, the second one at once. It also stops cleanly when a parent process with an
  * IPC channel exits (tools/run.mjs, `fork`).
  */
-export function stopOnSignals(stop: () => Promise<void>, logger: Logger, beforeExit: () => void = () => {}): void {
+export function stopOnSignals(
+  stop: () => Promise<void>,
+  logger: Pick<Logger, "info" | "error">,
+  beforeExit: () => void = () => {},
+): void {
   let firstMs: number | undefined;
   const stopCleanly = (reason: string) => {
     firstMs = performance.now();

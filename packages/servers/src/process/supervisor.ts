@@ -1,5 +1,5 @@
 /**
- * Keeps the nodes of a cluster on this machine running, one process each. A node that dies is restarted after a pause,
+ * Keeps processes running: the nodes of a cluster on this machine, or a server beside a node. One that dies is restarted after a pause,
  * which grows while it keeps dying.
  *
  * Invariants: no node runs twice; after `stop` no node is started; `run` resolves when all nodes have ended.
@@ -10,6 +10,8 @@ export interface Ending {
   /** Null if a signal ended the process. */
   readonly code: number | null;
   readonly signal: string | null;
+  /** Whether a start that has failed may succeed later. */
+  readonly isRetriable?: boolean;
 }
 
 export interface NodeProcess {
@@ -76,7 +78,7 @@ export class Supervisor {
       const startedMs = clock.monotonicMs();
       const ending = await this.#untilEnded(node);
       if (this.#isStopping) return;
-      if (ending.code !== null && !this.#served.has(node)) return this.#giveUp(node);
+      if (ending.code !== null && ending.isRetriable !== true && !this.#served.has(node)) return this.#giveUp(node);
       if (clock.monotonicMs() - startedMs >= calmMs) nextPauseMs = pauseMs.first;
       const how = ending.code === null ? `by ${ending.signal}` : `with exit code ${ending.code}`;
       logger.warn(`${nameOf(node)} exited ${how}; restarting it in ${nextPauseMs / 1000} s`);

@@ -1,24 +1,23 @@
 /** Authenticates users with HTTP Basic, as the registry's clients do, against the cluster's own users. */
 import { createHash, timingSafeEqual } from "node:crypto";
-import { RegistryError } from "@samsa/registry/server";
 import type { FastifyRequest } from "fastify";
 import { enterByRequest } from "../http-security/enter-by-request.ts";
 import type { ForwardedUser } from "../http-security/forward-request.ts";
 import type { People } from "../http-security/people.ts";
 import { allRights, type Rights, rightsOf } from "./rights.ts";
 
-export interface RegistryVisit extends Disposable, ForwardedUser {
+interface RegistryVisit extends Disposable, ForwardedUser {
   readonly rights: Rights;
 }
 
-/** The SQL server beside the same node. It has checked what its users may do. */
+/** Another server of the same node. It has checked what its users may do. */
 export interface Sibling {
   readonly token: string;
   /** The node's own login, as other registries take it; undefined if the node has none with a password. */
   readonly authorization: string | undefined;
 }
 
-/** Rejects with a RegistryError, or with the client's error if the cluster cannot be reached. */
+/** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */
 export type SignIn = (request: FastifyRequest) => Promise<RegistryVisit>;
 
 /** Without `people`, no login is required, and everybody has all permissions. */
@@ -31,7 +30,7 @@ export function signInAt(people: People | undefined, schemasTopic: string, sibli
         authorization: sibling.authorization ?? "",
         [Symbol.dispose]: () => {},
       };
-    const visit = await enterByRequest(people, request, (status, message) => new RegistryError(status, message));
+    const visit = await enterByRequest(people, request);
     const { name, kafka } = visit.person;
     return {
       rights: rightsOf(name, kafka, schemasTopic),

@@ -2,6 +2,7 @@
  * Reads the setup from a file with the settings of Kafka's clients. It may also contain `listeners`,
  * `authentication.method` and `ssl.keystore.*`, as for ksqlDB and Confluent's registry.
  */
+
 import type { KafkaOptions } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
 import { clientOptionsOf } from "@samsa/commands/connection";
@@ -9,28 +10,29 @@ import { readProperties } from "@samsa/commands/properties";
 import type { World } from "@samsa/env";
 import { certificateOfFile } from "../http-security/certificate-of-file.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
+import type { ServerCommandOptions } from "./server-command.ts";
 import type { ServerSetup } from "./setup.ts";
-
-export interface Asked {
-  readonly brokers: string;
-  /** Undefined if the file determines the host. */
-  readonly host: string | undefined;
-  readonly port: number | undefined;
-  /** The port if neither the caller nor the file says one. */
-  readonly usualPort: number;
-}
 
 const usualHost = "127.0.0.1";
 
 /** Throws `StartError` if users' passwords would be sent unencrypted over the network. */
-export async function setupOfFile(file: string | undefined, asked: Asked, world: World): Promise<ServerSetup> {
-  const { brokers, host, port, usualPort } = asked;
+export async function setupOfFile(
+  options: ServerCommandOptions,
+  usualPort: number,
+  world: World,
+): Promise<ServerSetup> {
+  const { commandConfig: file, bootstrapServer: brokers, host, port, hosts = [], endpoint } = options;
+  const common = {
+    ...{ world, siblings: new Map(), hostsSetting: "--hosts" },
+    hosts: endpoint === undefined ? hosts : [...hosts, endpoint.replace(/^\w+:\/\/|\/$/g, "")],
+  };
   if (file === undefined)
     return {
+      ...common,
       host: host ?? usualHost,
       port: port ?? usualPort,
       own: { brokers },
-      people: undefined,
+      users: { connection: () => ({ brokers }), requiresLogin: false },
       certificate: undefined,
     };
   const properties = readProperties(file);
@@ -45,9 +47,10 @@ export async function setupOfFile(file: string | undefined, asked: Asked, world:
     );
   const { sasl: _, ...people } = own;
   return {
+    ...common,
     ...place,
     own,
-    people: isOpen ? undefined : () => people,
+    users: { connection: () => people, requiresLogin: !isOpen },
     certificate: isEncrypted ? await certificateOfFile(file, world) : undefined,
   };
 }

@@ -1,19 +1,72 @@
-/** How a SQL server or a registry connects to its cluster, and how it serves its clients. */
+/** What a server gets from its node or from its command, and what its `open.ts` returns. */
+
+import type { Socket } from "node:net";
 import type { KafkaOptions } from "@samsa/client";
 import type { Voucher } from "@samsa/client/connections";
+import type { TlsOptions, World } from "@samsa/env";
+import type { RegistryOptions } from "@samsa/registry/api";
+import type { ServerAddress } from "../definition/define-server.ts";
+import type { SiblingUrls } from "../definition/messages.ts";
+import type { HttpOptions } from "../http-security/api-server.ts";
+import type { People } from "../http-security/people.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 
-export interface ServerSetup {
-  readonly host: string;
-  readonly port: number;
+/** The IPC channel to the server's attachment in the node. */
+export interface NodeChannel {
+  send(message: object): void;
+  /** The listener gets all messages, and must ignore kinds that it does not know. */
+  onMessage(listener: (message: never, connection?: Socket) => void): void;
+}
+
+/** Another server of the same node. */
+export interface Sibling extends SiblingUrls {
+  isListening(): boolean;
+  /** The bearer token with which this server acts as the node there. */
+  readonly token: string | undefined;
+  /** Returns the trusted certificates, which may be renewed. */
+  tls(): TlsOptions | undefined;
+}
+
+export interface ServerSetup extends ServerAddress {
+  readonly world: World;
+  /** The key or the option that sets `hosts`, for messages. */
+  readonly hostsSetting: string;
   /** The server's own connection. */
   readonly own: KafkaOptions;
-  /** The connection options for users, without their credentials; undefined if no login is required. */
-  readonly people: (() => KafkaOptions) | undefined;
-  /** Lets the brokers trust the IP addresses that the server reports; undefined if the server has no node. */
-  readonly voucher?: Voucher | undefined;
-  /** The token by which the servers beside one node know each other; undefined without a node. */
-  readonly siblingToken?: string | undefined;
+  /** `connection` returns the options for users, without their credentials. */
+  readonly users: { readonly connection: () => KafkaOptions; readonly requiresLogin: boolean };
   /** Undefined for HTTP without TLS. */
   readonly certificate: ServerCertificate | undefined;
+  readonly siblings: ReadonlyMap<string, Sibling>;
+  /** Lets the brokers trust the IP addresses that the server reports; undefined without a node. */
+  readonly voucher?: Voucher | undefined;
+  /** Whether the server runs on while its port is in use. */
+  readonly isPortOptional?: boolean;
+  /** Undefined without a node. `certificate`: the node's, also if the server does not use it for HTTPS. */
+  readonly node?: NodeChannel & {
+    readonly certificate: ServerCertificate | undefined;
+    readonly siblingToken: string | undefined;
+  };
+}
+
+export interface ServerContext extends ServerSetup {
+  /** The users who have logged in; undefined if no login is required. */
+  readonly people: People | undefined;
+  readonly http: HttpOptions;
+}
+
+export interface OpenServer {
+  /** Resolves with the bound port. Rejects with the system's error. Undefined if the node listens for the server. */
+  readonly listen?: (address: { readonly host: string; readonly port: number }) => Promise<number>;
+  /** Called once the server listens. Returns the message and the fields of the log line. */
+  ready?(port: number): Promise<{ readonly message: string; readonly [field: string]: unknown }>;
+  close(): Promise<void>;
+}
+
+export type Open = (context: ServerContext, settings: unknown) => Promise<OpenServer>;
+
+/** The options of a client of the node's own registry. */
+export function registryOptionsOf({ url, token, tls }: Sibling): RegistryOptions {
+  const trusted = tls();
+  return { url, ...(token === undefined ? {} : { token }), ...(trusted === undefined ? {} : { tls: trusted }) };
 }

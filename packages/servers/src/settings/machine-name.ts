@@ -17,6 +17,11 @@ export function reachableHost(host: string): string {
   return isAnyAddress(host) ? "localhost" : host;
 }
 
+/** Like `reachableHost`, but without a name, which may also resolve to an address where another program listens. */
+export function localHost(host: string): string {
+  return isAnyAddress(host) ? "127.0.0.1" : host;
+}
+
 /** Returns an address at which other machines reach a server at `host`. */
 export async function hostForOthers(host: string): Promise<string> {
   return isAnyAddress(host) ? canonicalHostName(hostname()) : host;

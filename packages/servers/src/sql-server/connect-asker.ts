@@ -1,5 +1,5 @@
 /**
- * How a SQL server reaches the Connect worker for statements about connectors: by `--connect`, or by ksqlDB's
+ * How a SQL server reaches the Connect worker for statements about connectors: the one of its node, or by `--connect`, or by ksqlDB's
  * `ksql.connect.url` in its file.
  */
 import { ConnectService, serverUrl, WorkerRefusal } from "@samsa/commands/connect-service";
@@ -9,8 +9,8 @@ import { allRights, type Rights } from "../connect-server/rights.ts";
 import { visibleTo } from "../connect-server/viewer-responses.ts";
 import { accessTo } from "../http-security/access-to.ts";
 import type { Credentials } from "../http-security/cluster-login.ts";
-import type { ServerSetup } from "../server-setup/setup.ts";
-import type { SqlServerCommandOptions } from "./command.ts";
+import type { Sibling } from "../server-setup/setup.ts";
+import type { SqlServerOptions } from "./command.ts";
 
 interface ConnectUser {
   readonly credentials: Credentials;
@@ -23,24 +23,21 @@ export type ConnectAsker = (user?: ConnectUser) => AskConnect;
 
 /** Returns undefined if there is no worker. Throws `StartError` if its address is invalid. */
 export function connectAsker(
-  { connect, commandConfig, besideNode }: SqlServerCommandOptions,
-  { certificate }: Pick<ServerSetup, "certificate">,
+  { connect, commandConfig }: Pick<SqlServerOptions, "connect" | "commandConfig">,
+  sibling?: Sibling,
 ): ConnectAsker | undefined {
-  const inFile = besideNode === true || commandConfig === undefined ? undefined : readProperties(commandConfig);
+  const inFile = commandConfig === undefined ? undefined : readProperties(commandConfig);
   // ksqlDB takes a list, and uses the first one.
-  const written = connect ?? inFile?.get("ksql.connect.url")?.split(",")[0]?.trim();
+  const written = sibling?.url ?? connect ?? inFile?.get("ksql.connect.url")?.split(",")[0]?.trim();
   if (written === undefined || written === "") return undefined;
   const { address } = new ConnectService(written);
   // The service has checked it.
   const url = serverUrl(written) as URL;
-  // On the same machine the certificate may have another name. It may be renewed.
-  const tls = () =>
-    besideNode === true && certificate !== undefined ? { ...certificate.clientTls, checksHost: false } : undefined;
   return (user) => {
     const { rights } = user ?? { rights: allRights };
     return async (method, path, body) => {
       await rights(method === "GET" ? "DESCRIBE" : "ALTER");
-      const service = new ConnectService(address, accessTo(url, tls())(user?.credentials));
+      const service = new ConnectService(address, accessTo(url, sibling?.tls())(user?.credentials));
       try {
         const response = await service.ask(method, path, body);
         // With a login in the URL the worker does not know the user.

@@ -36,7 +36,7 @@ before(async () => {
   const connect = await server.listen({ host: "127.0.0.1", port: 0 });
   const file = join(folder, "ksql.properties");
   writeFileSync(file, `ksql.connect.url=${connect}\n`);
-  const asker = connectAsker({ ...options, commandConfig: file }, { certificate: undefined });
+  const asker = connectAsker({ ...options, commandConfig: file });
   assert(asker !== undefined);
   service = await openService({
     brokers: node.bootstrapServers,
@@ -120,7 +120,7 @@ test("users need permissions on the cluster, and log in to the worker themselves
     if (right !== "DESCRIBE") throw new Error(`no permission to ${right}`);
   };
   for (const connect of [`http://${host}`, `shared:p%20w@${host}`]) {
-    const ask = connectAsker({ ...options, connect }, { certificate: undefined })?.({ credentials, rights: mayRead });
+    const ask = connectAsker({ ...options, connect })?.({ credentials, rights: mayRead });
     assert(ask !== undefined);
     await ask("GET", "/connectors");
     await assert.rejects(ask("DELETE", "/connectors/orders"), /no permission to ALTER/);

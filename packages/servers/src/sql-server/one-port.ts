@@ -24,17 +24,16 @@ export interface ServerForBoth extends Server {
 
 export function createServerForBoth(
   answer: RequestListener,
-  { connectionsMax, firstBytesMs }: Pick<SqlServerLimits, "connectionsMax" | "firstBytesMs">,
+  { firstBytesMs }: Pick<SqlServerLimits, "firstBytesMs">,
   certificate?: ServerCertificate,
 ): ServerForBoth {
-  const http1 = createServer({ keepAlive: true, requestTimeout: 0 }, answer);
+  const http1 = createServer({ keepAlive: true }, answer);
   const http2 = createHttp2Server({ settings: { maxConcurrentStreams: streamsMax } });
   // Its requests and responses are compatible with those of HTTP/1.1.
   http2.on("request", answer as never);
   http2.on("session", (session) => session.on("error", () => session.destroy()));
   const takeHttp1 = http1.listeners("connection");
   const others = new Set<Socket>();
-  http1.maxConnections = connectionsMax;
   http1.removeAllListeners("connection");
   const know = (socket: Socket) => {
     others.add(socket);

@@ -5,20 +5,18 @@
 import { readProperties } from "@samsa/commands/properties";
 import type { World } from "@samsa/env";
 import type { RegistryOptions } from "@samsa/registry/api";
-import type { ServerCertificate } from "../http-security/server-certificate.ts";
-import type { ServerSetup } from "../server-setup/setup.ts";
-import type { SqlServerCommandOptions } from "./command.ts";
+import { registryOptionsOf, type Sibling } from "../server-setup/setup.ts";
+import type { SqlServerOptions } from "./command.ts";
 
 const prefix = "ksql.schema.registry.";
 
 /** Returns undefined if there is no registry. */
 export async function registryOptions(
-  { registry, commandConfig, besideNode }: SqlServerCommandOptions,
-  { certificate, siblingToken }: ServerSetup,
+  { registry, commandConfig }: SqlServerOptions,
+  sibling: Sibling | undefined,
   { files }: Pick<World, "files">,
 ): Promise<RegistryOptions | undefined> {
-  if (besideNode === true)
-    return registry === undefined ? undefined : { url: registry, ...ofNode(certificate, siblingToken) };
+  if (sibling !== undefined) return registryOptionsOf(sibling);
   const properties = commandConfig === undefined ? new Map<string, string>() : readProperties(commandConfig);
   const textOf = (key: string) => properties.get(prefix + key)?.trim() || undefined;
   const url = registry ?? textOf("url");
@@ -30,13 +28,5 @@ export async function registryOptions(
     url,
     ...(username === undefined || password === undefined ? {} : { username, password }),
     ...(hasTls ? { tls: await readClientTls(files, textOf) } : {}),
-  };
-}
-
-/** It is on the same machine, where the certificate may have another name. */
-function ofNode(certificate: ServerCertificate | undefined, token: string | undefined): Partial<RegistryOptions> {
-  return {
-    ...(token === undefined ? {} : { token }),
-    ...(certificate === undefined ? {} : { tls: { ...certificate.clientTls, checksHost: false } }),
   };
 }

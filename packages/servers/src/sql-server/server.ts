@@ -1,8 +1,9 @@
 /** ksqlDB's HTTP API in front of an engine. */
+
 import type { Engine } from "@samsa/sql";
-import Fastify, { type FastifyInstance } from "fastify";
-import type { ServerCertificate } from "../http-security/server-certificate.ts";
-import type { SqlServerContext } from "./context.ts";
+import type { FastifyInstance, FastifyRequest } from "fastify";
+import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
+import type { Caller, SqlServerContext } from "./context.ts";
 import { serveCloseQuery } from "./endpoints/close-query.ts";
 import { serveClusterStatus } from "./endpoints/cluster-status.ts";
 import { serveHealthcheck } from "./endpoints/healthcheck.ts";
@@ -15,23 +16,18 @@ import { serveQueryStream } from "./endpoints/query-stream.ts";
 import { serveStatus } from "./endpoints/status.ts";
 import { serveTerminate } from "./endpoints/terminate.ts";
 import { failureOf } from "./failure.ts";
-import { refuseForeignPages } from "./guard.ts";
 import { type SqlServerLimits, usualLimits } from "./limits.ts";
 import { LongAnswers } from "./long-answers.ts";
 import { json } from "./media-types.ts";
 import { createServerForBoth } from "./one-port.ts";
-import { findCallers } from "./people/callers.ts";
 import type { SignIn } from "./people/sign-in.ts";
 import { type Body, readObject } from "./request-body.ts";
-import { RequestRefused } from "./request-refused.ts";
 
-export interface SqlServerOptions {
+interface SqlApiOptions extends HttpOptions {
   /** Not closed together with the server. */
   readonly engine: Engine;
   /** If undefined, all requests run as the server's own user. */
   readonly signIn?: SignIn | undefined;
-  /** If set, the server uses HTTPS. */
-  readonly certificate?: ServerCertificate | undefined;
   readonly limits?: Partial<SqlServerLimits>;
 }
 
@@ -49,40 +45,35 @@ const endpoints = [
   serveIsValidProperty,
 ];
 
-/** No route has a schema, and fastify's validation is as large as the rest of it, so it is replaced. */
-const notNeeded = (): never => {
-  throw new Error("No route has a schema.");
-};
-
-export function createSqlServer(options: SqlServerOptions): FastifyInstance {
+export function createSqlServer(options: SqlApiOptions): FastifyInstance {
   const { engine, signIn, certificate, limits: ownLimits = {} } = options;
   const limits = { ...usualLimits, ...ownLimits };
   const answers = new LongAnswers(limits);
-  const server = Fastify({
-    bodyLimit: limits.bodyBytesMax,
-    forceCloseConnections: true,
-    routerOptions: { maxParamLength: 1000 },
-    schemaController: { compilersFactory: { buildValidator: notNeeded, buildSerializer: notNeeded } },
-    serverFactory: (answer) => createServerForBoth(answer, limits, certificate),
+  const { server, sessionOf } = createApiServer({
+    ...options,
+    realm: "ksql",
+    limits,
+    router: { maxParamLength: 1000 },
+    publicRoutes: ["/", "/info", "/healthcheck"],
+    logIn: signIn ?? (async () => ({ engine, [Symbol.dispose]: () => {} })),
+    contentType: json,
+    parseBody: (text) => readObject(text, "The body"),
+    errorResponse(error, { body }) {
+      const { ksql, sql } = (body ?? {}) as Body;
+      const failure = failureOf(error, String(ksql ?? sql ?? ""));
+      return { status: Math.floor(failure.error_code / 100), body: JSON.stringify(failure) };
+    },
+    notFound: ({ method, url }) => `${method} ${url} does not exist.`,
+    createServer: (listener) => createServerForBoth(listener, limits, certificate),
   });
-  refuseForeignPages(server);
-  const context: SqlServerContext = { engine, callerOf: findCallers(server, { engine, signIn }), limits, answers };
-  // curl sends every body as a form, and other clients send no content type. All bodies are parsed as JSON.
-  server.addHook("onRequest", async ({ raw }) => {
-    raw.headers["content-type"] = json;
-  });
-  server.removeAllContentTypeParsers();
-  server.addContentTypeParser(json, { parseAs: "string" }, async (_: unknown, text: string) =>
-    readObject(text, "The body"),
-  );
-  server.setErrorHandler((error, { body }, reply) => {
-    const { ksql, sql } = (body ?? {}) as Body;
-    const failure = failureOf(error, String(ksql ?? sql ?? ""));
-    return reply.code(Math.floor(failure.error_code / 100)).send(failure);
-  });
-  server.setNotFoundHandler(({ method, url }) => {
-    throw new RequestRefused(404, `${method} ${url} does not exist.`);
-  });
+  const callers = new WeakMap<Engine, Caller>();
+  const callerOf = (request: FastifyRequest): Caller => {
+    const { engine: own } = sessionOf(request);
+    const caller = callers.get(own) ?? { engine: own, outcomes: new Map() };
+    callers.set(own, caller);
+    return caller;
+  };
+  const context: SqlServerContext = { engine, callerOf, limits, answers };
   server.addHook("preClose", () => answers.stopAll("The server is shutting down."));
   for (const serve of endpoints) serve(server, context);
   return server;

@@ -1,17 +1,9 @@
 /** Converts errors to the format of Iceberg's REST protocol. */
+
 import { KafkaError } from "@samsa/client";
 import { ObjectStoreError } from "@samsa/env";
 import { LakeError } from "@samsa/lake";
-
-/** The request is refused before it reaches the catalog. */
-export class RequestRefused extends Error {
-  readonly statusCode: number;
-
-  constructor(statusCode: number, message: string) {
-    super(message);
-    this.statusCode = statusCode;
-  }
-}
+import type { HttpError } from "../http-security/http-error.ts";
 
 const statusOfProblem = { missing: 404, conflict: 409, refused: 400, waiting: 503 } as const;
 /** Engines choose their exception by the type, Spark also whether it tries again. */
@@ -30,7 +22,7 @@ export interface FailedAnswer {
 }
 
 export function failureOf(error: unknown): FailedAnswer {
-  const { message = String(error), statusCode = 500 } = (error ?? {}) as Partial<RequestRefused>;
+  const { message = String(error), statusCode = 500 } = (error ?? {}) as Partial<HttpError>;
   const status =
     error instanceof LakeError
       ? statusOfProblem[error.problem]

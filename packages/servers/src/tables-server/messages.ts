@@ -1,15 +1,18 @@
 /** What a node and the server of its tables tell each other over the IPC channel. */
 import type { TopicTable } from "@samsa/broker";
 
-/** Sent at the start and after each change. */
+/** Sent on request and after each change. */
 export interface TopicsMessage {
   readonly kind: "table topics";
   readonly tables: readonly TopicTable[];
 }
 
 /** The table has all records of the topic below these offsets, so retention may delete them. */
-export interface WrittenMessage {
+interface WrittenMessage {
   readonly kind: "table written";
   readonly topicId: string;
   readonly offsets: ReadonlyMap<number, number>;
 }
+
+/** `table topics` requests a `TopicsMessage`. */
+export type FromTables = WrittenMessage | { readonly kind: "table topics" };

@@ -1,21 +1,20 @@
 /** Who may read a table: users of the cluster with READ on its topic. */
+
 import type { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
 import type { CatalogRights } from "@samsa/lake";
 import type { FastifyRequest } from "fastify";
-import { basicCredentials } from "../http-security/basic-credentials.ts";
-import type { Credentials } from "../http-security/cluster-login.ts";
-import type { People, Visit } from "../http-security/people.ts";
-import { SignInRefused, statusOfRefusal } from "../http-security/sign-in-refused.ts";
-import { RequestRefused } from "./failure.ts";
+import { enterByRequest } from "../http-security/enter-by-request.ts";
+import { HttpError } from "../http-security/http-error.ts";
+import type { People } from "../http-security/people.ts";
 import { credentialsInForm, Tokens } from "./tokens.ts";
 
-export interface TablesVisit extends Disposable {
+interface TablesVisit extends Disposable {
   readonly rights: CatalogRights;
 }
 
 export interface SignIn {
-  /** Rejects with `RequestRefused`, or with the client's error if the cluster cannot be reached. */
+  /** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */
   enter(request: FastifyRequest): Promise<TablesVisit>;
   /** Returns a token for the name and the password in the form, or in the request's header. Rejects like `enter`. */
   issueToken(request: FastifyRequest, form: string): Promise<object>;
@@ -38,26 +37,17 @@ export function openToAll(world: Pick<World, "clock" | "random">): SignIn {
 
 export function signInAt(people: People, world: Pick<World, "clock" | "random">): SignIn {
   const tokens = new Tokens(world);
-  const visitOf = async (credentials: Credentials | undefined, address: string | undefined): Promise<Visit> => {
-    if (credentials === undefined)
-      throw new RequestRefused(401, "Sign in with the name and the password of a user of the cluster.");
-    return people.enter(credentials, address).catch((error: unknown) => {
-      throw error instanceof SignInRefused ? new RequestRefused(statusOfRefusal[error.code], error.message) : error;
-    });
-  };
   return {
-    async enter({ headers: { authorization = "" }, socket }) {
-      const credentials = basicCredentials(authorization) ?? tokens.credentialsOf(authorization);
-      const visit = await visitOf(credentials, socket.remoteAddress);
+    async enter(request) {
+      const visit = await enterByRequest(people, request, tokens.credentialsOf(request.headers.authorization ?? ""));
       return {
         rights: rightsOf(visit.person.name, visit.person.kafka),
         [Symbol.dispose]: () => visit[Symbol.dispose](),
       };
     },
-    async issueToken({ headers: { authorization = "" }, socket }, form) {
-      const credentials = credentialsInForm(form) ?? basicCredentials(authorization);
-      using _ = await visitOf(credentials, socket.remoteAddress);
-      return tokens.issue(credentials as Credentials);
+    async issueToken(request, form) {
+      using visit = await enterByRequest(people, request, credentialsInForm(form));
+      return tokens.issue(visit.credentials);
     },
   };
 }
@@ -73,7 +63,7 @@ function rightsOf(user: string, kafka: Kafka): CatalogRights {
       const [found] = topic === undefined ? [] : await acls.ownOperations([topic]);
       if (found?.operations?.has(right) === true) return;
       const which = topic === undefined ? "the topic of this table" : `the topic ${topic}`;
-      throw new RequestRefused(403, `User:${user} has no permission to ${right} ${which}.`);
+      throw new HttpError(403, `User:${user} has no permission to ${right} ${which}.`);
     },
   };
 }

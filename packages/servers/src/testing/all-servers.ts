@@ -85,8 +85,7 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
 
   const stateDirectory = join(folder, "sql");
   const engine = stack.use(await openService({ ...own, stateDirectory, readRules }));
-  const options = { bootstrapServer: "", serviceId: "", stateDirectory, logFormat: "json", logLevel: "info" } as const;
-  const askConnectFor = connectAsker({ ...options, connect }, { certificate: undefined });
+  const askConnectFor = connectAsker({ connect });
   await serve("sql", () =>
     createSqlServer({ engine, signIn: sqlSignIn(engine, people, { tls: undefined, askConnectFor }) }),
   );

@@ -1,4 +1,6 @@
 /** The idle ratio of the event loop, measured at a fixed interval so that it does not depend on the scrapes. */
+import { performance } from "node:perf_hooks";
+
 export const idleIntervalMs = 5000;
 
 /** Until the first interval has ended, `value` is the ratio since the measurement began. */

@@ -4,7 +4,7 @@ import { shownAddress } from "@samsa/commands/terminal";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { isLoopback, metricsWantToken } from "../http-security/open-listener.ts";
 import { reachableHost } from "../settings/machine-name.ts";
-import type { MetricsSettings } from "../settings/server-keys.ts";
+import type { MetricsSettings } from "../settings/metrics-settings.ts";
 import type { WatchOptions } from "./watch-requests.ts";
 
 /** More than a few monitoring systems need. */

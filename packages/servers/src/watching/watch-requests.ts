@@ -2,13 +2,13 @@
  * Serves `/metrics` and `/metrics/clients` (the clients' own metrics) for Prometheus, and `/healthz` and `/readyz` for
  * orchestrators and load balancers. The node's own process answers, so an answer proves that its event loop is running.
  */
+
 import { createHash, timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { isIP } from "node:net";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { Node } from "@samsa/broker";
-import { metricsBeside } from "./metrics-beside.ts";
+import { foreignHost } from "../http-security/foreign-pages.ts";
 import { ProcessWatch } from "./process-watch.ts";
 import { watchPaths } from "./watch-paths.ts";
 
@@ -69,15 +69,11 @@ export function createWatchServer({ node, access }: WatchOptions): Server {
     const [path = ""] = (request.url ?? "").split("?");
     response.setHeader("cache-control", "no-store");
     response.setHeader("x-content-type-options", "nosniff");
-    const refusal = foreignName(request, access);
-    if (refusal !== undefined) send(request, response, refusal);
+    if (foreignHost(request.headers, access.names) !== undefined)
+      send(request, response, { status: 403, reasons: ["Unknown host name. Use the node's address."] });
     else if (request.method !== "GET" && request.method !== "HEAD")
       send(request, response, { status: 405, reasons: ["Only GET is supported."] });
-    else if (path === "/metrics")
-      void sendMetrics(request, response, async () => {
-        const pieces = node.metrics(await figures.look());
-        return pieces && withOthers(pieces);
-      });
+    else if (path === "/metrics") void sendMetrics(request, response, async () => node.metrics(await figures.look()));
     else if (path === "/metrics/clients") void sendMetrics(request, response, async () => node.clientMetrics());
     else if (path === "/healthz") send(request, response, { status: 200, reasons: [] });
     else if (path === "/readyz") {
@@ -85,11 +81,6 @@ export function createWatchServer({ node, access }: WatchOptions): Server {
       send(request, response, { status: reasons.length === 0 ? 200 : 503, reasons });
     } else send(request, response, { status: 404, reasons: [`Not found. Available paths: ${watchPaths.join(", ")}.`] });
   });
-}
-
-async function* withOthers(pieces: AsyncIterable<string>): AsyncIterable<string> {
-  yield* pieces;
-  yield* metricsBeside.values();
 }
 
 function send({ headers }: IncomingMessage, response: ServerResponse, { status, reasons }: Answer): void {
@@ -114,16 +105,4 @@ function refusalOf({ headers }: IncomingMessage, { token, isSecured }: WatchAcce
 /** Hashed, because the constant-time comparison needs buffers of equal length. */
 function digest(text: string): Buffer {
   return createHash("sha256").update(text).digest();
-}
-
-/**
- * Refuses unknown host names, against DNS rebinding: a page of another site could otherwise point its own name here and
- * read the answers.
- */
-function foreignName({ headers }: IncomingMessage, { names }: WatchAccess): Answer | undefined {
-  if (names === undefined) return undefined;
-  const name = (headers.host ?? "").toLowerCase().replace(/:\d+$/, "");
-  const known = ["localhost", ...names.map((each) => each.toLowerCase().replace(/:\d+$/, ""))];
-  if (known.includes(name) || isIP(name.replace(/^\[|\]$/g, "")) !== 0) return undefined;
-  return { status: 403, reasons: ["Unknown host name. Use the node's address."] };
 }

@@ -1,10 +1,12 @@
 /** `samsa gateway`: lets web pages use a Kafka cluster with the client, until a signal stops it. */
+
 import { callersPath } from "@samsa/commands/calling";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "@samsa/commands/connection";
 import { listOf } from "@samsa/commands/properties";
-import { type Command, InvalidArgumentError, Option } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 import { addLogOptions, type LogOptions } from "../process/log-options.ts";
-import { usualWebLimits, usualWebPort } from "../settings/web-settings.ts";
+import { webServer } from "./definition.ts";
+import { usualLimits } from "./limits.ts";
 
 export interface GatewayCommandOptions extends ClusterOptions, LogOptions {
   readonly port: number;
@@ -15,13 +17,12 @@ export interface GatewayCommandOptions extends ClusterOptions, LogOptions {
   readonly maxConnections: number;
   readonly maxMessageBytes: number;
   readonly metrics?: string;
-  readonly besideNode?: true;
 }
 
 export function define(command: Command): void {
-  const { connectionsMax, messageBytesMax } = usualWebLimits;
+  const { connectionsMax, messageBytesMax } = usualLimits;
   command
-    .option("--port <number>", "the port for web pages", wholeNumber, usualWebPort)
+    .option("--port <number>", "the port for web pages", wholeNumber, webServer.defaultPort)
     .option("--host <address>", "the address to bind to; 0.0.0.0 for all", "127.0.0.1")
     .option(
       "--origins <list>",
@@ -36,13 +37,12 @@ export function define(command: Command): void {
     )
     .option("--max-connections <number>", "the most open connections of pages", atLeastOne, connectionsMax)
     .option("--max-message-bytes <number>", "the largest message of a page", atLeastOne, messageBytesMax)
-    .option("--metrics <[host:]port>", "serve /metrics for Prometheus here; on 127.0.0.1 without a host")
-    .addOption(new Option("--beside-node").hideHelp());
+    .option("--metrics <[host:]port>", "serve /metrics for Prometheus here; on 127.0.0.1 without a host");
   addLogOptions(command);
   addClusterOptions(command);
   command.action(async (options: GatewayCommandOptions) => {
-    const { runGateway } = await import("./run-gateway.ts");
-    await runGateway(options);
+    const { runAlone } = await import("./run-alone.ts");
+    await runAlone(options);
     // An open IPC channel to the parent process would keep this process alive.
     process.exit();
   });

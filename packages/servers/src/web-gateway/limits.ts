@@ -1,5 +1,4 @@
 /** The limits of a gateway for web pages. */
-import { usualWebLimits } from "../settings/web-settings.ts";
 
 export interface GatewayLimits {
   /** Open WebSockets, each with a connection to a broker. */
@@ -20,7 +19,8 @@ export interface GatewayLimits {
 }
 
 export const usualLimits: GatewayLimits = {
-  ...usualWebLimits,
+  connectionsMax: 10_000,
+  messageBytesMax: 2 * 1024 * 1024,
   unreadByPageBytesMax: 256 * 1024,
   unreadByBrokerBytesMax: 256 * 1024,
   connectMsMax: 10_000,

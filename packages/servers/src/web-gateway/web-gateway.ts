@@ -172,7 +172,7 @@ export class WebGateway implements AsyncDisposable {
     const isServed = wantsLogin || isBehindProxy;
     if (!isServed && proxyHeaders.some((name) => headers[name] !== undefined)) {
       const line =
-        "A page from another machine was refused, because the cluster requires no login: samsa.web.behind.proxy=true (--behind-proxy) lets a proxy forward pages";
+        "A page from another machine was refused, because the cluster requires no login: samsa.web.behind.proxy=true (samsa gateway --behind-proxy) lets a proxy forward pages";
       return { status: 403, reason: "origin", line };
     }
     if (this.#connections < this.#limits.connectionsMax) return undefined;
@@ -217,13 +217,13 @@ export class WebGateway implements AsyncDisposable {
 
   get #fullness(): string {
     const { connectionsMax } = this.#limits;
-    return `Pages are refused, because ${connectionsMax} connections are open: samsa.web.max.connections (--max-connections) allows more`;
+    return `Pages are refused, because ${connectionsMax} connections are open: samsa.web.max.connections (samsa gateway --max-connections) allows more`;
   }
 
   #mistake(error: Error): string {
     const isLarge = "code" in error && error.code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH";
     return isLarge
-      ? `A page was disconnected, because it sent a message of more than ${this.#limits.messageBytesMax} bytes: samsa.web.max.message.bytes (--max-message-bytes) allows larger ones`
+      ? `A page was disconnected, because it sent a message of more than ${this.#limits.messageBytesMax} bytes: samsa.web.max.message.bytes (samsa gateway --max-message-bytes) allows larger ones`
       : `A page was disconnected, because it sent an invalid message: ${error.message}`;
   }
 }

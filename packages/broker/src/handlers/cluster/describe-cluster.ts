@@ -2,14 +2,13 @@
  * DescribeCluster (key 60): the brokers (on a broker's listener) or the controllers (on a controller's). Versions 0 to
  * 2.
  *
- * 1: endpoint type (KIP-919); 2: fenced brokers on request (KIP-1073).
+ * 1: endpoint type (KIP-919); 2: fenced brokers on request (KIP-1073). In version 0, Samsa's commands also request
+ * the servers beside this broker, with a tagged field.
  */
+import { serversRequest, serversResponse } from "@samsa/client/connections";
 import { errorCode } from "@samsa/protocol";
-import { type DescribeClusterRequest, describeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
-import {
-  type DescribeClusterResponse,
-  describeClusterResponse,
-} from "@samsa/protocol/messages/describe-cluster-response";
+import type { DescribeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
+import type { DescribeClusterResponse } from "@samsa/protocol/messages/describe-cluster-response";
 import { authorizedClusterOperations, operationsNotAsked } from "../../authorization/authorized-operations.ts";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
@@ -20,8 +19,8 @@ const endpointTypeVersion = 1;
 
 export const describeCluster = defineHandler({
   name: "DESCRIBE_CLUSTER",
-  request: describeClusterRequest,
-  response: describeClusterResponse,
+  request: serversRequest,
+  response: serversResponse,
   versions: { lowest: 0, highest: 2 },
   authorize: ({ connection }) =>
     connection.role === "controller" ? [{ operation: "ALTER", resource: clusterResource }] : [],
@@ -42,6 +41,13 @@ export const describeCluster = defineHandler({
       clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
         ? authorizedClusterOperations(connection)
         : operationsNotAsked,
+      ...(request.includeServers === true && {
+        ofBroker: {
+          brokerId: services.config.nodeId,
+          principal: `${connection.principal.type}:${connection.principal.name}`,
+          servers: services.config.describeServers?.() ?? [],
+        },
+      }),
     });
   },
 });

@@ -17,16 +17,21 @@ export function writeForwardedFor(writer: Writer, forwardedFor: string): void {
 
 /** Reads the tagged fields of a message. Returns undefined if this one is missing. */
 export function readForwardedFor(reader: Reader): string | undefined {
-  let forwardedFor: string | undefined;
+  return readTaggedText(reader, tag);
+}
+
+/** Reads the tagged fields of a message. Returns the text with this tag; undefined if it is missing. */
+export function readTaggedText(reader: Reader, ownTag: number): string | undefined {
+  let text: string | undefined;
   for (let left = reader.uvarint("tagged fields"); left > 0; left--) {
     const found = reader.uvarint("tag");
     const end = reader.taggedFieldEnd();
-    if (found !== tag) {
+    if (found !== ownTag) {
       reader.skip(end - reader.position, "tagged field");
       continue;
     }
-    forwardedFor = reader.compactString("forwardedFor");
-    reader.checkTaggedFieldEnd(end, "forwardedFor");
+    text = reader.compactString("tagged field");
+    reader.checkTaggedFieldEnd(end, "tagged field");
   }
-  return forwardedFor;
+  return text;
 }

@@ -48,7 +48,7 @@ export interface StoredPosition {
 }
 
 export const resetAdvice =
-  "To read all rows again, stop the connector, reset its offsets, and resume it: samsa connect stop, offsets --reset, resume.";
+  "To read all rows again, stop the connector, reset its offsets, and resume it: samsa connect stop, samsa connect offsets --reset, samsa connect resume.";
 
 export function startingAt({ file, pos, gtids }: BinlogPosition): Position {
   return { file, pos, gtids, rows: 0, prepared: [], isTakenOver: false, unfinished: [], begun: [] };

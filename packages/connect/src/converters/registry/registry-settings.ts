@@ -59,6 +59,12 @@ export const registrySettings = {
     doc: "The worker's own certificate, as PEM.",
   },
   "schema.registry.ssl.keystore.key": { type: "password", default: "", importance: "medium", doc: "Its key, as PEM." },
+  "schema.registry.ssl.endpoint.identification.algorithm": {
+    type: "string",
+    default: "https",
+    importance: "low",
+    doc: "Empty: a trusted certificate is accepted for any host.",
+  },
   "auto.register.schemas": {
     type: "boolean",
     default: true,
@@ -135,11 +141,17 @@ export function registryOptionsIn(config: Settings<typeof registrySettings>): Re
   const ca = config["schema.registry.ssl.truststore.certificates"];
   const cert = config["schema.registry.ssl.keystore.certificate.chain"];
   const key = config["schema.registry.ssl.keystore.key"];
+  const checksHost = config["schema.registry.ssl.endpoint.identification.algorithm"] !== "";
   return {
     url: config["schema.registry.url"],
     ...(username ? { username, password: password.join(":") } : {}),
     ...(config["bearer.auth.token"] === "" ? {} : { token: config["bearer.auth.token"] }),
-    tls: { ...(ca === "" ? {} : { ca }), ...(cert === "" ? {} : { cert }), ...(key === "" ? {} : { key }) },
+    tls: {
+      ...(ca === "" ? {} : { ca }),
+      ...(cert === "" ? {} : { cert }),
+      ...(key === "" ? {} : { key }),
+      ...(checksHost ? {} : { checksHost }),
+    },
     timeoutMs: patience.forMs,
   };
 }

@@ -1,9 +1,11 @@
-/** Whether `measureDisk` is available: a Samsa node serves the page, and the console is not read-only. */
+/** Whether `measureDisk` is available: a Samsa node serves the page, and the user may alter the cluster here. */
+
 import { Type } from "typebox";
+import { mayAlterCluster } from "../access/may-alter-cluster.ts";
 import { operation } from "../operation.ts";
 
 export const canMeasureDisk = operation({
   access: "read",
   input: Type.Object({}),
-  answer: async ({ inside, isReadOnly }) => inside !== undefined && !isReadOnly,
+  answer: async ({ inside, isReadOnly, kafka }) => inside !== undefined && !isReadOnly && mayAlterCluster(kafka),
 });

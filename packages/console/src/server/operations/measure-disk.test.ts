@@ -10,12 +10,14 @@ import type { ConsoleContext } from "../context.ts";
 import { canMeasureDisk } from "./can-measure-disk.ts";
 import { measureDisk } from "./measure-disk.ts";
 
-test("a node's page measures the disk and leaves no file; another cluster's page does not", async (t) => {
+test("a node's page measures the disk and leaves no file; another cluster's page, and a user without ALTER, do not", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-measured-"));
   const before = process.env.TMPDIR;
   process.env.TMPDIR = directory;
   // No broker is running at this address, and none is contacted.
   const kafka = new Kafka({ brokers: "127.0.0.1:1" });
+  const response = { clusterAuthorizedOperations: -1 };
+  t.mock.method(kafka.cluster, "ask", async () => response);
   t.after(async () => {
     if (before === undefined) delete process.env.TMPDIR;
     else process.env.TMPDIR = before;
@@ -43,4 +45,7 @@ test("a node's page measures the disk and leaves no file; another cluster's page
   assert.equal(times, same);
   for (const took of Object.values(times)) assert(took > 0);
   assert.deepEqual(readdirSync(directory), []);
+  response.clusterAuthorizedOperations = ~(1 << 7);
+  assert.equal(await canMeasureDisk.answer(own, {}), false);
+  await assert.rejects(measureDisk.answer(own, {}), { code: "CLUSTER_AUTHORIZATION_FAILED" });
 });

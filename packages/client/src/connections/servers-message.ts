@@ -1,0 +1,117 @@
+/**
+ * DescribeCluster, version 0, with a tagged field for the servers beside a broker. Apache Kafka ignores the field in the
+ * request, and other clients never send it, so nobody else sees it. The addresses come from the broker's own process: no
+ * user can change them.
+ */
+
+import type { MessageCodec, Reader } from "@samsa/protocol";
+import { type DescribeClusterRequest, describeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
+import {
+  type DescribeClusterResponse,
+  describeClusterResponse,
+} from "@samsa/protocol/messages/describe-cluster-response";
+import { readTaggedText } from "./sasl/forwarded-field.ts";
+
+/** `idle`: the server starts when it is needed. */
+export type ServerState = "starting" | "ready" | "idle" | "restarting" | "failed";
+
+export interface ServerDescription {
+  readonly name: string;
+  readonly state: ServerState;
+  /** Null unless the server listens. The host is 0.0.0.0 or [::] if it listens on all addresses of its broker. */
+  readonly url: string | null;
+  readonly requiresLogin: boolean;
+}
+
+export interface ServersOfBroker {
+  readonly brokerId: number;
+  /** The user of this connection, such as `User:anna`. */
+  readonly principal: string;
+  readonly servers: readonly ServerDescription[];
+}
+
+export interface ServersRequest extends DescribeClusterRequest {
+  readonly includeServers?: boolean;
+}
+
+export interface ServersResponse extends DescribeClusterResponse {
+  readonly ofBroker?: ServersOfBroker | undefined;
+}
+
+/** Kafka numbers its own tags from 0. */
+const tag = 9093;
+const brokerEndpoints = 1;
+const brokerBytesMin = 11;
+
+export const serversRequest: MessageCodec<ServersRequest> = {
+  ...describeClusterRequest,
+  encode(writer, version, message) {
+    if (version > 0 || message.includeServers !== true) return describeClusterRequest.encode(writer, version, message);
+    writer.bool(message.includeClusterAuthorizedOperations ?? false);
+    writer.uvarint(1);
+    const begin = writer.beginTaggedField(tag);
+    writer.compactString("", "includeServers");
+    writer.endTaggedField(begin);
+  },
+  decode(reader, version) {
+    if (version > 0) return describeClusterRequest.decode(reader, version);
+    return {
+      includeClusterAuthorizedOperations: reader.bool("includeClusterAuthorizedOperations"),
+      ...{ endpointType: brokerEndpoints, includeFencedBrokers: false },
+      includeServers: readTaggedText(reader, tag) !== undefined,
+    };
+  },
+};
+
+export const serversResponse: MessageCodec<ServersResponse> = {
+  ...describeClusterResponse,
+  encode(writer, version, message) {
+    if (version > 0 || message.ofBroker === undefined) return describeClusterResponse.encode(writer, version, message);
+    const { brokers = [] } = message;
+    writer.int32(message.throttleTimeMs ?? 0, "throttleTimeMs");
+    writer.int16(message.errorCode ?? 0, "errorCode");
+    writer.compactNullableString(message.errorMessage ?? null, "errorMessage");
+    writer.compactString(message.clusterId ?? "", "clusterId");
+    writer.int32(message.controllerId ?? -1, "controllerId");
+    writer.compactArrayLength(brokers.length);
+    for (const { brokerId = 0, host = "", port = 0, rack = null } of brokers) {
+      writer.int32(brokerId, "brokerId");
+      writer.compactString(host, "host");
+      writer.int32(port, "port");
+      writer.compactNullableString(rack, "rack");
+      writer.uvarint(0);
+    }
+    writer.int32(message.clusterAuthorizedOperations ?? 0, "clusterAuthorizedOperations");
+    writer.uvarint(1);
+    const begin = writer.beginTaggedField(tag);
+    writer.compactString(JSON.stringify(message.ofBroker), "servers");
+    writer.endTaggedField(begin);
+  },
+  decode(reader, version) {
+    if (version > 0) return describeClusterResponse.decode(reader, version);
+    const response = {
+      throttleTimeMs: reader.int32("throttleTimeMs"),
+      errorCode: reader.int16("errorCode"),
+      errorMessage: reader.compactNullableString("errorMessage"),
+      endpointType: brokerEndpoints,
+      clusterId: reader.compactString("clusterId"),
+      controllerId: reader.int32("controllerId"),
+      brokers: Array.from({ length: reader.compactArrayLength(brokerBytesMin, "brokers") }, () => readBroker(reader)),
+      clusterAuthorizedOperations: reader.int32("clusterAuthorizedOperations"),
+    };
+    const text = readTaggedText(reader, tag);
+    return text === undefined ? response : { ...response, ofBroker: JSON.parse(text) as ServersOfBroker };
+  },
+};
+
+function readBroker(reader: Reader): DescribeClusterResponse["brokers"][number] {
+  const broker = {
+    brokerId: reader.int32("brokerId"),
+    host: reader.compactString("host"),
+    port: reader.int32("port"),
+    rack: reader.compactNullableString("rack"),
+    isFenced: false,
+  };
+  reader.skipTaggedFields();
+  return broker;
+}

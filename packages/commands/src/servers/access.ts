@@ -1,0 +1,77 @@
+/**
+ * The credentials and trusted certificates for a server with an HTTP API. The password can be given without exposing it to other users
+ * of the machine.
+ */
+import { readFileSync } from "node:fs";
+import { callersPath } from "../calling/invocation.ts";
+import { StartError } from "../calling/start-error.ts";
+import { clientOptionsOf } from "../cluster-command/client-properties.ts";
+import { readSecret } from "../terminal/secret.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+
+export interface ServerLogin {
+  /** `name:password` */
+  readonly login?: string;
+  /** The trusted CAs; by default those of the platform. */
+  readonly ca?: string[];
+}
+
+export interface LoginOptions {
+  readonly user?: string;
+  readonly password?: string;
+  readonly passwordFile?: string;
+  readonly commandConfig?: string;
+}
+
+/** `variable`: where the password may be. Throws `StartError` if there is a user name without a password. */
+export async function accessBy(options: LoginOptions, terminal: Terminal, variable: string): Promise<ServerLogin> {
+  // Removes the password from the process list.
+  if (options.password !== undefined) process.title = "samsa sql";
+  const { sasl, tls } =
+    options.commandConfig === undefined ? {} : await clientOptionsOf(callersPath(options.commandConfig));
+  const login = await loginBy(options, terminal, variable);
+  const fileLogin = sasl !== undefined && "username" in sasl ? `${sasl.username}:${sasl.password}` : undefined;
+  const known = login ?? fileLogin;
+  const ca = typeof tls === "object" ? tls.ca : undefined;
+  return {
+    ...(known === undefined ? {} : { login: known }),
+    ...(ca === undefined ? {} : { ca: [ca].flat().map(String) }),
+  };
+}
+
+async function loginBy(
+  { user, password, passwordFile }: LoginOptions,
+  terminal: Terminal,
+  variable: string,
+): Promise<string | undefined> {
+  if (user === undefined) {
+    if (password === undefined && passwordFile === undefined) return undefined;
+    throw new StartError("The password has no user name: --user NAME.");
+  }
+  if (user.includes(":")) throw new StartError("User names for HTTP authentication cannot contain a colon.");
+  return `${user}:${password ?? (await passwordOf(user, passwordFile, { terminal, variable }))}`;
+}
+
+async function passwordOf(
+  user: string,
+  file: string | undefined,
+  { terminal, variable }: { readonly terminal: Terminal; readonly variable: string },
+): Promise<string> {
+  if (file !== undefined) return firstLineOf(file);
+  const given = process.env[variable];
+  if (given !== undefined && given !== "") return given;
+  // Standard input contains the statements if it is not a terminal.
+  if (terminal.keyboard === undefined)
+    throw new StartError(`Cannot prompt for the password of ${user}: set ${variable} or --password-file.`);
+  return readSecret(terminal, `Password of ${user}:`);
+}
+
+function firstLineOf(file: string): string {
+  try {
+    const [line = ""] = readFileSync(callersPath(file), "utf8").split(/\r?\n/);
+    if (line !== "") return line;
+  } catch (error) {
+    throw new StartError(`${file} cannot be read: ${Error.isError(error) ? error.message : String(error)}`);
+  }
+  throw new StartError(`The first line of ${file} is empty: it must contain the password.`);
+}

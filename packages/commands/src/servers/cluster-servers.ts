@@ -1,0 +1,76 @@
+/** Requests from the brokers of a Samsa cluster which servers run beside them. */
+import { type Kafka, KafkaError } from "@samsa/client";
+import {
+  type ServerDescription,
+  type ServersOfBroker,
+  serversRequest,
+  serversResponse,
+} from "@samsa/client/connections";
+import { Deadline } from "@samsa/client/internals";
+import { shownAddress } from "../terminal/readable.ts";
+
+export interface ClusterServer extends ServerDescription {
+  readonly brokerId: number;
+}
+
+export interface ClusterBroker {
+  readonly id: number;
+  readonly host: string;
+  readonly port: number;
+  /** Undefined for a broker of Apache Kafka, and for one that does not respond. */
+  readonly servers: readonly ClusterServer[] | undefined;
+  readonly error?: KafkaError;
+}
+
+const api = { request: serversRequest, response: serversResponse, highestVersion: 0 };
+const firstBrokerMsMax = 30_000;
+/** A broker that is down must not delay a command for long. */
+const otherBrokerMsMax = 3000;
+
+/** `ofBroker` is undefined if the broker is Apache Kafka's. Rejects with the client's error. */
+export async function describeServers(
+  kafka: Kafka,
+  target: "any" | { readonly broker: number },
+  timeoutMs = firstBrokerMsMax,
+) {
+  const { cluster } = kafka;
+  const deadline = new Deadline(cluster.world.clock, timeoutMs);
+  const send = () => cluster.ask(target, api, () => ({ includeServers: true }), { deadline });
+  return target === "any" ? cluster.persist("describing the cluster", deadline, send) : send();
+}
+
+/**
+ * Returns all brokers with their servers. The first broker's response is enough if `isEnough` says so; the other brokers
+ * are then missing.
+ */
+export async function describeBrokers(
+  kafka: Kafka,
+  isEnough: (first: ServersOfBroker | undefined) => boolean = () => false,
+  timeoutMs?: number,
+): Promise<{ readonly clusterId: string; readonly brokers: readonly ClusterBroker[] }> {
+  const { clusterId, brokers: all, ofBroker: first } = await describeServers(kafka, "any", timeoutMs);
+  const chosen = isEnough(first) ? all.filter(({ brokerId }) => brokerId === first?.brokerId) : all;
+  const brokers = chosen.map(async ({ brokerId: id, host, port }): Promise<ClusterBroker> => {
+    try {
+      const own =
+        id === first?.brokerId ? first : (await describeServers(kafka, { broker: id }, otherBrokerMsMax)).ofBroker;
+      const servers = own?.servers.map((server) => ({
+        ...server,
+        brokerId: id,
+        url: server.url && urlAt(server.url, host),
+      }));
+      return { id, host, port, servers };
+    } catch (error) {
+      if (!KafkaError.is(error)) throw error;
+      return { id, host, port, servers: undefined, error };
+    }
+  });
+  return { clusterId, brokers: (await Promise.all(brokers)).toSorted((one, other) => one.id - other.id) };
+}
+
+/** A server that listens on all addresses is at the host under which this client knows its broker. */
+function urlAt(url: string, host: string): string {
+  return url.replace(/(?<=:\/\/)(?:0\.0\.0\.0|\[::\]):(\d+)/, (_, port: string) =>
+    shownAddress({ host, port: Number(port) }),
+  );
+}

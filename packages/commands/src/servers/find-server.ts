@@ -1,0 +1,251 @@
+/**
+ * Finds the address and the login for a command's HTTP server: an address that the user names, or the one that the
+ * cluster reports.
+ *
+ * Invariant: credentials only go to a reported address if the server listens there now and requires a login, and either
+ * uses HTTPS or is on this machine.
+ */
+
+import { connect } from "node:net";
+import { networkInterfaces } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Kafka, KafkaError } from "@samsa/client";
+import type { RegistryOptions } from "@samsa/registry/api";
+import type { Command } from "commander";
+import { commandForm } from "../calling/invocation.ts";
+import { StartError } from "../calling/start-error.ts";
+import { openKafka } from "../cluster-command/connection.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { accessBy, type LoginOptions, type ServerLogin } from "./access.ts";
+import { type ClusterBroker, type ClusterServer, describeBrokers } from "./cluster-servers.ts";
+import { createTokenLogin } from "./token-login.ts";
+
+export interface ServerKind {
+  /** As the cluster reports it. */
+  readonly name: string;
+  readonly title: string;
+  readonly defaultUrl: string;
+  /** How `samsa start` starts it. */
+  readonly flag: string;
+  readonly passwordVariable: string;
+}
+
+export const serverKinds = {
+  registry: {
+    ...{ name: "registry", title: "schema registry", defaultUrl: "http://localhost:8081" },
+    ...{ flag: "--registry", passwordVariable: "SAMSA_REGISTRY_PASSWORD" },
+  },
+  connect: {
+    ...{ name: "connect", title: "Connect worker", defaultUrl: "http://localhost:8083" },
+    ...{ flag: "--connect", passwordVariable: "SAMSA_CONNECT_PASSWORD" },
+  },
+  sql: {
+    ...{ name: "sql", title: "SQL server", defaultUrl: "http://localhost:8088" },
+    ...{ flag: "--sql", passwordVariable: "SAMSA_SQL_PASSWORD" },
+  },
+  tables: {
+    ...{ name: "tables", title: "catalog of tables", defaultUrl: "http://localhost:8181" },
+    ...{ flag: "--tables PLACE", passwordVariable: "SAMSA_TABLES_PASSWORD" },
+  },
+} as const satisfies Record<string, ServerKind>;
+
+export interface ServerOptions extends LoginOptions {
+  readonly bootstrapServer?: string;
+}
+
+/** Disposing it ends a login that was created for it. */
+export interface FoundServer extends AsyncDisposable {
+  readonly url: string;
+  readonly access: ServerLogin;
+  /** The name of the user who logs in; undefined without a login. */
+  readonly user: string | undefined;
+}
+
+/** The cluster has no such server that this command can use. */
+export class NoServer extends StartError {
+  /** `none`: no broker has it. `idle`: it starts when it is needed. `unknown`: there is no broker of Samsa. */
+  readonly reason: "none" | "idle" | "unknown" | "broker down" | "unusable";
+
+  constructor(reason: NoServer["reason"], message: string) {
+    super(message);
+    this.reason = reason;
+  }
+}
+
+interface Search {
+  readonly kind: ServerKind;
+  readonly options: LoginOptions;
+  readonly terminal: Terminal;
+  /** The command's option for the address, for messages. */
+  readonly urlOption: string;
+  /** Whether to wait for a server that starts when it is needed. */
+  readonly waitsForIdle?: boolean;
+  /** If true, a first broker of Apache Kafka ends the search. */
+  readonly isOptional?: boolean;
+}
+
+const startWait = { msMax: 20_000, pollMs: 100 };
+const defaultBrokers = "localhost:9092";
+const probeMsMax = 1000;
+
+/** The options for finding a server and for logging in. The command adds the one for the server's address. */
+export function addServerOptions(command: Command, { passwordVariable }: ServerKind): Command {
+  return command
+    .option("--bootstrap-server <list>", "comma-separated addresses of brokers, which report where the server is")
+    .option("--command-config <file>", "a configuration file for Kafka's clients, with the truststore and the login")
+    .option("-u, --user <name>", "log in as this user instead; the password is prompted for")
+    .option("--password-file <file>", `read the password from the first line of a file; or set ${passwordVariable}`);
+}
+
+/**
+ * `url`: the address that the user has named. Without it and without `--bootstrap-server`, a server on the default port
+ * is used, or else that of the node on the default port. Rejects with `NoServer`, `StartError` or the client's error.
+ */
+export async function findServer(
+  url: string | undefined,
+  search: Search & { readonly options: ServerOptions },
+): Promise<FoundServer> {
+  const { kind, options } = search;
+  const { bootstrapServer } = options;
+  if (url !== undefined) return serverAt(url, search);
+  if (
+    bootstrapServer === undefined &&
+    ((await listens(kind.defaultUrl)) || !(await listens(`tcp://${defaultBrokers}`)))
+  )
+    return serverAt(kind.defaultUrl, search);
+  await using stack = new AsyncDisposableStack();
+  const kafka = stack.use(await openKafka({ ...options, bootstrapServer: bootstrapServer ?? defaultBrokers }));
+  await kafka.connect();
+  const found = stack.use(await serverOfCluster(kafka, search));
+  const owned = stack.move();
+  return { ...found, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+}
+
+/** The server at an address that the user has named. */
+export async function serverAt(url: string, { kind, options, terminal }: Search): Promise<FoundServer> {
+  const access = await accessBy(options, terminal, kind.passwordVariable);
+  return { url, access, user: access.login?.split(":")[0], [Symbol.asyncDispose]: async () => {} };
+}
+
+/** `kafka` must stay open until the result is disposed. Rejects like `findServer`. */
+export async function serverOfCluster(kafka: Kafka, search: Search): Promise<FoundServer> {
+  const { kind, urlOption } = search;
+  const server = await listeningServer(kafka, search);
+  const found = await serverAt(server.url, search);
+  const { login, ...trust } = found.access;
+  if (!server.requiresLogin) return { ...found, access: trust, user: undefined };
+  if (!server.url.startsWith("https:") && !isLoopback(new URL(server.url).hostname))
+    throw new NoServer("unusable", `The ${kind.title} at ${server.url} does not encrypt passwords.`);
+  if (login !== undefined) return found;
+  const token = await createTokenLogin(kafka, server.brokerId).catch((error: unknown) => {
+    if (!KafkaError.is(error) || !error.code.startsWith("DELEGATION_TOKEN_")) throw error;
+    throw new NoServer(
+      "unusable",
+      `The ${kind.title} at ${server.url} requires a login, and this one has no password. Use a user with a password, or set delegation.token.secret.key on all nodes, which lets certificates and OAuth tokens log in. ${urlOption} names another ${kind.title}.`,
+    );
+  });
+  return {
+    ...found,
+    access: { ...trust, login: token.login },
+    user: token.owner,
+    [Symbol.asyncDispose]: token[Symbol.asyncDispose],
+  };
+}
+
+export function registryOptionsOf({ url, access: { login, ca } }: FoundServer): RegistryOptions {
+  const [username, ...password] = login?.split(":") ?? [];
+  return {
+    url,
+    ...(username === undefined ? {} : { username, password: password.join(":") }),
+    ...(ca === undefined ? {} : { tls: { ca } }),
+  };
+}
+
+async function listeningServer(kafka: Kafka, search: Search): Promise<ClusterServer & { readonly url: string }> {
+  const { kind, waitsForIdle = false, isOptional = false } = search;
+  const endMs = performance.now() + startWait.msMax;
+  let asksAll = false;
+  for (;;) {
+    const { brokers } = await describeBrokers(kafka, (first) =>
+      first === undefined
+        ? isOptional
+        : !asksAll && first.servers.some(({ name, url }) => name === kind.name && url !== null),
+    );
+    const servers = brokers.flatMap((broker) =>
+      (broker.servers ?? []).filter(({ name }) => name === kind.name).map((server) => ({ broker, server })),
+    );
+    for (const { broker, server } of servers)
+      if (server.url !== null && (await isReachable(kafka, server.url, broker))) return { ...server, url: server.url };
+    if (!asksAll && servers.some(({ server }) => server.url !== null)) {
+      asksAll = true;
+      continue;
+    }
+    const isComing = servers.some(
+      ({ server: { state } }) => state === "starting" || state === "restarting" || (waitsForIdle && state === "idle"),
+    );
+    if (!isComing || performance.now() > endMs) throw noServer(brokers, search);
+    await sleep(startWait.pollMs);
+  }
+}
+
+function noServer(brokers: readonly ClusterBroker[], { kind, urlOption }: Search): NoServer {
+  const { name, title, flag } = kind;
+  const elsewhere = `${urlOption} names one that runs elsewhere.`;
+  const servers = brokers.flatMap(({ servers: own = [] }) => own.filter((server) => server.name === name));
+  const local = servers.find(({ url }) => url !== null);
+  if (local !== undefined)
+    return new NoServer(
+      "unusable",
+      `The ${title} of broker ${local.brokerId} only listens on its own machine (${local.url}). The node's setting samsa.${name}.host=0.0.0.0 opens it to others. ${elsewhere}`,
+    );
+  const [first] = servers.toSorted((one, other) => Number(one.state === "idle") - Number(other.state === "idle"));
+  if (first?.state === "idle") return new NoServer("idle", `The ${title} has not been needed yet.`);
+  if (first !== undefined)
+    return new NoServer(
+      "unusable",
+      `The ${title} of broker ${first.brokerId} does not listen; its state is ${first.state}. The node's log has the reason.`,
+    );
+  const failed = brokers.find(({ error }) => error !== undefined);
+  if (failed !== undefined)
+    return new NoServer(
+      "broker down",
+      `No broker reports a ${title}, but broker ${failed.id} does not respond: ${failed.error?.message}`,
+    );
+  if (brokers.every(({ servers: own }) => own === undefined))
+    return new NoServer(
+      "unknown",
+      `The brokers of this cluster do not report their servers. ${urlOption} names the ${title}.`,
+    );
+  return new NoServer(
+    "none",
+    `This cluster runs no ${title}. ${commandForm()} start ${flag} starts one, and ${elsewhere}`,
+  );
+}
+
+/** On another machine, a loopback address would be that of an unrelated program. */
+async function isReachable(kafka: Kafka, url: string, broker: ClusterBroker): Promise<boolean> {
+  if (!isLoopback(new URL(url).hostname) || isLoopback(broker.host)) return true;
+  const address = await kafka.cluster.world.network.addressOf(broker.host).catch(() => "");
+  return (
+    isLoopback(address) ||
+    Object.values(networkInterfaces())
+      .flat()
+      .some((own) => own?.address === address)
+  );
+}
+
+function isLoopback(host: string): boolean {
+  return /^(localhost|127(\.\d+){3}|\[?::1\]?)$/i.test(host);
+}
+
+function listens(url: string): Promise<boolean> {
+  const { hostname: host, port } = new URL(url);
+  return new Promise((resolve) => {
+    const socket = connect({ host, port: Number(port), timeout: probeMsMax });
+    const end = (result: boolean) => () => {
+      socket.destroy();
+      resolve(result);
+    };
+    socket.on("connect", end(true)).on("error", end(false)).on("timeout", end(false));
+  });
+}

@@ -1,0 +1,2 @@
+export { describeServers } from "./cluster-servers.ts";
+export { tokenIn } from "./token-login.ts";

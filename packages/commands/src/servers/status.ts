@@ -1,0 +1,62 @@
+/** `samsa status`: the brokers of a cluster and the servers beside them, with their addresses and states. */
+import type { Command } from "commander";
+import { addAnswerOptions, addClusterOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
+import { print } from "../terminal/output.ts";
+import { shownAddress } from "../terminal/readable.ts";
+import { table } from "../terminal/table.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { type ClusterBroker, describeBrokers } from "./cluster-servers.ts";
+
+interface Row {
+  readonly name: string;
+  readonly node: number;
+  readonly state: string;
+  readonly address: string | null;
+}
+
+export function define(command: Command, terminal: Terminal): void {
+  addClusterOptions(command);
+  addAnswerOptions(command);
+  command.action((options: ClusterOptions) =>
+    withKafka(options, async (kafka) => {
+      const [{ clusterId, brokers }, registered] = await Promise.all([
+        describeBrokers(kafka, undefined, options.timeout),
+        // Brokers before Kafka 4.0 do not report fenced ones.
+        kafka
+          .admin()
+          .cluster.describe({ includeFenced: true })
+          .catch(() => undefined),
+      ]);
+      const fenced = (registered?.brokers ?? []).filter(({ id }) => !brokers.some((broker) => broker.id === id));
+      const servers: readonly Row[] = [
+        ...brokers.flatMap(rowsOf),
+        ...fenced.map((broker) => ({
+          name: "broker",
+          node: broker.id,
+          state: "fenced",
+          address: shownAddress(broker),
+        })),
+      ];
+      print(terminal, options, { clusterId, servers }, () => {
+        const rows = table(servers, {
+          SERVER: ({ name }) => name,
+          NODE: ({ node }) => node,
+          STATE: ({ state }) => state,
+          ADDRESS: ({ address }) => address ?? "-",
+        });
+        return `Cluster ID: ${clusterId}\n${rows}`;
+      });
+      for (const { name, node, state } of servers)
+        if (state !== "ready" && state !== "idle")
+          terminal.writeError(`The state of ${name} on node ${node} is ${state}.`);
+    }),
+  );
+}
+
+function rowsOf(broker: ClusterBroker): readonly Row[] {
+  const { id: node, servers = [], error } = broker;
+  return [
+    { name: "broker", node, state: error === undefined ? "ready" : "unreachable", address: shownAddress(broker) },
+    ...servers.map(({ name, state, url }) => ({ name, node, state, address: url })),
+  ];
+}

@@ -1,0 +1,62 @@
+/** The Connect worker beside a node, and what its connectors may use on the machine. */
+import { listOf } from "@samsa/commands/properties";
+import { defineServer, missingIfTopic } from "../definition/define-server.ts";
+import { passwordAccess } from "../definition/password-access.ts";
+
+export interface ConnectSettings {
+  /** Folders for the files of connectors. */
+  readonly files?: readonly string[];
+  /** Folders with connectors of the user. */
+  readonly connectors?: readonly string[];
+  /** Ports, or HOST:PORT, that connectors may listen on. */
+  readonly webhooks?: readonly string[];
+  readonly secretEnv?: readonly string[];
+  readonly secretFile?: readonly string[];
+}
+
+const options = {
+  files: {
+    flags: "--files <folder>",
+    description: "connectors may read and write files here",
+    ...{ key: "samsa.connect.files", isList: true, isPath: true },
+  },
+  connectors: {
+    flags: "--connectors <folder>",
+    description: "connectors of your own, one in each file",
+    ...{ key: "samsa.connect.connectors", isList: true, isPath: true },
+  },
+  webhooks: {
+    flags: "--webhooks <[host:]port>",
+    description: "connectors may listen here for requests; 127.0.0.1 without a host",
+    ...{ key: "samsa.connect.webhooks", isList: true },
+  },
+  secretEnv: {
+    flags: "--secret-env <name>",
+    description: "a variable that connectors may use as $" + "{env:NAME}",
+    ...{ key: "samsa.connect.secret.env", isList: true },
+  },
+  secretFile: {
+    flags: "--secret-file <name=path>",
+    description: "a file of keys and values that connectors may use as $" + "{file:NAME:KEY}",
+    ...{ key: "samsa.connect.secret.files", isList: true },
+  },
+} as const;
+
+export const connectServer = defineServer<ConnectSettings>({
+  name: "connect",
+  title: "Connect worker",
+  folder: "connect-server",
+  processTitle: "samsa connect worker",
+  defaultPort: 8083,
+  flag: "also start a Connect worker for clients of Kafka Connect",
+  options: Object.values(options),
+  uses: ["registry"],
+  actsAsNode: true,
+  settings: (properties) =>
+    Object.fromEntries(Object.entries(options).map(([name, { key }]) => [name, listOf(properties.get(key))])),
+  access: passwordAccess("connect", "run samsa connect worker --command-config FILE, which uses a single user"),
+  missing: missingIfTopic(
+    "connect-configs",
+    "The cluster has the topics of Kafka Connect, but this node runs no Connect worker. Unless one runs elsewhere, no connector runs. --connect starts it",
+  ),
+});

@@ -1,0 +1,81 @@
+/** Opens the Connect worker: reads its connectors, and joins the other workers once it listens. */
+
+import { StartError } from "@samsa/commands/calling";
+import { shownAddress } from "@samsa/commands/terminal";
+import { builtInConnectors, ConnectError, Plugins, type Texts, Worker } from "@samsa/connect";
+import type { Logger } from "@samsa/env";
+import packageJson from "../../package.json" with { type: "json" };
+import { listenAt } from "../http-security/api-server.ts";
+import type { ServerCommandOptions } from "../server-setup/server-command.ts";
+import type { OpenServer, ServerContext, Sibling } from "../server-setup/setup.ts";
+import { hostForOthers } from "../settings/machine-name.ts";
+import { allowedPathIn, secretsOf } from "./allowed-files.ts";
+import { allowedAddressIn } from "./allowed-ports.ts";
+import type { ConnectSettings } from "./definition.ts";
+import { objectStoresOf } from "./object-stores.ts";
+import { ownConnectors } from "./own-connectors.ts";
+import { createConnectServer } from "./server.ts";
+import { signInAt } from "./sign-in.ts";
+import { workerProperties } from "./worker-properties.ts";
+
+const { version } = packageJson;
+
+export async function open(
+  { world, host, own, people, certificate, siblings, http }: ServerContext,
+  options: ConnectSettings & Pick<ServerCommandOptions, "commandConfig" | "endpoint">,
+): Promise<OpenServer> {
+  const { commandConfig, endpoint } = options;
+  const properties = workerProperties(commandConfig);
+  const plugins = new Plugins(
+    [...(await ownConnectors(options.connectors ?? [], options.files ?? [])), ...builtInConnectors(version)],
+    version,
+  );
+  const secrets = secretsOf(options.secretEnv ?? [], options.secretFile ?? []);
+  const allowedPath = allowedPathIn(options.files ?? []);
+  const access = {
+    allowedPath,
+    openObjectStore: objectStoresOf(world, allowedPath),
+    allowedAddress: allowedAddressIn(options.webhooks ?? []),
+  };
+  const registry = registrySettingsOf(siblings.get("registry"));
+  const worker = new Worker({ ...properties, connection: own, world, plugins, secrets, access, registry });
+  await worker.open().catch(async (error: unknown) => {
+    await worker.close().catch(() => {});
+    throw error instanceof ConnectError ? new StartError(error.message, { cause: error }) : error;
+  });
+  const server = createConnectServer({ ...http, worker, signIn: signInAt(people), version });
+  outliveConnectors(world.logger);
+  return {
+    listen: (address) => listenAt(server, address),
+    async ready(bound) {
+      const workerId = endpoint ?? shownAddress({ host: await hostForOthers(host), port: bound });
+      worker.join({ workerId, url: `${certificate === undefined ? "http" : "https"}://${workerId}` });
+      const connectors = worker.names.length;
+      return { message: "The Connect worker is ready", connectors, signIn: people !== undefined };
+    },
+    async close() {
+      await server.close();
+      await worker.close();
+    },
+  };
+}
+
+/** The settings of converters for the registry of the same node. */
+function registrySettingsOf(registry: Sibling | undefined): Texts | undefined {
+  if (registry === undefined) return undefined;
+  const { ca } = registry.url.startsWith("https:") ? (registry.tls() ?? {}) : {};
+  return {
+    "schema.registry.url": registry.url,
+    "bearer.auth.token": registry.token ?? "",
+    "schema.registry.ssl.truststore.certificates": [ca ?? []].flat().join("\n"),
+    "schema.registry.ssl.endpoint.identification.algorithm": "",
+  };
+}
+
+/** Connectors run in this process, and an error that one of them does not handle must not end the others. */
+function outliveConnectors(logger: Logger): void {
+  const log = (error: unknown): void =>
+    logger.error("A connector has an unhandled error; the worker continues", { error });
+  process.on("uncaughtException", log);
+  process.on("unhandledRejection", log);
+}

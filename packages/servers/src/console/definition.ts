@@ -1,0 +1,33 @@
+/** The console of a node. The node listens on its port, and the first connection starts its process. */
+import { StartError } from "@samsa/commands/calling";
+import { defineServer } from "../definition/define-server.ts";
+import { listenerForPeople } from "../http-security/listener-for-people.ts";
+import { isLoopback } from "../http-security/open-listener.ts";
+import { flagOf } from "../settings/setting-values.ts";
+
+export interface ConsoleSettings {
+  readonly isReadOnly: boolean;
+}
+
+const readOnlyKey = "samsa.console.read.only";
+
+export const consoleServer = defineServer<ConsoleSettings>({
+  name: "console",
+  title: "console",
+  folder: "console",
+  processTitle: "samsa console",
+  defaultPort: 9080,
+  keys: [readOnlyKey],
+  uses: ["registry", "connect", "tables"],
+  actsAsNode: false,
+  settings: (properties) => ({ isReadOnly: flagOf(properties, readOnlyKey) }),
+  access(config, { host }) {
+    const listener = listenerForPeople(config, host);
+    if (listener === undefined)
+      throw new StartError(
+        "no listener supports logins with a password. samsa console --command-config FILE runs one with a single user",
+      );
+    return { listener, isHttps: listener.withCertificate !== undefined && !isLoopback(host) };
+  },
+  attach: async (server) => (await import("./open-page.ts")).openPage(server),
+});

@@ -1,0 +1,86 @@
+/** Opens the console of a node. The node accepts the connections and passes them to this process. */
+import type { Socket } from "node:net";
+import { Kafka, type KafkaOptions } from "@samsa/client";
+import type { NodeInside } from "@samsa/console/server";
+import { clusterLogin } from "../http-security/cluster-login.ts";
+import type { NodeChannel, OpenServer, ServerContext } from "../server-setup/setup.ts";
+import { watchPaths } from "../watching/watch-paths.ts";
+import type { ConsoleSettings } from "./definition.ts";
+import type { ToNode, ToPage } from "./page-messages.ts";
+import { createPageServer } from "./page-server.ts";
+import { pagesDirectory } from "./pages-directory.ts";
+
+/** More than a few browsers with many tabs need. */
+const connectionsMax = 500;
+
+export async function open(context: ServerContext, { isReadOnly }: ConsoleSettings): Promise<OpenServer> {
+  const { node, world, users, voucher, certificate, siblings, hosts } = context;
+  if (node === undefined) throw new Error("This console needs a node.");
+  const connection = (): KafkaOptions => ({ clientId: "samsa", allowAutoTopicCreation: false, ...users.connection() });
+  const [registry, connect, tables] = ["registry", "connect", "tables"].map((name) => siblings.get(name));
+  const server = await createPageServer({
+    login: users.requiresLogin ? clusterLogin(connection, voucher) : new Kafka(connection()),
+    ...{ isReadOnly, certificate, allowedHosts: hosts },
+    bootstrapServers: String(connection().brokers),
+    inside: insideOf(node),
+    registry: registry && { url: registry.url, tls: registry.tls(), voucher },
+    connect: connect && { url: connect.url, tls: connect.tls() },
+    tables: tables && {
+      url: tables.url,
+      tls: tables.tls(),
+      address: tables.publicUrl,
+      isListening: tables.isListening,
+    },
+    pagesDirectory: pagesDirectory((line) => world.logger.info(line)),
+  });
+  // A browser may request these paths on a connection that it opened for the console. The redirect closes that
+  // connection, so the browser opens another one, which the node serves itself.
+  for (const path of watchPaths)
+    server.get(path, ({ headers }, reply) =>
+      certificate === undefined
+        ? reply.header("connection", "close").redirect(path, 307)
+        : reply.code(404).send(`This is available without HTTPS: http://${headers.host}${path}\n`),
+    );
+  await server.ready();
+  let taken = 0;
+  let openCount = 0;
+  node.onMessage((message: ToPage, socket?: Socket) => {
+    if (message.kind !== "connection") return;
+    taken++;
+    const reportIfIdle = () => openCount === 0 && node.send({ kind: "idle", taken } satisfies ToNode);
+    if (socket === undefined) return void reportIfIdle();
+    openCount++;
+    socket.on("error", () => socket.destroy());
+    socket.on("close", () => {
+      openCount--;
+      reportIfIdle();
+    });
+    if (openCount > connectionsMax) return void socket.destroy();
+    socket.unshift(Buffer.from(message.head, "base64"));
+    server.server.emit("connection", socket);
+    // A TLS socket reads from the connection itself, and would miss bytes that are consumed here.
+    if (certificate === undefined) socket.resume();
+  });
+  // The console stores nothing, and its connections end with the process.
+  return { close: async () => {} };
+}
+
+function insideOf(node: NodeChannel): NodeInside {
+  const pending = new Map<number, (partitions: Iterable<readonly [number, never]>) => void>();
+  let lastId = 0;
+  node.onMessage((message: ToPage) => {
+    if (!("partitions" in message)) return;
+    pending.get(message.id)?.(message.partitions as never);
+    pending.delete(message.id);
+  });
+  const request = <Value>(messageOf: (id: number) => ToNode) =>
+    new Promise<ReadonlyMap<number, Value>>((resolve) => {
+      pending.set(++lastId, (partitions) => resolve(new Map(partitions)));
+      node.send(messageOf(lastId));
+    });
+  return {
+    segments: (topic) => request((id) => ({ kind: "segments", id, topic })),
+    stored: (topic) => request((id) => ({ kind: "stored", id, topic })),
+    acquired: (group, topic) => request((id) => ({ kind: "acquired", id, group, topic })),
+  };
+}

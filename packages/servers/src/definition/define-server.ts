@@ -1,0 +1,128 @@
+/**
+ * The definition of a server beside a node. Its settings, flags, warnings, supervision and status follow from it. Each
+ * start of a node loads all definitions, so they import nothing heavy: the server itself is in `open.ts` of its folder.
+ */
+import type { Socket } from "node:net";
+import type { Node } from "@samsa/broker";
+import type { World } from "@samsa/env";
+import type { BrokerConfig } from "@samsa/metadata/configuration";
+import type { ListenerForPeople } from "../http-security/listener-for-people.ts";
+import type { Properties } from "../settings/setting-values.ts";
+import type { WatchOptions } from "../watching/watch-requests.ts";
+
+/** `Settings` is sent to the server's process, so it must be plain data. */
+export interface ServerDefinition<Settings = unknown> {
+  /** As in `--NAME`, `samsa.NAME.port` and `startNode({ NAME: true })`. */
+  readonly name: string;
+  /** For messages, such as "schema registry". */
+  readonly title: string;
+  /** The folder whose `open.ts` exports `open`. */
+  readonly folder: string;
+  readonly processTitle: string;
+  readonly defaultPort: number;
+  /** The description of `samsa start --NAME`. A server without a flag runs by default. */
+  readonly flag?: string;
+  /** Further options of `samsa start`. Each sets a key, and starts the server. */
+  readonly options?: readonly StartOption[];
+  /** Its keys besides `port`, `host`, `hosts` and those of `options`. */
+  readonly keys?: readonly string[];
+  /** The servers of the same node whose addresses it needs. They are started before it. */
+  readonly uses?: readonly string[];
+  /** Whether it gets the node's own login for the cluster. */
+  readonly actsAsNode: boolean;
+  /** Whether it has work to do if its port is -1 or in use. */
+  readonly runsWithoutPort?: true;
+  /** The path of its WebSockets, if its address is `ws://…`. */
+  readonly webSocketPath?: string;
+  /** Returns undefined if the server does not run with these properties. Throws `StartError` for an invalid value. */
+  settings(properties: Properties, context: SettingsContext): Settings | undefined;
+  /** Throws `StartError` if users could not log in safely. */
+  access(config: BrokerConfig, address: ServerAddress, settings: Settings): ServerAccess;
+  /** Returns a warning if the cluster has data of this server. It is only called if the server does not run. */
+  missing?(node: Node): string | undefined;
+  /** The part of the server that runs in the node's process. Rejects with `StartError` or a system error. */
+  attach?(server: AttachedServer<Settings>): Attachment | Promise<Attachment>;
+}
+
+export interface StartOption {
+  /** As for commander, such as `--files <folder>`. */
+  readonly flags: string;
+  readonly description: string;
+  readonly key: string;
+  readonly isPath?: boolean;
+  /** Whether the option may be repeated; the key then has a comma-separated list. */
+  readonly isList?: boolean;
+}
+
+export interface SettingsContext {
+  /** The folder for files of the servers. It is not a log directory, because Kafka allows only partitions there. */
+  readonly folder: string;
+  readonly logDirectories: readonly string[];
+  /** Whether a flag or `samsa.servers` names the server. */
+  readonly isRequested: boolean;
+}
+
+export interface ServerAddress {
+  /** The address to bind to; empty for all. */
+  readonly host: string;
+  /** 0 for a free port, -1 for none. */
+  readonly port: number;
+  /** The host names that requests may have, besides `localhost` and IP addresses. */
+  readonly hosts: readonly string[];
+}
+
+export interface ServerAccess {
+  /** Where its users connect to the cluster; undefined if it has no users. */
+  readonly listener: ListenerForPeople | undefined;
+  readonly isHttps: boolean;
+}
+
+/** A server as its attachment sees it. */
+export interface AttachedServer<Settings> {
+  readonly node: Node;
+  /** The node with the metrics and the readiness of its servers. */
+  readonly watched: WatchOptions["node"];
+  readonly config: BrokerConfig;
+  readonly world: World;
+  readonly settings: Settings;
+  readonly address: ServerAddress;
+  readonly isRequested: boolean;
+  /** Throws `StartError`. */
+  access(): ServerAccess;
+  /** Starts the process unless it runs. A failure is logged. */
+  start(): void;
+  /** Stops the process until the next `start`. */
+  stop(): void;
+  /** The message is dropped, and the connection closed, if no process runs. */
+  send(message: object, connection?: Socket): void;
+}
+
+export interface Attachment {
+  /** If true, the process does not run until the attachment calls `start`. */
+  readonly isOnDemand?: boolean;
+  /** The port, if the node listens for the server and passes the connections on. */
+  readonly port?: number;
+  /** Gets the messages of the server's process that are not in `messages.ts`. */
+  receive?(message: never): void;
+  /** Called for each process, when it is ready and when it has ended. */
+  ready?(): void;
+  ended?(): void;
+  /** Metrics in Prometheus' text format, which the node serves with its own. */
+  metrics?(): string | undefined;
+  close?(): void;
+}
+
+/** Lets the compiler infer the type of the settings. */
+export function defineServer<Settings>(definition: ServerDefinition<Settings>): ServerDefinition<Settings> {
+  return definition;
+}
+
+/** The keys that every server has. */
+export function addressKeys({ name }: Pick<ServerDefinition, "name">): Record<keyof ServerAddress, string> {
+  return { host: `samsa.${name}.host`, port: `samsa.${name}.port`, hosts: `samsa.${name}.hosts` };
+}
+
+/** Returns `missing` for a server that stores its data in this topic. */
+export function missingIfTopic(topic: string, warning: string): (node: Node) => string | undefined {
+  return (node) => (node.inspect()?.image.topics.topic(topic) === undefined ? undefined : warning);
+}

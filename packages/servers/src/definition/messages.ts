@@ -1,0 +1,74 @@
+/**
+ * The messages between a node and the process of each server. They use the IPC channel, because every user of the
+ * machine can read the arguments of a process.
+ */
+import type { KafkaOptions } from "@samsa/client";
+import type { Voucher } from "@samsa/client/connections";
+import type { OwnLogin } from "@samsa/metadata/configuration";
+import type { ServerAddress } from "./define-server.ts";
+
+interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** A listener of the node: the address that the cluster reports for it, and the one on this machine. */
+export interface LocalRoute {
+  readonly advertised: Endpoint;
+  readonly local: Endpoint;
+}
+
+export interface SiblingUrls {
+  /** For this machine. */
+  readonly url: string;
+  /** For other machines, if they can reach the server. */
+  readonly publicUrl: string;
+}
+
+export interface SetupMessage {
+  readonly kind: "setup";
+  readonly settings: unknown;
+  readonly address: ServerAddress;
+  readonly isHttps: boolean;
+  /** Whether a certificate follows in a separate message, which is repeated for each renewal. */
+  readonly hasCertificate: boolean;
+  /** Whether the server runs on while its port is in use. */
+  readonly isPortOptional: boolean;
+  /** Undefined unless the server acts as the node. */
+  readonly own:
+    | { readonly connection: KafkaOptions; readonly login: OwnLogin | undefined; readonly siblingToken: string }
+    | undefined;
+  /** The listener for users; undefined if the server has none. */
+  readonly users:
+    | { readonly brokers: string; readonly isEncrypted: boolean; readonly requiresLogin: boolean }
+    | undefined;
+  readonly voucher: Voucher | undefined;
+  readonly routes: readonly LocalRoute[];
+  /** The running servers among those that it uses, by name. */
+  readonly siblings: ReadonlyMap<string, SiblingUrls>;
+  /** The names of the servers that listen now. */
+  readonly listening: readonly string[];
+}
+
+/** Sent after each change. */
+export interface ListeningMessage {
+  readonly kind: "listening servers";
+  readonly listening: readonly string[];
+}
+
+export interface FailureMessage {
+  readonly kind: "failed";
+  readonly message: string;
+  /** The system's error code, if the port cannot be opened. */
+  readonly portError: string | undefined;
+  /** Whether the cause is the state of the cluster, such as a partition without a leader. */
+  readonly isOfCluster: boolean;
+}
+
+export type FromServer =
+  /** The process has loaded its code, and waits for the setup. */
+  | { readonly kind: "loaded" }
+  | { readonly kind: "listening"; readonly port: number }
+  /** One line of the log, in JSON. */
+  | { readonly kind: "log"; readonly line: string }
+  | FailureMessage;

@@ -1,0 +1,280 @@
+/**
+ * One server of a node. It runs in its own process, so that it can neither slow down nor crash the node, and is
+ * restarted on the same port when it dies.
+ */
+
+import type { Socket } from "node:net";
+import type { Node } from "@samsa/broker";
+import type { ServerDescription, ServerState } from "@samsa/client/connections";
+import { StartError, speaksForItself } from "@samsa/commands/calling";
+import type { World } from "@samsa/env";
+import type { BrokerConfig } from "@samsa/metadata/configuration";
+import { type Attachment, addressKeys, type ServerAccess } from "../definition/define-server.ts";
+import type { FailureMessage, ListeningMessage, SetupMessage, SiblingUrls } from "../definition/messages.ts";
+import { CertificateOfNode } from "../http-security/certificate-of-node.ts";
+import { isFree } from "../process/free-ports.ts";
+import type { LogOptions } from "../process/log-options.ts";
+import { localHost, reachableHost } from "../settings/machine-name.ts";
+import { portFailure, serverUrl } from "../settings/server-url.ts";
+import type { WatchOptions } from "../watching/watch-requests.ts";
+import type { PlannedServer } from "./server-plan.ts";
+import { ServerProcess } from "./server-process.ts";
+
+export interface ServerEnvironment {
+  readonly node: Node;
+  readonly watched: WatchOptions["node"];
+  readonly config: BrokerConfig;
+  readonly world: World;
+  /** How the servers write to standard output; undefined if their log goes to the node's logger. */
+  readonly log: LogOptions | undefined;
+  /** Returns how the user changes a setting, for messages. */
+  readonly howToSet: (setting: string) => string;
+  /** The token by which the servers of one node know each other. */
+  readonly siblingToken: string;
+  readonly siblings: ReadonlyMap<string, NodeServer>;
+}
+
+/** After a node was killed and started again, its previous server can have the port for a moment. */
+const portWait = { msMax: 2000, pollMs: 100 };
+
+export class NodeServer {
+  readonly #planned: PlannedServer;
+  readonly #environment: ServerEnvironment;
+  #attachment: Attachment = {};
+  #process: ServerProcess | undefined;
+  /** Settles when the first start of the current process has ended. */
+  #starting: Promise<void> = Promise.resolve();
+  #state: ServerState = "starting";
+  /** The bound port, once it is known. */
+  #port: number;
+  #isListening = false;
+  #isClosed = false;
+  #certificate: CertificateOfNode | undefined;
+
+  constructor(planned: PlannedServer, environment: ServerEnvironment) {
+    this.#planned = planned;
+    this.#environment = environment;
+    this.#port = planned.address.port;
+  }
+
+  /** Undefined unless the server listens. */
+  get url(): string | undefined {
+    return this.#isListening ? this.#urlAt(reachableHost(this.#planned.address.host)) : undefined;
+  }
+
+  get metrics(): string | undefined {
+    return this.#attachment.metrics?.();
+  }
+
+  /** The URL is only reported while the server listens: otherwise another program could have its port. */
+  describe(): ServerDescription {
+    const { definition, address } = this.#planned;
+    return {
+      name: definition.name,
+      state: this.#attachment.port === undefined ? this.#state : "ready",
+      url: this.#isListening ? this.#urlAt(address.host || "0.0.0.0") : null,
+      requiresLogin: this.#isListening && this.#access().listener?.wantsLogin === true,
+    };
+  }
+
+  /** Opens the part in the node's process. Rejects with `StartError` if that fails for a required server. */
+  async attach(): Promise<void> {
+    const { definition, isRequired } = this.#planned;
+    try {
+      this.#attachment =
+        (await definition.attach?.({
+          ...this.#environment,
+          ...this.#planned,
+          access: () => this.#access(),
+          start: () => void this.#start().catch((error: unknown) => this.#logFailure(error)),
+          stop: () => void this.#stop(),
+          send: (message: object, connection?: Socket) =>
+            this.#process === undefined ? connection?.destroy() : this.#process.send(message, connection),
+        })) ?? {};
+      if (isRequired && this.#attachment.port === undefined) await this.#requireFreePort();
+    } catch (error) {
+      this.#state = "failed";
+      const failure = this.#failureOf(error);
+      if (isRequired || !speaksForItself(failure)) throw failure;
+      // A second node on a machine finds the default ports in use, which is normal.
+      this.#environment.world.logger.info(failure.message);
+      return;
+    }
+    const { port, isOnDemand } = this.#attachment;
+    if (port !== undefined) this.#listening(port);
+    if (isOnDemand === true) this.#state = "idle";
+    if (this.#isClosed) this.#attachment.close?.();
+  }
+
+  /** Resolves when the server is ready, or if it is not needed yet. Rejects if a required server cannot start. */
+  async startWithNode(): Promise<void> {
+    if (this.#state !== "starting") return;
+    await this.#start().catch((error: unknown) => {
+      if (this.#planned.isRequired) throw error;
+      this.#logFailure(error);
+    });
+  }
+
+  async close(): Promise<void> {
+    if (!this.#isClosed) this.#attachment.close?.();
+    this.#isClosed = true;
+    await this.#stop();
+  }
+
+  /** Fails before any process is started, and before a server creates its topics. */
+  async #requireFreePort(): Promise<void> {
+    const { host, port } = this.#planned.address;
+    const { clock } = this.#environment.world;
+    const endMs = clock.monotonicMs() + portWait.msMax;
+    while (port > 0 && !(await isFree(host, port))) {
+      if (clock.monotonicMs() > endMs)
+        throw Object.assign(new Error("The port is in use."), { syscall: "listen", code: "EADDRINUSE" });
+      await new Promise<void>((resolve) => clock.setTimer(portWait.pollMs, resolve));
+    }
+  }
+
+  #start(): Promise<void> {
+    if (this.#isClosed) return Promise.resolve();
+    if (this.#process !== undefined) return this.#starting;
+    const { definition, isRequired } = this.#planned;
+    const { world, log, node } = this.#environment;
+    try {
+      this.#access();
+    } catch (error) {
+      this.#state = "failed";
+      return Promise.reject(this.#failureOf(error));
+    }
+    this.#state = "starting";
+    // The events of a process that was stopped must not change the state of its successor.
+    const ifCurrent =
+      <Value>(handle: (value: Value) => void) =>
+      (value: Value) =>
+        void (this.#process === process && handle(value));
+    const process: ServerProcess = new ServerProcess({
+      ...{ definition, world, log },
+      setup: () => this.#setup(),
+      // In a cluster, the server's topics may have no leader until other nodes have started.
+      retries: ({ isOfCluster }) => isRequired && isOfCluster && (node.inspect()?.image.cluster.brokers.size ?? 0) > 1,
+      listening: ifCurrent((port: number) => this.#listening(port)),
+      receive: ifCurrent((message: unknown) => this.#attachment.receive?.(message as never)),
+      ready: ifCurrent<void>(() => {
+        this.#state = "ready";
+        this.#attachment.ready?.();
+      }),
+      ended: ifCurrent<void>(() => this.#ended(this.#state === "starting" ? "starting" : "restarting")),
+    });
+    this.#process = process;
+    this.#starting = process.run().then((failure) => {
+      if (failure === undefined || this.#process !== process) return;
+      this.#process = undefined;
+      this.#state = "failed";
+      throw this.#explained(failure);
+    });
+    return this.#starting;
+  }
+
+  async #stop(): Promise<void> {
+    const process = this.#process;
+    if (process === undefined) return;
+    this.#process = undefined;
+    this.#ended("idle");
+    await process.stop();
+  }
+
+  #listening(port: number): void {
+    this.#port = port;
+    this.#setListening(true);
+  }
+
+  #ended(state: ServerState): void {
+    this.#state = state;
+    this.#setListening(this.#attachment.port !== undefined);
+    this.#attachment.ended?.();
+  }
+
+  #setListening(isListening: boolean): void {
+    this.#isListening = isListening;
+    const message: ListeningMessage = { kind: "listening servers", listening: this.#listeningServers() };
+    for (const sibling of this.#environment.siblings.values()) sibling.#process?.send(message);
+  }
+
+  #listeningServers(): readonly string[] {
+    return [...this.#environment.siblings].flatMap(([name, sibling]) => (sibling.#isListening ? [name] : []));
+  }
+
+  async #setup(): Promise<{ readonly message: SetupMessage; readonly certificate: CertificateOfNode | undefined }> {
+    const { definition, address, settings, isRequired } = this.#planned;
+    const { node } = this.#environment;
+    const { listener, isHttps } = this.#access();
+    const { connectionsOf } = await import("./node-connections.ts");
+    if (listener?.withCertificate !== undefined)
+      this.#certificate ??= CertificateOfNode.of(node, listener.withCertificate);
+    const message: SetupMessage = {
+      kind: "setup",
+      ...{ settings, isHttps },
+      address: { ...address, port: this.#port },
+      hasCertificate: this.#certificate !== undefined,
+      isPortOptional: definition.runsWithoutPort === true && (!isRequired || this.#state === "restarting"),
+      siblings: await this.#siblings(),
+      ...(await connectionsOf(this.#environment, listener, definition.actsAsNode)),
+      listening: this.#listeningServers(),
+    };
+    return { message, certificate: this.#certificate };
+  }
+
+  async #siblings(): Promise<ReadonlyMap<string, SiblingUrls>> {
+    const { node, siblings } = this.#environment;
+    const urls = new Map<string, SiblingUrls>();
+    for (const name of this.#planned.definition.uses ?? []) {
+      const sibling = siblings.get(name);
+      if (sibling === undefined) continue;
+      await sibling.#starting.catch(() => {});
+      if (sibling.#state === "failed" || sibling.#port <= 0) continue;
+      const { host } = sibling.#planned.address;
+      const listener = sibling.#accessIfAny()?.listener;
+      if (listener === undefined) continue;
+      const advertised = node.listeners.find((each) => each.name === listener.name)?.advertised.host;
+      const publicHost = reachableHost(host) === host ? host : (advertised ?? host);
+      urls.set(name, { url: sibling.#urlAt(localHost(host)), publicUrl: sibling.#urlAt(publicHost) });
+    }
+    return urls;
+  }
+
+  #access(): ServerAccess {
+    const { definition, address, settings } = this.#planned;
+    return definition.access(this.#environment.config, address, settings);
+  }
+
+  #accessIfAny(): ServerAccess | undefined {
+    try {
+      return this.#access();
+    } catch {
+      return undefined;
+    }
+  }
+
+  #urlAt(host: string): string {
+    return serverUrl(this.#planned.definition, { host, port: this.#port }, this.#access().isHttps);
+  }
+
+  #failureOf(error: unknown): unknown {
+    if (!speaksForItself(error)) return error;
+    const portError = "syscall" in error && "code" in error ? String(error.code) : undefined;
+    return this.#explained({ message: error.message, portError });
+  }
+
+  #explained({ message, portError }: Pick<FailureMessage, "message" | "portError">): StartError {
+    const { definition, address } = this.#planned;
+    if (portError === undefined) return new StartError(`The ${definition.title} could not start: ${message}`);
+    const { howToSet } = this.#environment;
+    const keys = addressKeys(definition);
+    const options = { port: howToSet(`${keys.port}=NUMBER`), host: howToSet(`${keys.host}=ADDRESS`) };
+    return new StartError(portFailure(definition.title, { ...address, port: this.#port }, portError, options));
+  }
+
+  #logFailure(error: unknown): void {
+    const { logger } = this.#environment.world;
+    if (speaksForItself(error)) logger.warn(error.message);
+    else logger.warn(`The ${this.#planned.definition.title} could not start`, { error });
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * The servers of one node: starts them after the node, reports their state, and stops them before the node.
+ *
+ * Invariant: when `start` resolves, each required server accepts requests.
+ */
+import type { Node } from "@samsa/broker";
+import type { ServerDescription } from "@samsa/client/connections";
+import type { BrokerConfig } from "@samsa/metadata/configuration";
+import { addressKeys } from "../definition/define-server.ts";
+import { serverTable } from "../server-table.ts";
+import type { WatchOptions } from "../watching/watch-requests.ts";
+import { NodeServer, type ServerEnvironment } from "./node-server.ts";
+import { type PlannedServer, planServers } from "./server-plan.ts";
+
+export interface NodeServersOptions extends Pick<ServerEnvironment, "world" | "config" | "log" | "howToSet"> {
+  /** Names of servers, or `all`. */
+  readonly requested: readonly string[];
+  /** The folder for files of the servers. */
+  readonly folder: string;
+}
+
+const siblingTokenBytes = 32;
+/** The nodes of a new cluster start together, and the servers' topics should get replicas on all of them. */
+const otherBrokers = { waitMsMax: 10_000, pollMs: 100 };
+
+export class NodeServers {
+  readonly #options: NodeServersOptions;
+  readonly #planned: readonly PlannedServer[];
+  readonly #servers = new Map<string, NodeServer>();
+  #isReady = false;
+  #isStopping = false;
+
+  /** Throws `StartError` for an invalid setting. */
+  constructor(options: NodeServersOptions) {
+    this.#options = options;
+    this.#planned = planServers(options.config, options.requested, options.folder);
+  }
+
+  /** Rejects with `StartError` if a required server cannot start; the caller must then call `stop`. */
+  async start(node: Node): Promise<void> {
+    const { world } = this.#options;
+    const environment: ServerEnvironment = {
+      ...this.#options,
+      node,
+      watched: this.watched(node),
+      siblingToken: world.random.bytes(siblingTokenBytes).toString("hex"),
+      siblings: this.#servers,
+    };
+    for (const planned of this.#planned)
+      this.#servers.set(planned.definition.name, new NodeServer(planned, environment));
+    const servers = [...this.#servers.values()];
+    for (const server of servers) await server.attach();
+    if (this.#planned.some(({ definition, isRequired }) => isRequired && definition.actsAsNode))
+      await this.#waitForBrokers(node);
+    await Promise.all(servers.map((server) => server.startWithNode()));
+    for (const warning of this.#missing(node)) world.logger.warn(warning);
+    this.#isReady = true;
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    const servers = [...this.#servers.values()];
+    await Promise.all(servers.map((server) => server.close()));
+  }
+
+  /** The URLs of the servers that listen, by name. */
+  get urls(): Readonly<Record<string, string>> {
+    return Object.fromEntries(
+      [...this.#servers].flatMap(([name, { url }]) => (url === undefined ? [] : [[name, url]])),
+    );
+  }
+
+  /** For the clients of the cluster. */
+  describe(): readonly ServerDescription[] {
+    return this.#planned.map(
+      ({ definition: { name } }) =>
+        this.#servers.get(name)?.describe() ?? { name, state: "starting", url: null, requiresLogin: false },
+    );
+  }
+
+  /**
+   * Returns the node with the metrics and the readiness of its servers. A server that restarts later does not make the
+   * node unready, because a load balancer would then remove a working broker.
+   */
+  watched(node: Node): WatchOptions["node"] {
+    const servers = this.#servers;
+    async function* withServers(pieces: AsyncIterable<string>): AsyncIterable<string> {
+      yield* pieces;
+      for (const server of servers.values()) yield server.metrics ?? "";
+    }
+    return {
+      metrics(figures) {
+        const pieces = node.metrics(figures);
+        return pieces && withServers(pieces);
+      },
+      clientMetrics: () => node.clientMetrics(),
+      reasonsAgainstReadiness: () => {
+        const reasons = node.reasonsAgainstReadiness();
+        return reasons.length > 0 || this.#isReady ? reasons : ["The servers beside the node are starting."];
+      },
+    };
+  }
+
+  async #waitForBrokers(node: Node): Promise<void> {
+    const { world, config } = this.#options;
+    const endMs = world.clock.monotonicMs() + otherBrokers.waitMsMax;
+    const brokers = () => [...(node.inspect()?.image.cluster.aliveBrokers() ?? [])].length;
+    while (brokers() < config.number("default.replication.factor") && world.clock.monotonicMs() < endMs) {
+      if (this.#isStopping) return;
+      await new Promise<void>((resolve) => world.clock.setTimer(otherBrokers.pollMs, resolve));
+    }
+  }
+
+  #missing(node: Node): readonly string[] {
+    const { config } = this.#options;
+    if (this.#isStopping || !config.list("process.roles").includes("broker")) return [];
+    return serverTable
+      .filter((server) => !this.#servers.has(server.name) && !isDisabled(config, addressKeys(server).port))
+      .flatMap((server) => server.missing?.(node) ?? []);
+  }
+}
+
+function isDisabled(config: BrokerConfig, portKey: string): boolean {
+  return config.layers.fixed.get(portKey)?.trim() === "-1";
+}

@@ -1,0 +1,83 @@
+/** Flags and settings decide which servers run, where, and whether a start fails without them. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Command } from "commander";
+import { checkedProperties } from "samsa/server-properties";
+import { planServers } from "./server-plan.ts";
+import { addServerOptions, flagsOf, requestOfOptions } from "./start-options.ts";
+
+const oneNode = {
+  "node.id": "1",
+  "process.roles": "broker,controller",
+  "controller.quorum.voters": "1@127.0.0.1:9093",
+  "controller.listener.names": "CONTROLLER",
+  listeners: "PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093",
+};
+
+function plan(properties: Readonly<Record<string, string>>, ...flags: readonly string[]) {
+  const { config } = checkedProperties(new Map(Object.entries({ ...oneNode, ...properties })), {
+    unknownKeys: "refused",
+  });
+  return planServers(config, flags, "/work");
+}
+
+/** A required server has an exclamation mark. */
+const shown = (...args: Parameters<typeof plan>): string =>
+  plan(...args)
+    .map(
+      ({ definition, address, isRequired }) =>
+        `${definition.name} ${address.host}:${address.port}${isRequired ? "!" : ""}`,
+    )
+    .join(", ")
+    .replaceAll(" 127.0.0.1:", " ");
+
+test("only the console runs by default, and a flag, a port or samsa.servers adds a server", () => {
+  const all = "registry 8081!, connect 8083!, sql 8088!, tables 8181!, web 9081!, console 9080!";
+  assert.equal(shown({}), "console 9080");
+  assert.equal(shown({}, "all"), all);
+  assert.equal(shown({ "samsa.servers": "all" }), all);
+  assert.equal(
+    shown({ "samsa.servers": "sql, web" }, "registry"),
+    "registry 8081!, sql 8088!, web 9081!, console 9080",
+  );
+  assert.equal(shown({ "samsa.sql.port": "0", "samsa.console.port": "-1" }), "sql 0!");
+  assert.equal(shown({ "samsa.registry.port": "-1" }, "registry"), "console 9080");
+});
+
+test("tables are written without a port, and their catalog is only required at a requested port", () => {
+  const tables = { "samsa.tables.place": "lake", "samsa.console.port": "-1" };
+  assert.equal(shown({ ...tables, "samsa.tables.port": "-1" }, "tables"), "tables -1");
+  assert.equal(shown(tables, "tables"), "tables 8181");
+  assert.equal(shown({ ...tables, "samsa.tables.port": "8182" }), "tables 8182");
+  assert.equal(shown({ ...tables, "samsa.tables.port": "8182" }, "tables"), "tables 8182!");
+  assert.partialDeepStrictEqual(plan({}, "tables")[0]?.settings, { place: "/work/tables" });
+});
+
+test("samsa.servers.host is the default host, and a server's own setting has precedence", () => {
+  const hosts = { "samsa.servers.host": "0.0.0.0", "samsa.console.host": "10.0.0.1" };
+  assert.equal(shown(hosts, "sql"), "sql 0.0.0.0:8088!, console 10.0.0.1:9080");
+  const [console] = plan({ "samsa.console.hosts": "kafka.example, console:8443", "samsa.console.read.only": "true" });
+  assert.deepEqual(
+    [console?.address.hosts, console?.settings],
+    [["kafka.example", "console:8443"], { isReadOnly: true }],
+  );
+});
+
+test("an invalid value is refused with its key", () => {
+  assert.throws(() => plan({ "samsa.servers": "ksql" }), /samsa\.servers: expected some of all, registry/);
+  assert.throws(() => plan({ "samsa.console.port": "70000" }), /samsa\.console\.port: must be at most 65535/);
+  assert.throws(() => plan({ "samsa.console.read.only": "yes" }), /samsa\.console\.read\.only: /);
+});
+
+test("an option of a server sets its key and starts the server", () => {
+  const start = new Command().exitOverride().configureOutput({ writeErr: () => {} });
+  addServerOptions(start);
+  start.parse("--secret-env A --secret-env B --functions udf --tables s3://lake --web".split(" "), { from: "user" });
+  const request = requestOfOptions(start.opts());
+  assert.deepEqual(request, {
+    names: ["connect", "sql", "tables", "web"],
+    overrides: ["samsa.connect.secret.env=A,B", "samsa.sql.functions=udf", "samsa.tables.place=s3://lake"],
+  });
+  assert.deepEqual(flagsOf(request), ["--connect", "--sql", "--web"]);
+  assert.throws(() => start.parse(["--files", "a,b"], { from: "user" }), /without a comma/);
+});

@@ -1,0 +1,95 @@
+/** Decides from a node's settings and flags which servers run, and at which addresses. */
+import { StartError, speaksForItself } from "@samsa/commands/calling";
+import { listOf } from "@samsa/commands/properties";
+import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
+import { addressKeys, type ServerAddress, type ServerDefinition } from "../definition/define-server.ts";
+import { serverTable } from "../server-table.ts";
+import { metricsKeys, metricsSettingsOf } from "../settings/metrics-settings.ts";
+import { type Properties, portOf } from "../settings/setting-values.ts";
+
+/** The servers to start, as a list of names or `all`. */
+const serversKey = "samsa.servers";
+/** The default of `samsa.NAME.host`. */
+const defaultHostKey = "samsa.servers.host";
+export const allServers = "all";
+
+export const serverKeyNames: readonly string[] = [
+  serversKey,
+  defaultHostKey,
+  ...Object.values(metricsKeys),
+  ...serverTable.flatMap((server) => [
+    ...Object.values(addressKeys(server)),
+    ...(server.keys ?? []),
+    ...(server.options ?? []).map(({ key }) => key),
+  ]),
+];
+
+export interface PlannedServer {
+  readonly definition: ServerDefinition;
+  readonly address: ServerAddress;
+  readonly settings: unknown;
+  readonly isRequested: boolean;
+  /** Whether the start fails without it. A server that runs by default must not keep a second node from starting. */
+  readonly isRequired: boolean;
+}
+
+/** `flags`: names of servers, or `all`. Returns the servers that run. Throws `StartError` for an invalid value. */
+export function planServers(config: BrokerConfig, flags: readonly string[], folder = ""): readonly PlannedServer[] {
+  const properties = config.layers.fixed;
+  const names = new Set([...flags, ...namesIn(properties)]);
+  const planned = serverTable.flatMap((definition) => {
+    const isRequested = names.has(definition.name) || names.has(allServers);
+    const address = addressOf(definition, properties, isRequested);
+    const settings = definition.settings(properties, { folder, logDirectories: logDirectories(config), isRequested });
+    if (settings === undefined || (address.port < 0 && definition.runsWithoutPort !== true)) return [];
+    const isRequired =
+      definition.flag !== undefined ||
+      names.has(allServers) ||
+      (isRequested && address.port >= 0 && properties.has(addressKeys(definition).port));
+    return [{ definition, address, settings, isRequested, isRequired }];
+  });
+  // The servers are clients of the node's own broker.
+  return config.list("process.roles").includes("broker") ? planned : [];
+}
+
+/** Throws `StartError` for an invalid value. */
+export function checkServerSettings(config: BrokerConfig): void {
+  planServers(config, []);
+  metricsSettingsOf(config.layers.fixed);
+}
+
+/** Returns the servers that require no login, each with a name for messages. */
+export function exposedServers(
+  config: BrokerConfig,
+  flags: readonly string[],
+): readonly (ServerAddress & { readonly name: string })[] {
+  return planServers(config, flags).flatMap(({ definition, address, settings }) => {
+    try {
+      const isOpen = address.port >= 0 && definition.access(config, address, settings).listener?.wantsLogin === false;
+      return isOpen ? [{ ...address, name: `the ${definition.title}` }] : [];
+    } catch (error) {
+      // This server does not start, and says why.
+      if (speaksForItself(error)) return [];
+      throw error;
+    }
+  });
+}
+
+function namesIn(properties: Properties): readonly string[] {
+  const names = listOf(properties.get(serversKey));
+  const known = [allServers, ...serverTable.map(({ name }) => name)];
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown === undefined) return names;
+  throw new StartError(
+    `Invalid value ${unknown} for configuration ${serversKey}: expected some of ${known.join(", ")}`,
+  );
+}
+
+function addressOf(definition: ServerDefinition, properties: Properties, isRequested: boolean): ServerAddress {
+  const keys = addressKeys(definition);
+  return {
+    port: portOf(properties, keys.port, isRequested || definition.flag === undefined ? definition.defaultPort : -1),
+    host: (properties.get(keys.host) ?? properties.get(defaultHostKey))?.trim() ?? "127.0.0.1",
+    hosts: listOf(properties.get(keys.hosts)),
+  };
+}

@@ -1,0 +1,138 @@
+/** The supervised process of a server, and the node's end of its IPC channel. */
+import { type ChildProcess, spawn } from "node:child_process";
+import type { Socket } from "node:net";
+import { createInterface } from "node:readline";
+import type { Logger, World } from "@samsa/env";
+import type { ServerDefinition } from "../definition/define-server.ts";
+import type { FailureMessage, FromServer, SetupMessage } from "../definition/messages.ts";
+import type { CertificateOfNode } from "../http-security/certificate-of-node.ts";
+import type { LogLevel } from "../process/log-lines.ts";
+import type { LogOptions } from "../process/log-options.ts";
+import { supervised } from "../process/node-process.ts";
+import { serverProgram } from "../process/own-files.ts";
+import { readyMessage } from "../process/stop-on-signals.ts";
+import { type NodeProcess, Supervisor } from "../process/supervisor.ts";
+
+export interface ServerProcessOptions {
+  readonly definition: ServerDefinition;
+  readonly world: World;
+  /** Undefined if the log goes to the node's logger. */
+  readonly log: LogOptions | undefined;
+  setup(): Promise<{ readonly message: SetupMessage; readonly certificate: CertificateOfNode | undefined }>;
+  /** Whether the first start is repeated after this failure. */
+  retries(failure: FailureMessage): boolean;
+  listening(port: number): void;
+  receive(message: unknown): void;
+  ready(): void;
+  ended(): void;
+}
+
+export class ServerProcess {
+  readonly #options: ServerProcessOptions;
+  #supervisor: Supervisor | undefined;
+  #ended: Promise<unknown> = Promise.resolve();
+  #child: ChildProcess | undefined;
+  #failure: FailureMessage | undefined;
+  #wasReady = false;
+
+  constructor(options: ServerProcessOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves when the first process is ready or stopped, or with the reason why it could not start. */
+  run(): Promise<FailureMessage | undefined> {
+    const { definition, world } = this.#options;
+    const outcome = Promise.withResolvers<FailureMessage | undefined>();
+    this.#supervisor = new Supervisor({
+      ...{ clock: world.clock, logger: world.logger, nodes: [1] },
+      nameOf: () => `The ${definition.title}`,
+      start: () => this.#spawn(),
+      allReady: () => outcome.resolve(undefined),
+    });
+    this.#ended = this.#supervisor.run().then(
+      (hasStarted) => outcome.resolve(hasStarted ? undefined : (this.#failure ?? failureOf("its process has exited"))),
+      (error: unknown) => outcome.resolve(failureOf(error)),
+    );
+    return outcome.promise;
+  }
+
+  async stop(): Promise<void> {
+    this.#supervisor?.stop();
+    await this.#ended;
+  }
+
+  send(message: object, connection?: Socket): void {
+    if (this.#child?.connected !== true) connection?.destroy();
+    else this.#child.send(message, connection, (error) => error && connection?.destroy());
+  }
+
+  /** The child exits when the IPC channel closes. It has its own process group, so that Ctrl-C reaches only the node. */
+  #spawn(): NodeProcess {
+    const { definition, world, log, retries, ended } = this.#options;
+    // An application's flags, such as those of its test runner, are not meant for the servers.
+    const flags = log === undefined ? [] : process.execArgv;
+    const args = [...flags, serverProgram(), JSON.stringify({ name: definition.name, log })];
+    const output = log === undefined ? "pipe" : "inherit";
+    const child = spawn(process.execPath, args, {
+      stdio: ["ignore", output, output, "ipc"],
+      detached: true,
+      serialization: "advanced",
+    });
+    if (child.stdout !== null) createInterface(child.stdout).on("line", (line) => world.logger.info(line));
+    if (child.stderr !== null) createInterface(child.stderr).on("line", (line) => world.logger.warn(line));
+    this.#child = child;
+    this.#failure = undefined;
+    child.on("message", (message: FromServer | typeof readyMessage) => this.#receive(child, message));
+    child.once("exit", () => ended());
+    child.once("error", () => ended());
+    const started = supervised(child);
+    return {
+      ...started,
+      ended: started.ended.then((ending) => {
+        const failure = this.#failure;
+        const isRetriable = failure !== undefined && (this.#wasReady || retries(failure));
+        if (isRetriable) world.logger.warn(`The ${definition.title} could not start: ${failure.message}`);
+        return { ...ending, isRetriable };
+      }),
+    };
+  }
+
+  #receive(child: ChildProcess, message: FromServer | typeof readyMessage): void {
+    const { world, listening, receive, ready } = this.#options;
+    if (message === readyMessage) {
+      this.#wasReady = true;
+      ready();
+    } else if (message.kind === "loaded") void this.#sendSetup(child);
+    else if (message.kind === "listening") listening(message.port);
+    else if (message.kind === "log") logLine(world.logger, message.line);
+    else if (message.kind === "failed") this.#failure = message;
+    else receive(message);
+  }
+
+  async #sendSetup(child: ChildProcess): Promise<void> {
+    try {
+      const { message, certificate } = await this.#options.setup();
+      child.send(message, () => {});
+      certificate?.sendTo(child);
+    } catch (error) {
+      // The process reports the failure like one of its own, and exits.
+      child.send(failureOf(error), () => {});
+    }
+  }
+}
+
+function failureOf(error: unknown): FailureMessage {
+  const message = Error.isError(error) ? error.message : String(error);
+  return { kind: "failed", message, portError: undefined, isOfCluster: false };
+}
+
+function logLine(logger: Logger, line: string): void {
+  const {
+    time: _,
+    logger: __,
+    level,
+    message,
+    ...fields
+  } = JSON.parse(line) as { level: LogLevel; message: string } & Record<string, unknown>;
+  logger[level](message, fields);
+}

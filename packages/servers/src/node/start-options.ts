@@ -1,0 +1,54 @@
+/** The options of `samsa start` for its servers. */
+import { callersPath } from "@samsa/commands/calling";
+import { type Command, InvalidArgumentError } from "commander";
+import type { StartOption } from "../definition/define-server.ts";
+import { serverTable } from "../server-table.ts";
+import { allServers } from "./server-plan.ts";
+
+export interface ServerRequest {
+  /** Names of servers, or `all`. */
+  readonly names: readonly string[];
+  /** As `key=value`. */
+  readonly overrides: readonly string[];
+}
+
+export function addServerOptions(start: Command): void {
+  start.option(`--${allServers}`, "also start all servers, and print their addresses when they are ready");
+  for (const { name, flag, defaultPort } of serverTable)
+    if (flag !== undefined) start.option(`--${name}`, `${flag}, on port ${defaultPort}`);
+  for (const option of serverTable.flatMap(({ options = [] }) => options)) {
+    const description = `${option.description}${option.isList ? "; may be repeated" : ""}`;
+    start.option(option.flags, description, (text, previous?: string) => parsed(option, text, previous));
+  }
+}
+
+/** `options`: as commander has parsed them. */
+export function requestOfOptions(options: object): ServerRequest {
+  const values = new Map(Object.entries(options));
+  const names = values.get(allServers) === true ? [allServers] : [];
+  const overrides: string[] = [];
+  for (const { name, options: own = [] } of serverTable) {
+    const given = own.filter((option) => values.has(attributeOf(option)));
+    overrides.push(...given.map((option) => `${option.key}=${values.get(attributeOf(option))}`));
+    if (values.get(name) === true || given.length > 0) names.push(name);
+  }
+  return { names, overrides };
+}
+
+/** Returns the flags that request the same servers from another `samsa start`, if it gets the overrides, too. */
+export function flagsOf({ names }: ServerRequest): readonly string[] {
+  const hasFlag = (name: string) => serverTable.some((server) => server.name === name && server.flag !== undefined);
+  return names.filter((name) => name === allServers || hasFlag(name)).map((name) => `--${name}`);
+}
+
+function attributeOf({ flags }: StartOption): string {
+  return flags.replace(/^--| .*$/g, "").replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+}
+
+function parsed({ isPath, isList, key }: StartOption, text: string, previous: string | undefined): string {
+  const value = isPath && !/^\w+:\/\//.test(text) ? callersPath(text) : text;
+  if (!isList) return value;
+  if (isPath && value.includes(","))
+    throw new InvalidArgumentError(`Expected a path without a comma, because ${key} is a comma-separated list.`);
+  return previous === undefined ? value : `${previous},${value}`;
+}

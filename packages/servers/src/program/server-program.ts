@@ -1,0 +1,13 @@
+/** The entry point of each server that a node starts. Its argument names the server; the node sends the rest. */
+import module from "node:module";
+import { join } from "node:path";
+import { packedDirectory } from "../process/own-files.ts";
+
+const packed = packedDirectory();
+if (packed !== undefined) {
+  // The same cache as that of the command line.
+  process.env.NODE_COMPILE_CACHE_PORTABLE ??= "1";
+  module.enableCompileCache(join(packed, "compiled"));
+}
+const { runBesideNode } = await import("./run-beside-node.ts");
+await runBesideNode(JSON.parse(process.argv[2] ?? "{}"));

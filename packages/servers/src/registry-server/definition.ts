@@ -1,0 +1,19 @@
+/** The schema registry beside a node. */
+import { defineServer, missingIfTopic } from "../definition/define-server.ts";
+import { passwordAccess } from "../definition/password-access.ts";
+
+export const registryServer = defineServer({
+  name: "registry",
+  title: "schema registry",
+  folder: "registry-server",
+  processTitle: "samsa registry",
+  defaultPort: 8081,
+  flag: "also start a schema registry for clients of Confluent's",
+  actsAsNode: true,
+  settings: () => ({}),
+  access: passwordAccess("registry", "run samsa registry --command-config FILE, which uses a single user"),
+  missing: missingIfTopic(
+    "_schemas",
+    "The cluster has schemas, but this node runs no schema registry. Unless one runs elsewhere, records with a schema cannot be read or written. --registry starts it",
+  ),
+});

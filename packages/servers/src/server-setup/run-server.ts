@@ -1,0 +1,102 @@
+/** The life of every server, beside a node or alone: open, listen, report, and stop after a signal. */
+import { StartError } from "@samsa/commands/calling";
+import { addressKeys, type ServerDefinition } from "../definition/define-server.ts";
+import type { FromServer } from "../definition/messages.ts";
+import { clusterLogin } from "../http-security/cluster-login.ts";
+import { isLoopback } from "../http-security/open-listener.ts";
+import { People } from "../http-security/people.ts";
+import { isFree } from "../process/free-ports.ts";
+import { sendReady, stopOnSignals } from "../process/stop-on-signals.ts";
+import { reachableHost } from "../settings/machine-name.ts";
+import { portFailure, serverUrl } from "../settings/server-url.ts";
+import type { OpenServer, ServerContext, ServerSetup } from "./setup.ts";
+
+/** After a node was killed and started again, its previous server can have the port for a moment. */
+const portRetry = { pauseMs: 250, msMax: 30_000 };
+
+/** The message names the options of the server's own command. A node names its settings instead. */
+export class PortError extends StartError {
+  readonly code: string;
+
+  constructor({ title }: ServerDefinition, setup: ServerSetup, code: string) {
+    super(portFailure(title, setup, code, { port: "--port NUMBER", host: "--host ADDRESS" }));
+    this.code = code;
+  }
+}
+
+/** Resolves when a signal has stopped the server. Rejects with `StartError` if the user can fix the cause. */
+export async function runServer(
+  definition: ServerDefinition,
+  setup: ServerSetup,
+  open: (context: ServerContext) => Promise<OpenServer>,
+): Promise<void> {
+  const { world, host, hosts, hostsSetting, users, voucher, certificate, node } = setup;
+  const { logger } = world;
+  const people = users.requiresLogin
+    ? new People({ clock: world.clock, logIn: clusterLogin(users.connection, voucher) })
+    : undefined;
+  // Without a login, a web page must not reach a server that only this machine can reach.
+  const ownNames = people === undefined && isLoopback(host) ? hosts : undefined;
+  const server = await open({ ...setup, people, http: { certificate, ownNames, hostsSetting } });
+  const close = async () => {
+    await server.close();
+    await people?.close();
+  };
+  const stopped = Promise.withResolvers<void>();
+  // The node logs the reason of a shutdown for all its servers.
+  const signalLogger = {
+    info: (line: string) => logger[node ? "debug" : "info"](line),
+    error: logger.error.bind(logger),
+  };
+  stopOnSignals(() => close().then(stopped.resolve), signalLogger);
+  try {
+    await listen(definition, setup, server, 0);
+  } catch (error) {
+    if (!(error instanceof PortError) || setup.isPortOptional !== true) {
+      await close();
+      throw error;
+    }
+    const key = addressKeys(definition).port;
+    logger.warn(
+      `The ${definition.title} has no port: ${error.code} at ${setup.port}. It runs without one. ${key} changes the port`,
+    );
+    listen(definition, setup, server, portRetry.msMax).catch(() => {});
+  }
+  sendReady();
+  await stopped.promise;
+}
+
+/** Rejects with `PortError`. A command calls it first, because opening a server may take long. */
+export async function requireFreePort(definition: ServerDefinition, setup: ServerSetup): Promise<void> {
+  const code = await isFree(setup.host, setup.port).then((free) => (free ? undefined : "EADDRINUSE"), systemCode);
+  if (code !== undefined) throw new PortError(definition, setup, code);
+}
+
+async function listen(
+  definition: ServerDefinition,
+  setup: ServerSetup,
+  server: OpenServer,
+  retryMs: number,
+): Promise<void> {
+  const { world, host, certificate, node } = setup;
+  if (server.listen === undefined || setup.port < 0) return;
+  const endMs = world.clock.monotonicMs() + retryMs;
+  for (;;) {
+    const port = await server.listen({ host, port: setup.port }).catch(systemCode);
+    if (typeof port === "number") {
+      const { message, ...fields } = (await server.ready?.(port)) ?? { message: `The ${definition.title} is ready` };
+      const address = serverUrl(definition, { host: reachableHost(host), port }, certificate !== undefined);
+      world.logger.info(message, { address, ...fields });
+      node?.send({ kind: "listening", port } satisfies FromServer);
+      return;
+    }
+    if (port !== "EADDRINUSE" || world.clock.monotonicMs() >= endMs) throw new PortError(definition, setup, port);
+    await new Promise<void>((resolve) => world.clock.setTimer(portRetry.pauseMs, resolve));
+  }
+}
+
+/** Throws errors that are not the system's. */
+function systemCode(error: unknown): string {
+  if (Error.isError(error) && "syscall" in error && "code" in error) return String(error.code);
+  throw error;
+}

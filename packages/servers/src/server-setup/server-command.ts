@@ -1,0 +1,43 @@
+/** The options and the start that the commands of the registry, the Connect worker and the SQL server share. */
+import { addClusterOptions, type ClusterOptions, wholeNumber } from "@samsa/commands/connection";
+import { listOf } from "@samsa/commands/properties";
+import { createRealWorld } from "@samsa/env";
+import type { Command } from "commander";
+import type { ServerDefinition } from "../definition/define-server.ts";
+import { logToOutput } from "../process/log-lines.ts";
+import { addLogOptions, type LogOptions } from "../process/log-options.ts";
+import type { OpenServer, ServerContext } from "./setup.ts";
+
+export interface ServerCommandOptions extends ClusterOptions, LogOptions {
+  readonly port?: number;
+  readonly host?: string;
+  readonly hosts?: readonly string[];
+  readonly endpoint?: string;
+}
+
+/** Adds the common options, and runs the server that `open` returns until a signal stops it. */
+export function defineServerCommand<Options extends ServerCommandOptions>(
+  command: Command,
+  definition: ServerDefinition,
+  open: (context: ServerContext, options: Options) => Promise<OpenServer>,
+): void {
+  command
+    .option("--port <number>", `the port for clients; ${definition.defaultPort} by default`, wholeNumber)
+    .option("--host <address>", "the address to bind to: 0.0.0.0 for all; 127.0.0.1 by default")
+    .option("--hosts <list>", "comma-separated additional host names that clients may use", listOf);
+  addLogOptions(command);
+  addClusterOptions(command);
+  command.action(async (_: unknown, called: Command) => {
+    // The parent command parses the options that it has, too.
+    const options = called.optsWithGlobals<Options>();
+    process.title = definition.processTitle;
+    const world = createRealWorld({ logger: logToOutput(options.logLevel, options.logFormat) });
+    const { setupOfFile } = await import("./setup-of-file.ts");
+    const { requireFreePort, runServer } = await import("./run-server.ts");
+    const setup = await setupOfFile(options, definition.defaultPort, world);
+    await requireFreePort(definition, setup);
+    await runServer(definition, setup, (context) => open(context, options));
+    // An open IPC channel to the parent process would keep this process alive.
+    process.exit();
+  });
+}

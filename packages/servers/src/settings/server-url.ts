@@ -1,0 +1,34 @@
+/** The URL of a server, and the message if it cannot listen there. */
+import { shownAddress } from "@samsa/commands/terminal";
+
+interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+}
+
+export function serverUrl(
+  { webSocketPath }: { readonly webSocketPath?: string },
+  endpoint: Endpoint,
+  isHttps: boolean,
+): string {
+  const scheme = `${webSocketPath === undefined ? "http" : "ws"}${isHttps ? "s" : ""}`;
+  return `${scheme}://${shownAddress(endpoint)}${webSocketPath ?? ""}`;
+}
+
+const reasons: Readonly<Record<string, readonly [reason: string, changed: keyof Endpoint]>> = {
+  EADDRINUSE: ["the port is in use", "port"],
+  EACCES: ["the user running Samsa has no permission for this port", "port"],
+  EADDRNOTAVAIL: ["this machine does not have that address", "host"],
+  ENOTFOUND: ["the host is unknown", "host"],
+};
+
+/** `code`: the system's error code. `options`: how the user changes the port and the host. */
+export function portFailure(
+  title: string,
+  endpoint: Endpoint,
+  code: string,
+  options: Readonly<Record<keyof Endpoint, string>>,
+): string {
+  const [reason, changed] = reasons[code] ?? [code, "host"];
+  return `The ${title} cannot listen on ${shownAddress(endpoint)}: ${reason}. Change the ${changed} with ${options[changed]}`;
+}

@@ -1,0 +1,44 @@
+/** The SQL server beside a node. */
+import { join } from "node:path";
+import { defineServer, missingIfTopic } from "../definition/define-server.ts";
+import { passwordAccess } from "../definition/password-access.ts";
+import { textOf } from "../settings/setting-values.ts";
+
+export interface SqlSettings {
+  readonly serviceId: string;
+  readonly stateDirectory: string;
+  /** A directory with user-defined functions. */
+  readonly functions?: string | undefined;
+}
+
+export const defaultServiceId = "default_";
+const functionsKey = "samsa.sql.functions";
+
+export const sqlServer = defineServer<SqlSettings>({
+  name: "sql",
+  title: "SQL server",
+  folder: "sql-server",
+  processTitle: "samsa sql server",
+  defaultPort: 8088,
+  flag: "also start a SQL server for clients of ksqlDB",
+  options: [
+    {
+      flags: "--functions <directory>",
+      description: "a directory with user-defined functions for SQL",
+      key: functionsKey,
+      isPath: true,
+    },
+  ],
+  uses: ["registry", "connect"],
+  actsAsNode: true,
+  settings: (properties, { folder }) => ({
+    serviceId: defaultServiceId,
+    stateDirectory: join(folder, "samsa-sql"),
+    functions: textOf(properties, functionsKey),
+  }),
+  access: passwordAccess("sql", "run samsa sql server --command-config FILE, which uses a single user"),
+  missing: missingIfTopic(
+    `_samsa-sql-${defaultServiceId}-statements`,
+    "The cluster has SQL statements, but this node runs no SQL server. Unless one runs elsewhere, their queries do not run. --sql starts it",
+  ),
+});

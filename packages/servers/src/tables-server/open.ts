@@ -1,0 +1,61 @@
+/** Opens the server that writes the tables of a node's topics and serves their catalog. */
+
+import { Kafka } from "@samsa/client";
+import type { World } from "@samsa/env";
+import { jsonValues, registryValues, StoredVersions, Tables, type TableVersions } from "@samsa/lake";
+import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
+import { SchemaStore } from "@samsa/registry/values";
+import { listenAt } from "../http-security/api-server.ts";
+import { type OpenServer, registryOptionsOf, type ServerContext } from "../server-setup/setup.ts";
+import type { TablesSettings } from "./definition.ts";
+import type { FromTables, TopicsMessage } from "./messages.ts";
+import { openCatalog } from "./open-catalog.ts";
+import { openWarehouse } from "./open-warehouse.ts";
+import { createTablesServer } from "./server.ts";
+import { openToAll, signInAt } from "./sign-in.ts";
+
+export async function open(
+  { world, own, people, node, siblings, http }: ServerContext,
+  settings: TablesSettings,
+): Promise<OpenServer> {
+  if (node === undefined) throw new Error("The server of the tables needs a node.");
+  const { place, catalog, commitIntervalMs, logDirectories } = settings;
+  const sibling = siblings.get("registry");
+  const registry = sibling ? registryOptionsOf(sibling) : settings.registry && { url: settings.registry };
+  const kafka = new Kafka({ ...own, logger: world.logger, clientId: "samsa-tables" });
+  const tables = new Tables({
+    ...{ world, kafka, commitIntervalMs, logDirectories },
+    versionsOf: catalog === undefined ? openPlace(place, world) : openCatalog(catalog, world),
+    values: registry ? registryValues(schemasAt(registry, world)) : jsonValues,
+    committed: ({ topicId }, offsets) => node.send({ kind: "table written", topicId, offsets } satisfies FromTables),
+  });
+  // The catalog must know the tables before it listens.
+  await new Promise<void>((resolve) => {
+    node.onMessage((message: TopicsMessage) => {
+      if (message.kind !== "table topics") return;
+      tables.setTopics(message.tables);
+      resolve();
+    });
+    node.send({ kind: "table topics" } satisfies FromTables);
+  });
+  const signIn = people === undefined ? openToAll(world) : signInAt(people, world);
+  const server = createTablesServer({ ...http, tables, world, signIn });
+  return {
+    listen: (address) => listenAt(server, address),
+    ready: async () => ({ message: "The catalog of the tables is ready", place }),
+    async close() {
+      await server.close();
+      await tables.close();
+      await kafka.close();
+    },
+  };
+}
+
+function openPlace(place: string, world: World): (table: string) => TableVersions {
+  const warehouse = openWarehouse(place, world);
+  return (table) => new StoredVersions(warehouse, table);
+}
+
+function schemasAt(options: RegistryOptions, world: World): SchemaStore {
+  return new SchemaStore(new RegistryApi(world, world.logger, registrySettings(options, world.logger)), world.clock);
+}

@@ -1,0 +1,110 @@
+/** The gateway for web pages beside a node. */
+import type { Node } from "@samsa/broker";
+import { StartError } from "@samsa/commands/calling";
+import { listOf } from "@samsa/commands/properties";
+import { type AttachedServer, type Attachment, defineServer } from "../definition/define-server.ts";
+import { anyOrigin, readOrigins } from "../http-security/allowed-origins.ts";
+import { listenerForPages } from "../http-security/listener-for-people.ts";
+import { isLoopback } from "../http-security/open-listener.ts";
+import { flagOf, numberOf } from "../settings/setting-values.ts";
+import type { FromGateway, ToGateway } from "./gateway-messages.ts";
+import { gatewayMetrics } from "./gateway-metrics.ts";
+import type { Place } from "./known-brokers.ts";
+import { usualLimits } from "./limits.ts";
+
+export interface WebSettings {
+  /** From `readOrigins`; empty for the pages of this machine. */
+  readonly origins: readonly string[];
+  /** A proxy in front does TLS, and forwards pages from other machines. */
+  readonly isBehindProxy: boolean;
+  readonly connectionsMax: number;
+  readonly messageBytesMax: number;
+}
+
+const originsKey = "samsa.web.origins";
+const proxyKey = "samsa.web.behind.proxy";
+const connectionsKey = "samsa.web.max.connections";
+const messageBytesKey = "samsa.web.max.message.bytes";
+
+export const webServer = defineServer<WebSettings>({
+  name: "web",
+  title: "gateway for web pages",
+  folder: "web-gateway",
+  processTitle: "samsa gateway",
+  defaultPort: 9081,
+  webSocketPath: "/kafka",
+  flag: "also let web pages use the client",
+  options: [
+    {
+      flags: "--origins <list>",
+      description: "comma-separated origins of the web pages that may connect, such as https://shop.example",
+      key: originsKey,
+      isList: true,
+    },
+  ],
+  keys: [proxyKey, connectionsKey, messageBytesKey],
+  actsAsNode: false,
+  settings: (properties) => ({
+    origins: readOrigins(listOf(properties.get(originsKey))),
+    isBehindProxy: flagOf(properties, proxyKey),
+    connectionsMax: numberOf(properties, connectionsKey, { defaultValue: usualLimits.connectionsMax, lowest: 1 }),
+    messageBytesMax: numberOf(properties, messageBytesKey, { defaultValue: usualLimits.messageBytesMax, lowest: 1 }),
+  }),
+  access(config, { host }, settings) {
+    const listener = listenerForPages(config, host);
+    if (listener === undefined)
+      throw new StartError(
+        "pages have no certificates, and without logins only pages on this machine may use a node with ACLs. Add a listener with SASL",
+      );
+    const isHttps = listener.withCertificate !== undefined && !isLoopback(host) && !settings.isBehindProxy;
+    const remedy = `The node has no certificate. ${proxyKey}=true is for a proxy that does TLS, samsa.web.host=127.0.0.1 restricts the port to this machine`;
+    checkAccess(settings, { host, isHttps, requiresLogin: listener.wantsLogin, remedy });
+    return { listener, isHttps };
+  },
+  attach,
+});
+
+interface Exposure {
+  readonly host: string;
+  readonly isHttps: boolean;
+  readonly requiresLogin: boolean;
+  /** How to encrypt passwords. */
+  readonly remedy: string;
+}
+
+/** Throws `StartError` if every web page would get access, or if passwords would be sent unencrypted. */
+export function checkAccess(
+  { origins, isBehindProxy }: WebSettings,
+  { host, isHttps, requiresLogin, remedy }: Exposure,
+): void {
+  if (origins.includes(anyOrigin) && !requiresLogin)
+    throw new StartError(
+      "The origin * would give every web page access to the cluster, which requires no login. Name the pages, such as https://shop.example.",
+    );
+  if (requiresLogin && !isHttps && !isBehindProxy && !isLoopback(host))
+    throw new StartError(`Passwords of users would be sent unencrypted. ${remedy}.`);
+}
+
+function attach({ node, access, send }: AttachedServer<WebSettings>): Attachment {
+  let metrics: string | undefined;
+  return {
+    receive(message: FromGateway) {
+      if (message.kind === "gateway figures") metrics = gatewayMetrics(message.figures);
+      else send({ kind: "brokers", places: brokersAt(node, access().listener?.name) } satisfies ToGateway);
+    },
+    ended() {
+      metrics = undefined;
+    },
+    metrics: () => metrics,
+  };
+}
+
+/** The addresses of the running brokers for the clients of this listener. */
+function brokersAt(node: Node, listener: string | undefined): ReadonlyMap<number, Place> {
+  const addresses = new Map<number, Place>();
+  for (const { id, endPoints } of node.inspect()?.image.cluster.aliveBrokers() ?? []) {
+    const address = endPoints.find(({ name }) => name === listener);
+    if (address !== undefined) addresses.set(id, { host: address.host, port: address.port });
+  }
+  return addresses;
+}

@@ -1,0 +1,86 @@
+/** Opens the gateway for web pages. A node tells it where the brokers are, and serves its metrics. */
+import type { TlsOptions, World } from "@samsa/env";
+import type { ServerCertificate } from "../http-security/server-certificate.ts";
+import type { NodeChannel, OpenServer, ServerContext } from "../server-setup/setup.ts";
+import type { WebSettings } from "./definition.ts";
+import type { FromGateway, ToGateway } from "./gateway-messages.ts";
+import { type FindBrokers, KnownBrokers, type Place } from "./known-brokers.ts";
+import { WebGateway } from "./web-gateway.ts";
+
+export interface GatewayBrokers {
+  readonly findBrokers: FindBrokers;
+  /** For the connections to the brokers; undefined if the listener has no TLS. */
+  readonly tls: (() => TlsOptions) | undefined;
+}
+
+/** How often the node gets the gateway's metrics. */
+const reportMs = 1000;
+
+export async function open(context: ServerContext, settings: WebSettings): Promise<OpenServer> {
+  const { node, users, world } = context;
+  if (node === undefined) throw new Error("This gateway needs a node.");
+  const tls = users.connection().tls === undefined ? undefined : node.certificate && clientTls(node.certificate);
+  const server = openGateway(context, settings, { findBrokers: brokersOfNode(node), tls });
+  report(world, node, server.gateway);
+  return server;
+}
+
+export function openGateway(
+  { world, certificate, voucher, users: { requiresLogin } }: ServerContext,
+  { origins, isBehindProxy, connectionsMax, messageBytesMax }: WebSettings,
+  { findBrokers, tls }: GatewayBrokers,
+): OpenServer & { readonly gateway: WebGateway } {
+  const gateway = new WebGateway({
+    ...{ world, tls, certificate, origins, isBehindProxy, voucher },
+    brokers: new KnownBrokers(world.clock, findBrokers),
+    wantsLogin: requiresLogin,
+    limits: { connectionsMax, messageBytesMax },
+  });
+  return {
+    gateway,
+    listen: (address) => gateway.listen(address),
+    ready: async () => ({
+      message: "Web pages can connect",
+      origins: origins.length === 0 ? "pages of this machine" : origins.join(),
+      login: requiresLogin,
+    }),
+    close: () => gateway.close(),
+  };
+}
+
+function brokersOfNode(node: NodeChannel): FindBrokers {
+  let response = Promise.withResolvers<ReadonlyMap<number, Place>>();
+  node.onMessage((message: ToGateway) => {
+    if (message.kind !== "brokers") return;
+    response.resolve(message.places);
+    response = Promise.withResolvers();
+  });
+  return () => {
+    node.send({ kind: "brokers" } satisfies FromGateway);
+    return response.promise;
+  };
+}
+
+/** The same object until the certificate is renewed, because connections with the same options share their memory. */
+function clientTls(certificate: ServerCertificate): () => TlsOptions {
+  let tls = certificate.clientTls;
+  certificate.renewAt({
+    setSecureContext() {
+      tls = certificate.clientTls;
+    },
+  });
+  return () => tls;
+}
+
+/** Sends the metrics to the node while they change. */
+function report({ clock }: World, node: NodeChannel, gateway: WebGateway): void {
+  let sent = "";
+  const check = (): void => {
+    const { figures } = gateway;
+    const text = JSON.stringify(figures);
+    if (text !== sent) node.send({ kind: "gateway figures", figures } satisfies FromGateway);
+    sent = text;
+    clock.setTimer(reportMs, check, { background: true });
+  };
+  check();
+}
