@@ -97,6 +97,7 @@ const suites: readonly Suite[] = [
   },
   { name: "mariadb-kills", needs: ["mariadb"], brokers: ["samsa"], core: true },
   { name: "mariadb-setups", needs: ["mariadb"], brokers: ["samsa"], core: true },
+  { name: "sink-values", needs: ["postgres-server", "redis", "search"], brokers: ["samsa"] },
   { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },
   {
     name: "long-unknown-responses",

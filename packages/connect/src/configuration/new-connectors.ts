@@ -11,6 +11,9 @@ const defaultsByClass: ReadonlyMap<string, Texts> = new Map([
     { "include.unknown.datatypes": "true", "reselect.generated.columns": "true", "snapshot.on.alter": "true" },
   ],
   ["mariadb", { "snapshot.on.alter": "true" }],
+  ["postgresql-sink", { "decode.keys": "true" }],
+  ["redis", { "decode.keys": "true" }],
+  ["opensearch", { "decode.keys": "true" }],
 ]);
 
 /** Returns the defaults that are stored with a new connector's configuration. */

@@ -53,5 +53,7 @@ export interface Data {
   readonly schema?: Schema | undefined;
   /** In a sink, the type of a value without a schema, from the header `samsa.types` or from a registry. */
   readonly logical?: Type | undefined;
+  /** In a sink, a key that is one bare value or has a window, as a struct of the columns that `samsa.types` names. */
+  readonly columns?: Data | undefined;
   readonly value: unknown;
 }

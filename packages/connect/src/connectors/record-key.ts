@@ -1,4 +1,5 @@
 /** A field of a record's value as its key. */
+import { fieldOf, isPlainObject } from "@samsa/values";
 import type { Schema, SourceRecord } from "../connector/index.ts";
 
 const text: Schema = { type: "string", optional: false };
@@ -7,7 +8,7 @@ const text: Schema = { type: "string", optional: false };
 export function withKey(record: SourceRecord, key: string): SourceRecord {
   if (key === "") return record;
   const { value } = record.value;
-  const found = typeof value === "object" && value !== null ? (value as Record<string, unknown>)[key] : undefined;
+  const found = isPlainObject(value) ? fieldOf(value, key) : Array.isArray(value) ? value[Number(key)] : undefined;
   if (found === undefined) return { ...record, refused: `The record has no ${key}, which is to be its key.` };
   return { ...record, key: { schema: typeof found === "string" ? text : undefined, value: found } };
 }

@@ -20,6 +20,7 @@ import { logicalNames } from "../connector/logical-names.ts";
 import { encodedTypeOf } from "../connector/types.ts";
 import type { Converter } from "../converters/index.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
+import { keyColumnsOf } from "./key-columns.ts";
 
 interface WrittenHeader {
   readonly key: string;
@@ -99,14 +100,21 @@ export class DeclaredTypesReader {
   readonly #declared = new WeakMap<RecordTypes, DeclaredTypes>();
 
   /** `header` is ignored if it is invalid, or if it was written for another topic. */
-  apply(header: Uint8Array | null | undefined, topic: string, key: Data, value: Data): { key: Data; value: Data } {
+  apply(
+    header: Uint8Array | null | undefined,
+    topic: string,
+    { key, value }: { key: Data; value: Data },
+    keyBytes: Buffer | null,
+  ): { key: Data; value: Data } {
     const types = this.#reader.read(header, topic);
     if (types === undefined) return { key, value };
     const declared = cached(this.#declared, types, () => ({
       key: types.key && new DeclaredType(types.key),
       value: types.value && new DeclaredType(types.envelope ? envelopeType(types.value) : types.value),
     }));
-    return { key: declared.key?.apply(key) ?? key, value: declared.value?.apply(value) ?? value };
+    const columns = keyColumnsOf(keyBytes, key, types);
+    const typedKey = columns === undefined ? (declared.key?.apply(key) ?? key) : { ...key, columns };
+    return { key: typedKey, value: declared.value?.apply(value) ?? value };
   }
 }
 

@@ -86,7 +86,7 @@ test("unwrap keeps the truncate record of a restarted snapshot for sinks, unless
   const truncate = (snapshot: string) => recordOf({ op: "t", before: null, after: null, source: { snapshot } });
   const unwrapped = chainOf({ type: "unwrap" })(truncate("true"));
   assert(unwrapped !== undefined);
-  assert.equal(rowChangeOf(unwrapped as SinkRecord)?.isTruncate, true);
+  assert.equal(rowChangeOf(unwrapped as SinkRecord, false)?.isTruncate, true);
   assert.equal(chainOf({ type: "ValueToKey", fields: "id" })(unwrapped), undefined);
   assert.equal(chainOf({ type: "unwrap" })(truncate("false")), undefined);
 });

@@ -13,13 +13,18 @@ export interface RecordTypes {
   /** If set, `value` is the type of `before` and `after`. */
   readonly envelope?: "debezium" | undefined;
   readonly key?: Type | undefined;
+  /** `kafka`: the key's only field is in Kafka's own serializers. By default the key is JSON, or has a schema. */
+  readonly keyFormat?: "kafka" | undefined;
+  /** The key ends with the start of its window in 8 bytes, or with the end and the start of its session in 16. */
+  readonly window?: "time" | "session" | undefined;
   readonly value?: Type | undefined;
   /** Debezium's placeholder for unchanged values, if it is not the default. */
   readonly placeholder?: string | undefined;
 }
 
-export function printTypesHeader({ topic, envelope, key, value, placeholder }: RecordTypes): string {
-  return JSON.stringify({ topic, envelope, key: key && printType(key), value: value && printType(value), placeholder });
+export function printTypesHeader({ topic, envelope, key, keyFormat, window, value, placeholder }: RecordTypes): string {
+  const [keyText, valueText] = [key && printType(key), value && printType(value)];
+  return JSON.stringify({ topic, envelope, key: keyText, keyFormat, window, value: valueText, placeholder });
 }
 
 /** PostgreSQL's widest table, 1,600 columns with names of 63 bytes, needs 150 KB. */
@@ -36,6 +41,8 @@ export function parseTypesHeader(header: Uint8Array): RecordTypes | undefined {
       topic: json.topic,
       envelope: json.envelope === "debezium" ? "debezium" : undefined,
       key: typeOf(json.key),
+      ...(json.keyFormat === "kafka" && { keyFormat: "kafka" }),
+      ...((json.window === "time" || json.window === "session") && { window: json.window }),
       value: typeOf(json.value),
       placeholder: typeof json.placeholder === "string" && json.placeholder !== "" ? json.placeholder : undefined,
     };

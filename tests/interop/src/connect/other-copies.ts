@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseExactJson } from "@samsa/values";
 import { Redis } from "ioredis";
 import { paths } from "../install.ts";
 import { type Daemon, startDaemon } from "../processes.ts";
@@ -53,13 +54,17 @@ export class OtherCopies {
     return (await this.documentsInSearch<Row>(table)).map(textOf).sort();
   }
 
-  async documentsInRedis<Document>(table: string): Promise<Document[]> {
-    const keys = await this.#redis.keys(`${table}:*`);
-    const texts = keys.length === 0 ? [] : await this.#redis.mget(keys);
-    return texts.map((text) => JSON.parse(text ?? "{}") as Document);
+  async keysInRedis(table: string): Promise<string[]> {
+    return (await this.#redis.keys(`${table}:*`)).sort();
   }
 
-  /** The documents must have a field `id`. Returns none until the index has that field. */
+  async documentsInRedis<Document>(table: string): Promise<Document[]> {
+    const keys = await this.keysInRedis(table);
+    const texts = keys.length === 0 ? [] : await this.#redis.mget(keys);
+    return texts.map((text) => parseExactJson(text ?? "{}") as Document);
+  }
+
+  /** Returns none until the index exists. */
   async documentsInSearch<Document>(table: string): Promise<Document[]> {
     const rows: Document[] = [];
     await fetch(`${this.searchUrl}/${table}/_refresh`, { method: "POST" });
@@ -67,9 +72,9 @@ export class OtherCopies {
       const response = await fetch(`${this.searchUrl}/${table}/_search`, {
         method: "POST",
         headers: { "content-type": "application/json" },
-        body: JSON.stringify({ size: hitsMax, sort: [{ id: "asc" }], ...(after && { search_after: after }) }),
+        body: JSON.stringify({ size: hitsMax, sort: [{ _id: "asc" }], ...(after && { search_after: after }) }),
       });
-      const { hits = { hits: [] } } = (await response.json()) as {
+      const { hits = { hits: [] } } = parseExactJson(await response.text()) as {
         readonly hits?: { readonly hits: readonly { readonly _source: Document; readonly sort: unknown[] }[] };
       };
       rows.push(...hits.hits.map(({ _source }) => _source));

@@ -1,10 +1,12 @@
 /** Topics into files: lines of text, JSON Lines and CSV. Records are appended. */
+import { isUtf8 } from "node:buffer";
 import type { File, FileSystem } from "@samsa/env";
+import { fieldOf, isPlainObject, Misfit, type PlainObject, printJson, textOfPlain } from "@samsa/values";
 import { stringify } from "csv-stringify/sync";
 import type { OpenSink, SinkConnector, SinkRecord } from "../../connector/index.ts";
 import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
-import { textOf } from "../../converters/value-text.ts";
+import { textBytesOf } from "../../converters/value-text.ts";
 import { type CsvLayout, layoutOf } from "./csv-layout.ts";
 import { delimiterIn, type FileFormat, fileFormats, formatOf, wrongDelimiter } from "./file-formats.ts";
 import { chunkBytes } from "./followed-file.ts";
@@ -13,6 +15,7 @@ import { decodeText, encodingOf, invalidText } from "./text-encoding.ts";
 
 /** A CSV file that begins with the same bytes as before has the same header. */
 const comparedBytes = 4096;
+const lineEnd = Buffer.from("\n");
 
 export const fileSink: SinkConnector = fileSinkFor("auto");
 /** Kafka's FileStreamSink, which knows only lines. */
@@ -59,17 +62,17 @@ function fileSinkFor(usualFormat: "auto" | FileFormat): SinkConnector {
       await (await files.open(path, "write")).close();
       if (format === "csv") return openCsv(files, path, config.columns, delimiterIn(config.delimiter));
       const lineOf = format === "json" ? jsonLine : textLine;
-      return { write: (records) => withFile(files, path, (file) => append(file, records.map(lineOf).join(""))) };
+      return { write: (records) => withFile(files, path, (file) => append(file, Buffer.concat(records.map(lineOf)))) };
     },
   });
 }
 
-function textLine({ value: { schema, value } }: SinkRecord): string {
-  return `${value === null ? "null" : textOf(schema, value)}\n`;
+function textLine({ value: { schema, value } }: SinkRecord): Buffer {
+  return Buffer.concat([textBytesOf(schema, value ?? "null"), lineEnd]);
 }
 
-function jsonLine({ value: { schema, value } }: SinkRecord): string {
-  return `${JSON.stringify(toJsonValue(schema, value, "NUMERIC") ?? null)}\n`;
+function jsonLine({ value: { schema, value } }: SinkRecord): Buffer {
+  return Buffer.from(`${printJson(toJsonValue(schema, value, "NUMERIC"))}\n`);
 }
 
 /** The file is opened for each write, because it may have been rotated or deleted since the last one. */
@@ -83,12 +86,12 @@ function withFile(files: FileSystem, path: string, use: (file: File) => void): v
 }
 
 /** A failed write leaves nothing behind, so it can be tried again. */
-function append(file: File, text: string): void {
+function append(file: File, bytes: Buffer): void {
   const size = file.sizeNow();
   const last = Buffer.alloc(1);
   const isUnfinished = size > 0 && file.readNow(last, size - 1) === 1 && last.toString() !== "\n";
   try {
-    file.writeNow([Buffer.from(isUnfinished ? `\n${text}` : text)], size);
+    file.writeNow(isUnfinished ? [lineEnd, bytes] : [bytes], size);
   } catch (error) {
     file.truncateNow(size);
     throw error;
@@ -121,7 +124,7 @@ function openCsv(files: FileSystem, path: string, chosen: readonly string[], del
     let columns = former?.columns ?? chosen;
     const rows = records.map((record) => {
       const fields = record.value.value;
-      if (typeof fields !== "object" || fields === null || Array.isArray(fields))
+      if (!isPlainObject(fields))
         throw new RecordRefused(record, "The record has no fields for the columns of a CSV file.");
       if (columns.length === 0) columns = Object.keys(fields);
       const other = Object.keys(fields).find((name) => !columns.includes(name));
@@ -133,16 +136,21 @@ function openCsv(files: FileSystem, path: string, chosen: readonly string[], del
       return columns.map((name) => cellOf(record, name));
     });
     const used = former?.delimiter ?? delimiter ?? ",";
-    append(file, stringify([...(header === undefined ? [columns.map(safeCell)] : []), ...rows], { delimiter: used }));
+    const text = stringify([...(header === undefined ? [columns.map(safeCell)] : []), ...rows], { delimiter: used });
+    append(file, Buffer.from(text));
     written = { head: headOf(file, comparedBytes), header: { delimiter: used, columns } };
   };
   return { write: (records) => withFile(files, path, (file) => write(file, records)) };
 }
 
-function cellOf({ value: { schema, value: fields } }: SinkRecord, name: string): string {
-  const value = (fields as Record<string, unknown>)[name] ?? null;
+function cellOf(record: SinkRecord, name: string): string {
+  const { schema, value: fields } = record.value;
+  const value = fieldOf(fields as PlainObject, name) ?? null;
   if (value === null) return "";
+  if (typeof value === "string") return safeCell(value);
+  if (Buffer.isBuffer(value) && !isUtf8(value))
+    throw new RecordRefused(record, new Misfit(value, "is not UTF-8, which a CSV file needs", name).message);
+  if (Buffer.isBuffer(value)) return safeCell(value.toString());
   const fieldSchema = schema?.fields?.find(({ field }) => field === name);
-  const cell = textOf(fieldSchema, value);
-  return typeof value === "string" ? safeCell(cell) : cell;
+  return textOfPlain(typeof value === "object" ? toJsonValue(fieldSchema, value, "NUMERIC") : value);
 }

@@ -1,4 +1,5 @@
 /** Records as HTTP requests. */
+import { printJson } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
 
@@ -48,9 +49,9 @@ function jsonOf(record: SinkRecord, format: HttpFormat): string {
   const { originalTopic: topic, partition, offset, timestampMs: timestamp } = record;
   try {
     const value = toJsonValue(record.value.schema, record.value.value, "NUMERIC");
-    if (format === "value") return JSON.stringify(value);
+    if (format === "value") return printJson(value);
     const key = toJsonValue(record.key.schema, record.key.value, "NUMERIC");
-    return JSON.stringify({ id: idempotencyKey([record]), topic, partition, offset, timestamp, key, value });
+    return printJson({ id: idempotencyKey([record]), topic, partition, offset, timestamp, key, value });
   } catch (error) {
     throw new RecordRefused(record, `The record cannot be written as JSON: ${String(error)}`, { cause: error });
   }

@@ -7,6 +7,7 @@ import type { Kafka } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../connector/index.ts";
 import { AclMirror } from "./acls/acl-mirror.ts";
+import { headerCopier } from "./copied-headers.ts";
 import { type CopiedPartition, CopiedPartitions } from "./copied-partitions.ts";
 import { CopiedRuns } from "./groups/copied-runs.ts";
 import { lagIntervalMs, MirrorLag } from "./mirror-lag.ts";
@@ -119,8 +120,13 @@ export class TopicMirror {
     topicId: string | undefined,
   ): Promise<SourceRecord[]> {
     const remoteTopic = this.#policy.remoteTopic(topic);
-    await this.#targets.allowRecordsOf(remoteTopic, Math.max(0, ...records.map(sizeOf)));
-    const copies = records.map((record) => copyOf(record, remoteTopic, partition));
+    // The header of the types has the name of the topic.
+    await this.#targets.allowRecordsOf(
+      remoteTopic,
+      Math.max(0, ...records.map(sizeOf)) + remoteTopic.length - topic.length,
+    );
+    const copyHeader = headerCopier(topic, remoteTopic);
+    const copies = records.map((record) => copyOf(record, remoteTopic, partition, copyHeader));
     const targetTopicId = this.#targets.idOf(remoteTopic);
     return this.#runs?.watch({ topic, partition, topicId, targetTopicId }, records, copies) ?? copies;
   }
@@ -238,13 +244,18 @@ function sizeOf({ key, value, headers }: RawRecord): number {
   return bytes;
 }
 
-function copyOf({ timestamp, key, value, headers }: RawRecord, topic: string, partition: number): SourceRecord {
+function copyOf(
+  { timestamp, key, value, headers }: RawRecord,
+  topic: string,
+  partition: number,
+  copyHeader: ReturnType<typeof headerCopier>,
+): SourceRecord {
   return {
     topic,
     partition,
     key: { value: key },
     value: { value },
-    headers: headers?.headers.map((header) => ({ key: header.key, value: header.value })),
+    headers: headers?.headers.map(copyHeader),
     // Records of very old clients have none.
     timestampMs: timestamp < 0 ? undefined : timestamp,
   };

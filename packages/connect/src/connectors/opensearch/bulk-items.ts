@@ -19,7 +19,11 @@ export type BulkResult =
 interface Item {
   readonly status?: unknown;
   readonly result?: unknown;
-  readonly error?: { readonly type?: unknown; readonly reason?: unknown } | null;
+  readonly error?: {
+    readonly type?: unknown;
+    readonly reason?: unknown;
+    readonly caused_by?: { readonly reason?: unknown };
+  } | null;
 }
 
 /** With status 400, these are caused by the document. A closed index and a full cluster have that status, too. */
@@ -50,7 +54,8 @@ function resultOf({ action, index, version }: BulkAction, { status, result, erro
     const [, current = version] = /current version \[(\d+)\]/.exec(String(error.reason)) ?? [];
     return { type: "outdated", version: Number(current) };
   }
-  const reason = error ? `${error.type}: ${error.reason}` : "no reason";
+  const cause = error?.caused_by?.reason === undefined ? "" : `: ${error.caused_by.reason}`;
+  const reason = error ? `${error.type}: ${error.reason}${cause}` : "no reason";
   const isOfDocument =
     documentErrors.has(error?.type) ||
     (error?.type === "illegal_argument_exception" && documentReasons.test(String(error.reason)));

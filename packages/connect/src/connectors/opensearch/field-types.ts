@@ -1,5 +1,7 @@
-/** The type of a field in an index, by the SQL type or the schema of its column. */
+/** The type of a field in an index, by the type of its column, and the form of the values that it can search. */
+import { isPlainObject, type Type } from "@samsa/values";
 import type { Value } from "../row-changes/row-change.ts";
+import { typedText } from "../row-changes/typed-text.ts";
 import type { Fields } from "../row-names/row-writes.ts";
 
 /** The server adds this to each text that it maps itself, so queries for FIELD.keyword work for all of them. */
@@ -10,20 +12,77 @@ const text = { type: "text", fields: keyword } as const;
 const double = { type: "double", ignore_malformed: true } as const;
 const date = { type: "date", ignore_malformed: true } as const;
 
-const floatTypes = /^(?:real|double precision|float|double)/;
-const decimalTypes = /^(?:numeric|decimal|money)|\.(?:VariableScale)?Decimal$/;
-const dateTypes = /^(?:date|timestamp)(?!range|multirange)|\.(?:Iso)?Date$|Timestamp$/;
+const decimal = { ...double, fields: keyword } as const;
 
 /** `value`: as in the document. Returns undefined if the server's guess is right, or if nothing better is known. */
-export function fieldType(name: string, { schema, sourceType }: Value, value: unknown): Fields | undefined {
-  const own = schema?.items ?? schema;
-  const type = sourceType ?? own?.name ?? own?.type;
-  // The server gives dots and some names with an underscore a meaning. JSON can have any type.
-  if (type === undefined || /^_|^$|\./.test(name) || /^json|\.Json$/.test(type)) return undefined;
-  if (floatTypes.test(type)) return double;
-  if (decimalTypes.test(type)) return { ...double, fields: keyword };
-  const first = Array.isArray(value) ? value.flat(Number.POSITIVE_INFINITY).find((item) => item !== null) : value;
-  if (typeof first !== "string" && first !== undefined) return undefined;
-  if (first === undefined && !/^(?:text|character|string)/.test(type)) return undefined;
-  return dateTypes.test(type) ? date : text;
+export function fieldType(name: string, { type, sourceType }: Value, value: unknown): Fields | undefined {
+  // The server gives dots and some names with an underscore a meaning.
+  if (/^_|^$|\./.test(name)) return undefined;
+  if (type !== undefined) return mappingOf(type, value, sourceType);
+  return sourceType !== undefined && !sourceType.startsWith("json") && typeof firstOf(value) === "string"
+    ? text
+    : undefined;
+}
+
+function mappingOf(type: Type, value: unknown, sourceType: string | undefined): Fields | undefined {
+  switch (type.kind) {
+    case "list":
+      return mappingOf(type.items, firstOf(value), sourceType);
+    case "struct": {
+      const fields = isPlainObject(value) ? value : {};
+      const known = type.fields.flatMap(({ name, type }) => {
+        const mapping = fieldType(name, { type, value, schema: undefined, sourceType: undefined }, fields[name]);
+        return mapping === undefined ? [] : [[name, mapping]];
+      });
+      return known.length === 0 ? undefined : { properties: Object.fromEntries(known) };
+    }
+    case "float32":
+    case "float64":
+      return double;
+    case "decimal":
+    case "numeric":
+    case "uint64":
+      return decimal;
+    case "date":
+    case "timestamp":
+    case "timestamptz":
+      return date;
+    case "time":
+    case "string":
+    case "uuid":
+    case "bytes":
+      return text;
+    case "json":
+      // A parsed document can have any type.
+      return typeof value === "string" && sourceType === undefined && type.encoding !== "inline" ? text : undefined;
+    default:
+      return undefined;
+  }
+}
+
+const firstOf = (value: unknown): unknown =>
+  Array.isArray(value) ? value.flat(Number.POSITIVE_INFINITY).find((item) => item !== null) : value;
+
+/**
+ * Returns the value in the form that the field's mapping reads. A field that an earlier record has made a number or text
+ * keeps getting what it got. Throws RecordRefused.
+ */
+export function searchable(value: unknown, type: Type | undefined, mapping: unknown, path: string): unknown {
+  if (type === undefined || !isPlainObject(mapping)) return value;
+  if (type.kind === "list" && Array.isArray(value))
+    return value.map((item, index) => searchable(item, type.items, mapping, `${path}[${index}]`));
+  if (type.kind === "struct" && isPlainObject(value) && isPlainObject(mapping.properties)) {
+    const { properties } = mapping;
+    const typeOf = (name: string): Type | undefined => type.fields.find((field) => field.name === name)?.type;
+    return Object.fromEntries(
+      Object.entries(value).map(([name, each]) => [
+        name,
+        searchable(each, typeOf(name), properties[name], `${path}.${name}`),
+      ]),
+    );
+  }
+  const isDecimal = type.kind === "decimal" || type.kind === "numeric";
+  if (mapping.type !== (isDecimal ? "double" : type.kind === "time" ? "text" : "date")) return value;
+  if (type.kind === "date" && typeof value === "string") return value.replace(/Z$/, "");
+  return typedText(value, type, path) ?? value;
 }

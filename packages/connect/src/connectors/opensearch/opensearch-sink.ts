@@ -5,15 +5,16 @@
  * A record may be written again after a failure. Its offset is the document's version, so an old record never replaces a
  * newer one of its partition.
  */
+import { placeholderTest, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { wrongWebUrl } from "../http/web-target.ts";
-import { defaultPlaceholder } from "../row-changes/document.ts";
-import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
+import { plainKeyColumn, type RowChange, rowChangeOf, withKeyColumns } from "../row-changes/row-change.ts";
+import { missingValues, rowSettings } from "../row-changes/row-settings.ts";
 import { canCollide, sharedTable, tablesMerge } from "../row-names/collisions.ts";
 import {
   isOfOtherRow,
   type NamedChange,
-  namedChange,
+  namedChanges,
   type RowStore,
   type RowWrite,
   readAll,
@@ -41,11 +42,7 @@ const definitions = {
     doc: "The index of a row, with ${topic}, ${schema} and ${table}. Letters become small.",
   },
   "tables.merge": tablesMerge,
-  "unavailable.value.placeholder": {
-    type: "string",
-    default: defaultPlaceholder,
-    doc: "Stands for large values that did not change.",
-  },
+  ...rowSettings,
 } as const;
 
 type Context = SinkContext<typeof definitions>;
@@ -79,31 +76,34 @@ class SearchWriter {
     this.#api = new SearchApi(config.url, config["ssl.truststore.certificates"], context);
     this.#warn = warnOnce(context.logger);
     this.#store = {
-      placeholder: config["unavailable.value.placeholder"],
+      isPlaceholder: placeholderTest(config["unavailable.value.placeholder"]),
+      onMissingValues: ({ topic }) => this.#report(missingValues(topic)),
       keepsFields: false,
       read: (names) => this.#api.documents(names.map(splitName)),
     };
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
+    const decodesKeys = this.#context.config["decode.keys"];
     let rows: NamedChange[] = [];
-    for (const change of records.flatMap((record) => rowChangeOf(record) ?? [])) {
+    for (const change of records.flatMap((record) => rowChangeOf(record, decodesKeys) ?? [])) {
       if (change.isTruncate) {
         await this.#writeRows(rows);
         rows = [];
         await this.#truncate(change);
-      } else rows.push(await this.#named(change));
+      } else rows.push(...(await this.#named(change)));
     }
     await this.#writeRows(rows);
   }
 
-  async #named(change: RowChange): Promise<NamedChange> {
+  async #named(change: RowChange): Promise<NamedChange[]> {
     const index = this.#indexOf(change);
     const nameOf = (text: string): string => documentName(index.name, documentId(text));
     const { key, record } = change;
     const generation = await index.generationOf(record);
-    if (key === undefined) return { change, name: nameOf(keylessId(record, generation)), escapedName: undefined };
-    return namedChange(change, key, nameOf);
+    if (key === undefined) return [{ change, name: nameOf(keylessId(record, generation)), escapedName: undefined }];
+    const addsKey = this.#context.config["decode.keys"] && !change.isEnvelope && !key.has(plainKeyColumn);
+    return namedChanges(addsKey ? withKeyColumns(change) : change, key, nameOf);
   }
 
   async #writeRows(changes: readonly NamedChange[]): Promise<void> {
@@ -117,8 +117,9 @@ class SearchWriter {
     const versioned: VersionedWrite[] = [];
     for (const write of writes) {
       const { record } = write.change;
-      const version = versionOf(await this.#indexOf(write.change).generationOf(record), record.offset);
-      versioned.push({ ...write, version });
+      const index = this.#indexOf(write.change);
+      const version = versionOf(await index.generationOf(record), record.offset);
+      versioned.push({ ...write, version, document: index.documentOf(write) });
     }
     const outdated = await this.#send(versioned);
     // The later version can be that of another row with the same text of its key, even of a deleted one.
@@ -162,7 +163,7 @@ class SearchWriter {
     const results = await this.#api.bulk(
       writes.map(({ name, version, document }) => {
         const action = document === undefined ? "delete" : "index";
-        return { action, ...splitName(name), version, document: document && JSON.stringify(document) };
+        return { action, ...splitName(name), version, document: document && printJson(document) };
       }),
     );
     const outdated = new Map<VersionedWrite, number>();

@@ -1,8 +1,8 @@
 /** OpenSearch's and Elasticsearch's HTTP API, as far as a sink needs it. */
 import type { HttpResponse } from "@samsa/env";
+import { parseExactJson } from "@samsa/values";
 import { type ConnectorContext, RecordRefused, type SettingDefinitions } from "../../connector/index.ts";
 import { requestTimeoutMs, type WebTarget, webTargetOf } from "../http/web-target.ts";
-import { parseExactly } from "../row-changes/exact-json.ts";
 import type { Fields } from "../row-names/row-writes.ts";
 import { type BulkAction, type BulkResult, bulkResults } from "./bulk-items.ts";
 
@@ -101,7 +101,7 @@ export class SearchApi {
   /** Undefined for documents that do not exist. */
   async documents(names: readonly { readonly index: string; readonly id: string }[]): Promise<(Fields | undefined)[]> {
     const body = JSON.stringify({ docs: names.map(({ index, id }) => ({ _index: index, _id: id })) });
-    const { docs } = parseExactly((await this.#request("POST", "_mget", body)).text) as FoundDocuments;
+    const { docs } = parseExactJson((await this.#request("POST", "_mget", body)).text) as FoundDocuments;
     return names.map(({ index, id }, at) => {
       const { found, _source, error } = docs?.[at] ?? {};
       if (found === true && _source !== undefined) return _source;

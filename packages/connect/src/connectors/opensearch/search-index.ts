@@ -7,9 +7,10 @@
  *
  * Offsets of different topics and partitions cannot be compared. Where a row can come from several, the last write counts.
  */
+import { fieldOf } from "@samsa/values";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import type { Fields, RowWrite } from "../row-names/row-writes.ts";
-import { fieldType } from "./field-types.ts";
+import { fieldType, searchable } from "./field-types.ts";
 import type { Mapping, SearchApi } from "./search-api.ts";
 
 type Context = Pick<SinkContext<SettingDefinitions>, "logger" | "kafka" | "clock">;
@@ -38,8 +39,8 @@ export class SearchIndex {
   readonly #context: Context;
   #generations: Generations = {};
   #readMs = 0;
-  /** Fields that have a type, or that are left to the server. */
-  readonly #fields = new Set<string>();
+  /** The mappings of the fields that were written; undefined for those that are left to the server. */
+  readonly #fields = new Map<string, unknown>();
 
   constructor(name: string, api: SearchApi, context: Context) {
     this.name = name;
@@ -102,17 +103,30 @@ export class SearchIndex {
       }
     }
     const typed = [...types].filter(([, type]) => type !== undefined);
+    let mapped: Fields = {};
     if (typed.length > 0) {
       const { properties = {}, dynamic = true, dynamic_templates: templates = [] } = await this.#mapping();
-      const added = typed.filter(([field]) => !Object.hasOwn(properties, field));
+      const added = Object.fromEntries(typed.filter(([field]) => !Object.hasOwn(properties, field)));
+      mapped = properties;
       // The user's own rules for new fields take precedence.
-      if (added.length > 0 && String(dynamic) === "true" && templates.length === 0) {
-        const refusal = await this.#api.addFields(this.name, Object.fromEntries(added));
+      if (Object.keys(added).length > 0 && String(dynamic) === "true" && templates.length === 0) {
+        const refusal = await this.#api.addFields(this.name, added);
         if (refusal !== undefined)
           this.#context.logger.warn(`The index ${this.name} chooses its own types: ${refusal}`);
+        mapped = (await this.#mapping()).properties ?? {};
       }
     }
-    for (const field of types.keys()) this.#fields.add(field);
+    for (const field of types.keys()) this.#fields.set(field, fieldOf(mapped, field));
+  }
+
+  /** Returns the document in the forms that the mappings of its fields read. Call `addFields` first. */
+  documentOf({ change: { row }, document }: RowWrite): Fields | undefined {
+    if (document === undefined) return undefined;
+    const entries = Object.entries(document).map(([field, value]) => [
+      field,
+      searchable(value, row?.get(field)?.type, this.#fields.get(field), field),
+    ]);
+    return Object.fromEntries(entries);
   }
 
   async #mapping(): Promise<Mapping> {

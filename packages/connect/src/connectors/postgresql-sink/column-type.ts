@@ -1,79 +1,53 @@
 /** Chooses the SQL type of a new column. */
+import { isExactNumber, type Type } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
+import { logicalNames } from "../../connector/logical-names.ts";
 import type { Value } from "../row-changes/row-change.ts";
 
-/** Names are those of Debezium and Kafka Connect. */
-const typesByName: Readonly<Record<string, string>> = {
-  "org.apache.kafka.connect.data.Date": "date",
-  "org.apache.kafka.connect.data.Time": "time",
-  "org.apache.kafka.connect.data.Timestamp": "timestamp",
-  "io.debezium.time.Date": "date",
-  "io.debezium.time.IsoDate": "date",
-  "io.debezium.time.Time": "time",
-  "io.debezium.time.MicroTime": "time",
-  "io.debezium.time.NanoTime": "time",
-  "io.debezium.time.IsoTime": "time",
-  "io.debezium.time.ZonedTime": "timetz",
-  "io.debezium.time.Timestamp": "timestamp",
-  "io.debezium.time.MicroTimestamp": "timestamp",
-  "io.debezium.time.NanoTimestamp": "timestamp",
-  "io.debezium.time.IsoTimestamp": "timestamp",
-  "io.debezium.time.ZonedTimestamp": "timestamptz",
-  "io.debezium.time.MicroDuration": "interval",
-  "io.debezium.time.Interval": "interval",
-  "io.debezium.data.VariableScaleDecimal": "numeric",
-  "io.debezium.data.Json": "jsonb",
-  "io.debezium.data.Uuid": "uuid",
-  "io.debezium.data.Xml": "xml",
-  "io.debezium.data.Bits": "varbit",
-  "io.debezium.data.Tsvector": "tsvector",
-  "io.debezium.data.geometry.Point": "point",
+/** For the names of schemas that say more than a type of `values` can. */
+const typesByName: ReadonlyMap<string | undefined, string> = new Map([
+  [logicalNames.timestamp, "timestamp"],
+  ["io.debezium.time.ZonedTime", "timetz"],
+  ["io.debezium.time.MicroDuration", "interval"],
+  ["io.debezium.time.Interval", "interval"],
+  ["io.debezium.data.Xml", "xml"],
+  ["io.debezium.data.Bits", "varbit"],
+  ["io.debezium.data.Tsvector", "tsvector"],
+  ["io.debezium.data.geometry.Point", "point"],
+]);
+
+const typesByKind: Readonly<Record<Type["kind"], string>> = {
+  ...{ boolean: "boolean", string: "text", bytes: "bytea", uuid: "uuid" },
+  ...{ int8: "smallint", int16: "smallint", int32: "integer", int64: "bigint" },
+  ...{ uint32: "bigint", uint64: "numeric(20,0)", decimal: "numeric", numeric: "numeric" },
+  ...{ float32: "real", float64: "double precision" },
+  ...{ date: "date", time: "time", timestamp: "timestamp", timestamptz: "timestamptz" },
+  ...{ json: "jsonb", list: "jsonb", map: "jsonb", struct: "jsonb", union: "jsonb" },
 };
 
-const typesByKind: Readonly<Record<Schema["type"], string>> = {
-  int8: "smallint",
-  int16: "smallint",
-  int32: "integer",
-  int64: "bigint",
-  float: "real",
-  double: "double precision",
-  boolean: "boolean",
-  string: "text",
-  bytes: "bytea",
-  struct: "jsonb",
-  map: "jsonb",
-  array: "jsonb",
-};
+export const numericDigitsMax = 1000;
 
-/** Returns undefined while nothing tells the type: the value is null and has no schema. */
-export function columnTypeOf({ value, schema, sourceType }: Value): string | undefined {
+/** Returns undefined while nothing tells the type: the value is null and has none. */
+export function columnTypeOf({ value, schema, type, sourceType }: Value): string | undefined {
   if (sourceType !== undefined) return sourceType;
-  if (schema !== undefined) return typeOfSchema(schema);
-  switch (typeof value) {
-    case "boolean":
-      return "boolean";
-    case "bigint":
-      return "numeric";
-    case "number":
-      // The next value may have a fraction.
-      return "numeric";
-    case "string":
-      return "text";
-    default:
-      return value === null || value === undefined ? undefined : Buffer.isBuffer(value) ? "bytea" : "jsonb";
-  }
+  if (type !== undefined) return sqlTypeOf(type, schema);
+  if (value === null || value === undefined) return undefined;
+  if (typeof value === "boolean") return "boolean";
+  // The next value may have a fraction.
+  if (typeof value === "number" || typeof value === "bigint" || isExactNumber(value)) return "numeric";
+  return typeof value === "string" ? "text" : Buffer.isBuffer(value) ? "bytea" : "jsonb";
 }
 
-function typeOfSchema(schema: Schema): string {
-  const { type, name, items, parameters } = schema;
-  if (name === "org.apache.kafka.connect.data.Decimal") {
-    const precision = parameters?.["connect.decimal.precision"];
-    return precision === undefined ? "numeric" : `numeric(${Number(precision)},${Number(parameters?.scale ?? 0)})`;
-  }
-  const named = name === undefined ? undefined : typesByName[name];
+function sqlTypeOf(type: Type, schema: Schema | undefined): string {
+  const named = typesByName.get(schema?.name);
   if (named !== undefined) return named;
-  if (type === "array" && items !== undefined) return `${typeOfSchema(items)}[]`;
-  return typesByKind[type];
+  // The inner lists of a PostgreSQL array must have the same length.
+  if (type.kind === "list" && type.items.kind !== "list") return `${sqlTypeOf(type.items, schema?.items)}[]`;
+  if (type.kind !== "decimal") return typesByKind[type.kind];
+  const { precision, scale } = type;
+  const isAssumed = schema?.name === logicalNames.decimal && !schema.parameters?.["connect.decimal.precision"];
+  const isValid = scale >= 0 && scale <= precision && precision <= numericDigitsMax;
+  return isValid && !isAssumed ? `numeric(${precision},${scale})` : "numeric";
 }
 
 /** Types come from records, so they are checked before they are part of a statement. */

@@ -1,11 +1,12 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `postgresql-sink`: keeps tables equal to what topics say about their rows. */
+import { placeholderTest } from "@samsa/values";
 import type { Sql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
 import { type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
 import { addressOfUrl, connectionOptions, withCertificates } from "../postgresql/connections/address.ts";
-import { defaultPlaceholder } from "../row-changes/document.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
+import { rowSettings } from "../row-changes/row-settings.ts";
 import { warnOnce } from "../warn-once.ts";
 import { StoredOffsets } from "./stored-offsets.ts";
 import { TableWriters } from "./table-writers.ts";
@@ -40,11 +41,7 @@ const definitions = {
     values: ["origin", "replica"],
     doc: "With replica, foreign keys are not checked and triggers do not fire, as in PostgreSQL's own replication.",
   },
-  "unavailable.value.placeholder": {
-    type: "string",
-    default: defaultPlaceholder,
-    doc: "Stands for large values that did not change.",
-  },
+  ...rowSettings,
 } as const;
 
 /** Classes of PostgreSQL's errors that speak of the data: data exception, integrity constraint violation. */
@@ -63,11 +60,20 @@ async function connect(context: ConnectorContext<typeof definitions>): Promise<S
   });
 }
 
+/** False if the user may not read the topic's settings. */
+async function isCompacted({ kafka }: ConnectorContext<typeof definitions>, name: string): Promise<boolean> {
+  const [found] = await kafka.admin().configs.describe([{ type: "topic", name }], { keys: ["cleanup.policy"] });
+  if (found === undefined || found.error?.code === "TOPIC_AUTHORIZATION_FAILED") return false;
+  if (found.error !== undefined) throw found.error;
+  return found.configs.some((config) => config.name === "cleanup.policy" && config.value?.includes("compact"));
+}
+
 interface Target {
   readonly offsets: StoredOffsets;
   readonly writers: TableWriters;
   readonly tables: Tables;
   readonly isReplica: boolean;
+  readonly decodesKeys: boolean;
 }
 
 export const postgresqlSink = sink({
@@ -89,15 +95,23 @@ export const postgresqlSink = sink({
       await sql.end({ timeout: 0 });
       throw error;
     }
-    const options = {
-      placeholder: config["unavailable.value.placeholder"],
+    const warn = warnOnce(logger);
+    const decodesKeys = config["decode.keys"];
+    const options: TableOptions = {
+      isPlaceholder: placeholderTest(config["unavailable.value.placeholder"]),
+      decodesKeys,
+      isCompacted: (topic) => isCompacted(context, topic),
       isEvolving: config["schema.evolution"] === "basic",
-      warn: warnOnce(logger),
+      warn,
+      report(problem) {
+        warn(problem);
+        context.reportProblem(problem);
+      },
     };
     const tables = new Tables(config["table.name.format"], options);
     const isReplica = config["session.replication.role"].toLowerCase() === "replica";
     return {
-      write: (records) => write(sql, records, { offsets, writers, tables, isReplica }),
+      write: (records) => write(sql, records, { offsets, writers, tables, isReplica, decodesKeys }),
       offsets: (partitions) => offsets.read(sql, partitions),
       close: () => sql.end({ timeout: 0 }),
     };
@@ -107,13 +121,13 @@ export const postgresqlSink = sink({
 async function write(
   sql: Sql,
   records: readonly SinkRecord[],
-  { offsets, writers, tables, isReplica }: Target,
+  { offsets, writers, tables, isReplica, decodesKeys }: Target,
 ): Promise<void> {
   try {
     await sql.begin(async (transaction) => {
       if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
       const unwritten = await offsets.unwritten(transaction, records);
-      const changes = unwritten.map(rowChangeOf).filter((change) => change !== undefined);
+      const changes = unwritten.flatMap((record) => rowChangeOf(record, decodesKeys) ?? []);
       for (const [table, ofTable] of tables.group(changes)) {
         await writers.admit(transaction, table.name, ofTable);
         await table.apply(transaction, ofTable);

@@ -1,4 +1,5 @@
 /** The statements that store and delete rows. Each gets its rows as one JSON parameter. */
+import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { quotedName, quotedTable, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { Row } from "../row-changes/row-change.ts";
@@ -108,11 +109,11 @@ export class RowStatements {
       Object.fromEntries(
         columns.map(({ name, column }) => {
           const value = row.get(name);
-          return [name, value === undefined ? null : sqlValue(value, column)];
+          return [name, value === undefined ? null : sqlValue(value, column, name)];
         }),
       ),
     );
-    return (await this.#sql.unsafe(statement(given), [JSON.stringify(objects)])).count;
+    return (await this.#sql.unsafe(statement(given), [printJson(objects)])).count;
   }
 }
 

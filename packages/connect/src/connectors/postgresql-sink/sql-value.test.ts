@@ -2,11 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Schema } from "../../connector/index.ts";
+import { typeOfSchema } from "../../connector/types.ts";
 import { columnTypeOf, isTypeText } from "./column-type.ts";
 import { sqlValue } from "./sql-value.ts";
 
 const written = (value: unknown, name: string, schema?: Schema, length?: number) =>
-  JSON.stringify(sqlValue({ value, schema, sourceType: undefined }, { name, length }));
+  JSON.stringify(sqlValue({ value, schema, type: schema && typeOfSchema(schema) }, { name, length }, "c"));
 
 test("values have the form that PostgreSQL reads for the column", () => {
   assert.equal(written("deadbeef", "bytea"), '"\\\\xdeadbeef"');
@@ -26,8 +27,15 @@ test("values have the form that PostgreSQL reads for the column", () => {
   assert.equal(written(["null", null], "_jsonb"), '["null",null]');
 });
 
+test("a value that a column cannot have is refused with its path, its original and the reason", () => {
+  assert.throws(() => written(["a", "\0"], "_text"), { message: /^c\[1\]: "\\u0000" has the character U\+0000/ });
+  assert.throws(() => written("+300000-01-01T00:00:00Z", "timestamp"), { message: /^c: "\+300000.* is outside/ });
+  assert.throws(() => written(Buffer.from([255]), "text"), /is not UTF-8/);
+});
+
 test("a new column has the type of the source, of the schema, or of its value", () => {
-  const type = (value: unknown, schema?: Schema, sourceType?: string) => columnTypeOf({ value, schema, sourceType });
+  const type = (value: unknown, schema?: Schema, sourceType?: string) =>
+    columnTypeOf({ value, schema, type: schema && typeOfSchema(schema), sourceType });
   assert.equal(type("12.30", undefined, "numeric(10,2)"), "numeric(10,2)");
   assert.equal(type(1, { type: "int32", name: "io.debezium.time.Date" }), "date");
   assert.equal(type([], { type: "array", items: { type: "int64" } }), "bigint[]");

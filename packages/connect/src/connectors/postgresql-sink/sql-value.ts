@@ -2,11 +2,10 @@
  * Writes values so that PostgreSQL reads them into a column's type. Rows go as JSON into jsonb_to_recordset, which
  * takes most types as text.
  */
-import type { Schema } from "../../connector/index.ts";
-import { exactNumber } from "../row-changes/exact-json.ts";
-import { isoTime } from "../row-changes/iso-time.ts";
+import { isUtf8 } from "node:buffer";
+import { decoder, isExactNumber, Misfit, printJson } from "@samsa/values";
 import type { Value } from "../row-changes/row-change.ts";
-import { decimalText, isVariableDecimal } from "../row-changes/variable-decimal.ts";
+import { namedType, orRefuse, typedText, withEra } from "../row-changes/typed-text.ts";
 
 export interface ColumnType {
   /** `udt_name`, such as `int4`; arrays have an underscore in front. */
@@ -15,42 +14,73 @@ export interface ColumnType {
   readonly length: number | undefined;
 }
 
-/** Returns what `JSON.stringify` writes. */
-export function sqlValue({ value, schema }: Value, type: ColumnType): unknown {
+const numberColumns = /^(?:int[248]|float[48]|numeric)$/;
+const timeColumns = /^(?:date|time|timetz|timestamp|timestamptz)$/;
+/** PostgreSQL's first and last years in ISO 8601. */
+const years = { first: -4713, lastOfDate: 5_874_897, lastOfTimestamp: 294_276 } as const;
+
+/** Returns what `JSON.stringify` writes. Throws RecordRefused if the column cannot have the value. */
+export function sqlValue(given: Omit<Value, "sourceType">, column: ColumnType, path: string): unknown {
+  const { value, schema, type } = given;
   if (value === null || value === undefined) return null;
-  if (type.name.startsWith("_") && Array.isArray(value)) {
-    const element = { ...type, name: type.name.slice(1) };
-    return value.map((item) => sqlValue({ value: item, schema: schema?.items, sourceType: undefined }, element));
+  if (column.name.startsWith("_") && Array.isArray(value)) {
+    const inner = { schema: schema?.items, type: type?.kind === "list" ? type.items : undefined };
+    return value.map((item, index) => {
+      // An array has one type for all its dimensions.
+      const own =
+        Array.isArray(item) && !column.name.startsWith("_json") ? column : { ...column, name: column.name.slice(1) };
+      return sqlValue({ ...inner, value: item }, own, `${path}[${index}]`);
+    });
   }
-  const bytes = bytesIn(value);
-  switch (type.name) {
+  const bytes = Buffer.isBuffer(value) ? value : undefined;
+  switch (column.name) {
     case "json":
     case "jsonb":
       return jsonDocument(value);
-    case "bytea":
-      return bytes === undefined ? hexText(value) : `\\x${bytes.toString("hex")}`;
+    case "bytea": {
+      const decoded = type?.kind === "bytes" ? orRefuse(decoder(type)(value), path) : bytes;
+      return decoded === undefined ? hexText(value) : `\\x${Buffer.from(decoded as Uint8Array).toString("hex")}`;
+    }
     case "bit":
     case "varbit":
-      return bitText(value, bytes, type.length);
-    case "date":
-    case "timestamp":
-    case "timestamptz":
-      if (typeof value === "string") return withEra(value);
-      break;
+      return bitText(value, bytes, column.length);
     case "point":
       return isPoint(value) ? `(${value.x},${value.y})` : value;
     case "hstore":
       return typeof value === "string" && value.startsWith("{") ? hstoreText(JSON.parse(value)) : hstoreText(value);
   }
-  if (typeof value === "bigint") return timeText(value, schema) ?? String(value);
-  // JSON has no NaN and Infinity.
-  if (typeof value === "number" && !Number.isFinite(value)) return String(value);
-  if (typeof value === "number") return timeText(BigInt(Math.trunc(value)), schema) ?? value;
-  if (bytes !== undefined) return bytes.toString("utf8");
-  return isVariableDecimal(value) ? decimalText(value) : value;
+  const plain = scalarValue(given, column, path);
+  if (typeof plain !== "string") return plain;
+  if (plain.includes("\0"))
+    orRefuse(new Misfit(plain, "has the character U+0000, which PostgreSQL cannot store"), path);
+  if (!timeColumns.test(column.name)) return plain;
+  // PostgreSQL would round nanoseconds, up to the next day.
+  return dayText(plain.replace(/(?<=\.\d{6})\d+/, ""), column, path);
 }
 
-const bytesIn = (value: unknown): Buffer | undefined => (Buffer.isBuffer(value) ? value : undefined);
+function scalarValue({ value, schema, type }: Omit<Value, "sourceType">, column: ColumnType, path: string): unknown {
+  if (schema?.name === "io.debezium.time.MicroDuration" && column.name === "interval") return `${value} microseconds`;
+  const known = namedType(schema) ?? type;
+  const isTime = known?.kind === "date" || (known !== undefined && "digits" in known);
+  // Without its type, an earlier record has made the column a number.
+  const text = isTime && numberColumns.test(column.name) ? undefined : typedText(value, known, path);
+  if (text !== undefined) return text;
+  if (isExactNumber(value)) return value.rawJSON;
+  if (typeof value === "bigint") return String(value);
+  // JSON has no NaN and Infinity, and jsonb has no -0.
+  if (typeof value === "number") return Object.is(value, -0) ? "-0" : Number.isFinite(value) ? value : String(value);
+  if (!Buffer.isBuffer(value)) return value;
+  return isUtf8(value)
+    ? value.toString()
+    : orRefuse(new Misfit(value, `is not UTF-8, so it needs a column of the type bytea`), path);
+}
+
+function dayText(text: string, column: ColumnType, path: string): string {
+  const year = Number(/^[+-]\d+/.exec(text)?.[0] ?? 0);
+  if (year < years.first || year > (column.name === "date" ? years.lastOfDate : years.lastOfTimestamp))
+    orRefuse(new Misfit(text, `is outside the range of PostgreSQL's ${column.name}`), path);
+  return withEra(text);
+}
 
 /** `binary.handling.mode=hex` leaves out the \x. */
 const hexText = (value: unknown): unknown =>
@@ -58,22 +88,13 @@ const hexText = (value: unknown): unknown =>
 
 /** Returns JSON text. A text that is JSON is the document; any other text is a string in it. */
 function jsonDocument(value: unknown): string {
-  if (typeof value !== "string") {
-    return JSON.stringify(value, (_, each: unknown) => (typeof each === "bigint" ? exactNumber(String(each)) : each));
-  }
+  if (typeof value !== "string") return printJson(value);
   try {
     JSON.parse(value);
     return value;
   } catch {
     return JSON.stringify(value);
   }
-}
-
-/** ISO 8601 has the year 0 for 1 BC, and a sign before other years outside 1 to 9999. PostgreSQL reads neither. */
-function withEra(text: string): string {
-  const [, year, rest] = /^([+-]\d{4,}|0000)(-\d\d-\d\d.*)$/.exec(text) ?? [];
-  if (year === undefined) return text;
-  return Number(year) > 0 ? `${Number(year)}${rest}` : `${String(1 - Number(year)).padStart(4, "0")}${rest} BC`;
 }
 
 /** Debezium writes bit strings as bytes, the lowest first, and JSON has them as base64. */
@@ -96,7 +117,3 @@ function hstoreText(value: unknown): string {
     .map(([key, item]) => `${quoted(key)}=>${quoted(item)}`)
     .join(",");
 }
-
-/** Numbers that stand for dates, times and intervals by their schema; undefined for all others. */
-const timeText = (value: bigint, schema: Schema | undefined): string | undefined =>
-  schema?.name === "io.debezium.time.MicroDuration" ? `${value} microseconds` : isoTime(value, schema);

@@ -2,19 +2,23 @@
 import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { quotedName, quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
-import { isPlaceholder } from "../row-changes/document.ts";
 import type { RowChange } from "../row-changes/row-change.ts";
 import { columnTypeOf, isTypeText } from "./column-type.ts";
 import { type ColumnType, sqlValue } from "./sql-value.ts";
 import { fits, widerType } from "./widening.ts";
 
 export interface TableOptions {
-  /** Stands for large values that did not change. */
-  readonly placeholder: string;
+  /** Whether a value stands for a large one that did not change. */
+  isPlaceholder(value: unknown): boolean;
+  readonly decodesKeys: boolean;
+  /** Whether the topic keeps only the last record of each key. */
+  isCompacted(topic: string): Promise<boolean>;
   /** Whether tables and columns are created and widened. */
   readonly isEvolving: boolean;
   /** Logs each text once. */
   warn(text: string): void;
+  /** For the status: the table differs from its topic. */
+  report(problem: string): void;
 }
 
 export interface Column extends ColumnType {
@@ -45,11 +49,15 @@ export async function readColumns(sql: TransactionSql, table: TableName): Promis
   return new Map(rows.map(({ column, length, ...others }) => [column, { ...others, length: length ?? undefined }]));
 }
 
-/** Returns whether the table was created or altered. Throws RecordRefused if that is needed but not allowed. */
+/**
+ * Returns whether the table was created or altered. Throws RecordRefused if that is needed but not allowed.
+ * `mayHaveKey`: whether a new table gets the key of the records as its primary key.
+ */
 export async function evolve(
   sql: TransactionSql,
   { table, columns, options }: { readonly table: TableName; readonly columns: Columns; readonly options: TableOptions },
   changes: readonly RowChange[],
+  mayHaveKey: boolean,
 ): Promise<boolean> {
   const added = new Map<string, string>();
   const widened = new Map<string, string>();
@@ -58,15 +66,15 @@ export async function evolve(
       const column = columns.get(name);
       if (column?.isGenerated || (column !== undefined && column.typeText === value.sourceType)) continue;
       // Without a declared type, the target's column decides how values are rounded.
-      if (column !== undefined && value.sourceType === undefined && value.schema === undefined) continue;
+      if (column !== undefined && value.sourceType === undefined && value.type === undefined) continue;
       const type = columnTypeOf(value);
-      if (type === undefined || isPlaceholder(value.value, options.placeholder)) continue;
+      if (type === undefined || options.isPlaceholder(value.value)) continue;
       if (column === undefined) {
         const first = added.get(name);
         added.set(name, first === undefined || first === type ? type : (widerType(first, type) ?? first));
       } else if (column.typeText !== type) {
         const wider = widerType(widened.get(name) ?? column.typeText, type);
-        if (wider === undefined || wider === column.typeText || fits(sqlValue(value, column), column.typeText))
+        if (wider === undefined || wider === column.typeText || fits(sqlValue(value, column, name), column.typeText))
           continue;
         widened.set(name, wider);
       } else continue;
@@ -79,7 +87,7 @@ export async function evolve(
   const definitions = await definitionsOf(sql, added);
   if (columns.size === 0) {
     const key = [...(changes.find((change) => change.key !== undefined)?.key?.keys() ?? [])];
-    if (key.length > 0 && key.every((name) => added.has(name)))
+    if (mayHaveKey && key.length > 0 && key.every((name) => added.has(name)))
       definitions.push(`PRIMARY KEY (${key.map(quotedName).join(", ")})`);
     // CREATE SCHEMA IF NOT EXISTS needs a privilege also if the schema exists.
     const schemas = await sql.unsafe("SELECT FROM pg_namespace WHERE nspname = $1", [table.schema]);

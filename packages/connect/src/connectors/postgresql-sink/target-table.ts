@@ -1,9 +1,10 @@
 /** A table that is written: decides which rows the changes store and delete. */
+import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
-import { isPlaceholder } from "../row-changes/document.ts";
-import type { Row, RowChange } from "../row-changes/row-change.ts";
+import { plainKeyColumn, type Row, type RowChange, withKeyColumns } from "../row-changes/row-change.ts";
+import { missingValues } from "../row-changes/row-settings.ts";
 import { RowStatements } from "./row-statements.ts";
 import { sqlValue } from "./sql-value.ts";
 import { type Columns, evolve, readColumns, type TableOptions } from "./target-columns.ts";
@@ -14,6 +15,7 @@ export class TargetTable {
   #columns: Columns = new Map();
   #primaryKey: readonly string[] = [];
   #hasWiderKeys = false;
+  #hasPlainRows = false;
 
   constructor(name: TableName, options: TableOptions) {
     this.name = name;
@@ -21,10 +23,11 @@ export class TargetTable {
   }
 
   /** Applies changes in their order. Of several changes of one row only the last one is written. */
-  async apply(sql: TransactionSql, changes: readonly RowChange[]): Promise<void> {
+  async apply(sql: TransactionSql, given: readonly RowChange[]): Promise<void> {
     if (this.#columns.size === 0) await this.#read(sql);
+    const { changes, mayHaveKey } = await this.#withKeys(given);
     const table = { table: this.name, columns: this.#columns, options: this.#options };
-    if (await evolve(sql, table, changes)) await this.#read(sql);
+    if (await evolve(sql, table, changes, mayHaveKey)) await this.#read(sql);
     // There were only deletions for a table that does not exist.
     if (this.#columns.size === 0) return;
     const statements = new RowStatements(sql, this.name, this.#columns);
@@ -34,6 +37,24 @@ export class TargetTable {
       if (run.key.length === 0) await this.#applyKeyless(statements, run.changes);
       else await this.#applyKeyed(statements, run.key, run.changes);
     }
+  }
+
+  /**
+   * The key of a plain record need not be in its value, as in the results of SQL queries. A new table gets its columns,
+   * and they are its primary key if the topic is compacted. Other topics have events, and each of these is a row.
+   */
+  async #withKeys(changes: readonly RowChange[]): Promise<{ changes: readonly RowChange[]; mayHaveKey: boolean }> {
+    const { decodesKeys, isCompacted } = this.#options;
+    if (!decodesKeys) return { changes, mayHaveKey: true };
+    const adding = (isAdded: (name: string) => boolean): RowChange[] =>
+      changes.map((each) =>
+        !each.isEnvelope && [...(each.key?.keys() ?? [])].every(isAdded) ? withKeyColumns(each) : each,
+      );
+    if (this.#columns.size > 0) return { changes: adding((name) => this.#columns.has(name)), mayHaveKey: true };
+    const first = changes.find((each) => !each.isEnvelope && withKeyColumns(each) !== each);
+    if (first === undefined) return { changes, mayHaveKey: true };
+    const mayHaveKey = await isCompacted(first.record.originalTopic);
+    return { changes: adding((name) => mayHaveKey || name !== plainKeyColumn), mayHaveKey };
   }
 
   /** Consecutive changes whose rows are found by the same columns. */
@@ -72,9 +93,9 @@ export class TargetTable {
     const newest = new Map<string, { readonly key: Row; readonly row: Row | undefined }>();
     const put = (change: RowChange, candidates: readonly (Row | undefined)[], row: Row | undefined): void => {
       const values = this.#keyValues(change, key, candidates);
-      const identity = JSON.stringify(
+      const identity = printJson(
         [...values].map(([name, value]) =>
-          sqlValue(value, this.#columns.get(name) ?? { name: "text", length: undefined }),
+          sqlValue(value, this.#columns.get(name) ?? { name: "text", length: undefined }, name),
         ),
       );
       const before = newest.get(identity)?.row;
@@ -102,9 +123,7 @@ export class TargetTable {
       const isPartial = group.some((row) => [...row.values()].some(({ value }) => this.#isPlaceholder(value)));
       if (canUpsert && !isPartial) await statements.upsert(key, names, group);
       else if ((await statements.updateOrInsert(key, names, group)) > 0 && isPartial) {
-        this.#options.warn(
-          `New rows of ${tableText(this.name)} lack large values that the source did not send. REPLICA IDENTITY FULL sends them.`,
-        );
+        this.#options.report(missingValues(tableText(this.name)));
       }
     }
   }
@@ -139,7 +158,14 @@ export class TargetTable {
   async #applyKeyless(statements: RowStatements, changes: readonly RowChange[]): Promise<void> {
     let names: readonly string[] = [];
     let rows: Row[] = [];
-    for (const { before, row } of changes) {
+    for (const { before, row, isEnvelope } of changes) {
+      // The tombstone after an envelope has nothing more to delete.
+      this.#hasPlainRows = row === undefined ? this.#hasPlainRows : !isEnvelope;
+      if (row === undefined && !isEnvelope && this.#hasPlainRows) {
+        this.#options.report(
+          `${tableText(this.name)} has no primary key, so deletions are not applied and each change is a new row. Add a primary key with the columns of the records' key.`,
+        );
+      }
       const next = row === undefined ? names : this.#namesIn(row);
       if (before !== undefined || next.join() !== names.join()) {
         await statements.insert(names, rows);
@@ -160,7 +186,7 @@ export class TargetTable {
   }
 
   #isPlaceholder(value: unknown): boolean {
-    return isPlaceholder(value, this.#options.placeholder);
+    return this.#options.isPlaceholder(value);
   }
 
   async #read(sql: TransactionSql): Promise<void> {

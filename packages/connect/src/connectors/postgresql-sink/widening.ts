@@ -1,4 +1,5 @@
 /** Finds values that a column would round or refuse, and a type that holds them. Types are those of `format_type`. */
+import { numericDigitsMax } from "./column-type.ts";
 
 interface ParsedType {
   readonly name: string;
@@ -28,7 +29,6 @@ function parsed(type: string): ParsedType {
 }
 
 const integerBits: Readonly<Record<string, number>> = { smallint: 16, integer: 32, bigint: 64 };
-const numericDigitsMax = 1000;
 
 /** Each type holds all values of those before it. */
 const ladders: readonly (readonly string[])[] = [

@@ -1,15 +1,16 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `redis`: one key for each row, which holds it as JSON or as a hash. */
+import { parseExactJson, placeholderTest, printJson, textOfPlain } from "@samsa/values";
 import type { Redis } from "ioredis";
 import { reasonOf } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
-import { defaultPlaceholder } from "../row-changes/document.ts";
-import { parseExactly } from "../row-changes/exact-json.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
+import { missingValues, rowSettings } from "../row-changes/row-settings.ts";
 import { canCollide, sharedTable, tablesMerge } from "../row-names/collisions.ts";
-import { type Fields, type NamedChange, namedChange, type RowWrite, rowWrites } from "../row-names/row-writes.ts";
+import { type Fields, type NamedChange, namedChanges, type RowWrite, rowWrites } from "../row-names/row-writes.ts";
 import { formatted } from "../row-names/table-names.ts";
 import { trustedCertificates } from "../trusted-certificates.ts";
+import { warnOnce } from "../warn-once.ts";
 import { KeyOwners, ownersKey, patternOf, prefixOf } from "./key-owners.ts";
 import { type Command, checkedReplies } from "./redis-replies.ts";
 
@@ -32,11 +33,7 @@ const definitions = {
     values: ["json", "hash"],
     doc: "Whether a row is stored as JSON text or as a hash with a field for each column.",
   },
-  "unavailable.value.placeholder": {
-    type: "string",
-    default: defaultPlaceholder,
-    doc: "Stands for large values that did not change.",
-  },
+  ...rowSettings,
 } as const;
 
 type Context = SinkContext<typeof definitions>;
@@ -83,17 +80,21 @@ class RedisWriter {
   readonly #redis: Redis;
   readonly #context: Context;
   readonly #isHash: boolean;
+  readonly #isPlaceholder: (value: unknown) => boolean;
+  readonly #warn: (text: string) => void;
   readonly #owners = new KeyOwners((commands) => this.#run(commands));
 
   constructor(redis: Redis, context: Context) {
     this.#redis = redis;
     this.#context = context;
     this.#isHash = context.config["value.type"] === "hash";
+    this.#isPlaceholder = placeholderTest(context.config["unavailable.value.placeholder"]);
+    this.#warn = warnOnce(context.logger);
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
-    const format = this.#context.config["key.format"];
-    const changes = records.flatMap((record) => rowChangeOf(record) ?? []);
+    const { "key.format": format, "decode.keys": decodesKeys } = this.#context.config;
+    const changes = records.flatMap((record) => rowChangeOf(record, decodesKeys) ?? []);
     for (const change of new Map(changes.map((each) => [tableOf(each), each])).values()) await this.#claim(change);
     let rows: NamedChange[] = [];
     for (const change of changes) {
@@ -101,7 +102,7 @@ class RedisWriter {
         await this.#writeRows(rows);
         rows = [];
         await this.#truncate(change);
-      } else rows.push(named(change, format));
+      } else rows.push(...named(change, format));
     }
     await this.#writeRows(rows);
   }
@@ -115,7 +116,8 @@ class RedisWriter {
     const contested = changes.flatMap(({ name, escapedName }) => (escapedName === undefined ? [] : [name]));
     if (contested.length > 0) await this.#redis.watch(contested);
     const writes = await rowWrites(changes, {
-      placeholder: this.#context.config["unavailable.value.placeholder"],
+      isPlaceholder: this.#isPlaceholder,
+      onMissingValues: ({ topic }) => this.#report(missingValues(topic)),
       keepsFields: this.#isHash,
       read: (names) => this.#read(names),
     });
@@ -132,7 +134,7 @@ class RedisWriter {
   async #read(names: readonly string[]): Promise<(Fields | undefined)[]> {
     const replies = await this.#run(names.map((name) => [this.#isHash ? "hgetall" : "get", name]));
     return replies.map((reply) => {
-      if (typeof reply === "string") return parseExactly(reply) as Fields;
+      if (typeof reply === "string") return parseExactJson(reply) as Fields;
       return reply === null || Object.keys(reply as Fields).length === 0 ? undefined : (reply as Fields);
     });
   }
@@ -179,7 +181,7 @@ class RedisWriter {
   }
 
   #report(problem: string): void {
-    this.#context.logger.warn(problem);
+    this.#warn(problem);
     this.#context.reportProblem(problem);
   }
 
@@ -192,21 +194,21 @@ class RedisWriter {
 const tableOf = ({ topic, source, record }: RowChange): string =>
   `${record.originalTopic} ${topic} ${source?.schema} ${source?.table}`;
 
-function named(change: RowChange, format: string): NamedChange {
+function named(change: RowChange, format: string): NamedChange[] {
   const { key, record } = change;
   if (key === undefined) throw new RecordRefused(record, "the record has no key, and each row needs one");
-  return namedChange(change, key, (text) => formatted(format, change, text));
+  return namedChanges(change, key, (text) => formatted(format, change, text));
 }
 
 /** In a hash, columns that are null have no field. */
 function commandsOf({ name, document }: RowWrite, isHash: boolean): Command[] {
   if (document === undefined) return [["del", name]];
-  if (!isHash) return [["set", name, JSON.stringify(document)]];
+  if (!isHash) return [["set", name, printJson(document)]];
   const entries = Object.entries(document);
   const missing = entries.filter(([, value]) => value === null).map(([column]) => column);
   const texts = entries
     .filter(([, value]) => value !== null)
-    .flatMap(([column, value]) => [column, typeof value === "string" ? value : JSON.stringify(value)]);
+    .flatMap(([column, value]) => [column, textOfPlain(value)]);
   const commands: Command[] = [];
   if (missing.length > 0) commands.push(["hdel", name, ...missing]);
   if (texts.length > 0) commands.push(["hset", name, ...texts]);

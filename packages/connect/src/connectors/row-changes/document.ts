@@ -1,69 +1,68 @@
-/** Rows as JSON documents that programs read without a schema: dates and times are ISO texts, decimals are numbers' texts. */
+/**
+ * Rows as JSON documents that programs read without a schema: dates and times are ISO texts, decimals are numbers' texts.
+ *
+ * Programs rely on these forms, so they depend only on the schema and the SQL type, not on the header `samsa.types`.
+ */
+import { isPlainObject, Misfit, type PlainObject, parseExactJson, printJson } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
-import { exactNumber, parseExactly } from "./exact-json.ts";
-import { isoTime } from "./iso-time.ts";
 import type { Row, Value } from "./row-change.ts";
-import { decimalText, isVariableDecimal } from "./variable-decimal.ts";
-
-export const defaultPlaceholder = "__debezium_unavailable_value";
-
-/** Whether the value stands for a large one that did not change, which the source left out. */
-export function isPlaceholder(value: unknown, placeholder: string): boolean {
-  if (typeof value !== "object" && (typeof value !== "string" || value.length < placeholder.length)) return false;
-  const bytes = Buffer.from(placeholder);
-  if (Buffer.isBuffer(value)) return value.equals(bytes);
-  // Bytes in JSON without a schema are Base64.
-  if (typeof value === "string") return value === placeholder || value === bytes.toString("base64");
-  if (value === null) return false;
-  if (!Array.isArray(value)) return (value as Readonly<Record<string, unknown>>)[placeholder] === placeholder;
-  return value[0] === placeholder || (value.length === bytes.length && bytes.every((byte, at) => value[at] === byte));
-}
+import { namedType, orRefuse, typedText, withEra } from "./typed-text.ts";
 
 export interface Document {
-  /** What `JSON.stringify` writes. */
-  readonly fields: Readonly<Record<string, unknown>>;
+  /** What `printJson` writes. */
+  readonly fields: PlainObject;
   /** Columns whose values are those of the document before. */
   readonly unchanged: readonly string[];
 }
 
-export function documentOf(row: Row, placeholder: string): Document {
+/** `isPlaceholder`: whether a value stands for a large one that did not change. Throws RecordRefused. */
+export function documentOf(row: Row, isPlaceholder?: (value: unknown) => boolean): Document {
   const unchanged: string[] = [];
   const fields: [string, unknown][] = [];
-  for (const [name, value] of row) {
-    if (isPlaceholder(value.value, placeholder)) unchanged.push(name);
-    else fields.push([name, textOfType(value) ?? jsonValue(value)]);
+  for (const [name, column] of row) {
+    if (isPlaceholder?.(column.value)) unchanged.push(name);
+    else fields.push([name, fieldValue(column, name)]);
   }
   return { fields: Object.fromEntries(fields), unchanged };
 }
 
-/** Texts whose SQL type the record names: documents stay documents, and days have no time zone. */
-function textOfType({ value, sourceType }: Value): unknown {
-  if (typeof value !== "string" || sourceType === undefined) return undefined;
-  if (/^jsonb?$/.test(sourceType)) return parseExactly(value);
-  return sourceType === "date" || /^time\b.*without/.test(sourceType) ? value.replace(/Z$/, "") : undefined;
+/** Documents stay documents, and days have no time zone. */
+function fieldValue({ value, schema, sourceType }: Value, name: string): unknown {
+  if (typeof value === "string" && sourceType !== undefined) {
+    if (/^jsonb?$/.test(sourceType)) return parsed(value, name);
+    if (sourceType === "date" || /^time\b.*without/.test(sourceType)) return value.replace(/Z$/, "");
+  }
+  return jsonValue(value, schema, name);
 }
 
-function jsonValue({ value, schema }: Pick<Value, "value" | "schema">): unknown {
+function jsonValue(value: unknown, schema: Schema | undefined, path: string): unknown {
   if (value === null || value === undefined) return null;
-  if (typeof value === "bigint") return isoTime(value, schema) ?? exactNumber(String(value));
-  // JSON.stringify would write null.
-  if (typeof value === "number" && !Number.isFinite(value)) return String(value);
-  if (typeof value === "number" && Number.isInteger(value)) return isoTime(BigInt(value), schema) ?? value;
+  const type = namedType(schema);
+  const text = typedText(value, type, path);
+  if (text !== undefined) return withEra(text);
+  if (type?.kind === "json" && typeof value === "string") return parsed(value, path);
   if (Buffer.isBuffer(value)) return value.toString("base64");
-  if (schema?.name === "io.debezium.data.Json" && typeof value === "string") return parseExactly(value);
-  if (Array.isArray(value)) return value.map((item) => jsonValue({ value: item, schema: schema?.items }));
-  if (typeof value !== "object") return value;
-  if (isVariableDecimal(value)) return decimalText(value);
+  if (typeof value === "number" && !Number.isFinite(value)) return String(value);
+  if (Array.isArray(value)) return value.map((item, index) => jsonValue(item, schema?.items, `${path}[${index}]`));
+  if (!isPlainObject(value)) return value;
   const fieldSchema = (name: string): Schema | undefined =>
     schema?.fields?.find(({ field }) => field === name) ?? schema?.values;
   return Object.fromEntries(
-    Object.entries(value).map(([name, item]) => [name, jsonValue({ value: item, schema: fieldSchema(name) })]),
+    Object.entries(value).map(([name, item]) => [name, jsonValue(item, fieldSchema(name), `${path}.${name}`)]),
   );
 }
 
-/** The values of the key, joined, such as `7` or `7:Oslo`. */
+function parsed(text: string, path: string): unknown {
+  try {
+    return parseExactJson(text);
+  } catch {
+    return orRefuse(new Misfit(text, "is not valid JSON"), path);
+  }
+}
+
+/** The values of the key, joined, such as `7` or `7:Oslo`. Bytes keep the form that stored names have. */
 export function keyText(key: Row): string {
-  return [...key.values()]
-    .map(({ value }) => (typeof value === "object" ? JSON.stringify(value) : String(value)))
-    .join(":");
+  const textOf = ({ value }: Value): string =>
+    typeof value !== "object" ? String(value) : Buffer.isBuffer(value) ? JSON.stringify(value) : printJson(value);
+  return Array.from(key.values(), textOf).join(":");
 }

@@ -1,9 +1,10 @@
 /** What sinks make of records: envelopes, plain rows, deletes and new versions of a table. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { defaultPlaceholder, placeholderTest } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { columnTypesText } from "../debezium/envelope-schema.ts";
-import { defaultPlaceholder, documentOf, keyText } from "./document.ts";
+import { documentOf, keyText } from "./document.ts";
 import { rowChangeOf } from "./row-change.ts";
 
 const record = (key: unknown, value: unknown): SinkRecord =>
@@ -19,36 +20,38 @@ const record = (key: unknown, value: unknown): SinkRecord =>
     value: { value },
   }) as SinkRecord;
 
+const changeOf = (given: SinkRecord) => rowChangeOf(given, false);
+
 const source = { schema: "public", table: "items", columns: "integer|jsonb|date" };
 
 test("an envelope is a row, a deletion or a tombstone", () => {
   const after = { id: 1, data: '{"a": 0.10}', day: "2026-12-20Z" };
-  const change = rowChangeOf(record({ id: 1 }, { before: null, after, source, op: "c" }));
+  const change = changeOf(record({ id: 1 }, { before: null, after, source, op: "c" }));
   assert.deepEqual(change?.source, { schema: "public", table: "items" });
   assert(change?.row !== undefined && change.key !== undefined);
   assert.equal(keyText(change.key), "1");
-  const { fields } = documentOf(change.row, defaultPlaceholder);
+  const { fields } = documentOf(change.row, placeholderTest());
   assert.equal(JSON.stringify(fields), '{"id":1,"data":{"a":0.10},"day":"2026-12-20"}');
-  assert.equal(rowChangeOf(record({ id: 1 }, { before: after, after: null, source, op: "d" }))?.row, undefined);
-  assert.equal(rowChangeOf(record({ id: 1 }, null))?.row, undefined);
-  assert.equal(rowChangeOf(record(null, null)), undefined);
+  assert.equal(changeOf(record({ id: 1 }, { before: after, after: null, source, op: "d" }))?.row, undefined);
+  assert.equal(changeOf(record({ id: 1 }, null))?.row, undefined);
+  assert.equal(changeOf(record(null, null)), undefined);
 });
 
 test("large values that did not change are named, not written", () => {
-  const change = rowChangeOf(record("a", { name: "x", text: defaultPlaceholder, list: [defaultPlaceholder] }));
+  const change = changeOf(record("a", { name: "x", text: defaultPlaceholder, list: [defaultPlaceholder] }));
   assert(change?.row !== undefined);
-  assert.deepEqual(documentOf(change.row, defaultPlaceholder), { fields: { name: "x" }, unchanged: ["text", "list"] });
+  assert.deepEqual(documentOf(change.row, placeholderTest()), { fields: { name: "x" }, unchanged: ["text", "list"] });
 });
 
 test("a value without columns is refused", () => {
-  assert.throws(() => rowChangeOf(record("a", "text")), RecordRefused);
+  assert.throws(() => changeOf(record("a", "text")), RecordRefused);
 });
 
 test("a truncate record is no row, and an unknown operation is refused", () => {
-  const change = rowChangeOf(record(null, { before: null, after: null, source, op: "t" }));
+  const change = changeOf(record(null, { before: null, after: null, source, op: "t" }));
   assert.deepEqual([change?.isTruncate, change?.row], [true, undefined]);
-  assert.throws(() => rowChangeOf(record(null, { after: null, source, op: "x" })), /unknown operation x/);
-  assert.throws(() => rowChangeOf(record({ id: 1 }, { after: null, source, op: "u" })), /no row/);
+  assert.throws(() => changeOf(record(null, { after: null, source, op: "x" })), /unknown operation x/);
+  assert.throws(() => changeOf(record({ id: 1 }, { after: null, source, op: "u" })), /no row/);
 });
 
 test("a column named 2024 has its own type", () => {
@@ -56,6 +59,30 @@ test("a column named 2024 has its own type", () => {
     ["id", "integer"],
     ["2024", "date"],
   ]);
-  const row = rowChangeOf(record(null, { after: { id: 1, 2024: "x" }, source: { columns }, op: "c" }))?.row;
+  const row = changeOf(record(null, { after: { id: 1, 2024: "x" }, source: { columns }, op: "c" }))?.row;
   assert.deepEqual([row?.get("id")?.sourceType, row?.get("2024")?.sourceType], ["integer", "date"]);
+});
+
+test("a JSON string as a key loses its quotes only with decode.keys", () => {
+  const textOf = (key: string, decodesKeys: boolean) =>
+    keyText(rowChangeOf(record(key, {}), decodesKeys)?.key ?? new Map());
+  assert.deepEqual([textOf('"Oslo"', true), textOf('"Oslo"', false)], ["Oslo", '"Oslo"']);
+  assert.equal(textOf('"a" or "b"', true), '"a" or "b"');
+});
+
+test("numbers that a schema names become the dates and times that they stand for", () => {
+  const timestamp = "io.debezium.time.MicroTimestamp";
+  for (const [name, value, expected] of [
+    [timestamp, 1797761472123456, "2026-12-20T10:11:12.123456Z"],
+    [timestamp, -1, "1969-12-31T23:59:59.999999Z"],
+    [timestamp, 9223372036854775807n, "infinity"],
+    ["org.apache.kafka.connect.data.Timestamp", 951782400000, "2000-02-29T00:00:00.000Z"],
+    ["io.debezium.time.MicroTime", 86400000000, "24:00:00.000000"],
+    ["io.debezium.time.Date", -719163, "0001-12-31 BC"],
+    ["org.apache.kafka.connect.data.Date", -2147472691, "-infinity"],
+    ["shop.Amount", 5, 5],
+  ] as const) {
+    const column = { value, schema: { type: "int64", name }, type: undefined, sourceType: undefined } as const;
+    assert.equal(documentOf(new Map([["c", column]])).fields.c, expected);
+  }
 });

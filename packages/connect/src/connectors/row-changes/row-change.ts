@@ -4,13 +4,18 @@
  * Debezium's envelope is taken as it is. Any other value that is an object is a row itself, and a missing value deletes
  * the row of its key.
  */
+import { isEnvelope, isOperation, isPlainObject, type PlainObject, type Type } from "@samsa/values";
+import { cached } from "../../connector/cached.ts";
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
 import { truncateHeader } from "../../connector/truncate-header.ts";
+import { typeOfData, typesOf } from "../../connector/types.ts";
 
 export interface Value {
   readonly value: unknown;
   readonly schema: Schema | undefined;
-  /** The SQL type in the source database, if the record names it. */
+  /** Undefined if only the value itself tells it. */
+  readonly type: Type | undefined;
+  /** The name of the SQL type in the source database, such as `inet` or `varchar(20)`, if the record has it. */
   readonly sourceType: string | undefined;
 }
 
@@ -22,6 +27,8 @@ export interface RowChange {
   readonly topic: string;
   /** The columns of the key; undefined if the record has none. */
   readonly key: Row | undefined;
+  /** The key as it is without `decode.keys`, if that has another text. */
+  readonly undecodedKey: Row | undefined;
   /** Undefined if the row is deleted. */
   readonly row: Row | undefined;
   /** The whole old row of a table without a key. */
@@ -33,34 +40,48 @@ export interface RowChange {
   readonly record: SinkRecord;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
-const isObject = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && !Array.isArray(value) && !Buffer.isBuffer(value);
-
-/** Such a key has no name of its own. */
-const plainKeyColumn = "key";
+/** The column of a key that has no name of its own. */
+export const plainKeyColumn = "key";
 
 /** Throws RecordRefused if the record is no row. */
-export function rowChangeOf(record: SinkRecord): RowChange | undefined {
+export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange | undefined {
   const { topic, value } = record;
-  const key = keyOf(record.key);
-  const common = { topic, key, record, source: undefined, before: undefined, isTruncate: false, isEnvelope: false };
+  const types = typesOf(record);
+  const decoded = decodesKeys ? decodedKey(record.key) : undefined;
+  const given = keyOf(record.key, types.key);
+  const key = decoded ?? given;
+  const isQuoted = decoded !== undefined && unquoted(record.key) !== undefined;
+  const undecodedKey = isQuoted ? given : undefined;
+  const common = {
+    topic,
+    key,
+    undecodedKey,
+    record,
+    source: undefined,
+    before: undefined,
+    isTruncate: false,
+    isEnvelope: false,
+  };
   if (value.value === null || value.value === undefined) {
     if (key === undefined && record.headers.some((header) => header.key === truncateHeader))
       return { ...common, row: undefined, isTruncate: true };
     // Behind a delete, or for compaction alone.
     return key === undefined ? undefined : { ...common, row: undefined };
   }
-  if (!isObject(value.value)) throw new RecordRefused(record, "the value is no object, so it has no columns");
-  if (!isEnvelope(value.value)) return { ...common, row: rowOf(value.value, value.schema) };
-  const { before, after, source, op } = value.value;
-  if (!operations.has(op)) throw new RecordRefused(record, `the envelope has the unknown operation ${String(op)}`);
-  const names = isObject(source) ? source : {};
-  const types = typeof names.columns === "string" ? names.columns.split("|") : undefined;
-  const envelopeRow = (name: "before" | "after", fields: unknown) =>
-    isObject(fields) ? rowOf(fields, fieldSchema(value.schema, name), types) : undefined;
-  if (op !== "d" && op !== "t" && !isObject(after)) throw new RecordRefused(record, "the envelope has no row in after");
+  const fields = value.value;
+  if (!isPlainObject(fields)) throw new RecordRefused(record, "the value is no object, so it has no columns");
+  const { before, after, source, op } = fields;
+  // A row may have columns of these names.
+  const isRow: boolean = !isEnvelope(fields) || !("after" in fields || (isOperation(op) && isPlainObject(source)));
+  if (isRow) return { ...common, row: rowOf(fields, value.schema, typeOfData(value)) };
+  if (!isOperation(op)) throw new RecordRefused(record, `the envelope has the unknown operation ${String(op)}`);
+  const names = isPlainObject(source) ? source : {};
+  const envelopeRow = (name: "before" | "after", row: unknown): Row | undefined =>
+    isPlainObject(row)
+      ? rowOf(row, fieldSchema(value.schema, name), types.value, sourceTypesOf(names.columns, row))
+      : undefined;
+  if (op !== "d" && op !== "t" && !isPlainObject(after))
+    throw new RecordRefused(record, "the envelope has no row in after");
   return {
     ...common,
     isEnvelope: true,
@@ -74,26 +95,69 @@ export function rowChangeOf(record: SinkRecord): RowChange | undefined {
   };
 }
 
-const operations: ReadonlySet<unknown> = new Set(["r", "c", "u", "d", "t"]);
+/** Returns the change with the columns of its key in the row, which the results of SQL queries lack. */
+export function withKeyColumns(change: RowChange): RowChange {
+  const { key, row } = change;
+  if (key === undefined || row === undefined || [...key.keys()].every((name) => row.has(name))) return change;
+  return { ...change, row: new Map([...key, ...row]) };
+}
 
-const isEnvelope = (value: Fields): boolean => "op" in value && "after" in value && "source" in value;
-
-function keyOf({ value, schema }: Data): Row | undefined {
+function keyOf({ value, schema }: Data, type: Type | undefined): Row | undefined {
   if (value === null || value === undefined) return undefined;
-  return rowOf(isObject(value) ? value : { [plainKeyColumn]: value }, isObject(value) ? schema : undefined);
+  if (isPlainObject(value)) return rowOf(value, schema, type);
+  return new Map([[plainKeyColumn, { value, schema: undefined, type: undefined, sourceType: undefined }]]);
+}
+
+/** Returns undefined if the key stays as the converter has read it. */
+function decodedKey(key: Data): Row | undefined {
+  if (key.columns !== undefined) return keyOf(key.columns, typeOfData(key.columns));
+  const value = unquoted(key);
+  return value === undefined ? undefined : keyOf({ value }, undefined);
+}
+
+/** The default converter reads a JSON string as text with its quotes. */
+function unquoted({ value }: Data): string | undefined {
+  if (typeof value !== "string" || !value.startsWith('"') || !value.endsWith('"')) return undefined;
+  try {
+    return JSON.parse(value) as string;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Only `source.columns` has the database's own names of types, in the order of the row's fields. The order is unknown if a
+ * transform has added or removed fields, or if Avro has renamed a column such as `2024`.
+ */
+function sourceTypesOf(columns: unknown, row: PlainObject): readonly string[] | undefined {
+  if (typeof columns !== "string") return undefined;
+  const [types, names] = [columns.split("|"), Object.keys(row)];
+  return types.length === names.length && !names.some((name) => /^_\d+$/.test(name)) ? types : undefined;
 }
 
 const fieldSchema = (schema: Schema | undefined, name: string): Schema | undefined =>
   schema?.fields?.find(({ field }) => field === name);
 
-function rowOf(fields: Fields, schema: Schema | undefined, types?: readonly string[]): Row {
-  const entries = Object.entries(fields);
-  // A transform has added or removed columns, so the positions of the types are wrong.
-  const known = types?.length === entries.length ? types : undefined;
+const fieldTypes = new WeakMap<Type, ReadonlyMap<string, Type>>();
+
+function typesByName(type: Type): ReadonlyMap<string, Type> {
+  const fields = type.kind === "struct" ? type.fields : [];
+  return new Map(fields.flatMap(({ name, type }) => (isUntyped(type) ? [] : [[name, type] as const])));
+}
+
+const isUntyped = (type: Type): boolean => type.kind === "json" && type.encoding === "inline";
+
+function rowOf(
+  fields: PlainObject,
+  schema: Schema | undefined,
+  type: Type | undefined,
+  sourceTypes?: readonly string[],
+): Row {
+  const types = type && cached(fieldTypes, type, () => typesByName(type));
   return new Map(
-    entries.map(([name, value], index) => [
+    Object.entries(fields).map(([name, value], index) => [
       name,
-      { value, schema: fieldSchema(schema, name), sourceType: known?.[index] },
+      { value, schema: fieldSchema(schema, name), type: types?.get(name), sourceType: sourceTypes?.[index] },
     ]),
   );
 }

@@ -6,6 +6,7 @@
  *
  * Invariant: a row is stored under one name, and keeps it until it is deleted.
  */
+import { printJson } from "@samsa/values";
 import { documentOf, keyText } from "../row-changes/document.ts";
 import type { Row, RowChange } from "../row-changes/row-change.ts";
 
@@ -26,7 +27,10 @@ export interface RowWrite extends NamedChange {
 }
 
 export interface RowStore {
-  readonly placeholder: string;
+  /** Whether a value stands for a large one that did not change. */
+  isPlaceholder(value: unknown): boolean;
+  /** Called if there is no document to take such a value from. */
+  onMissingValues(change: RowChange): void;
   /** A write leaves the fields alone that it does not name. */
   readonly keepsFields: boolean;
   /** Returns a document or undefined for each name. */
@@ -36,8 +40,19 @@ export interface RowStore {
 /** Documents that are read again have large values. */
 const namesPerReadMax = 32;
 
-/** `nameOf` gets the text of a key. */
-export function namedChange(change: RowChange, key: Row, nameOf: (text: string) => string): NamedChange {
+/**
+ * Returns the change with its name. If its key has lost its quotes, the deletion of the name with them comes first, so
+ * that a row of an earlier connector does not remain. `nameOf` gets the text of a key.
+ */
+export function namedChanges(change: RowChange, key: Row, nameOf: (text: string) => string): NamedChange[] {
+  const { undecodedKey } = change;
+  const named = namedChange(change, key, nameOf);
+  if (undecodedKey === undefined) return [named];
+  const former = namedChange({ ...change, row: undefined }, undecodedKey, nameOf);
+  return former.name === named.name ? [named] : [former, named];
+}
+
+function namedChange(change: RowChange, key: Row, nameOf: (text: string) => string): NamedChange {
   const values = Array.from(key, (column) => ({ type: typeof column[1].value, text: keyText(new Map([column])) }));
   const texts = values.filter(({ type }) => type === "string" || type === "object");
   const isAmbiguous = texts.length > 1 && texts.some(({ text }) => text.includes(":"));
@@ -50,13 +65,13 @@ export function namedChange(change: RowChange, key: Row, nameOf: (text: string) 
 export async function rowWrites(changes: readonly NamedChange[], store: RowStore): Promise<RowWrite[]> {
   const rows = changes.map((named) => ({
     named,
-    row: named.change.row && documentOf(named.change.row, store.placeholder),
+    row: named.change.row && documentOf(named.change.row, store.isPlaceholder),
   }));
   const stored = await readAll(
     store,
     rows.flatMap(({ named: { name, escapedName }, row }) => {
       if (escapedName !== undefined) return [name, escapedName];
-      return row !== undefined && row.unchanged.length > 0 && !store.keepsFields ? [name] : [];
+      return row !== undefined && row.unchanged.length > 0 ? [name] : [];
     }),
   );
   // A name does not pass to another row within a batch, because a target may skip all but the last write of a name.
@@ -71,10 +86,11 @@ export async function rowWrites(changes: readonly NamedChange[], store: RowStore
       current.delete(name);
       return { change, name, escapedName, document: undefined };
     }
+    if (row.unchanged.length > 0 && !current.has(name)) store.onMissingValues(change);
     const unchanged = store.keepsFields ? [] : row.unchanged;
     const before = unchanged.map((column) => [column, current.get(name)?.[column] ?? null]);
     // Only its key columns show which row a document belongs to.
-    const key = escapedName === undefined ? {} : documentOf(change.key ?? new Map(), "\0").fields;
+    const key = escapedName === undefined ? {} : documentOf(change.key ?? new Map()).fields;
     const missing = Object.entries(key).filter(([column]) => !Object.hasOwn(row.fields, column));
     const document: Fields = { ...row.fields, ...Object.fromEntries([...before, ...missing]) };
     const isContested = escapedName !== undefined && !stored.has(name);
@@ -87,7 +103,7 @@ export async function rowWrites(changes: readonly NamedChange[], store: RowStore
 /** Whether the document has another key with the same text. */
 export function isOfOtherRow(document: Fields | undefined, { key }: RowChange): boolean {
   if (document === undefined || key === undefined) return false;
-  const columns = Object.entries(documentOf(key, "\0").fields);
+  const columns = Object.entries(documentOf(key).fields);
   const own = columns.map(([, value]) => comparable(value));
   const stored = columns.map(([column, value]) => comparable(document[column] ?? value));
   return own.join(":") === stored.join(":") && own.some((text, at) => text !== stored[at]);
@@ -95,7 +111,7 @@ export function isOfOtherRow(document: Fields | undefined, { key }: RowChange): 
 
 /** Documents have dates and local times without the Z that they have in keys. */
 function comparable(value: unknown): string {
-  return typeof value === "string" ? value.replace(/^(\d[\d:.T-]{7,})Z$/, "$1") : JSON.stringify(value);
+  return typeof value === "string" ? value.replace(/^(\d[\d:.T-]{7,})Z$/, "$1") : printJson(value);
 }
 
 /** Returns the documents that exist, by their names. */

@@ -1,6 +1,7 @@
 /** Records as the content of an object: lines of JSON, or a table with the columns of all its records. */
 import { Instant } from "@js-joda/core";
 import { compress, compression } from "@samsa/protocol/records";
+import { isPlainObject, parseExactJson, printJson } from "@samsa/values";
 import { stringify } from "csv-stringify/sync";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
@@ -37,9 +38,9 @@ export function objectFormatOf(config: S3Settings): ObjectFormat {
     suffix: `${isTable ? ".csv" : ".json"}${isCompressed ? ".gz" : ""}`,
     rowOf(record) {
       const row = written(record);
-      if (isTable && (typeof row !== "object" || row === null || Array.isArray(row)))
+      if (isTable && !isPlainObject(row))
         throw new RecordRefused(record, "The record has no fields for the columns of a CSV file.");
-      return JSON.stringify(row);
+      return printJson(row);
     },
     contentOf(rows) {
       const text = isTable ? tableOf(rows) : rows.map((row) => `${row}\n`).join("");
@@ -53,7 +54,7 @@ function jsonOf({ schema, value }: SinkRecord["value"]): unknown {
 }
 
 function tableOf(rows: readonly string[]): string {
-  const all = rows.map((row) => JSON.parse(row) as Fields);
+  const all = rows.map((row) => parseExactJson(row) as Fields);
   const columns = [...new Set(all.flatMap((row) => Object.keys(row)))];
   return stringify([columns.map(safeCell), ...all.map((row) => columns.map((column) => cellOf(row[column])))]);
 }
@@ -61,5 +62,5 @@ function tableOf(rows: readonly string[]): string {
 function cellOf(value: unknown): string {
   if (value === null || value === undefined) return "";
   if (typeof value === "string") return safeCell(value);
-  return typeof value === "object" ? JSON.stringify(value) : String(value);
+  return printJson(value);
 }

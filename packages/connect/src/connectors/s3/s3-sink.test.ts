@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { afterEach, beforeEach, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { type ObjectStore, ObjectStoreError } from "@samsa/env";
+import { exactNumber } from "@samsa/values";
 import { type RunningNode, startNode } from "samsa";
 import { openTestWorker, type TestWorker, until } from "../../testing/open-worker.ts";
 
@@ -87,7 +88,7 @@ test("the time of records ends an object, and after a while it is written anyway
   await write(worker, "visits", []);
   const producer = worker.kafka.producer();
   for (const [timestamp, value] of [
-    [1000, { page: "=a", ms: 5 }],
+    [1000, { page: "=a", ms: exactNumber("9007199254740993") }],
     [1500, { page: "b", by: "mia" }],
     [2000, { page: "c" }],
   ] as const)
@@ -96,7 +97,7 @@ test("the time of records ends an object, and after a while it is written anyway
   const rotation = { "rotate.interval.ms": "1000", "rotate.schedule.interval.ms": "0" };
   await worker.worker.configure("visits", { ...config, topics: "visits", "format.class": "CsvFormat", ...rotation });
   await until(worker.kafka, () => store.lines.length >= 5);
-  assert.deepEqual(store.lines, ["page,ms,by", "'=a,5,", "b,,mia", "page", "c"]);
+  assert.deepEqual(store.lines, ["page,ms,by", "'=a,9007199254740993,", "b,,mia", "page", "c"]);
 });
 
 test("each record is there once, although writes fail, answers are lost and the worker is replaced", async () => {

@@ -1,0 +1,18 @@
+/** The settings that all sinks of rows have. */
+import { defaultPlaceholder } from "@samsa/values";
+
+export const rowSettings = {
+  "decode.keys": {
+    type: "boolean",
+    default: false,
+    doc: "Whether a JSON string as a key loses its quotes, and the key of a SQL result becomes its columns.",
+  },
+  "unavailable.value.placeholder": {
+    type: "string",
+    default: defaultPlaceholder,
+    doc: "Stands for large values that did not change.",
+  },
+} as const;
+
+export const missingValues = (table: string): string =>
+  `New rows of ${table} lack large values that the source did not send, because an update left them unchanged. Reset the source's offsets to read all rows again. REPLICA IDENTITY FULL always sends them.`;

@@ -1,0 +1,76 @@
+/** The texts of decimals, dates and times that a record has as numbers, bytes or messages. */
+import {
+  type DateType,
+  dateText,
+  decoder,
+  type Integer,
+  isPlainObject,
+  Misfit,
+  type TimeType,
+  type Type,
+  textPrinter,
+  timestampText,
+  timeText,
+  typeOfConnectName,
+} from "@samsa/values";
+import { RecordRefused, type Schema } from "../../connector/index.ts";
+import { logicalNames } from "../../connector/logical-names.ts";
+
+const variableDecimal: Type = { kind: "numeric", encoding: "message" };
+const endlessDate: Type = { kind: "date", encoding: "debezium" };
+const endlessTimestamp: Type = { kind: "timestamptz", digits: 3, encoding: "debezium" };
+
+/** The type that the name of a schema stands for. Debezium writes its infinities with Connect's names, too. */
+export function namedType(schema: Schema | undefined): Type | undefined {
+  const name = schema?.name;
+  if (name === logicalNames.date) return endlessDate;
+  if (name === logicalNames.timestamp) return endlessTimestamp;
+  return name === logicalNames.decimal ? undefined : typeOfConnectName(name);
+}
+
+/**
+ * Returns undefined if the value is of another type, or is text or a decimal number already. Timestamps end with Z.
+ * Throws RecordRefused if the value is not valid for its type.
+ */
+export function typedText(plain: unknown, declared: Type | undefined, path: string): string | undefined {
+  const type = declared ?? (isVariableDecimal(plain) ? variableDecimal : undefined);
+  if (type === undefined || plain === null || plain === undefined) return undefined;
+  if (type.kind === "decimal" || type.kind === "numeric") {
+    const isBinary =
+      typeof plain === "string" ? type.encoding === "bytes" : isPlainObject(plain) || Buffer.isBuffer(plain);
+    return isBinary ? textPrinter(type)(orRefuse(decoder(type)(plain), path)) : undefined;
+  }
+  if (typeof plain === "string" || !(type.kind === "date" || "digits" in type)) return undefined;
+  // PostgreSQL's times include the end of the day.
+  if (type.kind === "time" && plain === 86_400 * 10 ** type.digits) return timeText(plain, type.digits);
+  const value = decoder(type)(plain);
+  if (value instanceof Misfit && /^-?infinity$/.test(String(value.original))) return String(value.original);
+  return isoText(orRefuse(value, path) as Integer, type);
+}
+
+function isoText(value: Integer, type: DateType | TimeType): string {
+  if (type.kind === "date") return dateText(Number(value));
+  return type.kind === "time" ? timeText(Number(value), type.digits) : `${timestampText(value, type.digits)}Z`;
+}
+
+/** ISO 8601 has the year 0 for 1 BC, and a sign before other years outside 1 to 9999. PostgreSQL reads neither. */
+export function withEra(text: string): string {
+  const [, year, rest] = /^([+-]\d{4,}|0000)(-\d\d-\d\d.*)$/.exec(text) ?? [];
+  if (year === undefined) return text;
+  return Number(year) > 0 ? `${Number(year)}${rest}` : `${String(1 - Number(year)).padStart(4, "0")}${rest} BC`;
+}
+
+/** The worker finds the record by halving the batch. */
+export function orRefuse<Result>(result: Result | Misfit, path: string): Result {
+  if (result instanceof Misfit) throw new RecordRefused(undefined, result.within(path).message);
+  return result;
+}
+
+/** Debezium's form of a decimal with its own scale, in a record without types. */
+const isVariableDecimal = (plain: unknown): boolean =>
+  isPlainObject(plain) &&
+  Object.keys(plain).length === 2 &&
+  Number.isInteger(plain.scale) &&
+  (Buffer.isBuffer(plain.value) || (typeof plain.value === "string" && base64.test(plain.value)));
+
+const base64 = /^(?=.)(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/;

@@ -1,0 +1,52 @@
+/** The columns of a key whose bytes are one bare value or have a window, as in the results of SQL queries. */
+import { type Field, isPlainObject, parseExactJson, type RecordTypes, type StructType, type Type } from "@samsa/values";
+import { cached } from "../connector/cached.ts";
+import type { Data } from "../connector/index.ts";
+
+/** In the order of their bytes, each a long of milliseconds. */
+const windowColumns = { time: ["WINDOWSTART"], session: ["WINDOWEND", "WINDOWSTART"] } as const;
+const longBytes = 8;
+const windowBound: Type = { kind: "timestamptz", digits: 3 };
+
+const columnTypes = new WeakMap<RecordTypes, StructType>();
+
+/** `converted`: what the converter has read. Returns undefined if that is a struct already, or if the bytes do not fit. */
+export function keyColumnsOf(bytes: Buffer | null, converted: Data, types: RecordTypes): Data | undefined {
+  const { key: type, window, keyFormat } = types;
+  if (bytes === null || type?.kind !== "struct") return undefined;
+  const bounds = window === undefined ? [] : windowColumns[window];
+  const end = bytes.length - bounds.length * longBytes;
+  const [first] = type.fields;
+  if (end < 0 || first === undefined) return undefined;
+  const own = bytes.subarray(0, end);
+  const plain = keyFormat === "kafka" ? kafkaValue(own, first.type) : jsonValue(own, converted);
+  const isBare = type.fields.length === 1 && !(isPlainObject(plain) && Object.keys(plain).join() === first.name);
+  const fields = isBare ? { [first.name]: plain } : plain;
+  if (plain === undefined || !isPlainObject(fields) || (!isBare && window === undefined)) return undefined;
+  const times = bounds.map((name, index) => [name, Number(bytes.readBigInt64BE(end + index * longBytes))]);
+  const logical = cached(columnTypes, types, (): StructType => {
+    const added = bounds.map((name): Field => ({ name, type: windowBound }));
+    return { kind: "struct", fields: [...type.fields, ...added] };
+  });
+  return { value: { ...fields, ...Object.fromEntries(times) }, logical };
+}
+
+function kafkaValue(bytes: Buffer, { kind }: Type): unknown {
+  if (kind === "string") return bytes.toString();
+  if (kind === "bytes") return bytes;
+  if (bytes.length === 4) return bytes.readInt32BE();
+  if (bytes.length !== longBytes) return undefined;
+  if (kind === "float64") return bytes.readDoubleBE();
+  const long = bytes.readBigInt64BE();
+  return Number.isSafeInteger(Number(long)) ? Number(long) : long;
+}
+
+/** Formats with a registry begin with a zero, and only their converter reads them. */
+function jsonValue(bytes: Buffer, { value }: Data): unknown {
+  if (bytes[0] === 0) return Buffer.isBuffer(value) || String(value).startsWith("\0") ? undefined : value;
+  try {
+    return parseExactJson(bytes);
+  } catch {
+    return undefined;
+  }
+}
