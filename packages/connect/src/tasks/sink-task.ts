@@ -253,7 +253,7 @@ class SinkTask {
       const headers: ConnectRecord["headers"][number][] = [];
       for (const { key, value } of consumed.headerList)
         if (key !== typesHeaderName) headers.push({ key, ...(await converters.header.fromBytes(topic, value)) });
-      const typed = this.#types.apply(header(typesHeaderName), topic, { key, value }, consumed.key);
+      const typed = this.#types.apply(header(typesHeaderName), topic, key, value, consumed.key);
       stage = "TRANSFORMATION";
       const changed = transform({ topic, partition, offset, ...typed, headers, timestampMs: timestamp });
       if (changed === undefined) return undefined;

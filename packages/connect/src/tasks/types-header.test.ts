@@ -51,12 +51,7 @@ async function received(record: ConnectRecord, converter: Converter, topic = rec
   const header = headersOf(converter).of(record)?.value;
   return {
     ...record,
-    ...new DeclaredTypesReader().apply(
-      header,
-      topic,
-      { key: await read(record.key), value: await read(record.value) },
-      record.key,
-    ),
+    ...new DeclaredTypesReader().apply(header, topic, await read(record.key), await read(record.value)),
   };
 }
 

@@ -103,8 +103,9 @@ export class DeclaredTypesReader {
   apply(
     header: Uint8Array | null | undefined,
     topic: string,
-    { key, value }: { key: Data; value: Data },
-    keyBytes: Buffer | null,
+    key: Data,
+    value: Data,
+    keyBytes: Buffer | null = null,
   ): { key: Data; value: Data } {
     const types = this.#reader.read(header, topic);
     if (types === undefined) return { key, value };

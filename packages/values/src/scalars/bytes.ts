@@ -22,3 +22,6 @@ export function twosComplementOf(value: bigint): Buffer {
 export function integerOfTwosComplement(bytes: Uint8Array): bigint {
   return bytes.length === 0 ? 0n : BigInt.asIntN(bytes.length * 8, BigInt(`0x${bufferOf(bytes).toString("hex")}`));
 }
+
+/** Whether the bytes stay the same on the way through a text. */
+export const isUtf8 = (bytes: Buffer): boolean => Buffer.from(bytes.toString()).equals(bytes);

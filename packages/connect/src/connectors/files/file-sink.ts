@@ -1,7 +1,6 @@
 /** Topics into files: lines of text, JSON Lines and CSV. Records are appended. */
-import { isUtf8 } from "node:buffer";
 import type { File, FileSystem } from "@samsa/env";
-import { fieldOf, isPlainObject, Misfit, type PlainObject, printJson, textOfPlain } from "@samsa/values";
+import { fieldOf, isPlainObject, isUtf8, Misfit, type PlainObject, printJson, textOfPlain } from "@samsa/values";
 import { stringify } from "csv-stringify/sync";
 import type { OpenSink, SinkConnector, SinkRecord } from "../../connector/index.ts";
 import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";

@@ -2,8 +2,7 @@
  * Writes values so that PostgreSQL reads them into a column's type. Rows go as JSON into jsonb_to_recordset, which
  * takes most types as text.
  */
-import { isUtf8 } from "node:buffer";
-import { decoder, isExactNumber, Misfit, printJson } from "@samsa/values";
+import { decoder, isExactNumber, isUtf8, Misfit, printJson } from "@samsa/values";
 import type { Value } from "../row-changes/row-change.ts";
 import { namedType, orRefuse, typedText, withEra } from "../row-changes/typed-text.ts";
 
