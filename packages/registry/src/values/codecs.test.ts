@@ -211,6 +211,7 @@ test("a JSON Schema that the registry accepts validates values", () => {
     { id: "old", nullable: true, $async: true, maxLength: 3 },
     { $ref: "http://json-schema.org/draft-04/schema#", maxLength: 3 },
     { properties: Object.fromEntries(Array.from({ length: 3000 }, (_, at) => [at, { type: "null" }])), maxLength: 3 },
+    { properties: { a: { $id: "/copy", title: "a" }, b: { $id: "/copy" } }, maxLength: 3 },
     { pattern: "^[a\\-\\_]+$" },
     { pattern: "^(?!x)[a\\-\\_]+$" },
     { allOf: [{ pattern: "^a" }, { pattern: "^\\p{L}\\u002d_$" }] },

@@ -97,8 +97,8 @@ function configured(ajv: Ajv): Ajv {
 const nameKeywords = /^(properties|patternProperties|definitions|\$defs|dependencies|dependentSchemas)$/;
 
 /** Counts each reference as a step, and replaces what the library cannot compile. */
-function prepared(schema: unknown): unknown {
-  if (Array.isArray(schema)) return schema.map(prepared);
+function prepared(schema: unknown, ids = new Set<unknown>()): unknown {
+  if (Array.isArray(schema)) return schema.map((each) => prepared(each, ids));
   if (!isSchemaObject(schema)) return schema;
   const entries = Object.entries(schema).flatMap(([keyword, each]): (readonly [string, unknown])[] => {
     if (keyword === "$async" || (keyword === "nullable" && (each !== true || schema.type === undefined))) return [];
@@ -107,10 +107,12 @@ function prepared(schema: unknown): unknown {
         [stepKeyword, true],
         [keyword, each],
       ];
+    // A schema whose references were replaced by copies repeats their ids.
+    if (keyword === "$id" && /^(\/|\w+:)/.test(String(each)) && ids.size === ids.add(each).size) return [];
     if (keyword === "enum" && Array.isArray(each) && each.length === 0) return [["not", {}]];
     if (valueKeywords.has(keyword)) return [[keyword, each]];
-    if (!nameKeywords.test(keyword) || !isSchemaObject(each)) return [[keyword, prepared(each)]];
-    return [[keyword, Object.fromEntries(Object.entries(each).map(([name, inner]) => [name, prepared(inner)]))]];
+    if (!nameKeywords.test(keyword) || !isSchemaObject(each)) return [[keyword, prepared(each, ids)]];
+    return [[keyword, Object.fromEntries(Object.entries(each).map(([name, inner]) => [name, prepared(inner, ids)]))]];
   });
   return Object.fromEntries(entries);
 }
