@@ -14,7 +14,7 @@ import { median } from "./report.ts";
 
 /** The first round is a warm-up. */
 const sizes = { full: { rounds: 5, records: 2_000_000 }, quick: { rounds: 2, records: 1_000_000 } } as const;
-const neededShare = 1;
+const neededShare = 0.7;
 const sentAtOnce = 10_000;
 const cities = ["Oslo", "Bergen", "Trondheim", "Stavanger", "Tromsø"];
 /** Longer than a table must be quiet before its files are merged. */

@@ -11,5 +11,5 @@ export type { TableVersions } from "./table/table-versions.ts";
 export { Warehouse } from "./table/warehouse.ts";
 export type { CatalogRights } from "./topics/rights.ts";
 export { Tables, type TopicTable } from "./topics/tables.ts";
-export { jsonValues } from "./values/json-values.ts";
 export { registryValues } from "./values/registry-values.ts";
+export { jsonValues } from "./values/value-reader.ts";

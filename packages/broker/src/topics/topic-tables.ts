@@ -21,15 +21,18 @@ export interface TopicTable {
   readonly isLed: boolean;
   /** Whether a new table has only the latest row of each key. */
   readonly isLatest: boolean;
+  /** The names and types of `--columns`; empty for none. */
+  readonly listedColumns: string;
 }
 
 const nameKey = "samsa.table.name";
 const latestKey = "samsa.table.latest";
+const columnsKey = "samsa.table.columns";
 /** For clusters whose controllers are Apache Kafka's, which refuse the other key. */
 const topicsKey = "samsa.tables.topics";
 const retentionHolder = "table";
 
-type NamedTable = Pick<TopicTable, "name" | "isLatest">;
+type NamedTable = Pick<TopicTable, "name" | "isLatest" | "listedColumns">;
 
 export class TopicTables {
   readonly #nodeId: number;
@@ -86,10 +89,12 @@ export class TopicTables {
   }
 
   #namesIn(configurations: ConfigurationsImage): ReadonlyMap<string, NamedTable> {
-    const names = new Map(this.#listed.map((topic) => [topic, { name: topic, isLatest: false }]));
+    const names = new Map(this.#listed.map((topic) => [topic, { name: topic, isLatest: false, listedColumns: "" }]));
     for (const { resourceType, resourceName, properties } of configurations.resources()) {
       const name = resourceType === configResourceType.topic ? properties.get(nameKey) : undefined;
-      if (name) names.set(resourceName, { name, isLatest: properties.get(latestKey) === "true" });
+      if (!name) continue;
+      const listedColumns = properties.get(columnsKey) ?? "";
+      names.set(resourceName, { name, isLatest: properties.get(latestKey) === "true", listedColumns });
     }
     return names;
   }

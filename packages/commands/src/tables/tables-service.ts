@@ -12,6 +12,10 @@ export interface TableState {
   readonly uuid: string | null;
   /** Whether it has only the latest row of each key. */
   readonly isLatest: boolean;
+  /** The text of `--columns`, as far as the server knows. Servers of earlier releases send none. */
+  readonly listedColumns?: string;
+  /** Whether a new table would have other column types. */
+  readonly hasOutdatedColumns?: boolean;
   readonly columns: readonly { readonly name: string; readonly type: string }[];
   readonly rows: number;
   readonly files: number;
@@ -68,9 +72,12 @@ export class TablesService {
     return this.#ask("GET", `/samsa/topics/${encodeURIComponent(topic)}`);
   }
 
-  /** Empties the table of the topic, which then gets all records that the topic still has. */
-  rebuild(topic: string): Promise<TableState> {
-    return this.#ask("POST", `/samsa/topics/${encodeURIComponent(topic)}/rebuild`);
+  /**
+   * Empties the table of the topic, which then gets all records that the topic still has. With `upgrade`, a table of an
+   * earlier release gets the column types of a new one.
+   */
+  rebuild(topic: string, { upgrade = false } = {}): Promise<TableState> {
+    return this.#ask("POST", `/samsa/topics/${encodeURIComponent(topic)}/rebuild${upgrade ? "?upgrade=true" : ""}`);
   }
 
   /** Rejects with `StartError`. */

@@ -1,6 +1,7 @@
 /** `samsa topics create NAME --table`: waits until the topic's table exists, or says why it cannot. */
 
 import type { Admin, KafkaError } from "@samsa/client";
+import { parseColumns } from "@samsa/values";
 import { type Command, Option } from "commander";
 import { commandForm } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -21,6 +22,7 @@ export interface TableOptions extends ServerOptions {
   readonly table?: boolean;
   /** Only the latest row of each key. */
   readonly latest?: true;
+  readonly columns?: string;
   readonly tableName?: string;
   readonly replaceTable?: true;
   readonly tablesUrl?: string;
@@ -28,6 +30,7 @@ export interface TableOptions extends ServerOptions {
 
 const tableNameKey = "samsa.table.name";
 const tableLatestKey = "samsa.table.latest";
+const tableColumnsKey = "samsa.table.columns";
 /** A node starts the server of the tables with the first one. */
 const waitMsMax = 20_000;
 const lookMs = 100;
@@ -37,8 +40,12 @@ export function addTableOptions(command: Command): void {
     .option("--table", "create, alter: the topic is also a table for DuckDB, pandas and Spark")
     .addOption(new Option("--no-table", "alter: nothing more is added to the table; its files remain"))
     .option("--latest", "with --table: only the latest row of each key; a null value deletes it")
+    .option("--columns <types>", "with --table: types of fields, such as 'placed timestamptz, price decimal(10,2)'")
     .option("--table-name <name>", "with --table: a name that is not that of the topic")
-    .option("--replace-table", "with --table: replace a table that belongs to a deleted topic, or that has other rows")
+    .option(
+      "--replace-table",
+      "with --table: replace a table that belongs to a deleted topic, or that has other rows or types",
+    )
     .option("--tables-url <address>", "the address of the tables' catalog; by default that of the cluster")
     .option("--user <name>", "with --table: log in to the catalog as this user; the password is prompted for")
     .option(
@@ -49,17 +56,31 @@ export function addTableOptions(command: Command): void {
 
 /** Returns the topic's configuration. Throws `StartError` if the options contradict each other. */
 export function tableConfigs(
-  { table, latest, tableName, replaceTable }: TableOptions,
+  { table, latest, columns, tableName, replaceTable }: TableOptions,
   topics: readonly string[],
 ): Readonly<Record<string, string>> {
   const [topic = "", ...others] = topics;
   if (table !== true) {
+    if (columns !== undefined) throw new StartError("--columns requires --table.");
     if (latest === true || tableName !== undefined || replaceTable === true)
       throw new StartError("--latest, --table-name and --replace-table require --table.");
     return {};
   }
   if (others.length > 0) throw new StartError("--table is for one topic at a time.");
-  return { [tableNameKey]: tableName ?? topic, ...(latest === true && { [tableLatestKey]: "true" }) };
+  return {
+    [tableNameKey]: tableName ?? topic,
+    ...(latest === true && { [tableLatestKey]: "true" }),
+    ...(columns !== undefined && { [tableColumnsKey]: checkedColumns(columns) }),
+  };
+}
+
+function checkedColumns(columns: string): string {
+  try {
+    if (columns.trim() !== "") parseColumns(columns);
+    return columns.trim();
+  } catch (error) {
+    throw new StartError(`--columns is invalid: ${Error.isError(error) ? error.message : String(error)}`);
+  }
 }
 
 /** Returns how an existing topic becomes a table, or ends to be one. Throws like `tableConfigs`. */
@@ -71,6 +92,7 @@ export function tableChange(
   readonly remove: readonly string[];
 } {
   const set = tableConfigs(options, topics);
+  // The listed columns remain, because they determine how the next records are read.
   return { set, remove: [tableNameKey, tableLatestKey].filter((key) => set[key] === undefined) };
 }
 
@@ -103,7 +125,8 @@ export async function tableMade(
   const isMeant = (each: TableState) =>
     each.topic === topic &&
     each.topicId === (described?.id ?? each.topicId) &&
-    each.name === (options.tableName ?? topic);
+    each.name === (options.tableName ?? topic) &&
+    (options.columns === undefined || each.listedColumns === options.columns.trim());
   for (;;) {
     const tables = await tablesOf(service, terminal);
     if (tables === undefined) {
@@ -112,13 +135,14 @@ export async function tableMade(
     }
     const state = tables.find(isMeant);
     if (state?.uuid && state.problem === null) {
-      const hasWantedRows = (state.isLatest === true) === (options.latest === true);
-      if (hasWantedRows) return state;
+      const hasOtherRows = (state.isLatest === true) !== (options.latest === true);
+      const needsTypes = options.replaceTable === true || options.columns !== undefined;
+      if (!hasOtherRows && !(needsTypes && state.hasOutdatedColumns === true)) return state;
       if (options.replaceTable !== true || Date.now() > endMs) {
-        terminal.writeMessage(otherRows(state));
+        terminal.writeMessage(hasOtherRows ? otherRows(state) : otherTypes(state));
         return state;
       }
-      await service.rebuild(topic);
+      await service.rebuild(topic, { upgrade: true });
     }
     if (state?.isRefused === true) {
       const isReplacing = options.replaceTable === true && !isReplaced;
@@ -166,6 +190,10 @@ function otherRows({ name, isLatest }: TableState): string {
   return `The table ${name} still has ${now}. ${commandForm()} tables rebuild ${name} fills it again from the topic, with ${then}.`;
 }
 
+function otherTypes({ name }: TableState): string {
+  return `The table ${name} keeps the types of its columns. With --replace-table it is filled again from the topic, with the new types.`;
+}
+
 /** Resolves to undefined if the user may not ask, for example because the login has no password. */
 async function tablesOf(service: TablesService, terminal: Terminal): Promise<readonly TableState[] | undefined> {
   try {
@@ -181,7 +209,7 @@ async function tablesOf(service: TablesService, terminal: Terminal): Promise<rea
 
 async function refusalToRebuild(service: TablesService, topic: string): Promise<string | undefined> {
   try {
-    await service.rebuild(topic);
+    await service.rebuild(topic, { upgrade: true });
     return undefined;
   } catch (error) {
     if (error instanceof StartError) return error.message;

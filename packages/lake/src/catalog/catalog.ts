@@ -2,7 +2,7 @@
  * Iceberg's REST catalog over the tables: what each request returns, without HTTP. When an engine loads a table, it has
  * every record that was acknowledged before.
  */
-import { exactText, parseExact } from "../exact-json.ts";
+import { parseJson, printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
 import { currentSnapshot, type TableMetadata } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
@@ -17,6 +17,8 @@ export interface CatalogRequest {
   /** The parts of the path after `/v1/`, decoded. */
   readonly path: readonly string[];
   readonly query: URLSearchParams;
+  /** The header `X-Client-Version`. */
+  readonly client?: string | undefined;
   readonly body: string;
 }
 
@@ -43,6 +45,8 @@ const endpoints = [
  * reader dates the commits of the last seconds back. The stored times are true, and so are those of older states.
  */
 const datedBackMs = 10_000;
+/** Iceberg's own libraries read the current snapshot, whatever its time is. So they get the true times. */
+const readsCurrentSnapshot = /^(?:Apache |Py)Iceberg/;
 /** Samsa's own properties say which records the table has. */
 const ownProperties = "samsa.";
 
@@ -56,7 +60,10 @@ export class Catalog {
   }
 
   /** Rejects with `LakeError`, `ObjectStoreError` or the error of `rights`. */
-  async answer({ method, path, query, body }: CatalogRequest, rights: CatalogRights): Promise<CatalogAnswer> {
+  async answer(
+    { method, path, query, client = "", body }: CatalogRequest,
+    rights: CatalogRights,
+  ): Promise<CatalogAnswer> {
     const [first, name, tables, table, ...more] = path;
     const isRead = method === "GET" || method === "HEAD";
     if (first === "config" && name === undefined && isRead) return json({ defaults: {}, overrides: {}, endpoints });
@@ -91,7 +98,8 @@ export class Catalog {
     const snapshots = query.get("snapshots") ?? "all";
     if (snapshots !== "all" && snapshots !== "refs") throw new LakeError("refused", "snapshots must be all or refs.");
     const latestMs = this.#nowMs() - datedBackMs;
-    const version = datedBack(await this.#tables.loadForReader(table), latestMs);
+    const stored = await this.#tables.loadForReader(table);
+    const version = readsCurrentSnapshot.test(client) ? stored : datedBack(stored, latestMs);
     return loaded(snapshots === "all" ? version : withReferencedSnapshots(version));
   }
 
@@ -140,7 +148,7 @@ interface CommitBody {
 function parsed(body: string): CommitBody {
   let value: unknown;
   try {
-    value = parseExact(body);
+    value = parseJson(body);
   } catch (error) {
     throw new LakeError("refused", "The body is no JSON.", { cause: error });
   }
@@ -213,5 +221,5 @@ function failure(status: number, type: string, message: string): CatalogAnswer {
 }
 
 function json(value: object): CatalogAnswer {
-  return { status: 200, body: exactText(value) };
+  return { status: 200, body: printJson(value) };
 }

@@ -1,6 +1,6 @@
 /** Recognizes the commits of other engines that merge or append files, and so need no permission to delete records. */
 import { ObjectStoreError } from "@samsa/env";
-import { exactText } from "../exact-json.ts";
+import { printJson } from "@samsa/values";
 import { readManifestList } from "../files/manifest.ts";
 import type { Snapshot, TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
@@ -19,14 +19,14 @@ export async function withoutMerge(
 ): Promise<TableMetadata> {
   const added = after.snapshots[before.snapshots.length];
   if (added === undefined || !keepingRows.includes(added.summary?.operation)) return after;
-  const id = exactText(added["snapshot-id"]);
+  const id = printJson(added["snapshot-id"]);
   const isNext =
-    exactText(added["parent-snapshot-id"] ?? null) === exactText(before["current-snapshot-id"] ?? null) &&
-    exactText(after["current-snapshot-id"] ?? null) === id &&
-    exactText(after.refs.main?.["snapshot-id"] ?? null) === id;
+    printJson(added["parent-snapshot-id"] ?? null) === printJson(before["current-snapshot-id"] ?? null) &&
+    printJson(after["current-snapshot-id"] ?? null) === id &&
+    printJson(after.refs.main?.["snapshot-id"] ?? null) === id;
   if (!isNext || !(await hasOwnManifest(warehouse, before, added))) return after;
   const snapshots = after.snapshots.filter((snapshot) => snapshot !== added);
-  const hasOtherReferences = exactText({ ...after.refs, main: 0 }) !== exactText({ ...before.refs, main: 0 });
+  const hasOtherReferences = printJson({ ...after.refs, main: 0 }) !== printJson({ ...before.refs, main: 0 });
   return hasOtherReferences
     ? after
     : { ...before, schemas: after.schemas, "current-schema-id": after["current-schema-id"], snapshots };
@@ -45,7 +45,7 @@ async function hasOwnManifest(
   try {
     return (await readManifestList(await warehouse.read(url))).some(
       (manifest) =>
-        exactText(manifest.added_snapshot_id) === exactText(added["snapshot-id"]) &&
+        printJson(manifest.added_snapshot_id) === printJson(added["snapshot-id"]) &&
         manifest.sequence_number > before["last-sequence-number"],
     );
   } catch (error) {

@@ -1,5 +1,5 @@
 /** Which commits of other engines need the permission to delete records. */
-import { exactText } from "../exact-json.ts";
+import { printJson } from "@samsa/values";
 import type { TableMetadata } from "../table/table-metadata.ts";
 
 /**
@@ -8,12 +8,12 @@ import type { TableMetadata } from "../table/table-metadata.ts";
  */
 export function mayRemoveRows(before: TableMetadata, after: TableMetadata): boolean {
   const snapshotsOf = (metadata: TableMetadata): string =>
-    exactText([metadata["current-snapshot-id"] ?? null, metadata.refs, metadata.snapshots]);
+    printJson([metadata["current-snapshot-id"] ?? null, metadata.refs, metadata.snapshots]);
   const kept = new Set(columnsOf(after));
   return snapshotsOf(before) !== snapshotsOf(after) || columnsOf(before).some((column) => !kept.has(column));
 }
 
 function columnsOf({ schemas, "current-schema-id": current }: TableMetadata): readonly string[] {
   const fields = schemas.find((schema) => schema["schema-id"] === current)?.fields ?? [];
-  return fields.map(({ id, type }) => exactText([id, type]));
+  return fields.map(({ id, type }) => printJson([id, type]));
 }

@@ -1,85 +1,110 @@
-/** Which values fit into which columns, and their form there. */
-import { exactText } from "../exact-json.ts";
-import { type Cell, type ColumnType, decimalIn } from "./column.ts";
+/** Which values fit into which columns, and their cells there. The package `values` converts them. */
+import {
+  decoder,
+  fieldOf,
+  isExactNumber,
+  isIntegerKind,
+  isMap,
+  isNested,
+  isPlainObject,
+  Misfit,
+  type StructType,
+  type Type,
+} from "@samsa/values";
+import type { Cell, ColumnType, PrimitiveType, StructColumnType } from "./column.ts";
+import { typeOfColumn } from "./column-types.ts";
+import { type DecodedValue, isUnchanged, JsonText, plainOf } from "./decoded-record.ts";
 
-const longMax = 2n ** 63n - 1n;
-const longMin = -(2n ** 63n);
-const intMax = 2 ** 31 - 1;
-const microsPerDay = 86_400_000_000n;
+/** A value that is not in its cell, or not all of it. */
+export class Remainder {
+  /** For `kafka_unfit`. */
+  readonly original: unknown;
+  /** A struct keeps the fields that fit. */
+  readonly cell: Cell;
+
+  constructor(original: unknown, cell: Cell = null) {
+    this.original = original;
+    this.cell = cell;
+  }
+}
+
+/** `value` is neither null nor undefined. */
+export type CellOf = (value: unknown, record: DecodedValue) => Cell | Remainder;
+
+const anyJson: Type = { kind: "json", encoding: "inline" };
+const isNumber = (value: unknown): boolean => typeof value === "number" || isExactNumber(value);
+const asLong = decoder({ kind: "int64" });
 
 /** The type of a new column for a value of JSON. Undefined if no column can hold it. */
-export function typeOfJson(value: unknown): ColumnType | undefined {
-  switch (typeof value) {
-    case "string":
-    case "object":
-      return "string";
-    case "boolean":
-      return "boolean";
-    case "number":
-      return Number.isSafeInteger(value) ? "long" : "double";
-    case "bigint":
-      return isLong(value) ? "long" : undefined;
-    default:
-      return undefined;
+export function typeOfJson(value: unknown): PrimitiveType | undefined {
+  if (typeof value === "boolean") return "boolean";
+  if (!isNumber(value)) return "string";
+  const long = asLong(value);
+  if (typeof long === "number") return "long";
+  if (!isExactNumber(value) || !/^-?\d+$/.test(value.rawJSON)) return "double";
+  return long instanceof Misfit ? undefined : "long";
+}
+
+/** `source` is undefined for a value with one of JSON's own types. */
+export function cellConverter(source: Type | undefined, column: ColumnType): CellOf {
+  if (source?.kind === "struct" && typeof column === "object" && column.type === "struct")
+    return structConverter(source, column);
+  const target = typeOfColumn(column, source);
+  const decode = decoder(source ?? anyJson, target, { isStrict: true });
+  const accepts = formTest(source, target);
+  const keepsText = column === "string";
+  return (value) => {
+    if (keepsText && value instanceof JsonText) return value.text;
+    const cell = accepts(value) ? decode(plainOf(value)) : new Misfit(value, "has another type");
+    if (!(cell instanceof Misfit)) return isStorable(cell) ? cell : new Remainder(value);
+    // The original of a decimal in bytes is its text.
+    return new Remainder(source === undefined || isNested(source) ? value : cell.original);
+  };
+}
+
+/** Decoders accept every exact form, but JSON's "12" is no number here, and a number without a unit is no time. */
+function formTest(source: Type | undefined, { kind }: Type): (value: unknown) => boolean {
+  if (kind === "date" || kind.startsWith("time")) {
+    const hasUnit =
+      source !== undefined && !isNested(source) && source.encoding !== "text" && !isIntegerKind(source.kind);
+    return (value) => hasUnit || typeof value === "string";
   }
+  if (source !== undefined) return () => true;
+  if (kind === "string") return (value) => typeof value === "string";
+  if (kind === "boolean") return (value) => typeof value === "boolean";
+  return isIntegerKind(kind) || kind.startsWith("float") ? isNumber : () => true;
 }
 
-/** Returns undefined if the value does not fit. Objects and lists become JSON text. */
-export function cellOfJson(type: ColumnType, value: unknown): Cell | undefined {
-  switch (type) {
-    case "string":
-      // UTF-8 has no form for half of a surrogate pair, which JSON can escape.
-      if (typeof value === "string") return value.isWellFormed() ? value : undefined;
-      return typeof value === "object" ? exactText(value) : undefined;
-    case "boolean":
-      return typeof value === "boolean" ? value : undefined;
-    case "double":
-      return typeof value === "number" ? value : undefined;
-    case "int":
-      return isCellOf(type, value) ? (value as number) : undefined;
-    case "long":
-      if (typeof value === "number") return Number.isSafeInteger(value) ? BigInt(value) : undefined;
-      return typeof value === "bigint" && isLong(value) ? value : undefined;
-    default:
-      return undefined;
-  }
+/** UTF-8 has no form for half of a surrogate pair, which JSON can escape. The key of a map must not be null. */
+function isStorable(cell: Cell): boolean {
+  if (typeof cell === "string") return cell.isWellFormed();
+  if (typeof cell !== "object" || cell === null) return true;
+  if (Array.isArray(cell)) return cell.every(isStorable);
+  return !isMap(cell) || (!cell.has(null) && [...cell].every(isStorable));
 }
 
-/** `declared`: the type that the record's schema gives to the value. Returns undefined if it does not fit. */
-export function cellOfDeclared(type: ColumnType, declared: ColumnType, value: unknown): Cell | undefined {
-  if (!isCellOf(declared, value)) return undefined;
-  if (type === declared) return value;
-  if (type === "long" && declared === "int") return BigInt(value as number);
-  if (type === "double" && declared === "int") return value;
-  return undefined;
-}
-
-/** Whether a column of this type can store the value. Any other would fail the whole data file, or change in it. */
-export function isCellOf(type: ColumnType, value: unknown): value is NonNullable<Cell> {
-  switch (type) {
-    case "boolean":
-      return typeof value === "boolean";
-    case "int":
-    case "date":
-      return typeof value === "number" && Number.isInteger(value) && value <= intMax && value >= -intMax - 1;
-    case "double":
-      return typeof value === "number";
-    case "string":
-      return typeof value === "string" && value.isWellFormed();
-    case "binary":
-      return ArrayBuffer.isView(value);
-    case "long":
-    case "timestamptz":
-      return typeof value === "bigint" && isLong(value);
-    case "time":
-      return typeof value === "bigint" && value >= 0n && value < microsPerDay;
-    default:
-      return (
-        typeof value === "bigint" && String(value < 0n ? -value : value).length <= (decimalIn(type)?.precision ?? 0)
-      );
-  }
-}
-
-function isLong(value: bigint): boolean {
-  return value <= longMax && value >= longMin;
+/** A misfit takes only its own field, so that one value does not empty the whole row of an envelope. */
+function structConverter(source: StructType, column: StructColumnType): CellOf {
+  const sources = new Map(source.fields.map((field) => [field.name, field]));
+  const members = column.fields.flatMap(({ name, type }, position) => {
+    const field = sources.get(name);
+    return field ? [{ name, position, property: field.property ?? name, cellOf: cellConverter(field.type, type) }] : [];
+  });
+  const properties = new Set(members.map(({ property }) => property));
+  return (value, record) => {
+    const plain = plainOf(value);
+    if (!isPlainObject(plain)) return new Remainder(value);
+    const cells = new Array<Cell>(column.fields.length).fill(null);
+    const rest = new Map<string, unknown>();
+    for (const { name, position, property, cellOf } of members) {
+      const member = fieldOf(plain, property) ?? null;
+      if (member === null) continue;
+      const cell = isUnchanged(record, member) ? new Remainder(member) : cellOf(member, record);
+      if (cell instanceof Remainder) rest.set(name, cell.original);
+      cells[position] = cell instanceof Remainder ? cell.cell : cell;
+    }
+    for (const name of Object.keys(plain))
+      if (!properties.has(name) && (plain[name] ?? null) !== null) rest.set(name, plain[name]);
+    return rest.size === 0 ? cells : new Remainder(rest, cells);
+  };
 }

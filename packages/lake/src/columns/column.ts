@@ -1,18 +1,46 @@
 /** The columns of a table: those that every table has, and their types as Iceberg names them. */
+import type { Value } from "@samsa/values";
 
-export type ColumnType =
+export type PrimitiveType =
   | "boolean"
   | "int"
   | "long"
+  | "float"
   | "double"
   | "string"
+  | "uuid"
   | "binary"
   | "date"
   | "time"
+  | "timestamp"
   | "timestamptz"
   | `decimal(${number}, ${number})`;
 
-const supportedTypes = /^(?:boolean|int|long|double|string|binary|date|time|timestamptz|decimal\(.*\))$/;
+export interface StructColumnType {
+  readonly type: "struct";
+  readonly fields: readonly Column[];
+}
+
+export interface ListColumnType {
+  readonly type: "list";
+  readonly "element-id": number;
+  readonly element: ColumnType;
+  readonly "element-required": boolean;
+}
+
+export interface MapColumnType {
+  readonly type: "map";
+  readonly "key-id": number;
+  readonly key: ColumnType;
+  readonly "value-id": number;
+  readonly value: ColumnType;
+  readonly "value-required": boolean;
+}
+
+export type ColumnType = PrimitiveType | StructColumnType | ListColumnType | MapColumnType;
+
+const supportedTypes =
+  /^(?:boolean|int|long|float|double|string|uuid|binary|date|time(?:stamp(?:tz)?)?|decimal\(.*\))$/;
 
 /** A field of Iceberg's schema. */
 export interface Column {
@@ -23,8 +51,8 @@ export interface Column {
   readonly doc?: string;
 }
 
-/** The values of a column: bigints for `long`, `time` and `timestamptz`, unscaled bigints for decimals. */
-export type Cell = boolean | number | bigint | string | Uint8Array | null;
+/** A value of a column, in the form of the package `values`. Times are in microseconds. */
+export type Cell = Value;
 
 /** Flat, because a struct costs more time and is awkward in SQL. Spark refuses columns named `_partition`. */
 export const recordColumns = [
@@ -43,9 +71,26 @@ export function isRecordColumn({ id }: Column): boolean {
   return recordColumnIds.has(id);
 }
 
-/** Other engines can add columns of any type, such as lists. Samsa's files do not have those, which engines read as null. */
+/** The fields of a struct, the element of a list, or the key and the value of a map. */
+export function childrenOf(type: ColumnType): readonly Column[] {
+  if (typeof type === "string") return [];
+  if (type.type === "struct") return type.fields;
+  if (type.type === "list")
+    return [{ id: type["element-id"], name: "element", required: type["element-required"], type: type.element }];
+  return [
+    { id: type["key-id"], name: "key", required: false, type: type.key },
+    { id: type["value-id"], name: "value", required: type["value-required"], type: type.value },
+  ];
+}
+
+/**
+ * Other engines can add columns of any type, such as `fixed[16]` or a struct with required fields. Samsa's files do not
+ * have those, and engines read them as null.
+ */
 export function isSupported({ type }: Column): boolean {
-  return typeof type === "string" && supportedTypes.test(type);
+  if (typeof type === "string") return supportedTypes.test(type);
+  const children = childrenOf(type);
+  return children.length > 0 && children.every((child) => !child.required && isSupported(child));
 }
 
 /** Engines ignore the case of names. */
@@ -54,6 +99,6 @@ export function nameKey(name: string): string {
 }
 
 export function decimalIn(type: ColumnType): { readonly precision: number; readonly scale: number } | undefined {
-  const [, precision, scale] = /^decimal\((\d+), ?(\d+)\)$/.exec(type) ?? [];
+  const [, precision, scale] = (typeof type === "string" && /^decimal\((\d+), ?(\d+)\)$/.exec(type)) || [];
   return precision === undefined ? undefined : { precision: Number(precision), scale: Number(scale) };
 }

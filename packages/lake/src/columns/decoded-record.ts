@@ -1,5 +1,20 @@
 /** A record whose value is decoded, on its way into a row. */
-import type { ColumnType } from "./column.ts";
+import { parseExactJson, type Type } from "@samsa/values";
+import type { PrimitiveType } from "./column.ts";
+
+/** An object or a list inside a JSON record, as it is written. */
+export class JsonText {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+
+  /** The plain value. */
+  toJSON(): unknown {
+    return parseExactJson(this.text);
+  }
+}
 
 /** The value of a field that belongs in `kafka_unfit`, whatever the field's column is. */
 export class Unfit {
@@ -10,23 +25,61 @@ export class Unfit {
   }
 }
 
-export interface DecodedRecord {
+/** The value of a field that is taken from an earlier record or row, whose type may be another one. */
+export class Typed {
+  readonly type: Type;
+  readonly plain: unknown;
+
+  constructor(type: Type, plain: unknown) {
+    this.type = type;
+    this.plain = plain;
+  }
+}
+
+/** Plain values by name. */
+export type Fields = ReadonlyMap<string, unknown>;
+export type FieldTypes = ReadonlyMap<string, Type>;
+
+export interface DecodedValue {
+  /** Undefined if the record's value is no object. */
+  readonly fields: Fields | undefined;
+  /** Records with the same types share this map. The other fields have JSON's own types. */
+  readonly types?: FieldTypes | undefined;
+  /** The types of new columns for fields that have JSON's own types. */
+  readonly expected?: ReadonlyMap<string, PrimitiveType> | undefined;
+  /** Recognizes Debezium's placeholder, if the record can have one. */
+  readonly isPlaceholder?: ((plain: unknown) => boolean) | undefined;
+  /** Whether it was decoded with a schema from a registry. */
+  readonly hasSchema?: boolean;
+  /** Whether it deletes the row of its key. */
+  readonly isTombstone?: boolean;
+  /** Whether it deletes all earlier rows of a table with the latest rows. */
+  readonly isTruncation?: boolean;
+  /** Whether it updates or deletes a row that has no key. */
+  readonly isUnapplied?: boolean;
+  /** The whole value, for records without fields; null for a tombstone. */
+  readonly text: () => unknown;
+}
+
+export interface DecodedRecord extends DecodedValue {
   readonly partition: number;
   readonly offset: number;
   readonly timestampMs: number;
   readonly key: string | null;
   /** JSON; null if the record has no headers. */
   readonly headers: string | null;
-  /** The values by field name; undefined if the record's value is no object. */
-  readonly fields: Readonly<Record<string, unknown>> | undefined;
-  /** The types of the fields if the record has a schema. Their values are cells already. */
-  readonly types?: ReadonlyMap<string, ColumnType> | undefined;
-  /** The types of new columns for fields that are values of JSON. */
-  readonly expected?: ReadonlyMap<string, ColumnType> | undefined;
-  /** Whether it was decoded with a schema from a registry. */
-  readonly hasSchema?: boolean;
-  /** Whether its value is null. */
-  readonly isTombstone?: boolean;
-  /** The whole value as text, for records without fields; null for a tombstone. */
-  readonly text: () => unknown;
+}
+
+export function plainOf(value: unknown): unknown {
+  return value instanceof JsonText ? value.toJSON() : value;
+}
+
+/** A list of the placeholder's bytes, with white space, is shorter. */
+const placeholderLengthMax = 2000;
+
+/** Whether the value of one of the record's fields stands for the key's previous value. */
+export function isUnchanged({ isPlaceholder }: DecodedValue, value: unknown): boolean {
+  if (isPlaceholder === undefined) return false;
+  if (!(value instanceof JsonText)) return isPlaceholder(value);
+  return value.text.length <= placeholderLengthMax && isPlaceholder(JSON.parse(value.text));
 }

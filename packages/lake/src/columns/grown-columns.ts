@@ -1,14 +1,16 @@
 /**
- * Adds columns for fields that a table does not have yet. The first records with a field decide about its type; within
- * one commit a column of whole numbers can still become one of fractions, later it cannot (Iceberg's rule).
+ * Adds columns for fields that a table does not have yet, and extends those that it has. The first records with a field
+ * decide about its type. Within one commit any wider type can still replace it.
  */
+import type { Type } from "@samsa/values";
 import { typeOfJson } from "./cells.ts";
-import { type Column, type ColumnType, isRecordColumn, nameKey, recordColumns } from "./column.ts";
-import { type DecodedRecord, Unfit } from "./decoded-record.ts";
+import { type Column, isRecordColumn, isSupported, nameKey, recordColumns } from "./column.ts";
+import { ColumnGrowth, isColumnName } from "./column-growth.ts";
+import { primitiveTypeOf, promotedType, typeOfColumn, widenedType } from "./column-types.ts";
+import { type DecodedRecord, type FieldTypes, Typed, Unfit } from "./decoded-record.ts";
 
 /** Records whose keys are data, such as user names, would otherwise create columns without end. */
 export const columnsMax = 500;
-const nameLengthMax = 200;
 /** If a commit has more new fields than there is room for, only those in this share of its records get columns. */
 const commonShare = 0.01;
 
@@ -18,61 +20,93 @@ export interface GrownColumns {
   readonly lastId: number;
 }
 
+export const firstColumns: GrownColumns = { columns: recordColumns, lastId: recordColumns.length };
+
+export interface GrowthOptions {
+  /** The types of `--columns`. Those of records do not change such a column. */
+  readonly listed?: FieldTypes;
+  /** The other records of the commit, which have no new fields. */
+  readonly scanned?: number;
+}
+
 interface NewField {
   readonly name: string;
-  type: ColumnType;
+  type: Type;
   /** The records that have it. */
   records: number;
 }
 
-export function grownColumns(current: GrownColumns, records: readonly DecodedRecord[]): GrownColumns {
-  const room = columnsMax - current.columns.length;
-  if (room <= 0) return current;
-  const fields = newFields(current.columns, records);
+export function grownColumns(
+  current: GrownColumns,
+  records: readonly DecodedRecord[],
+  { listed = new Map(), scanned = 0 }: GrowthOptions = {},
+): GrownColumns {
+  const room = Math.max(0, columnsMax - current.columns.length);
+  const declared = declaredTypes(records);
+  const fields = room === 0 ? [] : newFields(current.columns, records, { listed, declared });
   // Generated keys must not take the room of the fields that come later.
-  const common =
-    fields.length <= room ? fields : fields.filter((field) => field.records >= records.length * commonShare);
-  const added = common.slice(0, room);
-  if (added.length === 0) return current;
-  let { lastId } = current;
-  const columns = added.map(({ name, type }): Column => ({ id: ++lastId, name, required: false, type }));
-  const [own, ofRecords] = [
-    current.columns.filter((column) => !isRecordColumn(column)),
-    current.columns.filter(isRecordColumn),
-  ];
-  return { columns: [...own, ...columns, ...ofRecords], lastId };
+  const recordsMin = fields.length <= room ? 0 : (records.length + scanned) * commonShare;
+  const added = fields.filter((field) => field.records >= recordsMin).slice(0, room);
+  const growth = new ColumnGrowth(current.columns, current.lastId);
+  const own = [
+    ...current.columns.filter((column) => !isRecordColumn(column)),
+    ...added.map(({ name, type }) => growth.column(name, type)),
+  ].map((column) => {
+    let { type } = column;
+    for (const types of listed.has(column.name) ? [listed] : declared.keys()) {
+      const other = types.get(column.name);
+      if (other !== undefined && isSupported(column)) type = growth.grown(type, other);
+    }
+    return { ...column, type };
+  });
+  const byId = new Map(own.map((column) => [column.id, column]));
+  // Another engine may have moved a column.
+  const columns =
+    added.length === 0
+      ? current.columns.map((column) => byId.get(column.id) ?? column)
+      : [...own, ...current.columns.filter(isRecordColumn)];
+  return { columns, lastId: growth.lastId };
 }
 
-function newFields(columns: readonly Column[], records: readonly DecodedRecord[]): readonly NewField[] {
-  const known = new Set(columns.map(({ name }) => nameKey(name)));
+/** The different types of these records, each with the number of its records. */
+export function declaredTypes(records: readonly DecodedRecord[]): ReadonlyMap<FieldTypes, number> {
+  const counts = new Map<FieldTypes, number>();
+  for (const { types } of records) if (types !== undefined) counts.set(types, (counts.get(types) ?? 0) + 1);
+  return counts;
+}
+
+function newFields(
+  columns: readonly Column[],
+  records: readonly DecodedRecord[],
+  { listed, declared }: { readonly listed: FieldTypes; readonly declared: ReadonlyMap<FieldTypes, number> },
+): readonly NewField[] {
+  const known = new Set(columns.flatMap(({ name }) => [name, nameKey(name)]));
   const found = new Map<string, NewField>();
+  const add = (name: string, type: Type, count: number): void => {
+    const key = nameKey(name);
+    if (known.has(key) || !isColumnName(name)) return;
+    const field = found.get(key) ?? { name, type, records: 0 };
+    if (field.type !== type && !listed.has(field.name)) field.type = widerType(field.type, type);
+    field.records += count;
+    found.set(key, field);
+  };
+  for (const [name, type] of listed) add(name, type, Number.POSITIVE_INFINITY);
+  for (const [types, count] of declared) for (const [name, type] of types) add(name, type, count);
   for (const { fields, types, expected } of records) {
-    for (const name in fields) {
-      const value = fields[name];
-      const declared = types?.get(name);
-      if (known.has(name) && declared === undefined) continue;
-      const key = nameKey(name);
-      if (known.has(key)) continue;
-      const hasType = value !== null && !(value instanceof Unfit);
-      const type = declared ?? (hasType ? (expected?.get(name) ?? typeOfJson(value)) : undefined);
-      if (type === undefined || !isColumnName(name)) continue;
-      const field = found.get(key) ?? { name, type, records: 0 };
-      field.type = widerType(field.type, type);
-      if (field.records++ === 0) found.set(key, field);
+    for (const name of fields?.keys() ?? []) {
+      if (known.has(name)) continue;
+      const value = fields?.get(name);
+      if (value === null || value instanceof Unfit || types?.has(name) === true) continue;
+      const own = expected?.get(name) ?? typeOfJson(value);
+      if (own !== undefined) add(name, value instanceof Typed ? value.type : typeOfColumn(own), 1);
     }
   }
   return [...found.values()];
 }
 
-/** Engines cannot read a table whose metadata has a null character or half of a surrogate pair. */
-function isColumnName(name: string): boolean {
-  return name !== "" && name.length <= nameLengthMax && name.isWellFormed() && !name.includes("\0");
-}
-
-export const firstColumns: GrownColumns = { columns: recordColumns, lastId: recordColumns.length };
-
-function widerType(one: ColumnType, other: ColumnType): ColumnType {
-  const numbers: readonly ColumnType[] = ["int", "long", "double"];
-  const [first, second] = [numbers.indexOf(one), numbers.indexOf(other)];
-  return first < 0 || second < 0 ? one : (numbers[Math.max(first, second)] ?? one);
+/** Text stays text, because other text may follow. */
+function widerType(one: Type, other: Type): Type {
+  const [column, needed] = [primitiveTypeOf(one), primitiveTypeOf(other)];
+  const wider = column === "string" ? undefined : (promotedType(column, needed) ?? widenedType(column, needed));
+  return wider === undefined ? one : typeOfColumn(wider);
 }

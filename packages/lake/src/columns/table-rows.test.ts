@@ -1,12 +1,12 @@
 /** Records become rows: types of columns, what does not fit, and that nothing of a record is lost. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { parseJson, printJson } from "@samsa/values";
 import fc from "fast-check";
-import { exactText, parseExact } from "../exact-json.ts";
 import { jsonValue } from "../values/json-values.ts";
 import type { DecodedRecord } from "./decoded-record.ts";
 import { columnsMax, firstColumns, type GrownColumns, grownColumns } from "./grown-columns.ts";
-import { type TableRows, tableRows } from "./table-rows.ts";
+import { tableRows } from "./table-rows.ts";
 
 function recordsOf(values: readonly (string | Buffer | null)[]): DecodedRecord[] {
   return values.map((value, offset) => ({
@@ -18,10 +18,15 @@ function recordsOf(values: readonly (string | Buffer | null)[]): DecodedRecord[]
 function written(values: readonly (string | Buffer | null)[], before: GrownColumns = firstColumns) {
   const records = recordsOf(values);
   const grown = grownColumns(before, records);
-  return { grown, rows: tableRows(grown.columns, records) };
+  const rows = [...tableRows(grown.columns, records).rows];
+  const cells = grown.columns.map((_, index) => rows.map((row) => row.cells[index]));
+  return { grown, rows: { columns: grown.columns, cells, unfitCount: rows.filter(({ isUnfit }) => isUnfit).length } };
 }
 
-function valuesIn({ columns, cells }: TableRows, name: string): readonly unknown[] | undefined {
+function valuesIn(
+  { columns, cells }: ReturnType<typeof written>["rows"],
+  name: string,
+): readonly unknown[] | undefined {
   return cells[columns.findIndex((column) => column.name === name)];
 }
 
@@ -37,7 +42,7 @@ test("the first records decide about the types; fractions among them make a colu
     "rate double",
     "items string",
   ]);
-  assert.deepEqual(valuesIn(rows, "cents"), [1n, null]);
+  assert.deepEqual(valuesIn(rows, "cents"), [1, null]);
   assert.deepEqual(valuesIn(rows, "rate"), [1, 0.5]);
   assert.deepEqual(valuesIn(rows, "items"), [null, '[{"a":1}]']);
   assert.equal(rows.unfitCount, 0);
@@ -65,11 +70,19 @@ test("large numbers keep their digits", () => {
   assert.deepEqual(valuesIn(rows, "kafka_unfit"), ['{"huge":123456789012345678901234567890}']);
 });
 
+test("no number is rounded, and objects and lists are text as they are written", () => {
+  const nested = '{ "a": 1.50, "b": [1e400, 1234567890123456.78], "a": "\\u00f8" }';
+  const { rows } = written([`{"x":1234567890123456.78,"y":${nested}}`, '{"x":1e400}', '{"x":0.10000000000000001}']);
+  assert.deepEqual(valuesIn(rows, "x"), [null, null, 0.1]);
+  assert.deepEqual(valuesIn(rows, "y"), [nested, null, null]);
+  assert.deepEqual(valuesIn(rows, "kafka_unfit"), ['{"x":1234567890123456.78}', '{"x":1e400}', null]);
+});
+
 test("names that clash, names of Samsa's columns and too many names are no columns", () => {
   const { rows } = written(['{"city":"Oslo","City":"Bergen","kafka_offset":7,"":1,"__proto__":2}']);
   assert.deepEqual(valuesIn(rows, "city"), ["Oslo"]);
-  assert.deepEqual(valuesIn(rows, "kafka_offset"), [0n]);
-  assert.deepEqual(valuesIn(rows, "__proto__"), [2n]);
+  assert.deepEqual(valuesIn(rows, "kafka_offset"), [0]);
+  assert.deepEqual(valuesIn(rows, "__proto__"), [2]);
   assert.deepEqual(valuesIn(rows, "kafka_unfit"), ['{"City":"Bergen","kafka_offset":7,"":1}']);
   const many = JSON.stringify(
     Object.fromEntries(Array.from({ length: 2 * columnsMax }, (_, index) => [`k${index}`, 1])),
@@ -84,7 +97,7 @@ test("a value that is nested deeper than JSON can be written is kept as text", (
   const value = `{"a":${"[".repeat(depth)}${"]".repeat(depth)}}`;
   const { rows } = written([value, '{"b":1}']);
   assert.equal(JSON.parse(String(valuesIn(rows, "kafka_unfit")?.[0])), value);
-  assert.deepEqual(valuesIn(rows, "b"), [null, 1n]);
+  assert.deepEqual(valuesIn(rows, "b"), [null, 1]);
 });
 
 test("a record can be put together again from its row", () => {
@@ -93,10 +106,9 @@ test("a record can be put together again from its row", () => {
   fc.assert(
     fc.property(fc.array(record, { minLength: 1, maxLength: 8 }), (records) => {
       const { rows } = written(records.map((value) => JSON.stringify(value)));
-      assert.equal(rows.rowCount, records.length);
       for (const [row, value] of records.entries()) {
         const restored = new Map(
-          Object.entries((parseExact(String(valuesIn(rows, "kafka_unfit")?.[row])) ?? {}) as object),
+          Object.entries((parseJson(String(valuesIn(rows, "kafka_unfit")?.[row])) ?? {}) as object),
         );
         for (const [index, column] of rows.columns.entries()) {
           const cell = rows.cells[index]?.[row];
@@ -110,8 +122,8 @@ test("a record can be put together again from its row", () => {
           // Objects and lists are JSON text.
           else
             assert.equal(
-              typeof original === "object" && typeof found === "string" ? found : exactText(found),
-              exactText(parseExact(JSON.stringify(original))),
+              typeof original === "object" && typeof found === "string" ? found : printJson(found),
+              printJson(parseJson(JSON.stringify(original))),
             );
         }
         assert.equal(restored.size, 0);

@@ -1,117 +1,125 @@
 /**
- * Turns records into the columns of a data file.
+ * Turns records into the rows of a data file.
  *
- * Invariant: each record becomes one row. What does not fit into the columns stands in the row's `kafka_unfit`.
+ * Invariant: each record becomes one row. What does not fit into the columns is in the row's `kafka_unfit`.
  */
-import { exactText } from "../exact-json.ts";
-import { cellOfDeclared, cellOfJson } from "./cells.ts";
-import { type Cell, type Column, isRecordColumn, nameKey, recordColumns } from "./column.ts";
-import { type DecodedRecord, Unfit } from "./decoded-record.ts";
+import { multiplyAdd, printJson, type Type } from "@samsa/values";
+import { type CellOf, cellConverter, Remainder } from "./cells.ts";
+import { type Cell, type Column, isRecordColumn, isSupported, recordColumns } from "./column.ts";
+import { type DecodedRecord, isUnchanged, Typed, Unfit } from "./decoded-record.ts";
 
 /** The last millisecond whose microseconds fit into 64 bits, rounded down to a value that a number has exactly. */
 const timestampMsMax = 9_223_372_036_854_774;
 
+export interface TableRow {
+  /** In the order of the supported columns. */
+  readonly cells: readonly Cell[];
+  /** Whether it has something in `kafka_unfit`. */
+  readonly isUnfit: boolean;
+}
+
 export interface TableRows {
   readonly columns: readonly Column[];
-  /** The values of each column, in the order of `columns`. */
-  readonly cells: readonly (readonly Cell[])[];
-  readonly rowCount: number;
-  /** The number of rows with something in `kafka_unfit`. */
-  readonly unfitCount: number;
+  /** Each row is made when it is needed, because a small record can have thousands of cells. */
+  readonly rows: Iterable<TableRow>;
 }
 
 export function tableRows(columns: readonly Column[], records: readonly DecodedRecord[]): TableRows {
-  const cells = columns.map(() => new Array<Cell>(records.length).fill(null));
-  const places = new Map(columns.map(({ name }, index) => [nameKey(name), index]));
-  // By their ids, because engines can rename them.
-  const [partitions = [], offsets = [], timestamps = [], keys = [], headers = [], unfit = []] = recordColumns.map(
-    ({ id }) => cells[columns.findIndex((column) => column.id === id)],
-  );
-  const fill = new RowFiller(columns, cells, places);
-  let unfitCount = 0;
-  for (const [row, record] of records.entries()) {
-    partitions[row] = record.partition;
-    offsets[row] = BigInt(record.offset);
-    timestamps[row] =
-      record.timestampMs < 0 || record.timestampMs > timestampMsMax ? null : BigInt(record.timestampMs) * 1000n;
-    keys[row] = record.key;
-    headers[row] = record.headers;
-    const rest = unfitText(fill, row, record);
-    if (rest === null) continue;
-    unfit[row] = rest;
-    unfitCount++;
+  const maker = new RowMaker(columns.filter(isSupported));
+  function* rows(): Generator<TableRow> {
+    for (const record of records) yield maker.rowOf(record);
   }
-  return { columns, cells, rowCount: records.length, unfitCount };
+  return { columns, rows: { [Symbol.iterator]: rows } };
 }
 
-function unfitText(fill: RowFiller, row: number, record: DecodedRecord): string | null {
-  try {
-    const rest = record.fields === undefined ? record.text() : fill.fill(row, record);
-    if (record.timestampMs <= timestampMsMax) return rest === null ? null : exactText(rest);
-    const others = record.fields === undefined ? { value: rest } : (rest as object | null);
-    return exactText({ kafka_timestamp: record.timestampMs, ...others });
-  } catch {
-    // Values can be nested deeper than JSON can be written.
-    return wholeText(record);
+/** The positions of the columns that every table has, by their ids, because engines can rename them. -1 if dropped. */
+export function recordColumnIndexes(columns: readonly Column[]): readonly number[] {
+  return recordColumns.map(({ id }) => columns.findIndex((column) => column.id === id));
+}
+
+export function timestampCell(timestampMs: number): Cell {
+  return timestampMs < 0 || timestampMs > timestampMsMax ? null : multiplyAdd(timestampMs, 1000, 0);
+}
+
+interface Target {
+  readonly index: number;
+  readonly column: Column;
+  readonly converters: Map<Type | undefined, CellOf>;
+}
+
+class RowMaker {
+  readonly #width: number;
+  readonly #recordIndexes: readonly number[];
+  /** By exact name: of fields whose names differ in case only, one has the column. */
+  readonly #targets: ReadonlyMap<string, Target>;
+
+  constructor(columns: readonly Column[]) {
+    this.#width = columns.length;
+    this.#recordIndexes = recordColumnIndexes(columns);
+    this.#targets = new Map(
+      columns.flatMap((column, index) =>
+        isRecordColumn(column) ? [] : [[column.name, { index, column, converters: new Map() }] as const],
+      ),
+    );
   }
+
+  rowOf(record: DecodedRecord): TableRow {
+    const cells = new Array<Cell>(this.#width).fill(null);
+    const unfit = this.#unfitText(cells, record);
+    const { partition, offset, timestampMs, key, headers } = record;
+    const own = [partition, offset, timestampCell(timestampMs), key, headers, unfit];
+    for (let position = 0; position < own.length; position++) {
+      const index = this.#recordIndexes[position] ?? -1;
+      if (index >= 0) cells[index] = own[position] ?? null;
+    }
+    return { cells, isUnfit: unfit !== null };
+  }
+
+  #unfitText(cells: Cell[], record: DecodedRecord): string | null {
+    try {
+      const rest = record.fields === undefined ? record.text() : this.#fill(cells, record);
+      if (record.timestampMs <= timestampMsMax) return rest === null ? null : printJson(rest);
+      const others = record.fields === undefined ? [["value", rest]] : ((rest as Map<string, unknown> | null) ?? []);
+      return printJson(new Map([["kafka_timestamp", record.timestampMs], ...(others as [string, unknown][])]));
+    } catch {
+      // Values can be nested deeper than they can be converted or printed.
+      return wholeText(record);
+    }
+  }
+
+  /** Returns the fields that do not fit; null if all do. */
+  #fill(cells: Cell[], record: DecodedRecord): ReadonlyMap<string, unknown> | null {
+    let rest: Map<string, unknown> | null = null;
+    for (const [name, value] of record.fields ?? []) {
+      if (value === null) continue;
+      const target = this.#targets.get(name);
+      const cell = cellIn(target, record, value, record.types?.get(name));
+      if (target !== undefined) cells[target.index] = cell instanceof Remainder ? cell.cell : cell;
+      if (!(cell instanceof Remainder)) continue;
+      rest ??= new Map();
+      rest.set(name, cell.original);
+    }
+    return rest;
+  }
+}
+
+function cellIn(target: Target | undefined, record: DecodedRecord, value: unknown, type?: Type): Cell | Remainder {
+  if (value instanceof Typed) return cellIn(target, record, value.plain, value.type);
+  if (value instanceof Unfit) return new Remainder(value.value);
+  if (target === undefined || isUnchanged(record, value)) return new Remainder(value);
+  let cellOf = target.converters.get(type);
+  if (cellOf === undefined) {
+    cellOf = cellConverter(type, target.column.type);
+    target.converters.set(type, cellOf);
+  }
+  return cellOf(value, record);
 }
 
 function wholeText(record: DecodedRecord): string {
   try {
-    return JSON.stringify(record.text());
+    return printJson(record.text());
   } catch (error) {
     // A compressed value can be longer than the longest string.
     return JSON.stringify({ error: String(error) });
-  }
-}
-
-class RowFiller {
-  readonly #columns: readonly Column[];
-  readonly #cells: readonly Cell[][];
-  readonly #places: ReadonlyMap<string, number>;
-  /** The columns by the exact name of a field, since most records have the same. */
-  readonly #byField = new Map<string, number | undefined>();
-
-  constructor(columns: readonly Column[], cells: readonly Cell[][], places: ReadonlyMap<string, number>) {
-    this.#columns = columns;
-    this.#cells = cells;
-    this.#places = places;
-  }
-
-  /** Returns the fields that do not fit; null if all do. */
-  fill(row: number, { fields, types }: DecodedRecord): Readonly<Record<string, unknown>> | null {
-    let rest: Record<string, unknown> | null = null;
-    for (const name in fields) {
-      const value = fields[name];
-      if (value === null || value === undefined) continue;
-      const place = this.#placeOf(name);
-      const column = place === undefined ? undefined : this.#columns[place];
-      const declared = types?.get(name);
-      const cell =
-        column === undefined || value instanceof Unfit
-          ? undefined
-          : declared === undefined
-            ? cellOfJson(column.type, value)
-            : cellOfDeclared(column.type, declared, value);
-      const target = place === undefined ? undefined : this.#cells[place];
-      if (cell !== undefined && target !== undefined) {
-        target[row] = cell;
-        continue;
-      }
-      // Without a prototype, a field can be called __proto__.
-      rest ??= Object.create(null) as Record<string, unknown>;
-      rest[name] = value instanceof Unfit ? value.value : value;
-    }
-    return rest;
-  }
-
-  /** Fields whose names differ in case only would overwrite each other, so only one of them has the column. */
-  #placeOf(name: string): number | undefined {
-    if (this.#byField.has(name)) return this.#byField.get(name);
-    const place = this.#places.get(nameKey(name));
-    const column = place === undefined ? undefined : this.#columns[place];
-    const own = column?.name === name && !isRecordColumn(column) ? place : undefined;
-    this.#byField.set(name, own);
-    return own;
   }
 }

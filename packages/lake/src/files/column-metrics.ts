@@ -1,5 +1,8 @@
-/** The counts and bounds of a data file's columns, by which engines skip files. */
-import type { Cell, Column, ColumnType } from "../columns/column.ts";
+/** The counts and bounds of a data file's columns, by which engines skip files and row groups. */
+import type { ColumnMetaData, RowGroup } from "hyparquet";
+import { unconvertMinMax } from "hyparquet-writer/src/unconvert.js";
+import type { ColumnType } from "../columns/column.ts";
+import type { SchemaNode } from "./parquet-schema.ts";
 
 /** Avro's form of a map with numbers as keys. */
 export type ByFieldId<Value> = readonly { readonly key: number; readonly value: Value }[];
@@ -13,101 +16,123 @@ export interface ColumnMetrics {
   readonly upper_bounds: ByFieldId<Buffer>;
 }
 
-type Encode = (value: never) => Buffer;
+/** Text is in UTF-8. */
+type Bound = number | bigint | Uint8Array;
+/** `none`: there are only nulls. `unknown`: the values have no valid bounds. */
+export type Bounds = readonly [lowest: Bound, highest: Bound] | "none" | "unknown";
 
-const int = (value: number): Buffer => {
-  const bytes = Buffer.alloc(4);
-  bytes.writeInt32LE(value);
-  return bytes;
-};
-const long = (value: bigint): Buffer => {
-  const bytes = Buffer.alloc(8);
-  bytes.writeBigInt64LE(value);
-  return bytes;
-};
-const double = (value: number): Buffer => {
-  const bytes = Buffer.alloc(8);
-  bytes.writeDoubleLE(value);
-  return bytes;
-};
+/** An upper bound must not be truncated downwards, so longer text has none. */
+export const boundBytesMax = 32;
 
-/** Iceberg's encoding of single values. Texts are compared by code units here, so only ASCII has bounds. */
-const encoders: Partial<Record<ColumnType, Encode>> = {
-  int,
-  date: int,
-  long,
-  time: long,
-  timestamptz: long,
-  double,
-  string: (value: string) => Buffer.from(value),
-};
-/** An upper bound must not be truncated downwards, so longer texts have none. */
-const boundLengthMax = 32;
-const ascii = /^[\x20-\x7e]*$/;
-
-/** The values of a column so far. */
-interface Seen {
-  readonly column: Column;
-  lowest: Cell;
-  highest: Cell;
-  values: number;
-  nulls: number;
-  isBounded: boolean;
-}
-
-/** Collects the metrics of a file whose rows are written in several parts. */
-export class MetricsCollector {
-  readonly #seen: readonly Seen[];
-
-  constructor(columns: readonly Column[]) {
-    this.#seen = columns.map((column) => {
-      return {
-        column,
-        lowest: null,
-        highest: null,
-        values: 0,
-        nulls: 0,
-        isBounded: encoders[column.type] !== undefined,
-      };
-    });
-  }
-
-  /** `cells`: in the order of the columns. */
-  add(cells: readonly (readonly Cell[])[]): void {
-    for (const [index, seen] of this.#seen.entries()) addTo(seen, cells[index] ?? []);
-  }
-
-  get metrics(): Omit<ColumnMetrics, "column_sizes"> {
-    const bounded = this.#seen.filter(({ isBounded, lowest }) => isBounded && lowest !== null);
-    const bounds = (of: "lowest" | "highest") =>
-      bounded.map(({ column: { id, type }, [of]: value }) => ({
-        key: id,
-        value: encoders[type]?.(value as never) ?? Buffer.alloc(0),
-      }));
-    return {
-      value_counts: this.#seen.map(({ column, values }) => ({ key: column.id, value: values })),
-      null_value_counts: this.#seen.map(({ column, nulls }) => ({ key: column.id, value: nulls })),
-      lower_bounds: bounds("lowest"),
-      upper_bounds: bounds("highest"),
-    };
+/** `values`: a page in the encoding PLAIN, at the start of its memory. */
+export function boundsOfPage(type: ColumnType, values: Buffer): Bounds {
+  if (values.length === 0) return "none";
+  const { buffer, length } = values;
+  switch (type) {
+    case "int":
+    case "date":
+      return boundsOfNumbers(new Int32Array(buffer, 0, length / 4));
+    case "float":
+      return boundsOfNumbers(new Float32Array(buffer, 0, length / 4));
+    case "double":
+      return boundsOfNumbers(new Float64Array(buffer, 0, length / 8));
+    case "long":
+    case "time":
+    case "timestamp":
+    case "timestamptz":
+      return boundsOfLongs(values);
+    case "string":
+      return boundsOfText(values);
+    default:
+      return "unknown";
   }
 }
 
-function addTo(seen: Seen, cells: readonly Cell[]): void {
-  const isText = seen.column.type === "string";
-  seen.values += cells.length;
-  for (const value of cells) {
-    if (value === null) {
-      seen.nulls++;
-      continue;
+function boundsOfNumbers(numbers: Int32Array | Float32Array | Float64Array): Bounds {
+  let [lowest, highest] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  for (let index = 0; index < numbers.length; index++) {
+    lowest = Math.min(lowest, numbers[index] as number);
+    highest = Math.max(highest, numbers[index] as number);
+  }
+  return Number.isNaN(lowest) ? "unknown" : [lowest, highest];
+}
+
+function boundsOfLongs(values: Buffer): Bounds {
+  const halves = new Int32Array(values.buffer, 0, values.length / 4);
+  const isBelow = (one: number, other: number): boolean =>
+    halves[one + 1] === halves[other + 1]
+      ? (halves[one] as number) >>> 0 < (halves[other] as number) >>> 0
+      : (halves[one + 1] as number) < (halves[other + 1] as number);
+  let [lowest, highest] = [0, 0];
+  for (let index = 2; index < halves.length; index += 2) {
+    if (isBelow(highest, index)) highest = index;
+    else if (isBelow(index, lowest)) lowest = index;
+  }
+  return [values.readBigInt64LE(4 * lowest), values.readBigInt64LE(4 * highest)];
+}
+
+function boundsOfText(values: Buffer): Bounds {
+  const isBelow = (one: number, other: number): boolean => {
+    const length = values[one] as number;
+    const otherLength = values[other] as number;
+    for (let at = 4, end = 4 + Math.min(length, otherLength); at < end; at++) {
+      const difference = (values[one + at] as number) - (values[other + at] as number);
+      if (difference !== 0) return difference < 0;
     }
-    if (!seen.isBounded) continue;
-    if (Number.isNaN(value) || (isText && !isShortAscii(value as string))) seen.isBounded = false;
-    if (seen.lowest === null || value < seen.lowest) seen.lowest = value;
-    if (seen.highest === null || value > seen.highest) seen.highest = value;
+    return length < otherLength;
+  };
+  let [lowest, highest] = [0, 0];
+  for (let at = 0; at < values.length; at += 4 + (values[at] as number)) {
+    if (values.readUInt32LE(at) > boundBytesMax) return "unknown";
+    if (isBelow(highest, at)) highest = at;
+    else if (isBelow(at, lowest)) lowest = at;
   }
+  const copy = (at: number) => new Uint8Array(values.subarray(at + 4, at + 4 + (values[at] as number)));
+  return [copy(lowest), copy(highest)];
 }
 
-function isShortAscii(text: string): boolean {
-  return text.length <= boundLengthMax && ascii.test(text);
+export function joinBounds(one: Bounds, other: Bounds): Bounds {
+  if (one === "none" || other === "unknown") return other;
+  if (other === "none" || one === "unknown") return one;
+  return [isLess(other[0], one[0]) ? other[0] : one[0], isLess(one[1], other[1]) ? other[1] : one[1]];
+}
+
+function isLess(one: Bound, other: Bound): boolean {
+  if (typeof one === "object") return Buffer.compare(one, other as Uint8Array) < 0;
+  return one < (other as number) || (Object.is(one, -0) && Object.is(other, 0));
+}
+
+/** `leaves`: in the order of the row groups' columns. Parts of nested columns have only their sizes. */
+export function metricsOf(leaves: readonly SchemaNode[], groups: readonly RowGroup[]): ColumnMetrics {
+  const all = leaves.map((leaf, index) => ({
+    ...leaf,
+    chunks: groups.flatMap(({ columns }) => columns[index]?.meta_data ?? []),
+  }));
+  const flat = all.filter(({ path }) => path.length === 1);
+  const sums = (of: typeof all, count: (chunk: ColumnMetaData) => bigint | undefined) =>
+    of.map(({ column, chunks }) => ({
+      key: column.id,
+      value: chunks.reduce((sum, chunk) => sum + Number(count(chunk) ?? 0), 0),
+    }));
+  const bounds = (side: 0 | 1) =>
+    flat.flatMap(({ column, element, chunks }) => {
+      const joined = chunks.map(boundsOfChunk).reduce(joinBounds, "none");
+      // For these types, Iceberg encodes a bound as Parquet does.
+      const bytes =
+        typeof joined === "string" ? undefined : unconvertMinMax(joined[side], element, false, boundBytesMax);
+      return bytes === undefined ? [] : [{ key: column.id, value: Buffer.from(bytes) }];
+    });
+  return {
+    column_sizes: sums(all, (chunk) => chunk.total_compressed_size),
+    value_counts: sums(flat, (chunk) => chunk.num_values),
+    null_value_counts: sums(flat, (chunk) => chunk.statistics?.null_count),
+    lower_bounds: bounds(0),
+    upper_bounds: bounds(1),
+  };
+}
+
+function boundsOfChunk({ num_values: values, statistics }: ColumnMetaData): Bounds {
+  const { min_value: lowest, max_value: highest, null_count: nulls } = statistics ?? {};
+  if (lowest !== undefined && highest !== undefined) return [lowest as Bound, highest as Bound];
+  return nulls === values ? "none" : "unknown";
 }

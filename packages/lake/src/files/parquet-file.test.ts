@@ -1,12 +1,18 @@
 /** Another program's reader finds the same values in data files and manifests. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { zstdDecompressSync } from "node:zlib";
+import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
+import { parseType } from "@samsa/values";
+import { arbitraryValue } from "@samsa/values/testing";
+import fc from "fast-check";
 import { parquetMetadata, parquetReadObjects } from "hyparquet";
+import { parquetWriteBuffer } from "hyparquet-writer";
 import type { Cell, Column } from "../columns/column.ts";
+import { ColumnGrowth } from "../columns/column-growth.ts";
 import { readManifest, writeManifest } from "./manifest.ts";
 import { ParquetFile } from "./parquet-file.ts";
-import { readParquet, readParquetParts } from "./read-parquet.ts";
+import { parquetSchema } from "./parquet-schema.ts";
+import { partBytesMax, readFooter, readParquet, readParquetParts } from "./read-parquet.ts";
 
 const types = ["boolean", "int", "long", "double", "string", "binary", "date", "timestamptz", "decimal(9, 2)"] as const;
 const columns = types.map((type, index): Column => ({ id: index + 1, name: `c ${type}`, required: false, type }));
@@ -16,9 +22,9 @@ const cells: readonly (readonly Cell[])[] = [
   [2n ** 62n, null],
   [0.25, null],
   ["Tromsø", null],
-  [new Uint8Array([0, 255]), null],
+  [Buffer.from([0, 255]), null],
   [20_000, null],
-  [1_700_000_000_123_456n, null],
+  [1_700_000_000_123_456, null],
   [12345n, null],
 ];
 
@@ -52,25 +58,25 @@ test("a data file has all types, with field ids", async () => {
   );
 });
 
-test("a data file can be read back, also with renamed, new and wider columns", async () => {
+test("a data file can be read back, also with renamed, new and wider columns", () => {
   const { bytes } = written(columns, cells);
-  assert.deepEqual(await readParquet(bytes, columns), cells);
+  assert.deepEqual(readParquet(bytes, columns), cells);
   const changed: Column[] = [
     { id: 5, name: "city", required: false, type: "string" },
     { id: 99, name: "new", required: false, type: "long" },
     { id: 2, name: "c int", required: false, type: "long" },
   ];
-  assert.deepEqual(await readParquet(bytes, changed), [
+  assert.deepEqual(readParquet(bytes, changed), [
     ["Tromsø", null],
     [null, null],
-    [-7n, null],
+    [-7, null],
   ]);
   const large = { id: 1, name: "sum", required: false, type: "decimal(38, 0)" } as const;
   const decimals = [[-(10n ** 30n), 1n, null]];
-  assert.deepEqual(await readParquet(written([large], decimals).bytes, [large]), decimals);
+  assert.deepEqual(readParquet(written([large], decimals).bytes, [large]), decimals);
 });
 
-test("a large file is read in parts, and small row groups together", async () => {
+test("a large file is read in parts, and a part has its limit of rows", () => {
   const column = { id: 1, name: "id", required: false, type: "string" } as const;
   const ids = Array.from({ length: 130_000 }, (_, row) => (row % 500 === 7 ? null : `Tromsø ${row}`));
   const file = new ParquetFile([column]);
@@ -78,9 +84,9 @@ test("a large file is read in parts, and small row groups together", async () =>
   file.add([ids.slice(120_000)]);
   const { bytes } = file.finish();
   const rows: (number | undefined)[] = [];
-  for await (const [values] of readParquetParts(bytes, [column])) rows.push(values?.length);
+  for (const [values] of readParquetParts(bytes, [column])) rows.push(values?.length);
   assert.deepEqual(rows, [100_000, 30_000]);
-  assert.deepEqual(await readParquet(bytes, [column]), [ids]);
+  assert.deepEqual(readParquet(bytes, [column]), [ids]);
 });
 
 test("a manifest returns its entries, with snapshot ids of 63 bits", async () => {
@@ -99,9 +105,69 @@ test("a manifest returns its entries, with snapshot ids of 63 bits", async () =>
   assert.equal(long?.readBigInt64LE(), 2n ** 62n);
 });
 
-test("texts without safe bounds have none", () => {
+test("text has bounds in the order of UTF-8, unless it is long", () => {
   const column = { id: 1, name: "a", required: false, type: "string" } as const;
-  assert.deepEqual(written([column], [["a", "ø"]]).metrics.upper_bounds, []);
+  // In UTF-16 the order of these two is the opposite.
+  assert.equal(written([column], [["😀", "\uffff"]]).metrics.upper_bounds[0]?.value.toString(), "😀");
   assert.deepEqual(written([column], [["a", "x".repeat(100)]]).metrics.upper_bounds, []);
   assert.equal(written([column], [["a", null, "b"]]).metrics.upper_bounds[0]?.value.toString(), "b");
+});
+
+const columnOf = (type: string) => new ColumnGrowth([], 0).column("c", parseType(type));
+
+test("nested values with nulls and empty lists at each level are read back", () => {
+  const text =
+    "struct<a list<struct<b list<float32>,c uuid>>,d map<string,map<int64,boolean>>,e timestamp,f decimal(30,2)>";
+  const column = columnOf(text);
+  fc.assert(
+    fc.property(fc.array(fc.option(arbitraryValue(parseType(text)))), (values) => {
+      assert.deepEqual(readParquet(written([column], [values]).bytes, [column]), [values]);
+    }),
+    { numRuns: 40, seed: 1 },
+  );
+});
+
+test("nested values of another writer, with a dictionary, are found by their ids", () => {
+  const column = columnOf("list<struct<dropped string,kept string>>");
+  const data = [[{ dropped: "x", kept: "\ufeffa" }, null], [], null, ...Array(50).fill([{ dropped: null, kept: "b" }])];
+  const bytes = parquetWriteBuffer({ schema: parquetSchema([column]).elements, columnData: [{ name: "c", data }] });
+  const fields = [
+    { id: 9, name: "added", required: false, type: "long" },
+    { id: 4, name: "renamed", required: false, type: "string" },
+  ] as const;
+  const type = {
+    type: "list",
+    "element-id": 2,
+    element: { type: "struct", fields },
+    "element-required": false,
+  } as const;
+  const [values = []] = readParquet(Buffer.from(bytes), [{ ...column, type }]);
+  assert.deepEqual(values.slice(0, 4), [[[null, "\ufeffa"], null], [], null, [[null, "b"]]]);
+});
+
+test("a row group of large rows that compress well is read in parts of limited size", () => {
+  const column = columnOf("string");
+  const data = Array.from({ length: 20 }, (_, row) => String(row).padEnd(2 ** 20));
+  const compressors = { ZSTD: (part: Uint8Array) => zstdCompressSync(part) };
+  const schema = parquetSchema([column]).elements;
+  const bytes = parquetWriteBuffer({ schema, codec: "ZSTD", compressors, columnData: [{ name: "c", data }] });
+  const rows = Array.from(readParquetParts(Buffer.from(bytes), [column]), ([values]) => values?.length);
+  assert.deepEqual(rows, [partBytesMax / 2 ** 20, partBytesMax / 2 ** 20, 4]);
+});
+
+test("large row groups are copied with their bounds, unless a column has another type", () => {
+  const of = [columns[2], columns[4], columns[7]] as Column[];
+  const rows = Array.from({ length: 30_000 }, (_, row) => row);
+  const values = [rows.map((row) => row - 5), rows.map((row) => (row === 7 ? null : `ø${row}`)), rows];
+  const { bytes } = written(of, values);
+  const file = new ParquetFile(of.map((column) => ({ ...column, name: `new ${column.name}` })));
+  const first = [[2n ** 60n], ["a"], [null]];
+  file.add(first);
+  assert(file.copy(bytes, readFooter(bytes)));
+  const all = values.map((column, index) => [...(first[index] ?? []), ...column]);
+  const merged = file.finish();
+  assert.deepEqual(readParquet(merged.bytes, of), all);
+  assert.deepEqual({ ...merged.metrics, column_sizes: [] }, { ...written(of, all).metrics, column_sizes: [] });
+  assert.equal(merged.metrics.lower_bounds[0]?.value.readBigInt64LE(), -5n);
+  assert(!new ParquetFile(of.slice(1)).copy(bytes, readFooter(bytes)));
 });

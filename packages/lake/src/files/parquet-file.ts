@@ -1,109 +1,21 @@
-/** Data files: writes rows as Parquet, with the field ids by which Iceberg finds columns. */
-import { zstdCompressSync } from "node:zlib";
-import type { SchemaElement } from "hyparquet";
-import { ByteWriter, type ColumnSource, ParquetWriter } from "hyparquet-writer";
-import { type Cell, type Column, type ColumnType, decimalIn } from "../columns/column.ts";
-import { type ColumnMetrics, MetricsCollector } from "./column-metrics.ts";
-
-type Physical = Omit<SchemaElement, "name" | "repetition_type" | "field_id">;
-
-const physicalTypes: Readonly<Record<string, Physical>> = {
-  boolean: { type: "BOOLEAN" },
-  int: { type: "INT32" },
-  long: { type: "INT64" },
-  double: { type: "DOUBLE" },
-  string: { type: "BYTE_ARRAY", converted_type: "UTF8" },
-  binary: { type: "BYTE_ARRAY" },
-  date: { type: "INT32", converted_type: "DATE" },
-  time: {
-    type: "INT64",
-    converted_type: "TIME_MICROS",
-    logical_type: { type: "TIME", isAdjustedToUTC: false, unit: "MICROS" },
-  },
-  timestamptz: {
-    type: "INT64",
-    converted_type: "TIMESTAMP_MICROS",
-    logical_type: { type: "TIMESTAMP", isAdjustedToUTC: true, unit: "MICROS" },
-  },
-};
+/** Data files: writes rows as Parquet. Only the compressed file and one page of each column are in memory. */
+import type { ColumnMetaData, FileMetaData, RowGroup, SchemaElement } from "hyparquet";
+import { ByteWriter } from "hyparquet-writer";
+import { writeMetadata } from "hyparquet-writer/src/metadata.js";
+import type { Cell, Column } from "../columns/column.ts";
+import { boundBytesMax, type ColumnMetrics, metricsOf } from "./column-metrics.ts";
+import { type ByteCount, LeafWriter } from "./leaf-writer.ts";
+import { parquetSchema, type SchemaNode } from "./parquet-schema.ts";
 
 export const rowGroupRows = 100_000;
-/** A row group is encoded and decoded at once. This limits its values before compression. */
+/** Engines decode a row group at once. This limits its values before compression. */
 export const rowGroupBytes = 32 * 1024 * 1024;
-/** What a cell takes in memory besides its text or bytes, also if it is null. */
-export const cellBytes = 8;
-const sampleRows = 1000;
-/** The precision up to which a decimal fits into 64 bits. */
-const longPrecisionMax = 18;
-const largeDecimalBytes = 16;
-
-/** Writes a data file in parts, so that neither memory nor the event loop needs room for the whole. */
-export class ParquetFile {
-  readonly #columns: readonly Column[];
-  readonly #bytes = new ByteWriter();
-  readonly #writer: ParquetWriter;
-  readonly #metrics: MetricsCollector;
-  #rows = 0;
-
-  constructor(columns: readonly Column[]) {
-    this.#columns = columns;
-    this.#metrics = new MetricsCollector(columns);
-    const fields = columns.map(
-      ({ id, name, type }): SchemaElement => ({
-        name,
-        repetition_type: "OPTIONAL",
-        field_id: id,
-        ...physicalTypeOf(type),
-      }),
-    );
-    this.#writer = new ParquetWriter({
-      writer: this.#bytes,
-      schema: [{ name: "root", num_children: fields.length }, ...fields],
-      codec: "ZSTD",
-      compressors: { ZSTD: (bytes) => zstdCompressSync(bytes) },
-      createdBy: "samsa",
-    });
-  }
-
-  /** `cells`: the values of each column. */
-  add(cells: readonly (readonly Cell[])[]): void {
-    const rows = cells[0]?.length ?? 0;
-    let [first, bytes] = [0, 0];
-    for (let row = 0; row < rows; row++) {
-      for (const values of cells) bytes += sizeOfCell(values[row] ?? null);
-      if (bytes < rowGroupBytes && row < rows - 1) continue;
-      this.#addGroup(first === 0 && row === rows - 1 ? cells : cells.map((values) => values.slice(first, row + 1)));
-      [first, bytes] = [row + 1, 0];
-    }
-  }
-
-  #addGroup(cells: readonly (readonly Cell[])[]): void {
-    const columnData = this.#columns.map(({ name, type }, index) => {
-      const data = (cells[index] ?? []) as Cell[];
-      return type === "string" ? textColumn(name, data) : { name, data };
-    });
-    void this.#writer.write({ columnData, rowGroupSize: rowGroupRows });
-    this.#metrics.add(cells);
-    this.#rows += cells[0]?.length ?? 0;
-  }
-
-  finish(): FinishedFile {
-    void this.#writer.finish();
-    const sizes = this.#columns.map(({ id }, index) => ({
-      key: id,
-      value: this.#writer.row_groups.reduce(
-        (sum, { columns }) => sum + Number(columns[index]?.meta_data?.total_compressed_size ?? 0),
-        0,
-      ),
-    }));
-    const metrics = { ...this.#metrics.metrics, column_sizes: sizes };
-    return { bytes: Buffer.from(this.#bytes.getBuffer()), rows: this.#rows, metrics };
-  }
-}
-
-export function sizeOfCell(cell: Cell): number {
-  return cellBytes + (typeof cell === "string" || (typeof cell === "object" && cell !== null) ? cell.length : 0);
-}
+/** Smaller row groups are decoded in a merge, so that they become larger ones. */
+const copiedShareMin = 1 / 5;
+/** "PAR1". */
+const magic = 0x31524150;
+/** The files of earlier releases have `samsa`, and other statistics. */
+const createdBy = "samsa version 2";
 
 export interface FinishedFile {
   readonly bytes: Buffer;
@@ -111,24 +23,143 @@ export interface FinishedFile {
   readonly metrics: ColumnMetrics;
 }
 
-/**
- * The library's bounds and encoding of texts would take a third of a commit's time. The manifest has the bounds of the
- * whole file. Texts that repeat stay as they are, for the library's dictionary.
- */
-function textColumn(name: string, texts: Cell[]): ColumnSource {
-  const sample = texts.slice(0, sampleRows);
-  if (new Set(sample).size < sampleRows * 0.9) return { name, data: texts, statistics: false };
-  const data = texts.map((text) => (text === null ? null : Buffer.from(text as string)));
-  return { name, data, statistics: false, encoding: "PLAIN" };
+type AddCell = (cell: Cell, repetition: number) => void;
+
+export class ParquetFile {
+  readonly #elements: SchemaElement[];
+  readonly #leaves: LeafWriter[] = [];
+  readonly #adders: AddCell[] = [];
+  /** Of each column. */
+  readonly #firstLeaves: number[] = [];
+  readonly #bytes = new ByteWriter();
+  readonly #groups: RowGroup[] = [];
+  readonly #group: ByteCount = { bytes: 0 };
+  #groupRows = 0;
+  #rows = 0;
+
+  /** All columns must be supported. */
+  constructor(columns: readonly Column[]) {
+    const { elements, nodes } = parquetSchema(columns);
+    this.#elements = elements;
+    for (const node of nodes) {
+      this.#firstLeaves.push(this.#leaves.length);
+      this.#adders.push(this.#adderOf(node));
+    }
+    this.#bytes.appendUint32(magic);
+  }
+
+  get rows(): number {
+    return this.#rows;
+  }
+
+  /** `cells`: the values of each column. */
+  add(cells: readonly (readonly Cell[])[]): void {
+    for (let row = 0, rows = cells[0]?.length ?? 0; row < rows; row++) {
+      for (let index = 0; index < this.#adders.length; index++) this.addCell(index, cells[index]?.[row] ?? null);
+      this.endRow();
+    }
+  }
+
+  /** Each column gets one value or null, then `endRow` follows. */
+  addCell(column: number, cell: Cell): void {
+    (this.#adders[column] as AddCell)(cell, 0);
+  }
+
+  /** Like `addCell`, for a column of text. The bytes must be valid UTF-8. */
+  addText(column: number, bytes: Uint8Array, start: number, end: number): void {
+    (this.#leaves[this.#firstLeaves[column] as number] as LeafWriter).addBytes(bytes, start, end);
+  }
+
+  endRow(): void {
+    this.#rows++;
+    if (++this.#groupRows >= rowGroupRows || this.#group.bytes >= rowGroupBytes) this.#endGroup();
+  }
+
+  /** Appends all rows of another file without decoding them. Returns false if it does not suit, and adds nothing then. */
+  copy(bytes: Buffer, { created_by: writer, schema, row_groups: groups }: FileMetaData): boolean {
+    const shares = groups.map((group) =>
+      Math.max(Number(group.num_rows) / rowGroupRows, Number(group.total_byte_size) / rowGroupBytes),
+    );
+    const isLarge = shares.reduce((sum, share) => sum + share, 0) >= groups.length * copiedShareMin;
+    if (writer !== createdBy || !isLarge || layoutOf(schema) !== layoutOf(this.#elements)) return false;
+    this.#endGroup();
+    for (const group of groups) {
+      const chunks = this.#leaves.map(({ node }, index): ColumnMetaData => {
+        const chunk = group.columns[index]?.meta_data as ColumnMetaData;
+        const [from, to] = [Number(chunk.data_page_offset), this.#bytes.offset];
+        this.#bytes.appendBytes(bytes.subarray(from, from + Number(chunk.total_compressed_size)));
+        return { ...chunk, path_in_schema: [...node.path], data_page_offset: BigInt(to) };
+      });
+      this.#addGroup(chunks, Number(group.num_rows));
+      this.#rows += Number(group.num_rows);
+    }
+    return true;
+  }
+
+  finish(): FinishedFile {
+    this.#endGroup();
+    const footer = { version: 1, created_by: createdBy, num_rows: BigInt(this.#rows), metadata_length: 0 };
+    writeMetadata(this.#bytes, { ...footer, schema: this.#elements, row_groups: this.#groups }, boundBytesMax);
+    this.#bytes.appendUint32(magic);
+    const nodes = this.#leaves.map(({ node }) => node);
+    const bytes = Buffer.from(this.#bytes.buffer, 0, this.#bytes.offset);
+    return { bytes, rows: this.#rows, metrics: metricsOf(nodes, this.#groups) };
+  }
+
+  #endGroup(): void {
+    if (this.#groupRows === 0) return;
+    const chunks = this.#leaves.map((leaf) => leaf.endChunk(this.#bytes));
+    this.#addGroup(chunks, this.#groupRows);
+    this.#groupRows = 0;
+    this.#group.bytes = 0;
+  }
+
+  #addGroup(chunks: readonly ColumnMetaData[], rows: number): void {
+    this.#groups.push({
+      columns: chunks.map((chunk) => ({ file_offset: chunk.data_page_offset, meta_data: chunk })),
+      total_byte_size: chunks.reduce((sum, chunk) => sum + chunk.total_uncompressed_size, 0n),
+      total_compressed_size: chunks.reduce((sum, chunk) => sum + chunk.total_compressed_size, 0n),
+      num_rows: BigInt(rows),
+    });
+  }
+
+  /** Splits nested values into the values and levels of their leaves. */
+  #adderOf(node: SchemaNode): AddCell {
+    const { column, definition, repetition: depth } = node;
+    if (typeof column.type === "string") {
+      const leaf = new LeafWriter(node, this.#group);
+      this.#leaves.push(leaf);
+      return (cell, repetition) =>
+        cell === null ? leaf.addNull(definition - 1, repetition) : leaf.add(cell, repetition);
+    }
+    const firstLeaf = this.#leaves.length;
+    const children = node.children.map((child) => this.#adderOf(child));
+    const leaves = this.#leaves.slice(firstLeaf);
+    const [first, second] = children as [AddCell, AddCell];
+    const { type } = column.type;
+    return (cell, repetition) => {
+      let next = repetition;
+      if (cell === null || (type !== "struct" && ((cell as Cell[]).length ?? (cell as Map<Cell, Cell>).size) === 0)) {
+        for (const leaf of leaves) leaf.addNull(cell === null ? definition - 1 : definition, repetition);
+      } else if (type === "struct") {
+        for (const [index, add] of children.entries()) add((cell as Cell[])[index] ?? null, repetition);
+      } else if (type === "list") {
+        for (const item of cell as Cell[]) {
+          first(item, next);
+          next = depth + 1;
+        }
+      } else {
+        for (const [key, value] of cell as Map<Cell, Cell>) {
+          first(key, next);
+          second(value, next);
+          next = depth + 1;
+        }
+      }
+    };
+  }
 }
 
-function physicalTypeOf(type: ColumnType): Physical {
-  const decimal = decimalIn(type);
-  if (decimal === undefined) return physicalTypes[type] ?? {};
-  const { precision, scale } = decimal;
-  const stored: Physical =
-    precision <= longPrecisionMax
-      ? { type: "INT64" }
-      : { type: "FIXED_LEN_BYTE_ARRAY", type_length: largeDecimalBytes };
-  return { ...stored, converted_type: "DECIMAL", precision, scale };
+/** Everything of a schema that decides about its pages. Names do not. */
+function layoutOf(elements: readonly SchemaElement[]): string {
+  return elements.map((each) => [each.field_id, each.type, each.num_children, each.precision].join()).join(" ");
 }

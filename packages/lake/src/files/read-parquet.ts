@@ -1,101 +1,134 @@
 /**
- * Reads data files back, also those that other engines wrote. Columns are found by their field ids: names change, and a
- * file may be older than a column.
+ * Reads data files, also those that other engines wrote. Columns and nested fields are found by their ids: names change,
+ * and a file may be older than a column.
  */
-import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from "node:zlib";
-import { type ColumnData, type FileMetaData, parquetMetadata, parquetRead, type SchemaElement } from "hyparquet";
-import type { Cell, Column, ColumnType } from "../columns/column.ts";
-import { cellBytes, rowGroupBytes, rowGroupRows } from "./parquet-file.ts";
+import { type FileMetaData, parquetMetadata, parquetSchema, type SchemaTree } from "hyparquet";
+import { getMaxDefinitionLevel, getMaxRepetitionLevel } from "hyparquet/src/schema.js";
+import { type Cell, type Column, type ColumnType, childrenOf } from "../columns/column.ts";
+import { LeafReader } from "./leaf-reader.ts";
+import { type ByteCount, cellBytes } from "./leaf-writer.ts";
+import { rowGroupRows } from "./parquet-file.ts";
 
-const textTypes: ReadonlySet<string | undefined> = new Set(["UTF8", "ENUM", "JSON"]);
-/** The library has snappy itself. Spark's default is gzip. */
-const compressors = {
-  ZSTD: (part: Uint8Array) => zstdDecompressSync(part),
-  GZIP: (part: Uint8Array) => gunzipSync(part),
-  BROTLI: (part: Uint8Array) => brotliDecompressSync(part),
-};
+/** The limit of the decoded cells of one part. A part has at least one row. */
+export const partBytesMax = 8 * 1024 * 1024;
+
+const same = <Value>(value: Value): Value => value;
+/** Statistics keep the form in which they were written, instead of becoming dates and strings. */
+const parsers = { timestampFromMicroseconds: same, dateFromDays: same, stringFromBytes: same };
+
+/** Throws if the file is corrupt. */
+export function readFooter(bytes: Buffer): FileMetaData {
+  return parquetMetadata(bytes, { parsers, geoparquet: false });
+}
 
 /**
  * Yields the values of each column, for a part of the rows at a time: decoded rows take many times their size in the file.
- * Rejects if the file is corrupt, or if its compression is not supported.
+ * Throws if the file is corrupt, or if its compression is not supported.
  */
-export async function* readParquetParts(bytes: Buffer, columns: readonly Column[]): AsyncGenerator<Cell[][]> {
-  const file = bytes.buffer.slice(bytes.byteOffset, bytes.byteOffset + bytes.length) as ArrayBuffer;
-  const metadata = parquetMetadata(file);
-  const names = new Map(metadata.schema.map(({ field_id, name }) => [field_id, name]));
-  const plain = { ...metadata, schema: metadata.schema.map(withoutMeaning) };
-  const wanted = columns.flatMap(({ id }) => names.get(id) ?? []);
-  for (const { rowStart, rowEnd } of partsOf(metadata, columns.length)) {
-    const chunks: ColumnData[] = [];
-    const onChunk = (chunk: ColumnData) => void chunks.push(chunk);
-    await parquetRead({ file, metadata: plain, columns: wanted, rowStart, rowEnd, compressors, utf8: false, onChunk });
-    const cells = columns.map(({ id, type }) => {
-      const values = new Array<Cell>(rowEnd - rowStart).fill(null);
-      for (const { columnData, rowStart: first } of chunks.filter(({ columnName }) => columnName === names.get(id)))
-        for (let row = 0; row < columnData.length; row++)
-          values[first - rowStart + row] = cellOf(type, columnData[row] as Stored);
-      return values;
-    });
+export function* readParquetParts(bytes: Buffer, columns: readonly Column[]): Generator<Cell[][]> {
+  const footer = readFooter(bytes);
+  const part: ByteCount = { bytes: 0 };
+  const readers = new CellReaders(bytes, footer, part).of(columns);
+  for (let remaining = Number(footer.num_rows); remaining > 0; part.bytes = 0) {
+    const cells = columns.map((): Cell[] => []);
+    for (let rows = 0; remaining > 0 && rows < rowGroupRows && part.bytes < partBytesMax; rows++, remaining--)
+      for (let index = 0; index < readers.length; index++) cells[index]?.push((readers[index] as ReadCell)());
     yield cells;
   }
 }
 
 /** Like `readParquetParts`, with all rows at once. */
-export async function readParquet(bytes: Buffer, columns: readonly Column[]): Promise<Cell[][]> {
-  const parts: Cell[][][] = [];
-  for await (const part of readParquetParts(bytes, columns)) parts.push(part);
-  return columns.map((_, index) => ([] as Cell[]).concat(...parts.map((part) => part[index] ?? [])));
+export function readParquet(bytes: Buffer, columns: readonly Column[]): Cell[][] {
+  const parts = [...readParquetParts(bytes, columns)];
+  return columns.map((_, index) => parts.flatMap((part) => part[index] ?? []));
 }
 
-/** Small row groups are read together, so that they become one when they are written again. */
-function partsOf({ row_groups: groups }: FileMetaData, columns: number): readonly Part[] {
-  const parts: Part[] = [];
-  for (const group of groups) {
-    const rows = Number(group.num_rows);
-    const bytes = Number(group.total_byte_size) + rows * columns * cellBytes;
-    const last = parts.at(-1);
-    const rowStart = last?.rowEnd ?? 0;
-    if (last !== undefined && rowStart + rows - last.rowStart <= rowGroupRows && last.bytes + bytes <= rowGroupBytes) {
-      last.rowEnd += rows;
-      last.bytes += bytes;
-    } else parts.push({ rowStart, rowEnd: rowStart + rows, bytes });
+type ReadCell = () => Cell;
+
+/** Assembles cells from the values and levels of a file's leaves. */
+class CellReaders {
+  readonly #file: Buffer;
+  readonly #footer: FileMetaData;
+  readonly #part: ByteCount;
+  readonly #chunkIndexes: ReadonlyMap<object, number>;
+  readonly #leaves: LeafReader[] = [];
+
+  constructor(file: Buffer, footer: FileMetaData, part: ByteCount) {
+    this.#file = file;
+    this.#footer = footer;
+    this.#part = part;
+    const leaves = footer.schema.filter(({ type }) => type !== undefined);
+    this.#chunkIndexes = new Map(leaves.map((element, index) => [element, index]));
   }
-  return parts;
-}
 
-interface Part {
-  readonly rowStart: number;
-  rowEnd: number;
-  /** After decoding. */
-  bytes: number;
-}
-
-type Stored = boolean | number | bigint | string | Uint8Array | null | undefined;
-
-/** Only texts keep their meaning. The others would become dates and rounded numbers. */
-function withoutMeaning(element: SchemaElement): SchemaElement {
-  if (textTypes.has(element.converted_type) || element.logical_type?.type === "STRING") return element;
-  const { converted_type: _, logical_type: __, ...physical } = element;
-  return physical;
-}
-
-function cellOf(type: ColumnType, value: Stored): Cell {
-  if (value === null || value === undefined) return null;
-  switch (type) {
-    case "boolean":
-    case "int":
-    case "date":
-    case "double":
-    case "string":
-    case "binary":
-      return value;
-    default:
-      if (typeof value === "bigint") return value;
-      return typeof value === "number" ? BigInt(value) : signedOf(value as Uint8Array);
+  of(columns: readonly Column[]): readonly ReadCell[] {
+    const root = parquetSchema(this.#footer);
+    const byId = new Map(root.children.map((child) => [child.element.field_id, child]));
+    return columns.map(({ id, type }) => {
+      const node = byId.get(id);
+      if (node !== undefined) return this.#reader([root, node], type);
+      return () => {
+        this.#part.bytes += cellBytes;
+        return null;
+      };
+    });
   }
-}
 
-/** Decimals in bytes are big-endian, in two's complement. */
-function signedOf(bytes: Uint8Array): bigint {
-  return BigInt.asIntN(8 * bytes.length, BigInt(`0x${Buffer.from(bytes).toString("hex") || "0"}`));
+  /** `type` is undefined for a field that was dropped. It is read all the same, for its levels. */
+  #reader(path: SchemaTree[], type: ColumnType | undefined): ReadCell {
+    const node = path.at(-1) as SchemaTree;
+    const index = this.#chunkIndexes.get(node.element);
+    if (index !== undefined) {
+      const chunks = this.#footer.row_groups.flatMap(({ columns }) => columns[index]?.meta_data ?? []);
+      const leaf = new LeafReader({ file: this.#file, path, chunks }, type ?? "int", this.#part);
+      this.#leaves.push(leaf);
+      return () => leaf.take();
+    }
+    const firstLeaf = this.#leaves.length;
+    const isRepeated = node.children[0]?.element.repetition_type === "REPEATED";
+    const read = isRepeated ? this.#repeatedReader(path, type) : this.#structReader(path, type);
+    const leaves = this.#leaves.slice(firstLeaf);
+    const definition = getMaxDefinitionLevel(path);
+    const isMap = typeof type === "object" && type.type === "map";
+    return () => {
+      const level = (leaves[0] as LeafReader).definition;
+      if (level >= (isRepeated ? definition + 1 : definition)) return read();
+      for (const leaf of leaves) leaf.take();
+      return level < definition ? null : isMap ? new Map() : [];
+    };
+  }
+
+  #structReader(path: SchemaTree[], type: ColumnType | undefined): ReadCell {
+    const fields = type === undefined ? [] : childrenOf(type);
+    const children = (path.at(-1) as SchemaTree).children.map((child) => {
+      const position = fields.findIndex(({ id }) => id === child.element.field_id);
+      return { position, read: this.#reader([...path, child], fields[position]?.type) };
+    });
+    return () => {
+      const cells = new Array<Cell>(fields.length).fill(null);
+      for (const { position, read } of children) {
+        const cell = read();
+        if (position >= 0) cells[position] = cell;
+      }
+      return cells;
+    };
+  }
+
+  /** For a list or a map with at least one entry. Iceberg requires the form with a repeated group. */
+  #repeatedReader(path: SchemaTree[], type: ColumnType | undefined): ReadCell {
+    const repeated = path.at(-1)?.children[0] as SchemaTree;
+    const inner = [...path, repeated];
+    const children = type === undefined ? [] : childrenOf(type);
+    const firstLeaf = this.#leaves.length;
+    const [first, second] = repeated.children.map((child, at) => this.#reader([...inner, child], children[at]?.type));
+    const leaf = this.#leaves[firstLeaf];
+    if (first === undefined || leaf === undefined) throw new Error("the Parquet file has a list with two levels");
+    const repetition = getMaxRepetitionLevel(inner);
+    return () => {
+      const entries: Cell[] = [];
+      do entries.push(second === undefined ? first() : [first(), second()]);
+      while (leaf.repetition === repetition);
+      return second === undefined ? entries : new Map(entries as [Cell, Cell][]);
+    };
+  }
 }

@@ -130,7 +130,7 @@ export class KeyIndex {
       unfit: new Uint8Array(rows),
     };
     let [position, hasKeys] = [0, false];
-    for await (const [partitions = [], timestamps = [], keys = [], unfit = []] of readParquetParts(bytes, columns)) {
+    for (const [partitions = [], timestamps = [], keys = [], unfit = []] of readParquetParts(bytes, columns)) {
       for (let row = 0; row < keys.length; row++, position++) {
         const [key = null, time = null] = [keys[row], timestamps[row]];
         if (key === null) continue;

@@ -59,8 +59,7 @@ function openWriter(store: MemoryStore, seed: number, keysMax = 1000) {
       );
       const rows = tableRows(grown.columns, records);
       const next = new Map(parts.map((part, partition) => [partition, (offsets.get(partition) ?? 0) + part.length]));
-      const unfitCount = rows.unfitCount - unfitDeleted;
-      const change = { ...rows, unfitCount, deleted, lastColumnId: grown.lastId, offsets: next };
+      const change = { ...rows, unfitDeleted, deleted, lastColumnId: grown.lastId, offsets: next };
       await appendRows({ warehouse, versions, random }, version, change, 1);
       return true;
     },

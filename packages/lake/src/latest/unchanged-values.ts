@@ -2,17 +2,23 @@
  * PostgreSQL leaves large values that an update has not changed out of its log, and change records have a placeholder for
  * them. A table with the latest rows takes these values from the key's previous record or row.
  */
-import { type Cell, isRecordColumn, isSupported, recordColumns } from "../columns/column.ts";
-import { type DecodedRecord, Unfit } from "../columns/decoded-record.ts";
-import { exactText } from "../exact-json.ts";
-import { sizeOfCell } from "../files/parquet-file.ts";
+import { encoder, isPlainObject, printJson } from "@samsa/values";
+import { isRecordColumn, isSupported, recordColumns } from "../columns/column.ts";
+import { typeOfColumn } from "../columns/column-types.ts";
+import {
+  type DecodedRecord,
+  type DecodedValue,
+  isUnchanged,
+  JsonText,
+  Typed,
+  Unfit,
+} from "../columns/decoded-record.ts";
 import { readParquetParts } from "../files/read-parquet.ts";
 import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
+import { jsonFields } from "../values/json-values.ts";
 import type { KeyIndex } from "./key-index.ts";
-import { hasPlaceholder, rowIn, withPrevious } from "./placeholders.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
+import { hasPlaceholderInside, withPreviousInside } from "./rows-as-text.ts";
 
 export interface LatestTable {
   readonly warehouse: Warehouse;
@@ -21,6 +27,9 @@ export interface LatestTable {
   readonly index: KeyIndex;
 }
 
+/** A key's previous record or row. */
+type Previous = Pick<DecodedValue, "fields" | "types">;
+
 /** Small records can stand for large rows. This limits the previous values of one commit. */
 const unchangedBytesMax = 64 * 1024 * 1024;
 /** The record of a row whose primary key has changed has the old key in this header. */
@@ -28,8 +37,8 @@ const oldKeyHeader = "__debezium.oldkey";
 const unfitColumn = recordColumns[5];
 
 /**
- * Returns the records with the previous values. With `isLimited`, resolves to undefined if these are too large for one
- * commit. Rejects with `ObjectStoreError`.
+ * Returns the records with the previous values. A placeholder without one remains, and is a misfit. With `isLimited`,
+ * resolves to undefined if the values are too large for one commit. Rejects with `ObjectStoreError`.
  */
 export async function withUnchangedValues(
   table: LatestTable,
@@ -45,19 +54,31 @@ export async function withUnchangedValues(
   const completed: DecodedRecord[] = [];
   let bytes = 0;
   for (const record of records) {
-    const before = incomplete.has(record) ? previous.get(previousKey(record)) : undefined;
     const values = (incomplete.get(record) ?? []).map((name) => {
-      const value = withPrevious(record.fields?.[name], before?.[name]);
+      const value = withPrevious(record, name, previous.get(previousKey(record)));
       bytes += sizeOf(value);
       return [name, value] as const;
     });
     if (bytes > bytesMax) return undefined;
-    const fields = values.length === 0 ? record.fields : { ...record.fields, ...Object.fromEntries(values) };
-    completed.push(values.length === 0 ? record : { ...record, fields });
+    const whole = values.length === 0 ? record : { ...record, fields: new Map([...(record.fields ?? []), ...values]) };
+    completed.push(whole);
     // The old key of a row is deleted before the record with its new key comes.
-    if (record.key !== null && fields !== undefined && fields.after !== null) previous.set(record.key, fields);
+    const isDeletion = whole.isTombstone === true || whole.fields?.get("op") === "d";
+    if (whole.key !== null && whole.fields !== undefined && !isDeletion) previous.set(whole.key, whole);
   }
   return completed;
+}
+
+function withPrevious(record: DecodedRecord, name: string, previous: Previous | undefined): unknown {
+  const [value, before] = [record.fields?.get(name), previous?.fields?.get(name) ?? null];
+  if (!isUnchanged(record, value)) return withPreviousInside(record, value, innerValue(before));
+  if (before === null) return value;
+  const type = previous?.types?.get(name);
+  return type === undefined || before instanceof Typed || before instanceof Unfit ? before : new Typed(type, before);
+}
+
+function innerValue(value: unknown): unknown {
+  return value instanceof Unfit ? value.value : value instanceof Typed ? value.plain : value;
 }
 
 /** Returns the names of the fields with placeholders, for each record with a key that has some. */
@@ -65,22 +86,26 @@ function incompleteRecords(records: readonly DecodedRecord[]): ReadonlyMap<Decod
   const incomplete = new Map<DecodedRecord, readonly string[]>();
   for (const record of records) {
     if (record.key === null) continue;
-    for (const name in record.fields)
-      if (hasPlaceholder(record.fields[name])) incomplete.set(record, [...(incomplete.get(record) ?? []), name]);
+    for (const [name, value] of record.fields ?? []) {
+      if (isUnchanged(record, value) || hasPlaceholderInside(record, name))
+        incomplete.set(record, [...(incomplete.get(record) ?? []), name]);
+    }
   }
   return incomplete;
 }
 
 function previousKey({ key, headers }: DecodedRecord): string {
-  const oldKey = headers?.includes(oldKeyHeader) === true ? rowIn(headers)?.[oldKeyHeader] : undefined;
+  const all: unknown = headers?.includes(oldKeyHeader) === true ? JSON.parse(headers) : undefined;
+  const oldKey = isPlainObject(all) ? all[oldKeyHeader] : undefined;
   return typeof oldKey === "string" ? oldKey : (key ?? "");
 }
 
 function sizeOf(value: unknown): number {
-  const plain = value instanceof Unfit ? value.value : value;
-  if (typeof plain !== "object" || ArrayBuffer.isView(plain)) return sizeOfCell(plain as Cell);
+  const plain = innerValue(value);
+  if (plain instanceof JsonText) return plain.text.length;
+  if (typeof plain === "string" || ArrayBuffer.isView(plain)) return (plain as string).length;
   try {
-    return exactText(plain).length;
+    return printJson(plain).length;
   } catch {
     // It is nested too deeply for a column.
     return 0;
@@ -97,30 +122,32 @@ interface RowQuery {
 async function storedRows(
   { warehouse, metadata, index }: LatestTable,
   { keys, names, bytesMax }: RowQuery,
-): Promise<Map<string, Fields> | undefined> {
+): Promise<Map<string, Previous> | undefined> {
   const own = currentSchema(metadata).fields.filter(
     (column) => names.has(column.name) && isSupported(column) && !isRecordColumn(column),
   );
+  const types = new Map(own.map(({ name, type }) => [name, typeOfColumn(type)]));
+  const encoders = Array.from(types, ([name, type]) => ({ name, encode: encoder(type) }));
   const found = [...keys].flatMap((key) => {
     const row = index.find(key);
     return row === undefined ? [] : [{ key, ...row }];
   });
-  const rows = new Map<string, Fields>();
+  const rows = new Map<string, Previous>();
   let bytes = 0;
   for (const [path, ofFile] of Map.groupBy(found, (row) => row.path)) {
     let first = 0;
-    for await (const [unfit = [], ...cells] of readParquetParts(await warehouse.read(path), [unfitColumn, ...own])) {
-      for (const { key, position } of ofFile.filter(
-        (row) => row.position >= first && row.position < first + unfit.length,
-      )) {
+    for (const [unfit = [], ...cells] of readParquetParts(await warehouse.read(path), [unfitColumn, ...own])) {
+      for (const { key, position } of ofFile) {
         const row = position - first;
-        const fields = new Map<string, unknown>([...names].map((name) => [name, null]));
-        for (const [column, { name }] of own.entries()) fields.set(name, cells[column]?.[row] ?? null);
-        for (const [name, value] of Object.entries(rowIn(unfit[row]) ?? {}))
+        if (row < 0 || row >= unfit.length) continue;
+        const fields = new Map<string, unknown>(
+          encoders.map(({ name, encode }, at) => [name, encode(cells[at]?.[row] ?? null)]),
+        );
+        for (const [name, value] of jsonFields(Buffer.from(String(unfit[row]))) ?? [])
           if (names.has(name)) fields.set(name, new Unfit(value));
         for (const value of fields.values()) bytes += sizeOf(value);
         if (bytes > bytesMax) return undefined;
-        rows.set(key, Object.fromEntries(fields));
+        rows.set(key, { fields, types });
       }
       first += unfit.length;
     }

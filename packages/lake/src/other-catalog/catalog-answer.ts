@@ -1,13 +1,13 @@
 /** Reads the answers of another catalog, and what it says about a failure. */
 import type { HttpResponse } from "@samsa/env";
-import { parseExact } from "../exact-json.ts";
+import { parseJson } from "@samsa/values";
 
 const wordsMax = 1000;
 
 /** Returns undefined if the body is no JSON. */
 export function jsonIn({ body }: HttpResponse): unknown {
   try {
-    return parseExact(body.toString());
+    return parseJson(body.toString());
   } catch {
     return undefined;
   }

@@ -1,7 +1,7 @@
 /** Requests to another catalog by Iceberg's REST protocol. Snapshot ids keep all their digits. */
 import { tlsReason } from "@samsa/client/internals";
 import { type Clock, type HttpRequest, type HttpResponse, ObjectStoreError } from "@samsa/env";
-import { exactText } from "../exact-json.ts";
+import { printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
 import { jsonIn, messageIn, wordsOf } from "./catalog-answer.ts";
 import { type CatalogSettings, catalogKeys, loginVariable } from "./catalog-settings.ts";
@@ -90,7 +90,7 @@ export class CatalogClient {
         ...(authorization === undefined ? {} : { authorization }),
       };
       const url = new URL(`${this.#base}/v1/${path}`);
-      const text = body === undefined ? undefined : exactText(body);
+      const text = body === undefined ? undefined : printJson(body);
       const answer = await this.#send({ method, url, headers, body: text, ...requestLimits }, catalogKeys.url);
       if (!loginStatuses.has(answer.status) || isRenewed || !this.#tokens.forget()) return answer;
     }

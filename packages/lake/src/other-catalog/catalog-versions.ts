@@ -4,7 +4,7 @@
  * Invariant: a commit names the snapshot that it follows, so of two writers that change the same version one has a
  * conflict. A commit without a new snapshot only moves offsets over records that make no rows, which does no harm twice.
  */
-import { exactText } from "../exact-json.ts";
+import { printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
 import { currentSchema, currentSnapshot, type TableMetadata, type TableSchema } from "../table/table-metadata.ts";
 import type { TableChange, TableVersion, TableVersions } from "../table/table-versions.ts";
@@ -108,7 +108,7 @@ export class CatalogVersions implements TableVersions {
     const all = [...requirementsOf(version.metadata, updates), ...requirements];
     const body = {
       identifier: { namespace: catalog.namespace, name: table },
-      requirements: [...new Map(all.map((each) => [exactText(each), each])).values()],
+      requirements: [...new Map(all.map((each) => [printJson(each), each])).values()],
       updates: updates.flatMap(oneByOne),
     };
     return this.#taken(await catalog.ask("POST", this.#path, body));

@@ -6,7 +6,7 @@ import type { Random } from "@samsa/env";
 import { isSupported } from "../columns/column.ts";
 import type { TableRows } from "../columns/table-rows.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
-import { ParquetFile } from "../files/parquet-file.ts";
+import { type FinishedFile, ParquetFile } from "../files/parquet-file.ts";
 import { addedEntry, storeDataFile } from "./data-files.ts";
 import { type DeletedRows, storeDeletes } from "./row-deletes.ts";
 import { snapshotChange } from "./snapshot-changes.ts";
@@ -17,8 +17,12 @@ import type { Warehouse } from "./warehouse.ts";
 
 export interface RowsToAppend extends TableRows {
   readonly lastColumnId: number;
+  /** More rows, which are in a file already. It has the columns of the version. */
+  readonly scanned?: ParquetFile | undefined;
   /** Rows of the version that newer ones replace. */
   readonly deleted?: DeletedRows;
+  /** Those of them with something in `kafka_unfit`. */
+  readonly unfitDeleted?: number;
   /** The next offset of each partition that has rows here. */
   readonly offsets: ReadonlyMap<number, number>;
   /** Other properties that change together with the offsets. */
@@ -49,11 +53,9 @@ export async function appendRows(
       : ({ type: "struct", "schema-id": nextSchemaId(metadata), fields: rows.columns } as const);
   const updates: Update[] = [...grown];
   const entries: ManifestEntry[] = [];
-  if (rows.rowCount > 0) {
-    const parquet = new ParquetFile(rows.columns.filter(isSupported));
-    parquet.add(rows.columns.flatMap((column, index) => (isSupported(column) ? [rows.cells[index] ?? []] : [])));
-    entries.push(addedEntry(await storeDataFile({ warehouse, random }, metadata.location, parquet.finish(), nowMs)));
-  }
+  const { files, unfitCount } = dataFiles(rows, { hasNewSchema: grown.length > 0 });
+  for (const file of files)
+    entries.push(addedEntry(await storeDataFile({ warehouse, random }, metadata.location, file, nowMs)));
   const { deleted = new Map() } = rows;
   const deletes =
     deleted.size === 0 ? [] : [await storeDeletes({ warehouse, random }, metadata.location, deleted, nowMs)];
@@ -66,14 +68,31 @@ export async function appendRows(
   const properties = {
     ...rows.properties,
     ...offsetProperties(rows.offsets),
-    [unfitProperty]: String(unfitBefore + rows.unfitCount),
+    [unfitProperty]: String(unfitBefore + unfitCount - (rows.unfitDeleted ?? 0)),
   };
   updates.push({ action: "set-properties", updates: properties });
   return versions.commit(version, { updates, nowMs });
 }
 
+/** Returns the files, and the number of their rows with something in `kafka_unfit`. */
+function dataFiles(
+  { columns, rows, scanned }: RowsToAppend,
+  { hasNewSchema }: { readonly hasNewSchema: boolean },
+): { readonly files: readonly FinishedFile[]; readonly unfitCount: number } {
+  const file = scanned === undefined || hasNewSchema ? new ParquetFile(columns.filter(isSupported)) : scanned;
+  let unfitCount = 0;
+  for (const { cells, isUnfit } of rows) {
+    for (let index = 0; index < cells.length; index++) file.addCell(index, cells[index] ?? null);
+    file.endRow();
+    if (isUnfit) unfitCount++;
+  }
+  const files = [...new Set([scanned ?? file, file])].filter((each) => each.rows > 0).map((each) => each.finish());
+  return { files, unfitCount };
+}
+
 function schemaUpdates({ metadata }: TableVersion, { columns, lastColumnId }: RowsToAppend): Update[] {
-  if (lastColumnId === metadata["last-column-id"]) return [];
+  // A promoted type needs no new id.
+  if (JSON.stringify(columns) === JSON.stringify(currentSchema(metadata).fields)) return [];
   const schema = { type: "struct", "schema-id": -1, fields: columns } as const;
   return [
     { action: "add-schema", schema, "last-column-id": lastColumnId },

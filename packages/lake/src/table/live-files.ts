@@ -90,15 +90,14 @@ export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) =>
     writtenMs(path) !== undefined || (areAllSupported && format.toUpperCase() === "PARQUET");
 }
 
-/** Yields the rows of a data file that are not deleted, in parts. Rejects with `ObjectStoreError`, or if the file is corrupt. */
-export async function* readRows(
-  warehouse: Warehouse,
-  { data_file: { file_path: path } }: ManifestEntry,
-  { columns, deleted }: { readonly columns: readonly Column[]; readonly deleted: DeletedRows },
-): AsyncGenerator<Cell[][]> {
-  const gone = deleted.get(path);
+/** Yields the rows of a data file, except those at the positions `gone`, in parts. Throws if the file is corrupt. */
+export function* liveRows(
+  bytes: Buffer,
+  columns: readonly Column[],
+  gone: ReadonlySet<number> | undefined,
+): Generator<Cell[][]> {
   let first = 0;
-  for await (const cells of readParquetParts(await warehouse.read(path), columns)) {
+  for (const cells of readParquetParts(bytes, columns)) {
     yield gone === undefined ? cells : cells.map((values) => values.filter((_, row) => !gone.has(first + row)));
     first += cells[0]?.length ?? 0;
   }

@@ -26,7 +26,7 @@ export async function readDeletes(
   deleted: (path: string, position: number) => void,
 ): Promise<boolean> {
   if (content !== positionDeletes || file_format.toUpperCase() !== "PARQUET") return false;
-  const [paths = [], positions = []] = await readParquet(await warehouse.read(file_path), columns);
+  const [paths = [], positions = []] = readParquet(await warehouse.read(file_path), columns);
   for (const [index, path] of paths.entries()) deleted(String(path), Number(positions[index]));
   return true;
 }
@@ -40,12 +40,12 @@ export async function storeDeletes(
 ): Promise<ManifestEntry> {
   const file = new ParquetFile(columns);
   const paths: string[] = [];
-  const rows: bigint[] = [];
+  const rows: number[] = [];
   // Iceberg requires this order.
   for (const path of [...deleted.keys()].sort()) {
     for (const position of Uint32Array.from(deleted.get(path) ?? []).sort()) {
       paths.push(path);
-      rows.push(BigInt(position));
+      rows.push(position);
     }
   }
   file.add([paths, rows]);

@@ -1,6 +1,6 @@
 /** Writes the manifests of a new snapshot, and returns the updates that add it to the table. */
 import type { Random } from "@samsa/env";
-import { exactText } from "../exact-json.ts";
+import { printJson } from "@samsa/values";
 import {
   entryStatus,
   type Long,
@@ -49,7 +49,7 @@ export async function snapshotChange(
   for (const [content, files] of [entries, deletes].entries()) {
     if (files.length === 0) continue;
     const path = `${folder}/${fileId(random, nowMs)}-m${content}.avro`;
-    const bytes = await writeManifest(files, { schema: exactText(schema), schemaId: schema["schema-id"], content });
+    const bytes = await writeManifest(files, { schema: printJson(schema), schemaId: schema["schema-id"], content });
     await warehouse.write(path, bytes);
     added.push(manifestOf(files, { path, length: bytes.length, content, id, sequenceNumber }));
   }

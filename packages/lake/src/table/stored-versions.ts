@@ -6,7 +6,7 @@
  * version one has a conflict. The current version is the last one without a gap after the hint, because a writer can die
  * before it has updated the hint.
  */
-import { exactText, parseExact } from "../exact-json.ts";
+import { parseJson, printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
 import type { TableMetadata } from "./table-metadata.ts";
 import type { TableChange, TableVersion, TableVersions } from "./table-versions.ts";
@@ -98,7 +98,7 @@ export class StoredVersions implements TableVersions {
 
   async #write(number: number, metadata: TableMetadata): Promise<TableVersion> {
     const url = this.#urlOf(number);
-    const bytes = Buffer.from(exactText(metadata));
+    const bytes = Buffer.from(printJson(metadata));
     const isOwn =
       (await this.warehouse.writeNew(url, bytes)) ||
       bytes.equals((await this.warehouse.readIfThere(url)) ?? Buffer.of());
@@ -114,7 +114,7 @@ export class StoredVersions implements TableVersions {
     if (number === 0) return undefined;
     const url = this.#urlOf(number);
     const bytes = await this.warehouse.readIfThere(url);
-    return bytes && { number, url, metadata: parseExact(bytes.toString()) as TableMetadata };
+    return bytes && { number, url, metadata: parseJson(bytes.toString()) as TableMetadata };
   }
 
   get #hintUrl(): string {

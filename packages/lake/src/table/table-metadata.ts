@@ -53,8 +53,13 @@ const topicProperty = "samsa.topic";
 const topicIdProperty = "samsa.topic.id";
 /** `true` for a table with only the latest row of each key. */
 const latestProperty = "samsa.latest";
+/** `2` for a table with nested columns and the types of headers. Tables of earlier releases have none. */
+const mappingProperty = "samsa.columns";
 /** The number of rows with something in `kafka_unfit`. */
 export const unfitProperty = "samsa.unfit.rows";
+
+/** How the types of records become those of columns. A table keeps the mapping with which it was created. */
+export type Mapping = 1 | 2;
 
 export interface NewTable extends TableTopic {
   readonly uuid: string;
@@ -63,11 +68,13 @@ export interface NewTable extends TableTopic {
   readonly lastColumnId: number;
   /** Whether it has only the latest row of each key. That never changes. */
   readonly isLatest?: boolean;
+  /** By default the newest. */
+  readonly mapping?: Mapping;
   readonly nowMs: number;
 }
 
 export function newMetadata(table: NewTable): TableMetadata {
-  const { uuid, location, columns, lastColumnId, isLatest = false, nowMs, topic, topicId } = table;
+  const { uuid, location, columns, lastColumnId, isLatest = false, mapping = 2, nowMs, topic, topicId } = table;
   return {
     "format-version": 2,
     "table-uuid": uuid,
@@ -82,7 +89,12 @@ export function newMetadata(table: NewTable): TableMetadata {
     "last-partition-id": 999,
     "default-sort-order-id": 0,
     "sort-orders": [{ "order-id": 0, fields: [] }],
-    properties: { [topicProperty]: topic, [topicIdProperty]: topicId, ...(isLatest && { [latestProperty]: "true" }) },
+    properties: {
+      [topicProperty]: topic,
+      [topicIdProperty]: topicId,
+      ...(isLatest && { [latestProperty]: "true" }),
+      ...(mapping === 2 && { [mappingProperty]: "2" }),
+    },
     "current-snapshot-id": -1,
     refs: {},
     snapshots: [],
@@ -119,6 +131,10 @@ export function topicOf({ properties }: TableMetadata): TableTopic | undefined {
 /** Whether the table has only the latest row of each key. */
 export function hasLatestRows({ properties }: TableMetadata): boolean {
   return properties[latestProperty] === "true";
+}
+
+export function mappingOf({ properties }: TableMetadata): Mapping {
+  return properties[mappingProperty] === "2" ? 2 : 1;
 }
 
 /** The next offset of each partition that is not in the table yet. Partitions without rows are missing. */

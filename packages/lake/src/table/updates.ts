@@ -3,6 +3,7 @@
  * both lists of updates with requirements.
  */
 
+import { type Column, childrenOf } from "../columns/column.ts";
 import type { Long } from "../files/manifest.ts";
 import { LakeError } from "../lake-error.ts";
 import {
@@ -140,10 +141,14 @@ function changeOf(metadata: TableMetadata, update: Update, nowMs: number): Parti
 function addSchema(
   metadata: TableMetadata,
   schema: TableSchema,
-  lastColumnId: number = Math.max(...schema.fields.map(({ id }) => id)),
+  lastColumnId: number = highestId(schema.fields),
 ): Partial<TableMetadata> {
   return {
     schemas: [...metadata.schemas, { ...schema, "schema-id": nextSchemaId(metadata) }],
     "last-column-id": Math.max(metadata["last-column-id"], lastColumnId),
   };
+}
+
+function highestId(columns: readonly Column[]): number {
+  return columns.reduce((highest, { id, type }) => Math.max(highest, id, highestId(childrenOf(type))), 0);
 }

@@ -1,6 +1,6 @@
 /** Iceberg's REST catalog in memory, with a login by OAuth, whose requests can fail. */
 import type { HttpRequest, HttpResponse } from "@samsa/env";
-import { exactText, parseExact } from "../exact-json.ts";
+import { parseJson, printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
 import { newMetadata, type TableMetadata } from "../table/table-metadata.ts";
 import { applyUpdates, checkRequirements, type Requirement, type Update } from "../table/updates.ts";
@@ -57,7 +57,7 @@ export class SmallCatalog {
   }
 
   #answerTable([, namespace, tables, name]: readonly string[], text: string): HttpResponse {
-    const body = (text === "" ? undefined : parseExact(text)) as TableBody | undefined;
+    const body = (text === "" ? undefined : parseJson(text)) as TableBody | undefined;
     if (namespace === undefined) {
       this.namespaces.add(body?.namespace.join("%1F") ?? "");
       return answered(200, {});
@@ -67,9 +67,9 @@ export class SmallCatalog {
     const before = this.tables.get(name ?? "");
     if (before === undefined) return failure(404, `No table ${name}`);
     if (body === undefined) return loaded(before);
-    const metadata = parseExact(before) as TableMetadata;
+    const metadata = parseJson(before) as TableMetadata;
     checkRequirements(metadata, body.requirements);
-    const changed = exactText(applyUpdates(metadata, body.updates, metadata["last-updated-ms"] + 1));
+    const changed = printJson(applyUpdates(metadata, body.updates, metadata["last-updated-ms"] + 1));
     this.tables.set(name ?? "", changed);
     return loaded(changed);
   }
@@ -79,13 +79,13 @@ export class SmallCatalog {
     const ids = schema.fields.map(({ id }) => id);
     const table = { uuid: name, location: `s3://lake/wh/${name}-1/`, topic: "", topicId: "", nowMs: 1 };
     const metadata = newMetadata({ ...table, columns: schema.fields, lastColumnId: Math.max(...ids) });
-    this.tables.set(name, exactText({ ...metadata, properties }));
+    this.tables.set(name, printJson({ ...metadata, properties }));
     return loaded(this.tables.get(name) ?? "");
   }
 }
 
 function loaded(metadata: string): HttpResponse {
-  const table = { "metadata-location": "s3://lake/metadata.json", metadata: parseExact(metadata) };
+  const table = { "metadata-location": "s3://lake/metadata.json", metadata: parseJson(metadata) };
   return answered(200, { ...table, config: { "s3.access-key-id": "given" } });
 }
 
@@ -94,5 +94,5 @@ function failure(status: number, message: string): HttpResponse {
 }
 
 function answered(status: number, body: object): HttpResponse {
-  return { status, headers: {}, body: Buffer.from(exactText(body)) };
+  return { status, headers: {}, body: Buffer.from(printJson(body)) };
 }

@@ -38,6 +38,8 @@ export interface Losses {
 export interface Progress extends Losses {
   /** The next offset of each partition. */
   readonly offsets: ReadonlyMap<number, number>;
+  /** The end of each partition's committed records. */
+  readonly ends: ReadonlyMap<number, number>;
   /** The partitions with records that the table does not have. */
   readonly behind: Positions;
   /** The positions that differ from those in the table. */
@@ -101,7 +103,8 @@ export function progressOf(
     if (offset < end) behind.set(partition, { offset, leaderEpoch });
     if (offset !== stored?.offset || leaderEpoch !== stored.leaderEpoch) moved.set(partition, { offset, leaderEpoch });
   }
-  return { offsets, behind, moved, missed, truncated, lag };
+  const ends = new Map(Array.from(ranges, ([partition, { end }]) => [partition, end]));
+  return { offsets, ends, behind, moved, missed, truncated, lag };
 }
 
 /** Whether another writer has committed from a leader that is newer than the ranges, or from an unknown one. */

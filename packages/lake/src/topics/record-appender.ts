@@ -1,25 +1,35 @@
 /** Makes one commit of a table: reads its next records, turns them into rows, and adds them with their positions. */
 import type { Clock, Logger, Random } from "@samsa/env";
-import type { DecodedRecord } from "../columns/decoded-record.ts";
+import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
 import { grownColumns } from "../columns/grown-columns.ts";
 import { tableRows } from "../columns/table-rows.ts";
+import type { ParquetFile } from "../files/parquet-file.ts";
+import { DeletionOrder } from "../latest/deletion-order.ts";
 import { KeyIndex } from "../latest/key-index.ts";
-import { latestRecords } from "../latest/latest-records.ts";
+import { type LatestRecords, latestRecords } from "../latest/latest-records.ts";
+import { isTruncated, truncationsIn, withTruncatedRows } from "../latest/truncations.ts";
 import { withUnchangedValues } from "../latest/unchanged-values.ts";
 import { appendRows } from "../table/append-rows.ts";
-import { currentSchema, hasLatestRows, type TableMetadata } from "../table/table-metadata.ts";
+import { currentSchema, hasLatestRows, mappingOf, type TableMetadata } from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
-import { columnsWithFractions, widenColumns } from "../upkeep/widen-columns.ts";
+import { widenColumns, widerTypes } from "../upkeep/widen-columns.ts";
+import { RecordDecoder } from "../values/record-decoder.ts";
 import { registryProperties, valuesFor } from "../values/registry-use.ts";
+import { RowScanner } from "../values/row-scanner.ts";
 import type { ValueReader } from "../values/value-reader.ts";
-import { type Positions, type Progress, positionProperties } from "./positions.ts";
+import { noteProperties } from "./commit-notes.ts";
+import { listedTypes } from "./listed-types.ts";
+import { type Progress, positionProperties } from "./positions.ts";
 import type { ReadRecords, TopicReader } from "./topic-reader.ts";
 
 export interface RecordAppenderOptions {
   /** The name of the table. */
   readonly name: string;
+  readonly topic: string;
+  /** The names and types of `--columns`; empty for none. */
+  readonly listedColumns: string;
   readonly versions: TableVersions;
-  readonly reader: TopicReader;
+  readonly reader: Pick<TopicReader, "read" | "partitions">;
   readonly values: ValueReader;
   readonly keysMax: () => number;
   readonly clock: Clock;
@@ -27,12 +37,18 @@ export interface RecordAppenderOptions {
   readonly logger: Logger;
 }
 
+interface NextRecords extends ReadRecords {
+  /** The rows of the other records, which needed no decoding. */
+  readonly scanned?: ParquetFile;
+}
+
 export class RecordAppender {
   readonly #options: RecordAppenderOptions;
   /** Empty if each record is a row. */
   readonly #keys: KeyIndex;
-  /** Columns of whole numbers that cannot have fractions. */
-  readonly #wholeColumns = new Set<string>();
+  readonly #deletions = new DeletionOrder();
+  /** The names of columns, each with a wider type that it cannot get. */
+  readonly #refusedTypes = new Set<string>();
   /** Lowered while the unchanged values of the records are too large for one commit. */
   #rowsMax = Number.POSITIVE_INFINITY;
 
@@ -48,7 +64,7 @@ export class RecordAppender {
 
   /** Must be called when the table is replaced. */
   reset(): void {
-    this.#wholeColumns.clear();
+    this.#refusedTypes.clear();
   }
 
   /**
@@ -56,9 +72,10 @@ export class RecordAppender {
    * nothing to commit. Rejects like `TopicReader.read` and `appendRows`.
    */
   async append(version: TableVersion, progress: Progress): Promise<TableVersion | undefined> {
-    const { name, versions, reader, values, random, clock, logger } = this.#options;
+    const { name, versions, reader, values, random, clock, logger, listedColumns } = this.#options;
     const { metadata } = version;
-    const { records: all, offsets } = await this.#read(metadata, progress.behind);
+    const listed = listedTypes(mappingOf(metadata) === 1 ? "" : listedColumns);
+    const { records: all, offsets, scanned } = await this.#read(metadata, progress, listed);
     const positions = new Map(progress.moved);
     for (const [partition, { offset: from, leaderEpoch }] of progress.behind) {
       const offset = offsets.get(partition) ?? from;
@@ -68,23 +85,19 @@ export class RecordAppender {
     const { missed, truncated } = progress;
     // Offsets are requested by the topic's name, so they could be those of its successor.
     if (missed + truncated > 0) await reader.partitions();
-    const { records, deleted, unfitDeleted } = hasLatestRows(metadata)
-      ? latestRecords(this.#keys, metadata, all)
-      : { records: all, deleted: new Map(), unfitDeleted: 0 };
-    if (await this.#widen(version, records)) return version;
-    const grown = grownColumns(
-      { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] },
-      records,
-    );
-    const rows = tableRows(grown.columns, records);
+    const { records, ...deletions } = await this.#latest(metadata, all);
+    if (await this.#widen(version, records, listed)) return version;
+    const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
+    const { columns, lastId } = grownColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
+    const names = new Set(columns.map((column) => column.name));
     const change = {
-      ...{ ...rows, deleted },
-      unfitCount: rows.unfitCount - unfitDeleted,
-      lastColumnId: grown.lastId,
+      ...{ ...tableRows(columns, records), ...deletions, scanned },
+      lastColumnId: lastId,
       offsets: new Map(Array.from(positions, ([partition, { offset }]) => [partition, offset])),
       properties: {
         ...positionProperties(metadata, positions, progress),
-        ...registryProperties(metadata, values, all),
+        ...registryProperties(metadata, values, all, scanned?.rows),
+        ...noteProperties(metadata, all, { names, partitions: progress.ends.size }),
       },
     };
     const access = { warehouse: versions.warehouse, random, versions };
@@ -94,30 +107,50 @@ export class RecordAppender {
     return committed;
   }
 
-  async #read(metadata: TableMetadata, from: Positions): Promise<ReadRecords> {
-    const { name, versions, reader } = this.#options;
+  async #read(metadata: TableMetadata, { behind, ends }: Progress, listed: FieldTypes): Promise<NextRecords> {
+    const { name, topic, versions, reader } = this.#options;
     const values = valuesFor(name, metadata, this.#options.values);
-    if (!hasLatestRows(metadata) || from.size === 0) return reader.read(from, { values });
+    const [mapping, isLatest] = [mappingOf(metadata), hasLatestRows(metadata)];
+    const decoder = new RecordDecoder({ topic, values, mapping, isLatest, listed });
+    if (behind.size === 0) return { records: [], offsets: new Map() };
+    if (!isLatest) {
+      const isPlain = decoder.isPlain.bind(decoder);
+      const scanner = new RowScanner(currentSchema(metadata).fields, { mapping, listed, isPlain });
+      return { ...(await reader.read(behind, { decoder, scan: scanner.add.bind(scanner) })), scanned: scanner.file };
+    }
     await this.#keys.follow(metadata);
     for (;;) {
-      const read = await reader.read(from, { values, rows: this.#rowsMax });
+      const from = this.#deletions.readable(behind);
+      const all = await reader.read(from, { decoder, rows: this.#rowsMax });
+      const read = this.#deletions.cut(all, ends);
       const table = { warehouse: versions.warehouse, metadata, index: this.#keys };
-      const records = await withUnchangedValues(table, read.records, { isLimited: read.records.length > from.size });
+      const records = await withUnchangedValues(table, read.records, { isLimited: all.records.length > from.size });
       if (records !== undefined) {
         this.#rowsMax *= 2;
         return { ...read, records };
       }
-      this.#rowsMax = Math.ceil(read.records.length / 4);
+      this.#rowsMax = Math.ceil(all.records.length / 4);
     }
   }
 
-  /** Resolves to true if the records must be read again, for columns that have become fractions. */
-  async #widen(version: TableVersion, records: readonly DecodedRecord[]): Promise<boolean> {
+  async #latest(metadata: TableMetadata, all: readonly DecodedRecord[]): Promise<LatestRecords> {
+    if (!hasLatestRows(metadata)) return { records: all, deleted: new Map(), unfitDeleted: 0 };
+    const truncations = truncationsIn(all);
+    const later = all.filter((record) => !isTruncated(truncations, record));
+    const table = { warehouse: this.#options.versions.warehouse, metadata };
+    return withTruncatedRows(table, latestRecords(this.#keys, metadata, later), truncations);
+  }
+
+  /** Resolves to true if the records must be read again, because columns were replaced by wider ones. */
+  async #widen(version: TableVersion, records: readonly DecodedRecord[], listed: FieldTypes): Promise<boolean> {
     const { versions, random, clock } = this.#options;
-    const fractions = columnsWithFractions(currentSchema(version.metadata).fields, records, this.#wholeColumns);
-    if (fractions.size === 0) return false;
+    const { metadata } = version;
+    const types = widerTypes(currentSchema(metadata).fields, records, { mapping: mappingOf(metadata), listed });
+    for (const [name, type] of types) if (this.#refusedTypes.has(`${type} ${name}`)) types.delete(name);
+    if (types.size === 0) return false;
     const access = { warehouse: versions.warehouse, random, versions };
-    for (const name of await widenColumns(access, version, fractions, clock.nowMs())) this.#wholeColumns.add(name);
+    for (const name of await widenColumns(access, version, types, clock.nowMs()))
+      this.#refusedTypes.add(`${types.get(name)} ${name}`);
     return true;
   }
 }

@@ -1,21 +1,26 @@
 /** What `samsa tables` and the console show of a table. */
 import { ObjectStoreError } from "@samsa/env";
-import { columnsMax } from "../columns/grown-columns.ts";
+import { type ColumnType, childrenOf } from "../columns/column.ts";
+import { nestedFieldCount, nestedFieldsMax } from "../columns/column-growth.ts";
+import { columnsMax, firstColumns, grownColumns } from "../columns/grown-columns.ts";
 import { LakeError } from "../lake-error.ts";
 import {
   currentSchema,
   currentSnapshot,
   hasLatestRows,
+  mappingOf,
   type TableMetadata,
   type TableTopic,
   unfitProperty,
 } from "../table/table-metadata.ts";
+import { notesOf } from "./commit-notes.ts";
+import { listedTypes } from "./listed-types.ts";
 import { lossesOf } from "./positions.ts";
 import type { TableWriter } from "./table-writer.ts";
 
 export interface ColumnState {
   readonly name: string;
-  /** As Iceberg names it, such as `long`. */
+  /** As Iceberg names it, such as `long` or `list<string>`. */
   readonly type: string;
 }
 
@@ -26,6 +31,10 @@ export interface TableState extends TableTopic {
   readonly uuid: string | null;
   /** Whether it has only the latest row of each key. */
   readonly isLatest: boolean;
+  /** The text of `--columns`. */
+  readonly listedColumns: string;
+  /** Whether a new table would have other column types, because of its release or of `--columns`. */
+  readonly hasOutdatedColumns: boolean;
   readonly columns: readonly ColumnState[];
   readonly rows: number;
   readonly files: number;
@@ -60,11 +69,11 @@ export function problemOf(error: unknown): Problem {
 
 /** Uses the last known state if the store does not respond. `problem`: that of the last commit on this node. */
 export async function stateOf({
-  table: { name, topic, topicId },
+  table: { name, topic, topicId, listedColumns = "" },
   writer,
   problem: ofCommit,
 }: {
-  readonly table: TableTopic & { readonly name: string };
+  readonly table: TableTopic & { readonly name: string; readonly listedColumns?: string };
   readonly writer: TableWriter;
   readonly problem: Problem | undefined;
 }): Promise<TableState> {
@@ -83,8 +92,11 @@ export async function stateOf({
   const problem = found?.isRefused === true ? found : (ofCommit ?? found);
   const summary = (version && currentSnapshot(version.metadata)?.summary) ?? {};
   const count = (key: string) => Number(summary[key] ?? 0);
+  const unlisted = version === undefined ? [] : differentColumns(version.metadata, listedColumns);
+  const listedWarning = `These columns do not have the types of --columns: ${unlisted.join(", ")}. samsa topics alter ${topic} --table${version && hasLatestRows(version.metadata) ? " --latest" : ""}${name === topic ? "" : ` --table-name ${name}`} --replace-table fills the table again from the topic, with these types.`;
   return {
-    ...{ name, topic, topicId, lag },
+    ...{ name, topic, topicId, lag, listedColumns },
+    hasOutdatedColumns: version !== undefined && (mappingOf(version.metadata) === 1 || unlisted.length > 0),
     location: writer.versions.location,
     uuid: version?.metadata["table-uuid"] ?? null,
     isLatest: version !== undefined && hasLatestRows(version.metadata),
@@ -95,7 +107,8 @@ export async function stateOf({
     bytes: count("total-files-size"),
     unfitRows: Number(version?.metadata.properties[unfitProperty] ?? 0),
     missedRecords: version === undefined ? 0 : lossesOf(version.metadata).missed,
-    warnings: version === undefined ? [] : warningsOf(version.metadata),
+    warnings:
+      version === undefined ? [] : [...warningsOf(version.metadata), ...(unlisted.length > 0 ? [listedWarning] : [])],
     problem: problem?.message ?? null,
     isRefused: problem?.isRefused === true,
   };
@@ -116,15 +129,38 @@ function warningsOf(metadata: TableMetadata): readonly string[] {
     warnings.push(
       `The table has reached the limit of ${columnsMax} columns, so new fields are in kafka_unfit. Columns that an engine drops make room.`,
     );
-  return warnings;
+  if (nestedFieldCount(currentSchema(metadata).fields) >= nestedFieldsMax)
+    warnings.push(
+      `The table has reached the limit of ${nestedFieldsMax} nested fields, so new ones are in kafka_unfit.`,
+    );
+  return [...warnings, ...notesOf(metadata)];
 }
 
-function columnsOf(metadata: TableMetadata): readonly ColumnState[] {
-  // Other engines can add columns with nested types, which are objects.
-  return currentSchema(metadata).fields.map(
-    ({ name, type }: { readonly name: string; readonly type: string | { readonly type: string } }) => ({
-      name,
-      type: typeof type === "string" ? type : type.type,
-    }),
+/** The listed columns that the table has with other types, or that it ignores because it is of an earlier release. */
+function differentColumns(metadata: TableMetadata, listedColumns: string): readonly string[] {
+  try {
+    const listed = listedTypes(listedColumns);
+    if (mappingOf(metadata) === 1) return [...listed.keys()];
+    const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
+    const [grown = [], fresh = []] = [current, firstColumns].map((from) => grownColumns(from, [], { listed }).columns);
+    const types = new Map(grown.map(({ name, type }) => [name, typeText(type)]));
+    return fresh
+      .filter(({ name, type }) => listed.has(name) && types.get(name) !== typeText(type))
+      .map(({ name }) => name);
+  } catch {
+    // The writer reports an invalid list.
+    return [];
+  }
+}
+
+function typeText(type: ColumnType): string {
+  if (typeof type === "string") return type;
+  const members = childrenOf(type).map(
+    (each) => `${type.type === "struct" ? `${each.name} ` : ""}${typeText(each.type)}`,
   );
+  return `${type.type}<${members.join(", ")}>`;
+}
+
+export function columnsOf(metadata: TableMetadata): readonly ColumnState[] {
+  return currentSchema(metadata).fields.map(({ name, type }) => ({ name, type: typeText(type) }));
 }

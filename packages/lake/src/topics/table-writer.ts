@@ -6,7 +6,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import type { Clock, Logger, Random } from "@samsa/env";
 import { firstColumns } from "../columns/grown-columns.ts";
 import { LakeError } from "../lake-error.ts";
-import { newMetadata, offsetsOf, type TableTopic, topicOf } from "../table/table-metadata.ts";
+import { type Mapping, mappingOf, newMetadata, offsetsOf, type TableTopic, topicOf } from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
 import { Upkeep } from "../upkeep/upkeep.ts";
 import type { ValueReader } from "../values/value-reader.ts";
@@ -34,6 +34,8 @@ export interface TableWriterOptions extends TableTopic {
   readonly values: ValueReader;
   /** Whether a new table has only the latest row of each key. */
   readonly isLatest: boolean;
+  /** The names and types of `--columns`; empty for none. */
+  readonly listedColumns: string;
   /** The number of keys for which there is room in memory. */
   readonly keysMax: () => number;
   /** Shared by all tables of the node. */
@@ -120,11 +122,11 @@ export class TableWriter {
     }
   }
 
-  #empty() {
+  #empty(mapping: Mapping = 2) {
     const { topic, topicId, isLatest, random } = this.#options;
     const { columns, lastId } = firstColumns;
     return newMetadata({
-      ...{ topic, topicId, isLatest, columns, lastColumnId: lastId },
+      ...{ topic, topicId, isLatest, mapping, columns, lastColumnId: lastId },
       uuid: uuidOf(random.bytes(16)),
       location: this.versions.location,
       nowMs: this.#clock.nowMs(),
@@ -138,11 +140,12 @@ export class TableWriter {
   }
 
   /** Begins again with an empty table, which gets all records that the topic still has. */
-  replace(): Promise<void> {
+  replace({ upgrade }: { readonly upgrade: boolean }): Promise<void> {
     return this.#exclusively(async () => {
       this.#appender.reset();
       const version = (await this.versions.load()) ?? (await this.#create());
-      await this.versions.replace(version, this.#empty());
+      const keepsMapping = !upgrade && topicOf(version.metadata)?.topicId === this.#options.topicId;
+      await this.versions.replace(version, this.#empty(keepsMapping ? mappingOf(version.metadata) : 2));
       // Retention waits again for the records that the old table had.
       this.#options.committed(new Map());
     });
@@ -217,9 +220,11 @@ export class TableWriter {
   }
 
   /** Reports what the table has, for a node where another one writes it. Rejects like `progress`. */
-  async report(): Promise<void> {
+  async report(): Promise<Progress> {
     const version = await this.versions.load();
-    if (version !== undefined) this.#options.committed((await this.progress(version)).offsets);
+    const progress = await this.progress(version);
+    if (version !== undefined) this.#options.committed(progress.offsets);
+    return progress;
   }
 
   /**

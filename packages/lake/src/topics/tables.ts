@@ -1,6 +1,6 @@
 /**
- * All topics of a cluster that are tables. This node keeps those up to date whose first partition it leads; for a reader
- * it commits to every table.
+ * All topics of a cluster that are tables. This node keeps those up to date whose first partition it leads, and those
+ * that no other node writes. For a reader it commits to every table.
  */
 import type { Kafka } from "@samsa/client";
 import { DiskTimeLeft, type Logger, type Timer, type World } from "@samsa/env";
@@ -22,6 +22,8 @@ export interface TopicTable extends TableTopic {
   readonly isLed: boolean;
   /** Whether a new table has only the latest row of each key. */
   readonly isLatest?: boolean;
+  /** The names and types of `--columns`. */
+  readonly listedColumns?: string;
 }
 
 export interface TablesOptions {
@@ -47,6 +49,8 @@ interface Kept {
   /** When its lag was last checked between two commits. */
   polledMs: number;
   isBusy: boolean;
+  /** On a node that does not lead: the offsets of the table at the last check, if it was behind. */
+  behindAt?: string | undefined;
 }
 
 /** A table that is far behind must not let its readers wait until they give up. */
@@ -109,7 +113,8 @@ export class Tables {
         const isSame =
           known?.table.topicId === table.topicId &&
           known.table.name === table.name &&
-          known.table.isLatest === table.isLatest;
+          known.table.isLatest === table.isLatest &&
+          known.table.listedColumns === table.listedColumns;
         return [table.topic, isSame ? Object.assign(known, { table }) : this.#keep(table)];
       }),
     );
@@ -120,9 +125,9 @@ export class Tables {
 
   #keep(table: TopicTable): Kept {
     const { world, kafka, versionsOf, values, committed } = this.#options;
-    const { name, topic, topicId, isLatest = false } = table;
+    const { name, topic, topicId, isLatest = false, listedColumns = "" } = table;
     const writer: TableWriter = new TableWriter({
-      ...{ name, topic, topicId, isLatest, kafka, values },
+      ...{ name, topic, topicId, isLatest, listedColumns, kafka, values },
       versions: versionsOf(name),
       keysMax: () => keysInMemoryMax - this.#keysBeside(writer),
       commitSlots: this.#commitSlots,
@@ -164,8 +169,9 @@ export class Tables {
   /**
    * Empties the table of the topic, which then gets all records that the topic still has. If it belongs to a topic that
    * is no table any more, this one takes it over. Rejects with `LakeError` if it belongs to another one.
+   * With `upgrade`, a table of an earlier release gets the column types of a new one.
    */
-  async rebuild(topic: string): Promise<TableState> {
+  async rebuild(topic: string, { upgrade = false } = {}): Promise<TableState> {
     const kept = this.#kept.get(topic);
     if (kept === undefined) throw new LakeError("missing", `The topic ${topic} is no table.`);
     const owner = await kept.writer.owner();
@@ -177,7 +183,7 @@ export class Tables {
         "refused",
         `The table ${kept.table.name} belongs to the topic ${owner?.topic}, which is there.`,
       );
-    await kept.writer.replace();
+    await kept.writer.replace({ upgrade });
     kept.problem = undefined;
     void this.#catchUp(kept);
     return this.#stateOf(kept);
@@ -275,14 +281,23 @@ export class Tables {
     if (kept.problem === undefined) await this.#tidyUp(kept);
   }
 
-  /** This node may have other partitions of the topic, whose retention waits for the table. Never rejects. */
+  /**
+   * This node may have other partitions of the topic, whose retention waits for the table. It writes a table that has not
+   * moved for a whole interval, because the leader may be a node without tables. Never rejects.
+   */
   async #report(kept: Kept): Promise<void> {
+    const before = kept.behindAt;
     try {
-      await kept.writer.report();
+      const { lag, offsets } = await kept.writer.report();
       kept.problem = undefined;
+      kept.behindAt = lag > 0 || kept.writer.versions.last === undefined ? [...offsets].join(" ") : undefined;
     } catch {
       // Retention keeps waiting, and the table's state has the cause.
+      return;
     }
+    if (before === undefined || before !== kept.behindAt) return;
+    await this.#catchUp(kept);
+    if (kept.problem === undefined) await this.#tidyUp(kept);
   }
 
   /** Completes the commits that are being made, unless that takes long: a writer can end at any time. */

@@ -1,11 +1,10 @@
 /** Reads the committed records of a topic from given offsets on, a limited part at a time. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, epochEnds, readOnce } from "@samsa/client/internals";
+import { Deadline, epochEnds, type RawRecord, readOnce } from "@samsa/client/internals";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { LakeError } from "../lake-error.ts";
 import type { TableTopic } from "../table/table-metadata.ts";
-import { decodedRecord } from "../values/decode-record.ts";
-import type { ValueReader } from "../values/value-reader.ts";
+import type { RecordDecoder } from "../values/record-decoder.ts";
 import type { Position, Positions, TopicRanges } from "./positions.ts";
 
 export interface ReadRecords {
@@ -15,7 +14,9 @@ export interface ReadRecords {
 }
 
 export interface ReadOptions {
-  readonly values: ValueReader;
+  readonly decoder: Pick<RecordDecoder, "prepare" | "decode">;
+  /** Returns true if it has written the record's row. Then the record is not decoded. */
+  readonly scan?: (partition: number, record: RawRecord) => boolean;
   /** Lowers the limit of one commit. */
   readonly rows?: number;
 }
@@ -23,6 +24,8 @@ export interface ReadOptions {
 /** The limits of one commit. Decoded records take several times their size. */
 const rowsMax = 100_000;
 const bytesMax = 32 * 1024 * 1024;
+/** A record of a few bytes can have thousands of fields with default values. */
+const fieldBytes = 16;
 const requestBytes = { min: 64 * 1024, max: 4 * 1024 * 1024 };
 const answerMsMax = 30_000;
 
@@ -77,11 +80,11 @@ export class TopicReader {
     return epochEnds(cluster, this.#topic.topic, queries, new Deadline(cluster.world.clock, answerMsMax));
   }
 
-  /** Reads from the leaders of the positions' epochs. Rejects like `epochEnds`, or with the error of `values`. */
-  async read(from: Positions, { values, rows = rowsMax }: ReadOptions): Promise<ReadRecords> {
+  /** Reads from the leaders of the positions' epochs. Rejects like `epochEnds`, or with the error of `decoder`. */
+  async read(from: Positions, { rows = rowsMax, ...options }: ReadOptions): Promise<ReadRecords> {
     const share = { rows: Math.ceil(Math.min(rows, rowsMax) / from.size), bytes: Math.ceil(bytesMax / from.size) };
     const parts = await Promise.all(
-      Array.from(from, ([partition, position]) => this.#readPart(partition, position, share, values)),
+      Array.from(from, ([partition, position]) => this.#readPart(partition, position, share, options)),
     );
     return {
       records: parts.flatMap(({ records }) => records),
@@ -93,7 +96,7 @@ export class TopicReader {
     partition: number,
     from: Position,
     share: { readonly rows: number; readonly bytes: number },
-    values: ValueReader,
+    { decoder, scan }: ReadOptions,
   ): Promise<{ readonly partition: number; readonly offset: number; readonly records: readonly DecodedRecord[] }> {
     const { cluster } = this.#kafka;
     const { topic, topicId } = this.#topic;
@@ -101,18 +104,21 @@ export class TopicReader {
     const bytesAtOnce = Math.min(requestBytes.max, Math.max(requestBytes.min, share.bytes));
     const request = { topicId, currentLeaderEpoch: from.leaderEpoch, isReadCommitted: true, bytesMax: bytesAtOnce };
     let { offset } = from;
-    for (let bytes = 0; ; ) {
+    for (let rows = 0, bytes = 0; ; ) {
       const deadline = new Deadline(cluster.world.clock, answerMsMax);
       const { records: fetched } = await readOnce(cluster, { topic, partition, offset }, { ...request, deadline });
       for (let taken = fetched.take(); taken.length > 0; taken = fetched.take()) {
         for (const record of taken) {
-          const preparation = values.prepare(record);
-          if (preparation !== undefined) await preparation;
-          const decoded = decodedRecord(partition, record, values);
-          records.push(decoded);
-          bytes += (record.key?.length ?? 0) + (record.value?.length ?? 0) + (decoded.headers?.length ?? 0);
-          if (records.length >= share.rows || bytes >= share.bytes)
-            return { partition, offset: record.offset + 1, records };
+          if (scan?.(partition, record) !== true) {
+            const preparation = decoder.prepare(record);
+            if (preparation !== undefined) await preparation;
+            const decoded = decoder.decode(partition, record);
+            records.push(decoded);
+            bytes += (decoded.fields?.size ?? 0) * fieldBytes;
+          }
+          const { key, value, headers } = record;
+          bytes += (key?.length ?? 0) + (value?.length ?? 0) + (headers ? headers.end - headers.headersStart : 0);
+          if (++rows >= share.rows || bytes >= share.bytes) return { partition, offset: record.offset + 1, records };
         }
       }
       if (fetched.nextOffset === offset) return { partition, offset, records };

@@ -103,7 +103,7 @@ test("columns of types that only other engines write stop neither commits nor me
   assert(version !== undefined);
   const list = { type: "list", "element-id": 10, element: "string", "element-required": false };
   const added = [
-    { id: 8, name: "score", required: false, type: "float" },
+    { id: 8, name: "score", required: false, type: "fixed[4]" },
     { id: 9, name: "labels", required: false, type: list },
   ] as unknown as Column[];
   const before = currentSchema(version.metadata);

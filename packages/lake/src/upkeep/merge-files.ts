@@ -6,6 +6,7 @@ import type { World } from "@samsa/env";
 import { isSupported } from "../columns/column.ts";
 import { entryStatus, type ManifestEntry } from "../files/manifest.ts";
 import { ParquetFile } from "../files/parquet-file.ts";
+import { readFooter } from "../files/read-parquet.ts";
 import { LakeError } from "../lake-error.ts";
 import type { TableAccess } from "../table/append-rows.ts";
 import { addedEntry, storeDataFile } from "../table/data-files.ts";
@@ -15,7 +16,7 @@ import {
   isOfDeletes,
   isRewritable,
   type ListedManifest,
-  readRows,
+  liveRows,
 } from "../table/live-files.ts";
 import { type DeletedRows, storeDeletes } from "../table/row-deletes.ts";
 import { snapshotChange } from "../table/snapshot-changes.ts";
@@ -29,7 +30,7 @@ const largeBytes = 32 * 1024 * 1024;
 /** Files up to this size are merged with any others. */
 const smallestBytes = 64 * 1024;
 const rowBytesMin = 32;
-/** So much is merged at once. */
+/** So much is merged at once. In memory are one old file, the new one, and one part of decoded rows. */
 const mergedBytesMax = 2 * largeBytes;
 /** Manifests with fewer files are merged, too. */
 const manifestFilesMin = 1000;
@@ -92,7 +93,9 @@ async function writeMerged(
     const positions = new Int32Array(count);
     for (let row = 0; row < count; row++) positions[row] = deleted.get(path)?.has(row) === true ? -1 : rows++;
     moved.set(path, positions);
-    for await (const cells of readRows(warehouse, entry, { columns, deleted })) {
+    const bytes = await warehouse.read(path);
+    if (!deleted.has(path) && file.copy(bytes, readFooter(bytes))) continue;
+    for (const cells of liveRows(bytes, columns, deleted.get(path))) {
       file.add(cells);
       // Readers of the catalog come first.
       await new Promise<void>((resolve) => clock.defer(resolve));

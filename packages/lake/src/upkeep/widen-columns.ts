@@ -1,52 +1,68 @@
 /**
- * Turns columns of whole numbers into columns of fractions when a record has one: prices are often whole at first.
+ * Gives a column a wider type that Iceberg does not allow in place: fractions for whole numbers, because prices are often
+ * whole at first, and what a new schema needs, such as another scale.
  *
- * Iceberg does not allow that for a column, so a new one takes its name, and the rows are written again. Old snapshots
- * keep the old column. Large tables stay as they are: there the fractions stand in `kafka_unfit`.
+ * A new column takes the name, and the rows are written again. Old snapshots keep the old column. Large tables stay as
+ * they are: there the values that do not fit are in `kafka_unfit`.
  */
-import { type Cell, type Column, isRecordColumn, isSupported } from "../columns/column.ts";
-import type { DecodedRecord } from "../columns/decoded-record.ts";
+import { convert, floatOfText, isExactNumber, Misfit } from "@samsa/values";
+import { type Cell, type Column, isRecordColumn, isSupported, type PrimitiveType } from "../columns/column.ts";
+import { primitiveTypeOf, typeOfColumn, widenedType } from "../columns/column-types.ts";
+import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
+import { declaredTypes } from "../columns/grown-columns.ts";
 import { entryStatus } from "../files/manifest.ts";
 import { ParquetFile } from "../files/parquet-file.ts";
 import type { TableAccess } from "../table/append-rows.ts";
 import { addedEntry, storeDataFile } from "../table/data-files.ts";
-import { currentManifests, deletedRows, isOfDeletes, isRewritable, readRows } from "../table/live-files.ts";
+import { currentManifests, deletedRows, isOfDeletes, isRewritable, liveRows } from "../table/live-files.ts";
 import { snapshotChange } from "../table/snapshot-changes.ts";
-import { currentSchema, currentSnapshot, nextSchemaId } from "../table/table-metadata.ts";
+import { currentSchema, currentSnapshot, type Mapping, nextSchemaId } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 
-/** They are written again within a few seconds. */
+/** They are written again within a few seconds, into one file in memory. */
 const rowsMax = 500_000;
+const bytesMax = 256 * 1024 * 1024;
 
-/** Returns the names of the columns of whole numbers for which there are fractions, except those in `others`. */
-export function columnsWithFractions(
+/** Returns the wider types that the records need, by the names of the columns. Listed columns keep theirs. */
+export function widerTypes(
   columns: readonly Column[],
-  records: Iterable<DecodedRecord>,
-  others: ReadonlySet<string>,
-): ReadonlySet<string> {
-  const whole = new Set(
-    columns
-      .filter((column) => column.type === "long" && !isRecordColumn(column) && !others.has(column.name))
-      .map(({ name }) => name),
+  records: readonly DecodedRecord[],
+  { mapping, listed }: { readonly mapping: Mapping; readonly listed: FieldTypes },
+): Map<string, PrimitiveType> {
+  const present = new Map(
+    columns.flatMap((column) => {
+      const { name, type } = column;
+      return typeof type === "string" && !isRecordColumn(column) && !listed.has(name) ? [[name, type] as const] : [];
+    }),
   );
-  const found = new Set<string>();
-  for (const { fields, types } of records) {
-    if (types !== undefined) continue;
-    for (const name in fields) {
-      const value = fields[name];
-      if (typeof value === "number" && !Number.isInteger(value) && whole.has(name)) found.add(name);
+  const found = new Map<string, PrimitiveType>();
+  for (const types of mapping === 1 ? [] : declaredTypes(records).keys()) {
+    for (const [name, type] of types) {
+      const column = found.get(name) ?? present.get(name);
+      const wider = column && widenedType(column, primitiveTypeOf(type));
+      if (wider !== undefined) found.set(name, wider);
     }
+  }
+  for (const [name, type] of present) {
+    const hasFraction = ({ fields, types }: DecodedRecord) =>
+      isFraction(fields?.get(name)) && types?.has(name) !== true;
+    if (type === "long" && records.some(hasFraction)) found.set(name, "double");
   }
   return found;
 }
 
+function isFraction(value: unknown): boolean {
+  const number = isExactNumber(value) ? floatOfText(value.rawJSON, "float64") : value;
+  return typeof number === "number" && !Number.isInteger(number);
+}
+
 /**
- * Changes the columns with these names, or none and returns those that must stay as they are. Rejects like `appendRows`.
+ * Gives the columns these types, or changes none and returns those that must stay as they are. Rejects like `appendRows`.
  */
 export async function widenColumns(
   { warehouse, versions, random }: TableAccess,
   version: TableVersion,
-  names: ReadonlySet<string>,
+  types: ReadonlyMap<string, PrimitiveType>,
   nowMs: number,
 ): Promise<ReadonlySet<string>> {
   const { metadata } = version;
@@ -54,25 +70,35 @@ export async function widenColumns(
   const manifests = await currentManifests(warehouse, metadata);
   const deleted = await deletedRows(warehouse, manifests);
   const old = manifests.filter((each) => !isOfDeletes(each)).flatMap(({ entries }) => entries);
-  const isLarge = Number(snapshot?.summary["total-records"] ?? 0) > rowsMax;
-  if (deleted === undefined || isLarge || !old.every(isRewritable(metadata))) return names;
+  const bytes = old.reduce((sum, { data_file }) => sum + data_file.file_size_in_bytes, 0);
+  const isLarge = Number(snapshot?.summary["total-records"] ?? 0) > rowsMax || bytes > bytesMax;
+  if (deleted === undefined || isLarge || !old.every(isRewritable(metadata))) return new Set(types.keys());
   let lastId = metadata["last-column-id"];
-  const columns = currentSchema(metadata).fields.map(
-    (column): Column => (names.has(column.name) ? { ...column, id: ++lastId, type: "double" } : column),
-  );
+  const columns = currentSchema(metadata).fields.map((column): Column => {
+    const type = types.get(column.name);
+    return type === undefined ? column : { ...column, id: ++lastId, type };
+  });
   const fields = currentSchema(metadata).fields.filter(isSupported);
-  const isChanged = (index: number) => names.has(fields[index]?.name ?? "");
+  const conversions = fields.map(({ name, type }) => {
+    const wider = types.get(name);
+    return wider && convert(typeOfColumn(type), typeOfColumn(wider));
+  });
   const file = new ParquetFile(columns.filter(isSupported));
-  const rounded = new Set<string>();
-  for (const entry of old) {
-    for await (const cells of readRows(warehouse, entry, { columns: fields, deleted })) {
-      for (const [index, { name }] of fields.entries())
-        if (isChanged(index) && !cells[index]?.every(isExactFraction)) rounded.add(name);
-      if (rounded.size === 0)
-        file.add(cells.map((values, index) => (isChanged(index) ? values.map(fractionOf) : values)));
+  const unfit = new Set<string>();
+  for (const {
+    data_file: { file_path: path },
+  } of old) {
+    for (const cells of liveRows(await warehouse.read(path), fields, deleted.get(path))) {
+      const converted = fields.map(({ name }, index) => {
+        const conversion = conversions[index];
+        const values = conversion ? cells[index]?.map((cell) => conversion(cell)) : cells[index];
+        if (conversion && values?.some((value) => value instanceof Misfit)) unfit.add(name);
+        return values as Cell[];
+      });
+      if (unfit.size === 0) file.add(converted);
     }
   }
-  if (rounded.size > 0) return rounded;
+  if (unfit.size > 0) return unfit;
   const stored = await storeDataFile({ warehouse, random }, metadata.location, file.finish(), nowMs);
   const schema = { type: "struct", "schema-id": nextSchemaId(metadata), fields: columns } as const;
   const change = await snapshotChange({ warehouse, random }, metadata, {
@@ -91,13 +117,5 @@ export async function widenColumns(
     ...change.updates,
   ] as const;
   await versions.commit(version, { requirements: change.requirements, updates, nowMs });
-  return rounded;
-}
-
-function isExactFraction(value: Cell): boolean {
-  return value === null || Number.isSafeInteger(Number(value));
-}
-
-function fractionOf(value: Cell): Cell {
-  return value === null ? null : Number(value);
+  return unfit;
 }

@@ -1,9 +1,16 @@
 /** Records whose values are JSON, or whatever else a topic without schemas contains. */
 import type { RawRecord } from "@samsa/client/internals";
-import { parseExact } from "../exact-json.ts";
-import type { DecodedValue, ValueReader } from "./value-reader.ts";
+import { floatOfText, isExactNumber, JsonScanner, parseExactJson, typesHeaderName } from "@samsa/values";
+import { type DecodedValue, JsonText } from "../columns/decoded-record.ts";
+import type { Mapping } from "../table/table-metadata.ts";
 
 const replacement = "\ufffd";
+const scanner = new JsonScanner();
+/** The names of recent objects by position, each also as JSON. Most records have the same, which saves decoding them. */
+const recentNames: { readonly name: string; readonly quoted: Buffer }[] = [];
+let misses = 0;
+const recentNamesMax = 500;
+const recentNameLengthMax = 200;
 
 /** Text as it is; other bytes as `{ "base64": … }`. */
 export function textOrBytes(bytes: Buffer): string | { readonly base64: string } {
@@ -11,23 +18,48 @@ export function textOrBytes(bytes: Buffer): string | { readonly base64: string }
   return text.includes(replacement) && !Buffer.from(text).equals(bytes) ? { base64: bytes.toString("base64") } : text;
 }
 
-export function jsonValue(value: Buffer | null): DecodedValue {
+export function jsonValue(value: Buffer | null, mapping: Mapping = 2): DecodedValue {
   if (value === null) return { fields: undefined, isTombstone: true, text: () => null };
-  return { fields: fieldsIn(value), text: () => textOrBytes(value) };
+  return { fields: jsonFields(value, mapping), text: () => textOrBytes(value) };
 }
 
-function fieldsIn(value: Buffer): Readonly<Record<string, unknown>> | undefined {
+/** Returns undefined if the bytes are no JSON object. No number is rounded. Of two equal names, the last one counts. */
+export function jsonFields(value: Buffer, mapping: Mapping = 2): Map<string, unknown> | undefined {
   const openingBrace = 0x7b;
   // Most topics without JSON are recognized by their first byte.
   if (value[0] !== openingBrace && !/^\s/.test(value.toString("latin1", 0, 1))) return undefined;
+  const fields = new Map<string, unknown>();
   try {
-    const parsed = parseExact(value.toString());
-    return typeof parsed === "object" && parsed !== null && !Array.isArray(parsed)
-      ? (parsed as Readonly<Record<string, unknown>>)
-      : undefined;
+    for (let more = scanner.reset(value).enterObject(), position = 0; more; more = scanner.nextMember(), position++) {
+      const name = readName(position);
+      const kind = scanner.nextKind();
+      if (kind !== "object" && kind !== "array") fields.set(name, scanner.readValue("exact"));
+      else fields.set(name, new JsonText(mapping === 1 ? printedAgain(scanner.readText()) : scanner.readText()));
+    }
+    scanner.finish();
+    return fields;
   } catch {
     return undefined;
   }
+}
+
+function readName(position: number): string {
+  const recent = recentNames[position];
+  if (recent !== undefined && scanner.skipName(recent.quoted)) return recent.name;
+  const name = scanner.readName();
+  // Envelopes and their rows alternate, so a name is not replaced at once.
+  if (position < recentNamesMax && name.length <= recentNameLengthMax && (recent === undefined || ++misses % 64 === 0))
+    recentNames[position] = { name, quoted: Buffer.from(JSON.stringify(name)) };
+  return name;
+}
+
+/** The text that tables of earlier releases have: as JavaScript prints it, except for numbers that it would round. */
+function printedAgain(text: string): string {
+  return JSON.stringify(parseExactJson(text), (_, value: unknown) =>
+    isExactNumber(value) && !/^-?\d{2,}$/.test(value.rawJSON)
+      ? (floatOfText(value.rawJSON, "float64") ?? value)
+      : value,
+  );
 }
 
 /** Keys that are no text are in base64. */
@@ -42,18 +74,18 @@ export function headersText({ headers }: RawRecord): string | null {
   if (headers === undefined) return null;
   const byName = new Map<string, unknown[]>();
   for (const { key, value } of headers.headers) {
+    if (key === typesHeaderName) continue;
     const values = byName.get(key) ?? [];
     values.push(value === null ? null : textOrBytes(value));
     byName.set(key, values);
   }
+  if (byName.size === 0) return null;
   return JSON.stringify(
     Object.fromEntries(Array.from(byName, ([name, values]) => [name, values.length === 1 ? values[0] : values])),
   );
 }
 
-/** For topics without schemas. */
-export const jsonValues: ValueReader = {
-  hasRegistry: false,
-  prepare: () => undefined,
-  decode: ({ value }) => jsonValue(value),
-};
+/** The last header with this name. */
+export function headerOf({ headers }: RawRecord, name: string): Buffer | null | undefined {
+  return headers?.headers.findLast(({ key }) => key === name)?.value;
+}

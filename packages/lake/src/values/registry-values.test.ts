@@ -1,147 +1,135 @@
-/** Records with schemas: their columns and types in all formats, new fields, and values that cannot be decoded. */
+/** Records with schemas: their columns and types in all formats, new fields, and schemas that are too large for columns. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ValueType } from "@samsa/client";
-import { createRealWorld, silentLogger } from "@samsa/env";
-import { Registry } from "@samsa/registry";
-import { RegistryApi, registrySettings } from "@samsa/registry/api";
-import { SmallRegistry } from "@samsa/registry/testing";
-import { SchemaStore } from "@samsa/registry/values";
-import { firstColumns, grownColumns } from "../columns/grown-columns.ts";
-import { tableRows } from "../columns/table-rows.ts";
-import { registryValues } from "./registry-values.ts";
+import { Misfit } from "@samsa/values";
+import { nestedFieldCount, nestedFieldsMax } from "../columns/column-growth.ts";
+import { columnsMax } from "../columns/grown-columns.ts";
+import { currentSchema } from "../table/table-metadata.ts";
+import { extremeRecords, formats } from "../testing/extreme-records.ts";
+import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
+import { notesOf } from "../topics/commit-notes.ts";
 
-async function withRegistry(
-  body: (
-    registry: Registry,
-    rowsOf: (values: readonly Buffer[]) => Promise<Record<string, unknown>[]>,
-  ) => Promise<void>,
-): Promise<void> {
-  const world = createRealWorld({ logger: silentLogger });
-  const server = new SmallRegistry();
-  const url = `http://127.0.0.1:${await server.listen(world)}`;
-  const schemas = new SchemaStore(
-    new RegistryApi(world, silentLogger, registrySettings({ url }, silentLogger)),
-    world.clock,
-  );
-  const reader = registryValues(schemas);
-  try {
-    await body(new Registry({ url }), async (values) => {
-      const records = [];
-      for (const [offset, value] of values.entries()) {
-        const record = {
-          offset,
-          timestamp: 0,
-          timestampType: "create",
-          leaderEpoch: 0,
-          key: null,
-          value,
-          headers: undefined,
-        } as const;
-        await reader.prepare(record);
-        records.push({ partition: 0, offset, timestampMs: 0, key: null, headers: null, ...reader.decode(record) });
-      }
-      const { columns } = grownColumns(firstColumns, records);
-      const { cells } = tableRows(columns, records);
-      return records.map((_, row) =>
-        Object.fromEntries(
-          columns.flatMap(({ name, type }, index) =>
-            name.startsWith("kafka_") && name !== "kafka_unfit" ? [] : [[`${name} ${type}`, cells[index]?.[row]]],
-          ),
-        ),
+const avroRecord = (name: string, fields: Readonly<Record<string, unknown>>) => ({
+  ...{ type: "record", name },
+  fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })),
+});
+
+/** The only values that Iceberg's types do not have. */
+const misfits = { header: ["c_numeric", "c_timestamp3"], AVRO: ["c_timestamp3"], PROTOBUF: [], JSON: [] };
+
+for (const format of formats)
+  test(`the extremes of each type in ${format} are equal in their cells or in kafka_unfit, also after a merge`, async () => {
+    const table = new MemoryTable();
+    const records = await extremeRecords(format, memoryTopic, async (source) => table.schemas.push(source));
+    for (const part of Map.groupBy(records, (_, index) => Math.floor((4 * index) / records.length)).values())
+      await table.send(...part);
+    const expected = records.map(({ name, cell }) => (cell instanceof Misfit ? { unfit: [name] } : { [name]: cell }));
+    const found = async () =>
+      (await table.rows()).map(({ kafka_unfit: unfit, ...row }) =>
+        unfit === undefined ? row : { ...row, unfit: Object.keys(JSON.parse(String(unfit))) },
       );
-    });
-  } finally {
-    await server.close();
-  }
-}
+    assert.deepEqual(await found(), expected);
+    assert.equal(await table.merge(), 4);
+    assert.deepEqual(await found(), expected);
+    const unfit = new Set(records.filter(({ cell }) => cell instanceof Misfit).map(({ name }) => name));
+    assert.deepEqual([...unfit], misfits[format]);
+  });
 
-const written = <Value>(type: ValueType<Value>, value: Value) => Buffer.from(type.encode(value) as Uint8Array);
+test("Avro's types are Iceberg's, and a new version of the schema adds columns and nested fields", async () => {
+  const table = new MemoryTable();
+  const price = { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 };
+  const fields = { id: "int", line: avroRecord("Line", { price }), either: ["null", "long", "string"] };
+  const more = { ...fields, id: "long", line: avroRecord("Line", { count: "float", price }), note: ["null", "string"] };
+  const value = { id: 1, line: { price: Buffer.from([0xff, 0x85]), count: 0.5 }, either: "a", note: null };
+  await table.send({ value: table.encoder("AVRO", avroRecord("Order", fields))(value) });
+  await table.send({ value: table.encoder("AVRO", avroRecord("Order", more))({ ...value, id: 2n ** 60n, either: 7 }) });
+  assert.deepEqual(await table.columns(), {
+    id: "long",
+    line: "struct<price decimal(9, 2), count float>",
+    either: "struct<long long, string string>",
+    note: "string",
+  });
+  assert.deepEqual(await table.rows(), [
+    { id: 1, line: [-123n, null], either: [null, "a"] },
+    { id: 2n ** 60n, line: [-123n, 0.5], either: [7, null] },
+  ]);
+});
 
-test("Avro's types are Iceberg's, and a new version of the schema adds columns", () =>
-  withRegistry(async (registry, rowsOf) => {
-    const fields = [
-      { name: "id", type: "long" },
-      { name: "price", type: { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 } },
-      { name: "day", type: { type: "int", logicalType: "date" } },
-      { name: "at", type: { type: "long", logicalType: "timestamp-millis" } },
-      { name: "tags", type: { type: "array", items: "string" } },
-      { name: "note", type: ["null", "string"], default: null },
-    ];
-    const order = { type: "record", name: "Order", fields } as const;
-    const first = await registry.avro<object>("orders-value", order);
-    const more = { ...order, fields: [...fields, { name: "rate", type: "double", default: 0 }] };
-    const second = await registry.avro<object>("orders-value", more);
-    const value = {
-      id: 2n ** 60n,
-      price: Buffer.from([0xff, 0x85]),
-      day: 20_000,
-      at: 1_700_000_000_123,
-      tags: ["a"],
-      note: null,
-    };
-    assert.deepEqual(await rowsOf([written(first, value), written(second, { ...value, id: 1, rate: 2 })]), [
-      {
-        ...{ "id long": 2n ** 60n, "price decimal(9, 2)": -123n, "day date": 20_000, "tags string": '["a"]' },
-        ...{
-          "at timestamptz": 1_700_000_000_123_000n,
-          "note string": null,
-          "rate double": null,
-          "kafka_unfit string": null,
-        },
-      },
-      {
-        ...{ "id long": 1n, "price decimal(9, 2)": -123n, "day date": 20_000, "tags string": '["a"]' },
-        ...{
-          "at timestamptz": 1_700_000_000_123_000n,
-          "note string": null,
-          "rate double": 2,
-          "kafka_unfit string": null,
-        },
-      },
-    ]);
-  }));
+test("JSON Schema determines the types before values do, and other properties have JSON's own", async () => {
+  const table = new MemoryTable();
+  const properties = {
+    rate: { type: "number" },
+    any: {},
+    place: { type: "object", properties: { x: { type: "integer" } } },
+  };
+  const encode = table.encoder("JSON", { type: "object", properties });
+  await table.send({ value: encode({ rate: 1, any: 5, place: { x: 1, y: 2 }, more: "a" }) });
+  assert.deepEqual(await table.columns(), { rate: "double", place: "struct<x long>", any: "long", more: "string" });
+  const row = { rate: 1, place: [1], any: 5, more: "a", kafka_unfit: '{"place":{"y":2}}' };
+  assert.deepEqual(await table.rows(), [row]);
+});
 
-test("JSON Schema says that a column has fractions, before there is one", () =>
-  withRegistry(async (registry, rowsOf) => {
-    const properties = { rate: { type: "number" }, count: { type: "integer" } };
-    const type = await registry.json<object>("rates-value", { type: "object", properties });
-    assert.deepEqual(await rowsOf([written(type, { rate: 1, count: 1 })]), [
-      { "rate double": 1, "count long": 1n, "kafka_unfit string": null },
-    ]);
-  }));
+test("Protobuf's messages are structs, and the table names the columns whose nanoseconds are cut", async () => {
+  const table = new MemoryTable();
+  const encode = table.encoder(
+    "PROTOBUF",
+    `syntax = "proto3"; import "google/protobuf/timestamp.proto";
+    message Sale { uint64 unit_price = 1; repeated Line lines = 2; google.protobuf.Timestamp at = 3;
+    message Line { string item_name = 1; oneof size { int32 grams = 2; string label = 3; } } }`,
+  );
+  await table.send({
+    value: encode({ unitPrice: 5, lines: [{ itemName: "x", grams: 0 }], at: { seconds: 10, nanos: 5001 } }),
+  });
+  assert.deepEqual(await table.columns(), {
+    unit_price: "decimal(20, 0)",
+    lines: "list<struct<item_name string, grams int, label string>>",
+    at: "timestamptz",
+  });
+  assert.deepEqual(await table.rows(), [{ unit_price: 5n, lines: [["x", 0, null]], at: 10_000_005 }]);
+  assert.deepEqual(notesOf(await table.metadata()), ["Times are cut from nanoseconds to microseconds in: at."]);
+});
 
-test("Protobuf's messages have columns, with their nested messages as JSON", () =>
-  withRegistry(async (registry, rowsOf) => {
-    const schema = `syntax = "proto3"; import "google/protobuf/timestamp.proto";
-      message Other {} message Sale { int64 unit_price = 1; Line line = 2; google.protobuf.Timestamp at = 3;
-      message Line { string name = 1; } }`;
-    const type = await registry.protobuf<object>("sales-value", schema, { message: "Sale" });
-    const value = { unitPrice: 5, line: { name: "x" }, at: { seconds: 10, nanos: 5000 } };
-    assert.deepEqual(await rowsOf([written(type, value)]), [
-      {
-        "unit_price long": 5n,
-        "line string": '{"name":"x"}',
-        "at timestamptz": 10_000_005n,
-        "kafka_unfit string": null,
-      },
-    ]);
-  }));
+test("a value whose schema is missing, or that does not match it, is a row with the reason", async () => {
+  const table = new MemoryTable();
+  const valid = table.encoder("AVRO", avroRecord("A", { a: "int" }))({ a: 1 });
+  const values = [valid, Buffer.concat([valid, Buffer.of(1)]), Buffer.from([0, 0, 0, 9, 9, 1]), '{"a":2}'];
+  await table.send(...values.map((value) => ({ value })));
+  const rows = await table.rows();
+  assert.deepEqual(
+    rows.map(({ a }) => a),
+    [1, undefined, undefined, 2],
+  );
+  assert.match(String(rows[1]?.kafka_unfit), /1 bytes follow the data/);
+  assert.match(String(rows[2]?.kafka_unfit), /the schema 2313 is not in the registry/);
+});
 
-test("a value whose schema is missing, or that does not match it, is a row with the reason", () =>
-  withRegistry(async (registry, rowsOf) => {
-    const type = await registry.avro<object>("a-value", {
-      type: "record",
-      name: "A",
-      fields: [{ name: "a", type: "int" }],
-    });
-    const valid = written(type, { a: 1 });
-    const unknown = Buffer.from([0, 0, 0, 9, 9, 1]);
-    const rows = await rowsOf([valid, Buffer.concat([valid, Buffer.of(1)]), unknown, Buffer.from('{"a":2}')]);
-    assert.deepEqual(
-      rows.map((row) => row["a long"]),
-      [1n, null, null, 2n],
-    );
-    assert.match(String(rows[1]?.["kafka_unfit string"]), /1 bytes follow the data/);
-    assert.match(String(rows[2]?.["kafka_unfit string"]), /the schema 2313 is not in the registry/);
-  }));
+test("a recursive type is JSON text from its repetition on", async () => {
+  const table = new MemoryTable();
+  const encode = table.encoder("AVRO", avroRecord("Node", { n: "int", next: ["null", "Node"] }));
+  await table.send({ value: encode({ n: 1, next: { n: 2, next: { n: 3, next: null } } }) });
+  assert.deepEqual(await table.rows(), [{ n: 1, next: '{"n":2,"next":{"n":3,"next":null}}' }]);
+});
+
+test("shared types that double at each level get a limited number of nested fields", async () => {
+  const table = new MemoryTable();
+  const messages = Array.from({ length: 40 }, (_, n) => `message M${n} { M${n + 1} a = 1; M${n + 1} b = 2; }`);
+  const encode = table.encoder("PROTOBUF", `syntax = "proto3"; ${messages.join(" ")} message M40 { int32 n = 1; }`);
+  await table.send({ value: encode(messages.reduce<object>((inner) => ({ a: inner }), { n: 77 })) });
+  assert(nestedFieldCount(currentSchema(await table.metadata()).fields) <= nestedFieldsMax);
+  const [{ a, ...others } = {}] = await table.rows();
+  assert.match(String([a].flat(20)[0]), /^(\{"a":)+\{"n":77\}/);
+  assert.deepEqual(others, {});
+});
+
+test("of 10,000 fields, those without a column are in kafka_unfit, and a struct of them is JSON text", async () => {
+  const table = new MemoryTable();
+  const names = Array.from({ length: 10_000 }, (_, n) => `f${n}`);
+  const wide = avroRecord("Wide", Object.fromEntries(names.map((name) => [name, "int"])));
+  const value = Object.fromEntries(names.map((name, n) => [name, n]));
+  await table.send({ value: table.encoder("AVRO", avroRecord("Outer", { wide }))({ wide: value }) });
+  await table.send({ value: table.encoder("AVRO", wide)(value) });
+  const [first, { kafka_unfit: unfit, ...second } = {}] = await table.rows();
+  assert.deepEqual(first, { wide: JSON.stringify(value) });
+  assert.equal(currentSchema(await table.metadata()).fields.length, columnsMax);
+  assert.deepEqual({ ...second, ...JSON.parse(String(unfit)) }, value);
+});

@@ -1,13 +1,39 @@
-/** Decodes the values of records. */
+/** Decodes keys and values whose schemas are in a registry. */
 import type { RawRecord } from "@samsa/client/internals";
-import type { DecodedRecord } from "../columns/decoded-record.ts";
+import type { AnnotatedType } from "@samsa/registry/types";
+import { hasSchema } from "@samsa/registry/value-text";
+import { schemaPlaceOf } from "@samsa/registry/values";
+import { headerOf } from "./json-values.ts";
 
-export type DecodedValue = Pick<DecodedRecord, "fields" | "types" | "expected" | "hasSchema" | "isTombstone" | "text">;
+/** Where the schema and the data are. */
+export type SchemaReference = ReturnType<typeof schemaPlaceOf>;
+
+/** The data of a JSON Schema stays in its bytes. */
+export type SchemaValue = { readonly type: AnnotatedType } & ({ readonly json: Buffer } | { readonly plain: unknown });
 
 export interface ValueReader {
   /** Whether it decodes records whose schemas are in a registry. */
   readonly hasRegistry: boolean;
   /** Returns a promise if something must be fetched before `decode`. */
-  prepare(record: RawRecord): Promise<void> | undefined;
-  decode(record: RawRecord): DecodedValue;
+  load(reference: SchemaReference): Promise<void> | undefined;
+  /** Returns undefined without a registry. Throws if the schema does not exist, or if the data does not match it. */
+  decode(reference: SchemaReference): SchemaValue | undefined;
+}
+
+/** For nodes without a registry. */
+export const jsonValues: ValueReader = { hasRegistry: false, load: () => undefined, decode: () => undefined };
+
+/** Registries respond to larger ids with other errors than for a missing schema. */
+const schemaIdMax = 2 ** 31 - 1;
+
+/** Returns undefined if this part of the record has no schema. `bytes`: the part, or its beginning. */
+export function schemaReferenceOf(
+  record: RawRecord,
+  part: "key" | "value",
+  bytes: Buffer | null = record[part],
+): SchemaReference | undefined {
+  const origin = record.headers && { part, header: (name: string) => headerOf(record, name) ?? undefined };
+  if (bytes === null || !hasSchema(bytes, origin)) return undefined;
+  const reference = schemaPlaceOf(bytes, origin);
+  return typeof reference.key === "number" && reference.key > schemaIdMax ? undefined : reference;
 }

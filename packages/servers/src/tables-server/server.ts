@@ -56,7 +56,8 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
     route(method, "/v1/*", (request) => {
       const path = (request.url.split("?")[0] ?? "").split("/").slice(2).map(decoded);
       const query = new URLSearchParams(/\?(.*)/.exec(request.url)?.[1]);
-      return catalog.answer({ method, path, query, body: String(request.body ?? "") }, rightsOf(request));
+      const client = request.headers["x-client-version"]?.toString();
+      return catalog.answer({ method, path, query, client, body: String(request.body ?? "") }, rightsOf(request));
     });
   route("POST", tokenPath, async (request) => {
     const token = await signIn.issueToken(request, String(request.body ?? ""));
@@ -74,7 +75,8 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
     const { topic } = request.params as { readonly topic: string };
     // Rows that the topic no longer has are lost, and the response has the table's state.
     for (const right of ["DELETE", "READ"] as const) await rightsOf(request).require(right, topic);
-    return { status: 200, body: JSON.stringify(await tables.rebuild(topic)) };
+    const upgrade = (request.query as { readonly upgrade?: string }).upgrade === "true";
+    return { status: 200, body: JSON.stringify(await tables.rebuild(topic, { upgrade })) };
   });
   return server;
 }

@@ -305,6 +305,8 @@ test("the catalog's routes and parameters have the statuses and error types of t
       assert.equal(metadata.snapshots.length, 1);
       const stored = (await tables.load("orders")).metadata.snapshots.at(-1);
       assert((stored?.["timestamp-ms"] ?? 0) >= timestamp, "a stored snapshot is not older than its records");
+      const { body } = await ask("GET", orders, undefined, { "x-client-version": "PyIceberg 0.12.0" });
+      assert.equal(body.metadata.snapshots.at(-1)["timestamp-ms"], stored?.["timestamp-ms"]);
     }
   }));
 
@@ -348,4 +350,42 @@ test("a table with the latest rows keeps a large value that Debezium marks as un
       ["stored", 3n, "long", '["a"]', '{"n":3,"text":"nested"}', null],
       ["unknown", 1n, null, null, null, `{"text":"${unchanged}"}`],
     ]);
+  }));
+
+test("a table of an earlier release keeps its columns in a rebuild, and gets new ones in an upgrade", () =>
+  withTables(async ({ kafka, tables, add, ask }) => {
+    await add("orders");
+    const headers = { "samsa.types": '{"topic":"orders","value":"struct<at timestamptz(9) as text>"}' };
+    await kafka.producer().send("orders", { headers, value: '{"at":"2026-02-28T00:00:00.123456789Z"}' });
+    const updates = [{ action: "remove-properties", removals: ["samsa.columns"] }] as const;
+    await tables.writerOf("orders").versions.commit(await tables.loadForReader("orders"), { updates, nowMs: 0 });
+    const after = async (query: string) => {
+      await ask("POST", `/samsa/topics/orders/rebuild${query}`);
+      await ask("GET", orders);
+      const { columns, hasOutdatedColumns, warnings } = (await ask("GET", "/samsa/topics/orders")).body;
+      return [columns[0].type, hasOutdatedColumns, warnings];
+    };
+    assert.deepEqual(await after(""), ["string", true, []]);
+    const cut = "Times are cut from nanoseconds to microseconds in: at.";
+    assert.deepEqual(await after("?upgrade=true"), ["timestamptz", false, [cut]]);
+  }));
+
+test("a node writes a table whose first partition is led by a node without tables", () =>
+  withTables(async ({ kafka, store, rows }) => {
+    await kafka.producer().send("orders", { value: '{"n":1}' });
+    const world = createRealWorld({ logger: silentLogger });
+    const setTimer = world.clock.setTimer.bind(world.clock);
+    world.clock.setTimer = (ms, due) => setTimer(ms / 100, due);
+    const warehouse = new Warehouse({ store, url: `file://${store.place}`, prefix: "" });
+    const written = Promise.withResolvers<void>();
+    const tables = new Tables({
+      ...{ world, kafka, values: jsonValues, commitIntervalMs: 0 },
+      versionsOf: (table) => new StoredVersions(warehouse, table),
+      committed: (_, offsets) => [...offsets.values()].includes(1) && written.resolve(),
+    });
+    const [topic] = await kafka.admin().topics.describe(["orders"]);
+    tables.setTopics([{ topic: "orders", topicId: topic?.id ?? "", name: "orders", isLed: false }]);
+    await written.promise;
+    await tables.close();
+    assert.equal((await rows("orders")).length, 1);
   }));

@@ -36,6 +36,13 @@ export const ownTopicKeys: readonly OwnTopicKey[] = [
     meaning:
       "Whether a new table of the topic has only the latest row of each key. `samsa topics create --table --latest` sets it.",
   },
+  {
+    name: "samsa.table.columns",
+    type: "STRING",
+    default: "",
+    meaning:
+      "The types of fields in the topic's table, such as `placed timestamptz`. `samsa topics create --table --columns` sets it.",
+  },
 ];
 
 export const ownTopicKeyFacts: readonly ConfigKeyFacts[] = ownTopicKeys.map(({ meaning: _, ...key }) => ({

@@ -1,0 +1,104 @@
+/** Maps the types of values to those of Iceberg's columns, and back. */
+import { isNested, type NestedType, type Type } from "@samsa/values";
+import { type ColumnType, decimalIn, type PrimitiveType } from "./column.ts";
+
+const precisionMax = 38;
+
+const primitiveTypes: Readonly<Record<Exclude<Type, NestedType>["kind"], PrimitiveType>> = {
+  boolean: "boolean",
+  int8: "int",
+  int16: "int",
+  int32: "int",
+  int64: "long",
+  uint32: "long",
+  uint64: "decimal(20, 0)",
+  float32: "float",
+  float64: "double",
+  decimal: "string",
+  numeric: "decimal(38, 18)",
+  string: "string",
+  json: "string",
+  uuid: "uuid",
+  bytes: "binary",
+  date: "date",
+  time: "time",
+  timestamp: "timestamp",
+  timestamptz: "timestamptz",
+};
+
+/** Nested types and decimals with more than 38 digits are text. */
+export function primitiveTypeOf(type: Type): PrimitiveType {
+  if (isNested(type)) return "string";
+  if (type.kind !== "decimal") return primitiveTypes[type.kind];
+  return decimalType(Math.max(0, type.precision - type.scale), Math.max(0, type.scale)) ?? "string";
+}
+
+function decimalType(wholeDigits: number, scale: number): PrimitiveType | undefined {
+  return wholeDigits + scale <= precisionMax ? `decimal(${wholeDigits + scale}, ${scale})` : undefined;
+}
+
+const valueTypes: Readonly<Record<string, Type>> = {
+  boolean: { kind: "boolean" },
+  int: { kind: "int32" },
+  long: { kind: "int64" },
+  float: { kind: "float32" },
+  double: { kind: "float64" },
+  uuid: { kind: "uuid" },
+  binary: { kind: "bytes" },
+  date: { kind: "date" },
+  time: { kind: "time", digits: 6 },
+  timestamp: { kind: "timestamp", digits: 6 },
+  timestamptz: { kind: "timestamptz", digits: 6 },
+};
+const text: Type = { kind: "string" };
+
+/**
+ * The type of a column's cells. Where `source` has values without a type, text is their JSON, so that "12" and 12 remain
+ * different.
+ */
+export function typeOfColumn(column: ColumnType, source?: Type): Type {
+  if (typeof column === "string") {
+    if (column === "string") return source?.kind === "json" ? source : text;
+    return valueTypes[column] ?? { kind: "decimal", precision: 1, scale: 0, ...decimalIn(column) };
+  }
+  if (column.type === "list")
+    return { kind: "list", items: typeOfColumn(column.element, source?.kind === "list" ? source.items : undefined) };
+  if (column.type === "map") {
+    const values = typeOfColumn(column.value, source?.kind === "map" ? source.values : undefined);
+    return { kind: "map", keys: typeOfColumn(column.key), values };
+  }
+  const sources = new Map(fieldsOf(source)?.map(({ name, type }) => [name, type]));
+  const fields = column.fields.map(({ name, type }) => ({ name, type: typeOfColumn(type, sources.get(name)) }));
+  return { kind: "struct", fields };
+}
+
+/** A union is a struct with a field for each branch. */
+export function fieldsOf(
+  type: Type | undefined,
+): readonly { readonly name: string; readonly type: Type }[] | undefined {
+  return type?.kind === "struct" ? type.fields : type?.kind === "union" ? type.branches : undefined;
+}
+
+/** Returns the type that Iceberg lets the column take without new files, if that has more of the values of `needed`. */
+export function promotedType(column: PrimitiveType, needed: PrimitiveType): PrimitiveType | undefined {
+  if ((column === "int" && needed === "long") || (column === "float" && needed === "double")) return needed;
+  const [from, to] = [decimalIn(column), decimalIn(needed)];
+  return from && to && from.scale === to.scale && from.precision < to.precision ? needed : undefined;
+}
+
+const integerDigits: Readonly<Record<string, number>> = { int: 10, long: 19 };
+
+/** Returns a type for the values of both, which the column can only take if its rows are written again. */
+export function widenedType(column: PrimitiveType, needed: PrimitiveType): PrimitiveType | undefined {
+  const digits = integerDigits[column];
+  if (digits !== undefined && (needed === "float" || needed === "double")) return "double";
+  if (needed === "timestamp" || needed === "timestamptz")
+    return ["string", "date"].includes(column) ? needed : undefined;
+  const from = digits === undefined ? decimalIn(column) : { precision: digits, scale: 0 };
+  const to = decimalIn(needed);
+  if (from === undefined || to === undefined || (digits === undefined && from.scale === to.scale)) return undefined;
+  const scale = Math.max(from.scale, to.scale);
+  const wholeDigits = Math.max(from.precision - from.scale, to.precision - to.scale);
+  const type = decimalType(Math.min(wholeDigits, precisionMax - scale), scale);
+  return scale > from.scale || wholeDigits > from.precision - from.scale ? type : undefined;
+}

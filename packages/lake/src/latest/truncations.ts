@@ -1,0 +1,56 @@
+/**
+ * A truncate record deletes all earlier rows of a table with the latest rows. In its own partition the offsets say which
+ * these are. In other partitions only the timestamps do, and a record of the same millisecond counts as later.
+ */
+import { recordColumns } from "../columns/column.ts";
+import type { DecodedRecord } from "../columns/decoded-record.ts";
+import { readParquetParts } from "../files/read-parquet.ts";
+import { currentManifests, deletedRows, isOfDeletes } from "../table/live-files.ts";
+import type { LatestRecords } from "./latest-records.ts";
+import type { LatestTable } from "./unchanged-values.ts";
+
+type Origin = Pick<DecodedRecord, "partition" | "offset" | "timestampMs">;
+
+const columns = [recordColumns[0], recordColumns[2], recordColumns[5]];
+
+/** The last truncate record of each partition. */
+export function truncationsIn(records: readonly DecodedRecord[]): readonly Origin[] {
+  const all = records.filter(({ isTruncation }) => isTruncation === true);
+  return [...new Map(all.map((record) => [record.partition, record])).values()];
+}
+
+export function isTruncated(truncations: readonly Origin[], { partition, offset, timestampMs }: Origin): boolean {
+  return truncations.some((each) =>
+    each.partition === partition ? offset <= each.offset : timestampMs < each.timestampMs,
+  );
+}
+
+/** Adds the table's rows that the truncations delete. Rejects with `ObjectStoreError`. */
+export async function withTruncatedRows(
+  { warehouse, metadata }: Omit<LatestTable, "index">,
+  latest: LatestRecords,
+  truncations: readonly Origin[],
+): Promise<LatestRecords> {
+  if (truncations.length === 0) return latest;
+  const manifests = await currentManifests(warehouse, metadata);
+  const before = await deletedRows(warehouse, manifests);
+  const deleted = new Map(latest.deleted);
+  let { unfitDeleted } = latest;
+  for (const { data_file: file } of manifests.filter((each) => !isOfDeletes(each)).flatMap(({ entries }) => entries)) {
+    const [gone, positions] = [before?.get(file.file_path), new Set(deleted.get(file.file_path))];
+    let position = 0;
+    for (const [partitions = [], times = [], unfit = []] of readParquetParts(
+      await warehouse.read(file.file_path),
+      columns,
+    )) {
+      for (let row = 0; row < partitions.length; row++, position++) {
+        const origin = { partition: Number(partitions[row]), offset: -1, timestampMs: Number(times[row]) / 1000 };
+        if (gone?.has(position) === true || positions.has(position) || !isTruncated(truncations, origin)) continue;
+        positions.add(position);
+        if (unfit[row] !== null) unfitDeleted++;
+      }
+    }
+    if (positions.size > 0) deleted.set(file.file_path, positions);
+  }
+  return { records: latest.records, deleted, unfitDeleted };
+}

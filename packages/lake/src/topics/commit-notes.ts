@@ -1,0 +1,52 @@
+/** What a table's readers should know about its records. Commits store it in properties, and `samsa tables` shows it. */
+import { isNested, mapMembers, type Type } from "@samsa/values";
+import type { DecodedRecord } from "../columns/decoded-record.ts";
+import { declaredTypes } from "../columns/grown-columns.ts";
+import type { TableMetadata } from "../table/table-metadata.ts";
+
+/** A JSON list of the columns with times whose source has nanoseconds. */
+const cutProperty = "samsa.cut.columns";
+const unappliedProperty = "samsa.unapplied.changes";
+/** The time of the last truncate record in a topic with several partitions. */
+const truncationProperty = "samsa.truncation.ms";
+
+/** The properties that a commit of these records sets. */
+export function noteProperties(
+  { properties }: TableMetadata,
+  records: readonly DecodedRecord[],
+  { names, partitions }: { readonly names: ReadonlySet<string>; readonly partitions: number },
+): Record<string, string> {
+  const cut = new Set<string>(JSON.parse(properties[cutProperty] ?? "[]"));
+  for (const types of declaredTypes(records).keys())
+    for (const [name, type] of types) if (names.has(name) && hasNanoseconds(type)) cut.add(name);
+  const unapplied = records.reduce((sum, { isUnapplied }) => sum + Number(isUnapplied === true), 0);
+  const truncation = partitions > 1 ? records.findLast(({ isTruncation }) => isTruncation === true) : undefined;
+  return {
+    ...(cut.size > 0 && { [cutProperty]: JSON.stringify([...cut]) }),
+    ...(unapplied > 0 && { [unappliedProperty]: String(Number(properties[unappliedProperty] ?? 0) + unapplied) }),
+    ...(truncation && { [truncationProperty]: String(truncation.timestampMs) }),
+  };
+}
+
+function hasNanoseconds(type: Type, seen = new Set<Type>()): boolean {
+  if (!isNested(type)) return "digits" in type && type.digits === 9;
+  if (seen.has(type)) return false;
+  seen.add(type);
+  let found = false;
+  mapMembers(type, (member) => {
+    found ||= hasNanoseconds(member, seen);
+    return member;
+  });
+  return found;
+}
+
+export function notesOf({ properties }: TableMetadata): readonly string[] {
+  const { [cutProperty]: cut, [unappliedProperty]: unapplied, [truncationProperty]: truncatedMs } = properties;
+  return [
+    cut && `Times are cut from nanoseconds to microseconds in: ${(JSON.parse(cut) as string[]).join(", ")}.`,
+    unapplied &&
+      `${unapplied} updates or deletions have no key, so they changed no row. Each is a row with the change in kafka_unfit. The source table needs a primary key.`,
+    truncatedMs &&
+      `The source table was truncated at the timestamp ${truncatedMs}, and the topic has several partitions. Rows of that millisecond in other partitions were kept.`,
+  ].flatMap((note) => note || []);
+}

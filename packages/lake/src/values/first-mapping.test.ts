@@ -1,0 +1,55 @@
+/** A table that the first release wrote continues with the same columns and cells. */
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { gunzipSync } from "node:zlib";
+import { defaultPlaceholder } from "@samsa/values";
+import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
+
+/** The schemas and values of five records in all formats, and the files that the first release made of them. */
+const released: {
+  readonly schemas: readonly { readonly schemaType: "AVRO"; readonly schema: string }[];
+  readonly values: readonly string[];
+  readonly objects: Readonly<Record<string, string>>;
+} = JSON.parse(gunzipSync(readFileSync(new URL("testdata/first-release.json.gz", import.meta.url))).toString());
+
+const headers = {
+  "samsa.types": JSON.stringify({ topic: memoryTopic, envelope: "debezium", value: "struct<id int64>" }),
+};
+const records = released.values.map((value) => ({ value: Buffer.from(value, "base64"), headers }));
+
+function withSchemas(table: MemoryTable): MemoryTable {
+  for (const { schemaType, schema } of released.schemas) table.encoder(schemaType, schema);
+  return table;
+}
+
+test("the same records get the same rows in the released table, after a merge, and in a rebuilt one", async () => {
+  const table = withSchemas(new MemoryTable());
+  for (const [key, bytes] of Object.entries(released.objects))
+    table.store.objects.set(key, Buffer.from(bytes, "base64"));
+  const [columns, rows] = [await table.columns(), await table.rows("kafka_headers")];
+  assert.equal(rows[0]?.a_line, '{"price":"/4U=","n":1152921504606846976}');
+  await table.send(...records, ...records);
+  assert.equal(await table.merge(), 6);
+  assert.deepEqual([await table.columns(), await table.rows("kafka_headers")], [columns, [...rows, ...rows]]);
+  const rebuilt = withSchemas(new MemoryTable({ mapping: 1 }));
+  await rebuilt.send(...records);
+  assert.deepEqual([await rebuilt.columns(), await rebuilt.rows("kafka_headers")], [columns, rows]);
+});
+
+test("text of nested JSON keeps the numbers that JavaScript would round", async () => {
+  const table = new MemoryTable({ mapping: 1 });
+  await table.send('{"a":[1.50, 1234567890123456.78, 1e400]}');
+  assert.deepEqual(await table.rows(), [{ a: "[1.5,1234567890123456.78,1e400]" }]);
+});
+
+test("an unchanged value inside the text of an envelope's row is taken from the previous row", async () => {
+  const table = new MemoryTable({ mapping: 1, isLatest: true });
+  const change = (n: number, text: string) => ({
+    key: "k",
+    value: JSON.stringify({ after: { n, text }, source: {}, op: "u" }),
+  });
+  await table.send(change(1, "long"));
+  await table.send(change(2, defaultPlaceholder), change(3, defaultPlaceholder));
+  assert.deepEqual(await table.rows(), [{ after: '{"n":3,"text":"long"}', source: "{}", op: "u" }]);
+});

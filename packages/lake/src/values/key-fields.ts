@@ -1,0 +1,66 @@
+/** The fields of a key whose types are in the header `samsa.types`, as in the results of SQL. */
+import { JsonScanner, type RecordTypes, type StructType, type Type, withDeclaredTypes } from "@samsa/values";
+import { jsonFields, textOrBytes } from "./json-values.ts";
+import { fieldsIn } from "./typed-fields.ts";
+import type { SchemaValue } from "./value-reader.ts";
+
+const windowBound: Type = { kind: "timestamptz", digits: 3 };
+/** In the order of their bytes at the end of the key. */
+const windowNames = { time: ["WINDOWSTART"], session: ["WINDOWEND", "WINDOWSTART"] } as const;
+const boundBytes = 8;
+
+/** The key without its window; null if it has no fields. */
+export function keyBytes(key: Buffer | null, header: RecordTypes | undefined): Buffer | null {
+  if (key === null || header?.key?.kind !== "struct") return null;
+  const length = key.length - (header.window === undefined ? 0 : windowNames[header.window].length * boundBytes);
+  return length < 0 ? null : key.subarray(0, length);
+}
+
+/** `schema`: the type of the key's schema in the registry. */
+export function keyType(header: RecordTypes, schema: Type | undefined): StructType {
+  const declared = header.key as StructType;
+  const [only] = declared.fields;
+  const unwrapped = schema && only && schema.kind !== "struct" ? [{ name: only.name, type: schema }] : undefined;
+  const own: Type | undefined = unwrapped ? { kind: "struct", fields: unwrapped } : schema;
+  const { fields } = (own ? withDeclaredTypes(own, declared) : declared) as StructType;
+  const bounds = header.window === undefined ? [] : windowNames[header.window].toSorted().reverse();
+  return { kind: "struct", fields: [...fields, ...bounds.map((name) => ({ name, type: windowBound }))] };
+}
+
+/** Throws if the key does not match its types. `key` has fields according to `keyBytes`. */
+export function keyFields(key: Buffer, header: RecordTypes, value: SchemaValue | undefined): Map<string, unknown> {
+  const bytes = keyBytes(key, header) as Buffer;
+  const { fields: declared } = header.key as StructType;
+  const [only] = declared;
+  let fields: Map<string, unknown> | undefined;
+  if (only !== undefined && header.keyFormat === "kafka") fields = new Map([[only.name, serialized(bytes, only.type)]]);
+  else if (value !== undefined && "plain" in value)
+    fields =
+      value.type.kind === "struct" ? fieldsIn(value.plain, value.type) : new Map([[only?.name ?? "", value.plain]]);
+  else fields = ofJson(value?.json ?? bytes, declared.length === 1 ? only?.name : undefined);
+  if (fields === undefined) throw new Error("the key is no object");
+  for (const [index, name] of (header.window === undefined ? [] : windowNames[header.window]).entries())
+    fields.set(name, key.readBigInt64BE(bytes.length + index * boundBytes));
+  return fields;
+}
+
+/** A single field may be written without an object around it. */
+function ofJson(bytes: Buffer, only: string | undefined): Map<string, unknown> | undefined {
+  const fields = jsonFields(bytes);
+  if (only === undefined || fields?.has(only) === true) return fields;
+  const scanner = new JsonScanner().reset(bytes);
+  const value = scanner.readValue("exact");
+  scanner.finish();
+  return new Map([[only, value]]);
+}
+
+/** As Kafka's own serializers write it. */
+function serialized(bytes: Buffer, { kind }: Type): unknown {
+  if (kind === "bytes") return bytes;
+  if (kind === "int32" && bytes.length === 4) return bytes.readInt32BE();
+  if (kind === "float64" && bytes.length === 8) return bytes.readDoubleBE();
+  if ((kind === "int64" || kind.startsWith("timestamp")) && bytes.length === 8) return bytes.readBigInt64BE();
+  const text = kind === "string" ? textOrBytes(bytes) : undefined;
+  if (typeof text !== "string") throw new Error(`the key is no ${kind}`);
+  return text;
+}

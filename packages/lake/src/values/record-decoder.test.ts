@@ -1,0 +1,161 @@
+/** The changes of a database's table and the results of SQL become typed rows. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { defaultPlaceholder as unchanged } from "@samsa/values";
+import { unfitProperty } from "../table/table-metadata.ts";
+import { MemoryTable, memoryTopic, type SentRecord } from "../testing/memory-table.ts";
+import { notesOf } from "../topics/commit-notes.ts";
+
+const typesHeader = (types: object) => ({ "samsa.types": JSON.stringify({ topic: memoryTopic, ...types }) });
+const value = "struct<id int64,price decimal(10,2) as text,placed timestamptz(6) as text,notes list<string>>";
+const headers = typesHeader({ envelope: "debezium", key: "struct<id int64>", value });
+const placed = "1970-01-01T00:00:01Z";
+
+function change(op: string, row: { readonly id: number; readonly [name: string]: unknown }): SentRecord {
+  const [before, after] = op === "d" ? [row, null] : [null, row];
+  return { key: `{"id":${row.id}}`, headers, value: JSON.stringify({ before, after, source: { lsn: 1 }, op }) };
+}
+const truncation = { headers, value: '{"before":null,"after":null,"source":{},"op":"t"}' };
+
+test("a table with the latest rows has the columns of an envelope's row, its deletions and its unchanged values", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(...[1, 2, 3].map((id) => change("r", { id, price: "12.30", placed, notes: [`n${id}`] })));
+  await table.send(
+    change("u", { id: 1, price: "NaN", placed, notes: [unchanged] }),
+    change("d", { id: 2 }),
+    change("d", { id: 3 }),
+    { key: '{"id":3}', value: null },
+    { ...change("c", { id: 4, notes: [unchanged] }), headers: { ...headers, "__debezium.oldkey": '{"id":3}' } },
+    change("c", { id: 5, notes: ["batch"] }),
+    change("u", { id: 5, price: "1", notes: [unchanged] }),
+    change("u", { id: 6, notes: [unchanged] }),
+  );
+  const columns = { id: "long", price: "decimal(10, 2)", placed: "timestamptz", notes: "list<string>" };
+  assert.deepEqual(await table.columns(), columns);
+  assert.deepEqual(await table.rows("kafka_headers"), [
+    { id: 1, placed: 1e6, notes: ["n1"], kafka_unfit: '{"price":"NaN"}' },
+    { id: 4, notes: ["n3"], kafka_headers: '{"__debezium.oldkey":"{\\"id\\":3}"}' },
+    { id: 5, price: 100n, notes: ["batch"] },
+    { id: 6, kafka_unfit: `{"notes":["${unchanged}"]}` },
+  ]);
+});
+
+test("a table with a row for each record has before and after as structs, where a misfit takes only its field", async () => {
+  const table = new MemoryTable();
+  await table.send(change("u", { id: 1, price: "NaN", placed, notes: [unchanged] }), change("d", { id: 1 }));
+  const row = "struct<id long, price decimal(10, 2), placed timestamptz, notes list<string>>";
+  assert.deepEqual(await table.columns(), { before: row, after: row, op: "string", source: "string" });
+  const unfit = `{"after":{"price":"NaN","notes":["${unchanged}"]}}`;
+  assert.deepEqual(await table.rows(), [
+    { after: [1, null, 1e6, null], op: "u", source: '{"lsn":1}', kafka_unfit: unfit },
+    { before: [1, null, null, null], op: "d", source: '{"lsn":1}' },
+  ]);
+});
+
+test("an envelope gets its types from Avro and the header, from Connect's JSON schema, or from source.columns", async () => {
+  const record = (name: string, fields: object) => ({
+    ...{ type: "record", name },
+    fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })),
+  });
+  const rows = { before: ["null", record("Row", { id: "long", price: "string" })], after: ["null", "Row"] };
+  const avro = record("Envelope", { ...rows, source: record("Source", {}), op: "string" });
+  const envelope = { before: null, after: { id: 1, price: "12.30" }, source: {}, op: "c" };
+  const decimal = {
+    name: "org.apache.kafka.connect.data.Decimal",
+    parameters: { scale: "2", "connect.decimal.precision": "10" },
+  };
+  const fields = [
+    { field: "id", type: "int64" },
+    { field: "price", type: "bytes", ...decimal },
+  ];
+  const schema = { type: "struct", fields: [{ field: "after", type: "struct", fields }] };
+  const forms: readonly ((table: MemoryTable) => SentRecord)[] = [
+    (table) => ({ headers, value: table.encoder("AVRO", avro)(envelope) }),
+    () => ({ value: JSON.stringify({ schema, payload: { ...envelope, after: { id: 1, price: "BM4=" } } }) }),
+    () => ({ value: JSON.stringify({ ...envelope, source: { columns: "bigint|numeric(10,2)" } }) }),
+  ];
+  for (const form of forms) {
+    const table = new MemoryTable({ isLatest: true });
+    await table.send({ key: "k", ...form(table) });
+    assert.deepEqual(await table.columns(), { id: "long", price: "decimal(10, 2)" });
+    assert.deepEqual(await table.rows(), [{ id: 1, price: 1230n }]);
+  }
+});
+
+test("a header that was copied from another topic is ignored, and is not in kafka_headers", async () => {
+  const table = new MemoryTable();
+  await table.send({ value: '{"day":1}', headers: typesHeader({ topic: "other", value: "struct<day date>" }) });
+  assert.deepEqual([await table.columns(), await table.rows("kafka_headers")], [{ day: "long" }, [{ day: 1 }]]);
+});
+
+test("the keys of SQL's results are columns, in each format and with their windows", async () => {
+  const long = (number: number) => Buffer.from(number.toString(16).padStart(16, "0"), "hex");
+  const avroKey = { type: "record", name: "Key", fields: [{ name: "K", type: "long" }] };
+  const keys: readonly [object, (table: MemoryTable) => Buffer | string, object][] = [
+    [{ key: "struct<K string>", keyFormat: "kafka" }, () => '"a"', { K: '"a"' }],
+    [{ key: "struct<K int64>", keyFormat: "kafka" }, () => long(2 ** 24), { K: 2 ** 24 }],
+    [{ key: "struct<K decimal(4,2) as number>" }, () => "1.50", { K: 150n }],
+    [{ key: "struct<K string,L date>" }, () => '{"K":"a","L":3}', { K: "a", L: 3 }],
+    [{ key: "struct<K int64>" }, (table) => table.encoder("AVRO", avroKey)({ K: 5 }), { K: 5 }],
+    [{ key: "struct<K int64>" }, (table) => table.encoder("AVRO", '"long"')(5), { K: 5 }],
+    [
+      { key: "struct<K int32>", window: "time" },
+      () => Buffer.concat([Buffer.from("7"), long(1)]),
+      { K: 7, WINDOWSTART: 1000 },
+    ],
+    [
+      { key: "struct<K string>", keyFormat: "kafka", window: "session" },
+      () => Buffer.concat([Buffer.from("a"), long(2), long(1)]),
+      { K: "a", WINDOWSTART: 1000, WINDOWEND: 2000 },
+    ],
+  ];
+  for (const [types, keyOf, cells] of keys) {
+    const table = new MemoryTable();
+    const sent = { key: keyOf(table), headers: typesHeader({ ...types, value: "struct<N int32>" }) };
+    await table.send({ ...sent, value: '{"N":1}' }, { ...sent, value: null });
+    assert.deepEqual(await table.rows(), [{ ...cells, N: 1 }, cells], JSON.stringify(types));
+  }
+});
+
+test("a truncate record deletes the earlier rows, also those without a key and those of other partitions", async () => {
+  const table = new MemoryTable({ isLatest: true, recordsMax: 3 });
+  const keyless = (id: number) => ({ ...change("r", { id, price: "NaN" }), key: null });
+  await table.send(keyless(1), change("c", { id: 2 }), { ...change("c", { id: 3 }), partition: 1 });
+  await table.send({ ...change("c", { id: 4 }), partition: 1, timestamp: 3000 });
+  await table.send(change("c", { id: 5 }), { ...truncation, timestamp: 2000 }, change("c", { id: 2 }), keyless(6));
+  assert.deepEqual(
+    (await table.rows()).map(({ id }) => id),
+    [2, 6, 4],
+  );
+  assert.equal((await table.metadata()).properties[unfitProperty], "1");
+  await table.send({ value: null, headers: { "__samsa.truncate": "" }, timestamp: 4000 });
+  assert.deepEqual(await table.rows(), []);
+  assert.match(notesOf(await table.metadata()).join(), /truncated at the timestamp 4000/);
+});
+
+test("an update or a deletion without a key is reported", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(...["c", "u", "d"].map((op) => ({ ...change(op, { id: 1 }), key: null })));
+  const rows = await table.rows();
+  assert.deepEqual(
+    rows.map(({ id, kafka_unfit: unfit }) => id ?? JSON.parse(JSON.parse(String(unfit))).op),
+    [1, "u", "d"],
+  );
+  assert.match(notesOf(await table.metadata()).join(), /^2 updates or deletions have no key/);
+});
+
+test("a key that was deleted after it moved to another partition stays deleted when the table is filled", async () => {
+  const table = new MemoryTable({ isLatest: true, recordsMax: 2 });
+  const at = (partition: number, timestamp: number, key: string, json: string | null) => ({
+    partition,
+    timestamp,
+    key,
+    value: json,
+  });
+  const old = ["a", "a", "a", "a", "a", "moved", "other"].map((key, index) => at(0, index, key, '{"n":0}'));
+  await table.send(...old, at(1, 10, "moved", null), at(1, 11, "b", '{"n":1}'), at(2, 12, "other", null));
+  assert.deepEqual(
+    (await table.rows("kafka_key")).map((row) => row.kafka_key),
+    ["a", "b"],
+  );
+});

@@ -1,0 +1,229 @@
+/**
+ * Decodes the records of one commit. Types come from `--columns`, the header `samsa.types`, the schema, and an envelope's
+ * `source.columns`, in this order. No record makes decoding fail, because its table would stop at it for ever.
+ */
+import type { RawRecord } from "@samsa/client/internals";
+import {
+  isOperation,
+  isPlainObject,
+  type Operation,
+  placeholderTest,
+  printJson,
+  type RecordTypes,
+  rowTypeOfSourceColumns,
+  type StructType,
+  type Type,
+  TypesHeaderReader,
+  typesHeaderName,
+} from "@samsa/values";
+import {
+  type DecodedRecord,
+  type DecodedValue,
+  type Fields,
+  type FieldTypes,
+  JsonText,
+  plainOf,
+} from "../columns/decoded-record.ts";
+import type { Mapping } from "../table/table-metadata.ts";
+import { firstMappingValue } from "./first-mapping.ts";
+import { headerOf, headersText, jsonValue, keyText, textOrBytes } from "./json-values.ts";
+import { keyBytes, keyFields, keyType } from "./key-fields.ts";
+import {
+  type FieldPlan,
+  fieldPlan,
+  fieldsIn,
+  structOf,
+  typeOfConnectSchema,
+  withKnownEncodings,
+} from "./typed-fields.ts";
+import { type SchemaReference, type SchemaValue, schemaReferenceOf, type ValueReader } from "./value-reader.ts";
+
+export interface RecordDecoderOptions {
+  readonly topic: string;
+  readonly values: ValueReader;
+  readonly mapping: Mapping;
+  /** Whether the table has only the latest row of each key. */
+  readonly isLatest: boolean;
+  /** The types of `--columns`. */
+  readonly listed: FieldTypes;
+}
+
+/** A value before headers and envelopes are considered. */
+interface ReadValue extends DecodedValue {
+  readonly schema?: Type;
+  /** Whether the fields are from Avro's or Protobuf's codec, instead of JSON. */
+  readonly isDecoded?: boolean;
+}
+
+/** Connect's transform `unwrap` turns a truncate record into one with this header, and without a key and a value. */
+const truncateHeader = "__samsa.truncate";
+const isDefaultPlaceholder = placeholderTest();
+
+export class RecordDecoder {
+  readonly #options: RecordDecoderOptions;
+  readonly #headers = new TypesHeaderReader();
+  readonly #plans = new Memo<FieldPlan>();
+  readonly #keyTypes = new Memo<StructType>();
+  readonly #connectTypes = new Memo<Type>();
+  readonly #sourceTypes = new Memo<Pick<RecordTypes, "envelope" | "value"> | undefined>();
+  readonly #placeholderTests = new Memo<(plain: unknown) => boolean>();
+
+  constructor(options: RecordDecoderOptions) {
+    this.#options = options;
+  }
+
+  /** Whether nothing but its value's JSON and `--columns` determines the record's fields. */
+  isPlain(record: RawRecord): boolean {
+    if (record.headers === undefined) return true;
+    return this.#headerOf(record) === undefined && schemaReferenceOf(record, "value") === undefined;
+  }
+
+  /** Returns a promise if something must be fetched before `decode`. Throws or rejects like `ValueReader.load`. */
+  prepare(record: RawRecord): Promise<unknown> | undefined {
+    const { values } = this.#options;
+    const value = schemaReferenceOf(record, "value");
+    const key = keyReferenceOf(record, this.#headerOf(record));
+    const [ofValue, ofKey] = [value && values.load(value), key && values.load(key)];
+    return ofValue && ofKey ? Promise.all([ofValue, ofKey]) : (ofValue ?? ofKey);
+  }
+
+  decode(partition: number, record: RawRecord): DecodedRecord {
+    const { offset, timestamp: timestampMs } = record;
+    try {
+      const [key, headers] = [keyText(record.key), headersText(record)];
+      return { partition, offset, timestampMs, key, headers, ...this.#valueOf(record) };
+    } catch (error) {
+      // A compressed key or header can be longer than the longest string.
+      const text = () => ({ error: String(error) });
+      return { partition, offset, timestampMs, key: null, headers: null, fields: undefined, text };
+    }
+  }
+
+  #headerOf(record: RawRecord): RecordTypes | undefined {
+    const { mapping, topic } = this.#options;
+    return mapping === 1 ? undefined : this.#headers.read(headerOf(record, typesHeaderName), topic);
+  }
+
+  #valueOf(record: RawRecord): DecodedValue {
+    const { values, mapping, isLatest } = this.#options;
+    try {
+      const reference = schemaReferenceOf(record, "value");
+      const value = reference && values.decode(reference);
+      if (mapping === 2) return this.#withTypes(record, this.#read(record, value));
+      const decoded = value === undefined ? jsonValue(record.value, 1) : firstMappingValue(value);
+      return isLatest ? { ...decoded, isPlaceholder: isDefaultPlaceholder } : decoded;
+    } catch (error) {
+      // The schema does not exist, or the value does not match it.
+      const reason = Error.isError(error) ? error.message : String(error);
+      return { fields: undefined, text: () => ({ error: reason, value: textOrBytes(record.value ?? Buffer.of()) }) };
+    }
+  }
+
+  #read(record: RawRecord, value: SchemaValue | undefined): ReadValue {
+    if (value === undefined) return this.#payloadOf(jsonValue(record.value));
+    if ("json" in value) return { ...jsonValue(value.json), schema: value.type, hasSchema: true };
+    const struct = structOf(value.type);
+    const text = () => printJson(value.plain);
+    if (struct === undefined) return { ...jsonValue(Buffer.from(text())), hasSchema: true };
+    return { fields: fieldsIn(value.plain, struct), schema: value.type, isDecoded: true, hasSchema: true, text };
+  }
+
+  /** Connect's JsonConverter can write a schema into each record. */
+  #payloadOf(value: ReadValue): ReadValue {
+    const [schema, payload] = [value.fields?.get("schema"), value.fields?.get("payload")];
+    if (value.fields?.size !== 2 || !(schema instanceof JsonText) || !(payload instanceof JsonText)) return value;
+    const type = this.#connectTypes.get([schema.text], () => typeOfConnectSchema(schema.toJSON()));
+    return type.kind === "struct" ? { ...value, schema: type, fields: fieldsIn(payload, type) } : value;
+  }
+
+  #withTypes(record: RawRecord, value: ReadValue): DecodedValue {
+    const { isLatest, listed } = this.#options;
+    const { schema, isDecoded = false, text, hasSchema = false } = value;
+    const header = this.#headerOf(record);
+    const operation = value.fields && operationOf(value.fields);
+    const isRow = isLatest && operation !== undefined;
+    const isMarked = record.key === null && record.value === null && headerOf(record, truncateHeader) !== undefined;
+    if (isLatest && (operation === "t" || isMarked)) return { fields: undefined, text, hasSchema, isTruncation: true };
+    if (isRow && record.key === null && (operation === "u" || operation === "d"))
+      return { fields: undefined, text, hasSchema, isUnapplied: true };
+    if (isRow && operation === "d") return { fields: undefined, text, hasSchema, isTombstone: true };
+    const key = header?.envelope !== undefined && !isLatest ? undefined : this.#keyOf(record, header);
+    const declared = header ?? (operation && this.#ofSourceColumns(value.fields as Fields));
+    const { struct, types } = this.#plans.get([schema, declared, key?.type, isRow], () =>
+      fieldPlan({ schema, declared, key: key?.type, isRow, isJson: !isDecoded }, listed),
+    );
+    const own = isRow ? fieldsIn(value.fields?.get("after"), struct) : value.fields;
+    const isTombstone = value.isTombstone === true;
+    const fields = key && (own || isTombstone) ? new Map([...key.fields, ...withoutNulls(own)]) : own;
+    const canHavePlaceholder = isLatest || operation !== undefined || header !== undefined;
+    const isPlaceholder = canHavePlaceholder
+      ? this.#placeholderTests.get([header?.placeholder], () => placeholderTest(header?.placeholder))
+      : undefined;
+    return { fields, types, text, hasSchema, isTombstone, isPlaceholder };
+  }
+
+  /** A key that does not match its types is only in `kafka_key`. */
+  #keyOf(record: RawRecord, header: RecordTypes | undefined): { fields: Fields; type: StructType } | undefined {
+    if (header === undefined || record.key === null || keyBytes(record.key, header) === null) return undefined;
+    try {
+      const reference = keyReferenceOf(record, header);
+      const value = reference && this.#options.values.decode(reference);
+      const type = this.#keyTypes.get([header, value?.type], () => keyType(header, value?.type));
+      return { fields: keyFields(record.key, header, value), type };
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** For records of Samsa's connectors from before the header existed. */
+  #ofSourceColumns(envelope: Fields): Pick<RecordTypes, "envelope" | "value"> | undefined {
+    const source = plainOf(envelope.get("source"));
+    if (!isPlainObject(source) || typeof source.columns !== "string") return undefined;
+    const after = plainOf(envelope.get("after") ?? envelope.get("before"));
+    if (!isPlainObject(after)) return undefined;
+    const forms = Object.entries(after).map(([name, value]) => `${typeof (value ?? "") === "string"} ${name}`);
+    return this.#sourceTypes.get([source.columns, forms.join()], () => {
+      const row = rowTypeOfSourceColumns({ source, after });
+      return row && { envelope: "debezium", value: withKnownEncodings(row, after, this.#options.isLatest) };
+    });
+  }
+}
+
+function keyReferenceOf(record: RawRecord, header: RecordTypes | undefined): SchemaReference | undefined {
+  return header?.keyFormat === "kafka" ? undefined : schemaReferenceOf(record, "key", keyBytes(record.key, header));
+}
+
+/** Returns undefined if the fields are not those of Debezium's envelope. */
+function operationOf(fields: Fields): Operation | undefined {
+  const operation = fields.get("op");
+  if (!isOperation(operation) || !isObject(fields.get("source"))) return undefined;
+  if (operation === "d") return fields.has("before") || fields.has("after") || fields.has("ts_ms") ? "d" : undefined;
+  return operation === "t" || isObject(fields.get("after")) ? operation : undefined;
+}
+
+function isObject(value: unknown): boolean {
+  return value instanceof JsonText ? value.text.startsWith("{") : isPlainObject(value);
+}
+
+function withoutNulls(fields: Fields | undefined): Iterable<readonly [string, unknown]> {
+  return [...(fields ?? [])].filter(([, value]) => value !== null);
+}
+
+/** Remembers results by the identity of several keys. */
+class Memo<Result> {
+  readonly #next = new Map<unknown, Memo<Result>>();
+  #entry: { readonly result: Result } | undefined;
+
+  get(keys: readonly unknown[], compute: () => Result): Result {
+    let node: Memo<Result> = this;
+    for (const key of keys) node = node.#next.get(key) ?? node.#add(key);
+    node.#entry ??= { result: compute() };
+    return node.#entry.result;
+  }
+
+  #add(key: unknown): Memo<Result> {
+    const node = new Memo<Result>();
+    this.#next.set(key, node);
+    return node;
+  }
+}

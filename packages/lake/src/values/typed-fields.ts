@@ -1,0 +1,104 @@
+/** The fields of keys and values, and the types that schemas, headers and `--columns` give them. */
+import {
+  envelopeType,
+  fieldOf,
+  isNested,
+  isPlainObject,
+  type PlainObject,
+  type RecordTypes,
+  type StructType,
+  type Type,
+  typeOfConnectName,
+  withDeclaredTypes,
+} from "@samsa/values";
+import { type FieldTypes, JsonText } from "../columns/decoded-record.ts";
+import { jsonFields } from "./json-values.ts";
+
+/** Returns undefined if the value is no object. `struct` is needed for the plain value of a codec. */
+export function fieldsIn(value: unknown, struct: StructType | undefined): Map<string, unknown> | undefined {
+  if (value instanceof JsonText) return jsonFields(Buffer.from(value.text));
+  if (!isPlainObject(value)) return undefined;
+  if (struct === undefined) return new Map(Object.entries(value));
+  const fields = new Map<string, unknown>();
+  for (const { name, property = name } of struct.fields) {
+    const field = fieldOf(value, property) ?? null;
+    if (field !== null) fields.set(name, field);
+  }
+  return fields;
+}
+
+/** A union of named branches, as in a topic with several types of events, has a field for each. */
+export function structOf(type: Type | undefined): StructType | undefined {
+  if (type?.kind === "union" && type.encoding === "named") return { kind: "struct", fields: type.branches };
+  return type?.kind === "struct" ? type : undefined;
+}
+
+/** Where the types of a record's fields come from. */
+export interface TypeSources {
+  readonly schema: Type | undefined;
+  /** From the header, or from an envelope's `source.columns`. */
+  readonly declared: Pick<RecordTypes, "envelope" | "value"> | undefined;
+  /** The type of the key's fields, if they are columns. */
+  readonly key: StructType | undefined;
+  /** Whether the fields are those of the envelope's `after`. */
+  readonly isRow: boolean;
+  /** Whether the data is JSON, in which a field without a type has one of JSON's own. */
+  readonly isJson: boolean;
+}
+
+export interface FieldPlan {
+  /** The type of the value, or of its row. */
+  readonly struct: StructType | undefined;
+  readonly types: FieldTypes | undefined;
+}
+
+export function fieldPlan({ schema, declared, key, isRow, isJson }: TypeSources, listed: FieldTypes): FieldPlan {
+  const value = declared?.value && (declared.envelope === undefined ? declared.value : envelopeType(declared.value));
+  const whole = structOf(schema && value ? withDeclaredTypes(schema, value) : (schema ?? value));
+  const struct = isRow ? structOf(whole?.fields.find(({ name }) => name === "after")?.type) : whole;
+  const types = new Map<string, Type>();
+  for (const { name, type } of [...(key?.fields ?? []), ...(struct?.fields ?? [])]) {
+    const isUntyped = isJson && type.kind === "json" && type.encoding === "inline";
+    if (!isUntyped) types.set(name, type);
+  }
+  for (const [name, type] of listed) types.set(name, withDeclaredTypes(types.get(name) ?? type, type));
+  return { struct, types: types.size === 0 ? undefined : types };
+}
+
+const anyJson: Type = { kind: "json", encoding: "inline" };
+const connectKinds = new Map<unknown, Type>([
+  ...(["boolean", "int8", "int16", "int32", "int64", "string", "bytes"] as const).map(
+    (kind) => [kind, { kind }] as const,
+  ),
+  ["float", { kind: "float32" }],
+  ["double", { kind: "float64" }],
+]);
+
+/** The type of the schema that Connect's JsonConverter writes beside each payload. */
+export function typeOfConnectSchema(schema: unknown): Type {
+  if (!isPlainObject(schema)) return anyJson;
+  const named = typeOfConnectName(String(schema.name), schema.parameters as Record<string, string> | undefined);
+  if (named !== undefined) return named;
+  if (schema.type === "array") return { kind: "list", items: typeOfConnectSchema(schema.items) };
+  if (schema.type === "map")
+    return { kind: "map", keys: typeOfConnectSchema(schema.keys), values: typeOfConnectSchema(schema.values) };
+  if (schema.type !== "struct" || !Array.isArray(schema.fields)) return connectKinds.get(schema.type) ?? anyJson;
+  const fields = schema.fields.filter(isPlainObject);
+  return {
+    kind: "struct",
+    fields: fields.map((field) => ({ name: String(field.field), type: typeOfConnectSchema(field) })),
+  };
+}
+
+/**
+ * `source.columns` has no encodings, so a time that is not text has no known unit. In a struct, values without a type are
+ * text. Returns the row type for the columns of `after`, or for a struct.
+ */
+export function withKnownEncodings(row: StructType, values: PlainObject, isRow: boolean): StructType {
+  const fields = row.fields.map(({ name, type }) => {
+    const isText = typeof (values[name] ?? "") === "string";
+    const isUnknown = !isNested(type) && (type.encoding === "inline" || (type.encoding === "text" && !isText));
+    return { name, type: isUnknown ? (isRow ? anyJson : ({ kind: "string" } as const)) : type };
+  });
+  return { kind: "struct", fields };
+}
