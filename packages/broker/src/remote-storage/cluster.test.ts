@@ -6,7 +6,7 @@ import { Deadline } from "@samsa/client/internals";
 import { createSimulation, SimulatedBucket } from "@samsa/env/simulated";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
-import { SimulatedCluster, type SimulatedClusterOptions } from "../simulated/index.ts";
+import { hostOf, SimulatedCluster, type SimulatedClusterOptions } from "../simulated/index.ts";
 
 const settings = {
   "remote.log.storage.system.enable": "true",
@@ -29,11 +29,15 @@ class TieredCluster {
   readonly kafka: Kafka;
   readonly sent: string[] = [];
 
-  constructor(more: Readonly<Record<string, string>> = {}, nodes: SimulatedClusterOptions["nodes"] = 3) {
+  constructor(
+    more: Readonly<Record<string, string>> = {},
+    nodes: SimulatedClusterOptions["nodes"] = 3,
+    topic: { partitions: number; replicationFactor?: number } = { partitions: 10 },
+  ) {
     this.cluster = new SimulatedCluster(this.simulation, {
       nodes,
       settings: { ...settings, ...more },
-      remoteStorage: { open: ({ clock }) => this.bucket.from(clock), prefix: "", topic: { partitions: 10 } },
+      remoteStorage: { open: ({ clock }) => this.bucket.from(clock), prefix: "", topic },
     });
     this.kafka = this.client();
   }
@@ -385,5 +389,34 @@ test("when remote storage is enabled again, each replica writes a fence and then
       if (headers["samsa.fence"]?.length) fences.add(String(headers["samsa.fence"]));
       if (fences.size === 3) break;
     }
+  });
+});
+
+test("a new leader that has not read the deletion of a segment yet does not report it as corrupt", async () => {
+  const nodes = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] } as const;
+  const t = new TieredCluster({}, nodes, { partitions: 1, replicationFactor: 1 });
+  await t.run(async () => {
+    const admin = t.kafka.admin();
+    await t.send(100);
+    await t.until(() => t.cluster.ids.slice(0, 3).every((id) => (t.replica(id)?.localStartOffset ?? 0) > 50));
+    const ofMetadata = t.cluster.inspect(4)?.image.topics.topic("__remote_log_metadata")?.partitions.get(0)?.leader;
+    const replicas = [1, 2, 3].filter((id) => id !== ofMetadata);
+    await admin.partitions.reassign([{ topic: "orders", partition: 0, replicas }]);
+    await t.until(() => t.replica(ofMetadata ?? 0) === undefined);
+    const { leader } = t;
+    const next = replicas.find((id) => id !== leader) ?? 0;
+    const { network } = t.simulation;
+    for (const other of [leader, ofMetadata ?? 0]) network.partition(hostOf(next), hostOf(other));
+    const [first = ""] = t.segments;
+    await admin.configs.alter([{ type: "topic", name: "orders", set: { "retention.bytes": "8000" } }]);
+    await t.until(() => !t.bucket.objects.has(first));
+    await admin.configs.alter([{ type: "topic", name: "orders", set: { "retention.bytes": "-1" } }]);
+    t.cluster.kill(leader);
+    await t.until(() => t.replica(next)?.isLeader === true);
+    assert.equal(t.replica(next)?.logStartOffset, 0);
+    t.simulation.world("client").clock.setTimer(3000, () => network.healAll());
+    const consumer = t.kafka.consumer({ partitions: [{ topic: "orders", partition: 0, offset: 0 }], from: "earliest" });
+    const { value } = await consumer[Symbol.asyncIterator]().next();
+    assert((value?.offset ?? 0) > 0);
   });
 });

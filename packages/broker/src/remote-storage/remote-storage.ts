@@ -87,7 +87,8 @@ export class RemoteStorage implements RemoteRecords {
       loaded: () => this.#loaded(),
     });
     const cache = new ObjectCache({ bytesMax: cacheBytesMax, loadsMax });
-    this.#reader = new RemoteReader(world, { world, store, prefix, cache, decryption });
+    const caughtUp = (partition: TieredPartition): Promise<void> => this.#topic.caughtUp(partition);
+    this.#reader = new RemoteReader(world, { world, store, prefix, cache, decryption, caughtUp });
     const place = { store, prefix, clusterId: options.clusterId, clock: world.clock, logger: options.logger };
     this.#claims = new StoreClaims({ ...place, brokerId: nodeId });
     const shared = { store, topic: this.#topic, known: this.#known, claims: this.#claims };

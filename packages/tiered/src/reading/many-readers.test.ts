@@ -52,7 +52,13 @@ function openReader() {
   };
   const world = createSimulation({ seed: 1 }).world("broker");
   const cache = new ObjectCache({ bytesMax: 256 * mebibyte, loadsMax: 32 });
-  const reader = new RemoteReader(world, { world, store: { get } as ObjectStore, prefix: "", cache });
+  const reader = new RemoteReader(world, {
+    world,
+    store: { get } as ObjectStore,
+    prefix: "",
+    cache,
+    caughtUp: async () => {},
+  });
   /** Returns the next offset, and whether the fetch had to wait. */
   const fetch = async (offset: number) => {
     const request: ReadRequest = { offset, upTo: batches, bytesMax: mebibyte, minOneBatch: true };

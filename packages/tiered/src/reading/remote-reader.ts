@@ -34,8 +34,13 @@ const unreadableMax = 1000;
 /** The readers share this part of the cache. The rest is for indexes, and for what is read only once. */
 const sharedPart = 0.75;
 
+export interface RemoteReaderOptions extends SegmentStoreOptions {
+  /** Resolves when the partition's earlier records in `__remote_log_metadata` are replayed. Rejects if they cannot be. */
+  readonly caughtUp: (partition: TieredPartition) => Promise<void>;
+}
+
 export class RemoteReader {
-  readonly #options: SegmentStoreOptions;
+  readonly #options: RemoteReaderOptions;
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** The reads whose data is being loaded, by partition and offset, with those that wait for them. */
@@ -45,7 +50,7 @@ export class RemoteReader {
   readonly #recent: RecentReads;
   #isClosed = false;
 
-  constructor(world: World, options: SegmentStoreOptions) {
+  constructor(world: World, options: RemoteReaderOptions) {
     this.#options = options;
     this.#clock = world.clock;
     this.#recent = new RecentReads(world.clock);
@@ -144,6 +149,7 @@ export class RemoteReader {
   }
 
   async #loadAll(partition: RemotePartition, request: ReadRequest, first: Missing): Promise<void> {
+    const segmentId = partition.remote.at(request.offset, partition.log)?.id;
     let delayMs = retryMs.first;
     for (let missing: unknown = first; missing instanceof Missing && !this.#isClosed; ) {
       try {
@@ -151,7 +157,7 @@ export class RemoteReader {
         missing = this.#attempt(partition, request);
       } catch (error) {
         if (!(error instanceof ObjectStoreError)) {
-          this.#noteUnreadable(partition, request, error);
+          if (await this.#isStillStored(partition, request, segmentId)) this.#noteUnreadable(partition, request, error);
           return;
         }
         const { place } = this.#options.store;
@@ -160,6 +166,20 @@ export class RemoteReader {
         await new Promise<void>((resolve) => this.#clock.setTimer(delayMs, resolve, { background: true }));
         delayMs = Math.min(retryMs.max, delayMs * 2);
       }
+    }
+  }
+
+  /**
+   * Another leader may have deleted the segment, and this node may not have read that record yet. Resolves to false if
+   * that is unknown, so that the next read tries again.
+   */
+  async #isStillStored(partition: RemotePartition, { offset }: ReadRequest, id: string | undefined): Promise<boolean> {
+    try {
+      await this.#options.caughtUp(partition);
+      return partition.remote.at(offset, partition.log)?.id === id;
+    } catch {
+      await new Promise<void>((resolve) => this.#clock.setTimer(retryMs.first, resolve, { background: true }));
+      return false;
     }
   }
 
