@@ -14,9 +14,10 @@ RUN apk add --no-cache bash \
  && /install.sh node:node && rm /install.sh
 USER node
 WORKDIR /var/lib/kafka
-VOLUME /var/lib/kafka/data
-EXPOSE 9092 9080
+VOLUME /var/lib/kafka/data /var/lib/kafka/tables
+# Kafka, console, registry, Connect, SQL, tables, web pages. KAFKA_SAMSA_SERVERS=all starts the last five.
+EXPOSE 9092 9080 8081 8083 8088 8181 9081
 # A container's own address is reached only where its port is published.
-ENV KAFKA_SAMSA_CONSOLE_HOST=0.0.0.0
+ENV KAFKA_SAMSA_SERVERS_HOST=0.0.0.0
 ENV CLUSTER_ID=5L6g3nShT-eMCtK--X86sw
 CMD ["samsa", "start", "--from-environment"]

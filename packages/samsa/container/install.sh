@@ -10,6 +10,6 @@ for name in acls broker-api-versions client-metrics cluster configs console-cons
   # Confluent's image has the scripts in the PATH, without .sh.
   ln -sf /opt/kafka/bin/kafka-tool "/usr/local/bin/kafka-$name"
 done
-mkdir -p /var/lib/kafka/data
+mkdir -p /var/lib/kafka/data /var/lib/kafka/tables
 # Testcontainers for Rust writes its start script to /opt/kafka.
 chown -R "$1" /var/lib/kafka /etc/kafka /etc/confluent /opt/kafka

@@ -11,7 +11,7 @@ import { type TestContext, test } from "node:test";
 import kafkajs from "kafkajs";
 import { type Daemon, startDaemon } from "../processes.ts";
 import { freePorts, kafkaTool, samsaCommand } from "../targets.ts";
-import { installGlobally, startContainer } from "./image.ts";
+import { containerAddress, installGlobally, instructions, startContainer } from "./image.ts";
 import { newPlace as newInstalledPlace } from "./packed-package.ts";
 
 function newPlace(context: TestContext): string {
@@ -153,9 +153,41 @@ test("stores for TLS and their passwords are files below /etc/kafka/secrets", as
   );
 });
 
+test("the Dockerfile's lines give an image whose servers respond on all exposed ports", async (context) => {
+  const { daemon, exec } = await startContainer(context, await installedPackage(), {
+    variables: { KAFKA_SAMSA_SERVERS: "all" },
+    isFullBuild: true,
+  });
+  await daemon.said(/Samsa is ready/, 120_000);
+  const output = async (...command: string[]) => (await exec(command)).stdout.toString();
+  const [kafkaPort, ...httpPorts] = instructions("EXPOSE").join(" ").split(" ");
+  const ready = /Samsa is ready.*/.exec(daemon.output())?.[0] ?? "";
+  const served = Array.from(ready.matchAll(/:\/\/\S+?:(\d+)/g), ([, port]) => port);
+  assert.deepEqual(served.toSorted(), httpPorts.toSorted(), ready);
+  // As from the host's browser or curl, with `-p PORT:PORT`.
+  const get = (port: string, path: string) =>
+    output("curl", "-sS", "--fail", "--connect-to", `::${containerAddress}:`, `http://localhost:${port}${path}`);
+  for (const port of httpPorts) await get(port, "/healthz");
+  assert.deepEqual([await get("8081", "/subjects"), await get("8083", "/connectors")], ["[]", "[]"]);
+  assert.match(await get("8088", "/info"), /RUNNING/);
+  await output(
+    "samsa",
+    "topics",
+    "create",
+    "orders",
+    "--table",
+    "--bootstrap-server",
+    `${containerAddress}:${kafkaPort}`,
+  );
+  let table = "";
+  while (!table.includes("metadata-location"))
+    table = await get("8181", "/v1/namespaces/kafka/tables/orders").catch(() => "");
+  const folder = /"file:\/\/([^"]+)\/orders\//.exec(table)?.[1] ?? "";
+  assert(instructions("VOLUME").join(" ").split(" ").includes(folder), `the table in ${folder} is in a volume`);
+});
+
 test("Kafka's scripts are in the image, by their names and with their options", async (context) => {
   const { daemon, exec } = await startContainer(context, await installedPackage(), {
-    command: ["samsa", "start", "--from-environment"],
     variables: {},
   });
   await daemon.said(/Samsa is ready/);
