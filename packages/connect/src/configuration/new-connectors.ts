@@ -8,7 +8,12 @@ import type { FrameworkSettings } from "./connector-configuration.ts";
 const defaultsByClass: ReadonlyMap<string, Texts> = new Map([
   [
     "postgresql",
-    { "include.unknown.datatypes": "true", "reselect.generated.columns": "true", "snapshot.on.alter": "true" },
+    {
+      "include.unknown.datatypes": "true",
+      "reselect.generated.columns": "true",
+      "varbit.handling.mode": "string",
+      "snapshot.on.alter": "true",
+    },
   ],
   ["mariadb", { "snapshot.on.alter": "true" }],
   ["postgresql-sink", { "decode.keys": "true" }],

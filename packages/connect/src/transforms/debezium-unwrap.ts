@@ -2,7 +2,7 @@
 import { isPlainObject } from "@samsa/values";
 import type { Data, Header } from "../connector/index.ts";
 import { truncateHeader } from "../connector/truncate-header.ts";
-import { ChangedSchemas, type Field, fieldAt, withFields } from "./structs.ts";
+import { ChangedSchemas, type Field, fieldAt, fieldsOf, nullSetting, withFields } from "./structs.ts";
 import { type ConnectRecord, transformPlugin } from "./transform.ts";
 
 /** Fields of the event itself; all others are those of its source. */
@@ -66,7 +66,7 @@ export const unwrap = transformPlugin({
     "add.headers": { type: "list", default: [], importance: "low", doc: "The same as headers." },
     "add.headers.prefix": { type: "string", default: "__", importance: "low", doc: "Before their names." },
     "route.by.field": { type: "string", default: "", importance: "low", doc: "The field whose value is the topic." },
-    "replace.null.with.default": { type: "boolean", default: true, importance: "low", doc: "Changes nothing." },
+    ...nullSetting,
   },
   create(config) {
     const { mode, keepsTombstones } = deletions(config);
@@ -75,7 +75,8 @@ export const unwrap = transformPlugin({
     const route = config["route.by.field"];
     const isRewriting = mode === "rewrite";
     const schemas = new ChangedSchemas();
-    const unwrapped = (record: ConnectRecord, row: Data, isDeleted: boolean): ConnectRecord => {
+    const unwrapped = (record: ConnectRecord, given: Data, isDeleted: boolean): ConnectRecord => {
+      const row = config["replace.null.with.default"] ? { ...given, value: fieldsOf(given, "unwrap", true) } : given;
       const event = record.value;
       const added = fields.map(({ path, name }): Field => {
         const found = fieldAt(event, path);

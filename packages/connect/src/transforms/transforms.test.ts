@@ -90,3 +90,13 @@ test("unwrap keeps the truncate record of a restarted snapshot for sinks, unless
   assert.equal(chainOf({ type: "ValueToKey", fields: "id" })(unwrapped), undefined);
   assert.equal(chainOf({ type: "unwrap" })(truncate("false")), undefined);
 });
+
+test("unwrap replaces null with the column's default only if replace.null.with.default is set", () => {
+  const after = { type: "struct", fields: [{ ...text, default: "new", field: "state" }], field: "after" } as const;
+  const value = { op: "c", source: {}, after: { state: null } };
+  const record = { ...recordOf(null), value: { schema: { type: "struct", fields: [after] }, value } } as const;
+  assert.deepEqual(chainOf({ type: "unwrap" })(record)?.value.value, { state: null });
+  assert.deepEqual(chainOf({ type: "unwrap", "replace.null.with.default": "true" })(record)?.value.value, {
+    state: "new",
+  });
+});

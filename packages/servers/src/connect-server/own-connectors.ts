@@ -36,13 +36,18 @@ export async function ownConnectors(folders: readonly string[], files: readonly 
   return plugins;
 }
 
+/** In the sources, the name `samsa` is that of the published package only at the root of the repository. */
+const packageUrl = import.meta.url.endsWith(".ts")
+  ? new URL("../../../../package.json", import.meta.url).href
+  : import.meta.url;
+
 /** Connectors find this package even if none is installed beside them, as with `npx samsa`. */
 const resolve: ResolveHookSync = (specifier, context, nextResolve) => {
   try {
     return nextResolve(specifier, context);
   } catch (error) {
     if (!/^samsa(?:\/|$)/.test(specifier)) throw error;
-    return nextResolve(specifier, { ...context, parentURL: import.meta.url });
+    return nextResolve(specifier, { ...context, parentURL: packageUrl });
   }
 };
 

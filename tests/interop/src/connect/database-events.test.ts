@@ -120,7 +120,7 @@ cases.set(
     const shop = await create(
       `${items}; CREATE TABLE bits (id int PRIMARY KEY, b varbit); INSERT INTO bits VALUES (1, '01')`,
     );
-    await shop.configure();
+    await shop.configure({ "varbit.handling.mode": "bytes" });
     await shop.operations("items", "r2");
     await shop.sql.unsafe("TRUNCATE items; INSERT INTO items VALUES (3)");
     await shop.operations("items", "c3");
@@ -158,7 +158,7 @@ cases.set(
   async (create) => {
     const shop = await create(`CREATE TABLE items (b varbit(8)); ALTER TABLE items REPLICA IDENTITY FULL;
     INSERT INTO items VALUES ('0011'), (''), ('0011')`);
-    await shop.configure({ transforms: "rows", "transforms.rows.type": "unwrap", "varbit.handling.mode": "string" });
+    await shop.configure({ transforms: "rows", "transforms.rows.type": "unwrap" });
     await shop.addSink("items");
     await shop.untilCopied("items");
     await shop.sql.unsafe("ALTER TABLE items ADD n int DEFAULT 7");

@@ -41,9 +41,8 @@ const reasons = [
   /^c_string c_string: .* U\+0000/,
   /^c_(?:date|timestamp\d) c_\w+: .* outside the range of PostgreSQL/,
   /^c_float\d\d .* which JSON does not have/,
-  // Protobuf has no null in a list, and its converter no scale for the decimals of a map.
+  // Protobuf has no null in a list.
   /^c_list .* is null; the schema has/,
-  /^c_map .* more digits than the scale 0/,
   // OpenSearch has no field without a name, and no list of numbers and texts.
   /^c_map mapper_parsing_exception/,
   /^c_intmap .* cannot be changed from type/,
