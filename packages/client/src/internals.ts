@@ -25,7 +25,6 @@ export {
 } from "./check-options.ts";
 export type { Cluster } from "./cluster/cluster.ts";
 export { Deadline } from "./cluster/deadline.ts";
-export { Backoff } from "./connections/backoff.ts";
 export { tlsReason } from "./connections/connection-errors.ts";
 export { loggerOf } from "./console-logger.ts";
 export { FetchedRecords } from "./consumer/fetched-records.ts";

@@ -4,6 +4,10 @@
 
 export { type BufferPoolOptions, createBufferPool } from "./buffer-pool.ts";
 export type { Clock, Timer } from "./clock.ts";
+export { Backoff, type BackoffBounds, backoffMs } from "./common/backoff.ts";
+export { BoundedMap } from "./common/bounded-map.ts";
+export { errorOf, messageOf } from "./common/errors.ts";
+export { sleep } from "./common/sleep.ts";
 export { DiskTimeLeft } from "./disk-time-left.ts";
 export {
   type File,

@@ -1,13 +1,14 @@
 /**
  * Adds the file or the batch to errors of decoding and replaying, which do not know where the bytes came from.
  */
+import { messageOf } from "@samsa/env";
 
 /** A file of the metadata log's directory is corrupt; `cause` says why. */
 class MetadataFileError extends Error {
   override readonly name = "MetadataFileError";
 
   constructor(where: string, cause: unknown) {
-    super(`${where} cannot be used: ${Error.isError(cause) ? cause.message : String(cause)}`, { cause });
+    super(`${where} cannot be used: ${messageOf(cause)}`, { cause });
   }
 }
 

@@ -3,7 +3,7 @@
  * library renews what expires. It is large, so this file is only loaded if no keys are configured.
  */
 import { defaultProvider } from "@aws-sdk/credential-provider-node";
-import { ObjectStoreError } from "@samsa/env";
+import { messageOf, ObjectStoreError } from "@samsa/env";
 import type { S3Credentials } from "./s3-requests.ts";
 
 const provider = defaultProvider();
@@ -13,7 +13,7 @@ export async function findCredentials(): Promise<S3Credentials> {
   try {
     return await provider();
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     // The library's name for errors that a retry does not heal.
     const isMissing = Error.isError(error) && error.name === "CredentialsProviderError";
     if (!isMissing) throw new ObjectStoreError("unavailable", `AWS credentials: ${reason}`, { cause: error });

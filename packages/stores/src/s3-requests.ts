@@ -1,5 +1,13 @@
 /** Signed requests to an S3 server, with retries. */
-import { checkObjectKey, type HttpPool, type HttpResponse, ObjectStoreError, type World } from "@samsa/env";
+import {
+  checkObjectKey,
+  errorOf,
+  type HttpPool,
+  type HttpResponse,
+  ObjectStoreError,
+  sleep,
+  type World,
+} from "@samsa/env";
 import { AwsV4Signer } from "aws4fetch";
 
 export interface S3Credentials {
@@ -56,9 +64,7 @@ export class S3Requests {
     checkObjectKey(request.key);
     const credentials = await this.#place.credentials();
     for (let tries = 1; ; tries++) {
-      const problem = await this.#sendOnce(request, credentials).catch((error: unknown) =>
-        Error.isError(error) ? error : new Error(String(error)),
-      );
+      const problem = await this.#sendOnce(request, credentials).catch((error: unknown) => errorOf(error));
       if (!Error.isError(problem)) {
         if (problem.status < 300 || problem.status === request.accepts) return problem;
         const failure = failureOf(problem, request, this.#place);
@@ -67,7 +73,7 @@ export class S3Requests {
         throw new ObjectStoreError("unavailable", `${this.#base.host}: ${problem.message}`, { cause: problem });
       }
       const pauseMs = firstPauseMs * 2 ** (tries - 1);
-      await new Promise<void>((resolve) => void this.#world.clock.setTimer(pauseMs, resolve, { background: true }));
+      await sleep(this.#world.clock, pauseMs, { background: true });
     }
   }
 

@@ -1,7 +1,7 @@
 /** Connections above the allowed rate are all closed when the listener closes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createBufferPool } from "@samsa/env";
+import { createBufferPool, sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { ConnectionCounts } from "./connection-admission.ts";
 import type { ConnectionPace } from "./connection-pace.ts";
@@ -42,10 +42,10 @@ function closings(pace: ConnectionPace, openMs: number): Promise<{ accepted: num
           { host: "server", port: listener.port },
           { buffer: () => Buffer.alloc(10), received() {}, closed: () => void outcome.closed++ },
         );
-    await new Promise<void>((resolve) => void server.clock.setTimer(openMs, resolve));
+    await sleep(server.clock, openMs);
     await listener.close();
     listener.destroyConnections();
-    await new Promise<void>((resolve) => void server.clock.setTimer(100, resolve));
+    await sleep(server.clock, 100);
   };
   return simulation.settle(whole(), { eventsMax }).then(() => outcome);
 }

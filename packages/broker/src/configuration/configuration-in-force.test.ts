@@ -4,7 +4,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import { type Logger, silentLogger } from "@samsa/env";
+import { type Logger, silentLogger, sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { emptyImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
@@ -176,7 +176,7 @@ async function produce(client: TestClient, records: Buffer) {
 }
 
 function passes({ simulation }: TestNode, durationMs: number): Promise<void> {
-  return new Promise((resolve) => void simulation.world(nodeHost).clock.setTimer(durationMs, resolve));
+  return sleep(simulation.world(nodeHost).clock, durationMs);
 }
 
 test("what the controller's listener takes and the broker cannot be harms neither the node nor its next start", () =>

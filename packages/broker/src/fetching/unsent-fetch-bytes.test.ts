@@ -2,8 +2,10 @@
  * The bound on records that clients have not received: its room, the release of bytes, and which clients are
  * disconnected when it is full.
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
+import { sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { stalledReaderMs } from "../limits.ts";
 import { UnsentFetchBytes } from "./unsent-fetch-bytes.ts";
@@ -43,7 +45,7 @@ test("over the bound stalled readers are closed on every listener, as far as nee
   ]);
   unsent.hold(readOf(1));
   assert.strictEqual(asked.length, 2);
-  const later = new Promise<void>((resolve) => void clock.setTimer(stalledReaderMs, resolve));
+  const later = sleep(clock, stalledReaderMs);
   await simulation.settle(later, { eventsMax: 100 });
   unsent.hold(readOf(1));
   assert.strictEqual(asked.length, 4);

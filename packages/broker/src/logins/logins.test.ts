@@ -2,10 +2,12 @@
  * Logins at a node (SASL): which clients are authenticated as whom, what unauthenticated clients may send, and what
  * they learn.
  */
+
 import assert from "node:assert";
 import { pbkdf2Sync } from "node:crypto";
 import { test } from "node:test";
 import { authenticator, Connections, forwardedFor, KafkaError, type PasswordLogin } from "@samsa/client/connections";
+import { sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { alterUserScramCredentialsRequest } from "@samsa/protocol/messages/alter-user-scram-credentials-request";
 import { alterUserScramCredentialsResponse } from "@samsa/protocol/messages/alter-user-scram-credentials-response";
@@ -229,8 +231,7 @@ test("a login runs out, and is renewed in time by the same user", () =>
   withLogins(
     async ({ connect, simulation, lines }) => {
       const client = await connect();
-      const wait = (ms: number) =>
-        new Promise<void>((resolve) => void simulation.world("client").clock.setTimer(ms, resolve));
+      const wait = (ms: number) => sleep(simulation.world("client").clock, ms);
       const list = () => client.call(listGroupsRequest, listGroupsResponse, 0, {});
       await handshake(client, "PLAIN");
       assert.strictEqual((await say(client, "\0shop\0secret")).sessionLifetimeMs, 3000);
@@ -264,7 +265,7 @@ test("a login by token ends with the token, or before, and is renewed by another
   withLogins(
     async ({ connect, simulation, lines }) => {
       const { clock } = simulation.world("client");
-      const wait = (ms: number) => new Promise<void>((resolve) => void clock.setTimer(ms, resolve));
+      const wait = (ms: number) => sleep(clock, ms);
       const token = (sub: string, forSeconds: number) => {
         const [header = "", claims = ""] = [{ alg: "none" }, { sub, exp: clock.nowMs() / 1000 + forSeconds }].map(
           (part) => Buffer.from(JSON.stringify(part)).toString("base64url"),

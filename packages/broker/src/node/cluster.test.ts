@@ -1,7 +1,7 @@
 /** Whole nodes that form a cluster: elections, followers, new nodes, and what clients see of it. */
 import assert from "node:assert";
 import { test } from "node:test";
-import type { World } from "@samsa/env";
+import { sleep, type World } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { createTopicsRequest } from "@samsa/protocol/messages/create-topics-request";
 import { createTopicsResponse } from "@samsa/protocol/messages/create-topics-response";
@@ -89,7 +89,7 @@ test("a controller votes while the logs of its broker are still loaded", () =>
 function loadingLate(world: World): World {
   const { files, clock } = world;
   const listDirectories = async (path: string) => {
-    await new Promise<void>((resolve) => void clock.setTimer(60_000, resolve));
+    await sleep(clock, 60_000);
     return files.listDirectories(path);
   };
   const late = new Proxy(files, {

@@ -2,8 +2,10 @@
  * A node with a failing disk or an invalid configuration logs the reason, closes what it opened, and affects no other
  * node.
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
+import { sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
@@ -33,7 +35,7 @@ test("a metadata disk that stands still for longer than a session costs the brok
   withNode(async ({ simulation, node, connect, createTopic, lines }) => {
     await createTopic("orders");
     const { clock } = simulation.world(nodeHost);
-    const pass = (ms: number) => new Promise<void>((resolve) => void clock.setTimer(ms, resolve));
+    const pass = (ms: number) => sleep(clock, ms);
     const seen = () => {
       const image = node.inspect()?.image;
       return [image?.cluster.broker(1), image?.topics.topic("orders")?.partitions.get(0)];
@@ -83,7 +85,7 @@ async function meddledStart({ simulation, pool }: TestNode, afterMs: number, med
     () => "started",
     (error: unknown) => String(error),
   );
-  await new Promise<void>((resolve) => void world.clock.setTimer(afterMs, resolve));
+  await sleep(world.clock, afterMs);
   meddle(node);
   const outcome = await starting;
   return { outcome, node };

@@ -1,6 +1,6 @@
 /** For tests: a simulated cluster that collects its nodes' error lines, with clients that send raw frames. */
 import assert from "node:assert";
-import type { Logger, World } from "@samsa/env";
+import { type Logger, sleep, type World } from "@samsa/env";
 import { createBufferPool, createSimulation } from "@samsa/env/simulated";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { connectForFrames } from "@samsa/transport";
@@ -55,7 +55,7 @@ export class TestCluster extends SimulatedCluster {
   /** Resolves when the condition holds; the test bounds what may happen meanwhile. */
   async until(condition: () => boolean): Promise<void> {
     const { clock } = this.simulation.world("client");
-    while (!condition()) await new Promise<void>((resolve) => void clock.setTimer(10, resolve));
+    while (!condition()) await sleep(clock, 10);
   }
 
   async settle(work: () => Promise<void>): Promise<void> {

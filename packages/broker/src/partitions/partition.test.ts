@@ -1,6 +1,8 @@
 /** A partition's leadership begins, ends and changes while appends are in progress. */
+
 import assert from "node:assert";
 import { test } from "node:test";
+import { sleep } from "@samsa/env";
 import { type AppendResult, defaultLogConfig } from "@samsa/log";
 import type { PartitionImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
@@ -129,7 +131,7 @@ test("a replica that was too slow is not taken in again for having what was comm
       partition.append({ records: batchOf("value"), owner: undefined, origin: "client" }, resolve),
     ),
   );
-  const wait = (forMs: number) => settle(new Promise<void>((resolve) => void world.clock.setTimer(forMs, resolve)));
+  const wait = (forMs: number) => settle(sleep(world.clock, forMs));
   await wait(surroundings.lagTimeMaxMs + 1);
   partition.followerFetched({ replicaId: 2, brokerEpoch: 102, endOffset: 0, startOffset: 0, leaderEndOffset: 1 });
   partition.checkInSyncSet();

@@ -1,7 +1,7 @@
 /** A node that its controllers refuse logs that once, and not for each request. */
 import assert from "node:assert";
 import { test } from "node:test";
-import { type Logger, silentLogger } from "@samsa/env";
+import { type Logger, silentLogger, sleep } from "@samsa/env";
 import { describeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
 import { describeClusterResponse } from "@samsa/protocol/messages/describe-cluster-response";
 import { createNode } from "../node/node.ts";
@@ -26,7 +26,7 @@ test("a controller's refusal is told once", () =>
       await formatSimulatedNode(world, config, { clusterId: "testclustertestcluster" });
       const node = await createNode(world, config);
       const started = node.start().catch(() => {});
-      await new Promise<void>((resolve) => void world.clock.setTimer(5000, resolve));
+      await sleep(world.clock, 5000);
       await node.stop();
       await started;
       const refusals = warnings.filter((line) => line.includes("CLUSTER_AUTHORIZATION_FAILED"));

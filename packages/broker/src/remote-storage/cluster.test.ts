@@ -1,8 +1,10 @@
 /** Tiered topics in a cluster: any broker leads, copies and reads them, and replicas begin behind the store. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
+import { sleep } from "@samsa/env";
 import { createSimulation, SimulatedBucket } from "@samsa/env/simulated";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
@@ -79,7 +81,7 @@ class TieredCluster {
 
   async until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
     const { clock } = this.simulation.world("client");
-    while (!(await isTrue())) await new Promise<void>((resolve) => void clock.setTimer(100, resolve));
+    while (!(await isTrue())) await sleep(clock, 100);
   }
 
   async offset(at: "earliest-local" | "latest-tiered"): Promise<number> {

@@ -4,7 +4,7 @@
  *
  * Invariant: an elected leader of an empty tiered log leads when it knows all copies that were made before its election.
  */
-import type { Clock, Logger } from "@samsa/env";
+import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 import type { PartitionLog } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import {
@@ -79,11 +79,11 @@ export class LostLogs {
       try {
         if (await this.#continueBehindCopies(partition)) break;
       } catch (error) {
-        const problem = Error.isError(error) ? error.message : String(error);
+        const problem = messageOf(error);
         const sentence = `${partition.log.name} has no leader yet: its copies in remote storage are not known`;
         if (attempt === quietAttempts) logger.warn(sentence, { problem });
       }
-      await new Promise<void>((resolve) => clock.setTimer(retryMs, resolve, { background: true }));
+      await sleep(clock, retryMs, { background: true });
     }
     this.#held.delete(partition);
     if (!this.#isClosed) partition.lead();

@@ -2,7 +2,7 @@
  * `__remote_log_metadata`: creates the topic when it is first needed, replays the partitions that this node needs, from
  * its own log or from their leaders, and writes to them.
  */
-import type { Clock, Logger } from "@samsa/env";
+import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 import { type ReadResult, TimeSlice } from "@samsa/log";
 import type { ControllerRequests } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
@@ -130,7 +130,7 @@ export class MetadataTopic {
       } catch (error) {
         if (this.#isClosed || this.#topicId === undefined || clock.monotonicMs() >= dueMs) throw error;
       }
-      await new Promise<void>((resolve) => clock.setTimer(retryMs, resolve, { background: true }));
+      await sleep(clock, retryMs, { background: true });
     }
   }
 
@@ -195,9 +195,9 @@ export class MetadataTopic {
         if (slice.isOver) await slice.pause();
         failures = 0;
       } catch (error) {
-        const problem = Error.isError(error) ? error.message : String(error);
+        const problem = messageOf(error);
         if (++failures === quietAttempts) logger.warn(`${remoteLogMetadataTopic}-${index} cannot be read`, { problem });
-        await new Promise<void>((resolve) => clock.setTimer(retryMs, resolve, { background: true }));
+        await sleep(clock, retryMs, { background: true });
       }
     }
   }

@@ -4,7 +4,7 @@
  * Invariants: one task for each partition at a time, and at most `tasksMax` in all; the others wait for their turn; a
  * failed task is tried again, after longer and longer pauses, and delays no other partition.
  */
-import type { Clock } from "@samsa/env";
+import { backoffMs, type Clock } from "@samsa/env";
 import type { TieredPartition } from "@samsa/tiered";
 import { keyOf } from "./known-partitions.ts";
 
@@ -22,10 +22,10 @@ export interface PartitionTasksOptions {
   readonly failed: (partition: TieredPartition, error: unknown, delayMs: number) => void;
 }
 
-const retryMs = { first: 1000, max: 300_000 };
+const retryMs = { min: 1000, max: 300_000 };
 
 interface Failures {
-  readonly delayMs: number;
+  readonly retries: number;
   /** `Clock.monotonicMs` */
   readonly untilMs: number;
 }
@@ -77,8 +77,9 @@ export class PartitionTasks {
       const before = this.#failures.get(key);
       this.#failures.delete(key);
       if (isOver()) return;
-      const delayMs = Math.min(retryMs.max, (before?.delayMs ?? retryMs.first / 2) * 2);
-      this.#failures.set(key, { delayMs, untilMs: clock.monotonicMs() + delayMs });
+      const retries = before === undefined ? 0 : before.retries + 1;
+      const delayMs = backoffMs(retryMs, retries);
+      this.#failures.set(key, { retries, untilMs: clock.monotonicMs() + delayMs });
       failed(partition, error, delayMs);
     }
   }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
-import { type Logger, type ObjectContent, ObjectStoreError } from "@samsa/env";
+import { type Logger, type ObjectContent, ObjectStoreError, sleep } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { FolderStore } from "@samsa/stores";
 import { writeRecorded } from "@samsa/tiered/testing";
@@ -64,7 +64,7 @@ async function readAll(kafka: Kafka, topic: string, count: number): Promise<stri
 
 async function until(simulation: Simulation, isTrue: () => boolean | Promise<boolean>): Promise<void> {
   const { clock } = simulation.world("client");
-  while (!(await isTrue())) await new Promise<void>((resolve) => clock.setTimer(100, resolve));
+  while (!(await isTrue())) await sleep(clock, 100);
 }
 
 const values = Array.from({ length: 400 }, (_, index) => `${index} ${"v".repeat(100)}`);
@@ -319,7 +319,7 @@ test("after crashes in the middle of copies every record is there once, and no o
         await producer.send("orders", { value });
         sent.push(value);
       }
-      await new Promise<void>((resolve) => clock.setTimer(37 * round, resolve));
+      await sleep(clock, 37 * round);
       await kafka.close();
       simulation.kill(nodeHost);
       simulation.restart(nodeHost);

@@ -4,7 +4,7 @@
  *
  * Invariant: nothing is read before all earlier records of the partition were replayed.
  */
-import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
+import { messageOf, type ObjectStore, ObjectStoreError, sleep, type World } from "@samsa/env";
 import {
   emptyRead,
   type OffsetForTimestampResult,
@@ -141,7 +141,7 @@ export class RemoteStorage implements RemoteRecords {
     const listing = (async () => {
       for await (const _ of store.list(prefix)) return;
     })();
-    const late = new Promise<void>((resolve) => world.clock.setTimer(checkMsMax, resolve, { background: true }));
+    const late = sleep(world.clock, checkMsMax, { background: true });
     try {
       await Promise.race([listing, late]);
     } catch (error) {
@@ -240,7 +240,7 @@ export class RemoteStorage implements RemoteRecords {
     try {
       return await this.#inTime(searchByTime(this.#reader, both, timestamp));
     } catch (error) {
-      const problem = Error.isError(error) ? error.message : String(error);
+      const problem = messageOf(error);
       this.#options.logger.warn(`Search by timestamp in the remote part of ${log.name} failed: ${problem}`);
       return notFound(errorCode.KAFKA_STORAGE_ERROR);
     }

@@ -3,7 +3,7 @@
  *
  * Invariant: a segment is copied after the schemas of its records, unless they have been unavailable for a long time.
  */
-import { type Clock, type Logger, type ObjectStore, ObjectStoreError } from "@samsa/env";
+import { type Clock, type Logger, messageOf, type ObjectStore, ObjectStoreError } from "@samsa/env";
 import { SharedWork, TimeSlice } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { forEachRecord, recordBatch } from "@samsa/protocol/records";
@@ -63,7 +63,7 @@ export class SchemasBackup {
       this.#loggedProblem = undefined;
     } catch (error) {
       if (error instanceof ObjectStoreError && error.problem === "unavailable") throw error;
-      const problem = Error.isError(error) ? error.message : String(error);
+      const problem = messageOf(error);
       this.#failingSinceMs ??= clock.monotonicMs();
       if (clock.monotonicMs() - this.#failingSinceMs < delayMsMax)
         throw new Error(`${schemasTopic} must be saved first: ${problem}`);

@@ -4,7 +4,7 @@
  *
  * Invariant: nothing is copied, released or removed before all earlier records of the partition were replayed.
  */
-import { DiskTimeLeft, type Logger, ObjectStoreError, type Timer, type World } from "@samsa/env";
+import { DiskTimeLeft, type Logger, messageOf, ObjectStoreError, type Timer, type World } from "@samsa/env";
 import { type PartitionLog, remoteStorageHolder } from "@samsa/log";
 import { isTiered } from "@samsa/metadata/configuration";
 import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
@@ -306,7 +306,7 @@ export class UpkeepSchedule {
     const { topic, partition: index } = partition;
     const isRemoved = this.#isUnwanted(partition);
     if (!isRemoved) this.#countsOf(topic).copyErrors++;
-    const problem = Error.isError(error) ? error.message : String(error);
+    const problem = messageOf(error);
     const state = isRemoved ? `is not removed from ${store.place} yet` : `is not copied to ${store.place}`;
     logger.warn(`${topic}-${index} ${state}; next attempt follows`, { problem, delayMs });
   }

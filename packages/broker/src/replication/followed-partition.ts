@@ -6,7 +6,7 @@
  * epoch is over; batches with removed records only continue a log that this leader has filled from its start
  * (docs/design/replication.md#compaction).
  */
-import type { Clock, Logger, SharedBuffer } from "@samsa/env";
+import { backoffMs, type Clock, type Logger, type SharedBuffer } from "@samsa/env";
 import type { AppendResult, PartitionLog } from "@samsa/log";
 import { errorByCode, errorCode, type Int64 } from "@samsa/protocol";
 import type { FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
@@ -216,7 +216,7 @@ export class FollowedPartition {
   /** An error of one partition does not delay others. Most errors pass when both nodes have the same metadata. */
   #hold(): void {
     const { clock, pauseMsMax } = this.#options;
-    this.#notBeforeMs = clock.monotonicMs() + Math.min(pauseMsMax, firstPauseMs * 2 ** this.#failures++);
+    this.#notBeforeMs = clock.monotonicMs() + backoffMs({ min: firstPauseMs, max: pauseMsMax }, this.#failures++);
   }
 
   /** Logs each error once, however long it lasts. */

@@ -5,7 +5,7 @@
  * Invariants: each partition has at most one change in progress; each is notified of the result once, however often the
  * request was retried; a partition whose change is refused for now delays no other.
  */
-import type { Clock, Logger, Timer } from "@samsa/env";
+import { backoffMs, type Clock, type Logger, type Timer } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { AlterPartitionRequest } from "@samsa/protocol/messages/alter-partition-request";
@@ -16,7 +16,7 @@ import type { InSyncSetChange } from "../partitions/partition-leadership.ts";
 /** The first version with broker epochs (KIP-903). */
 const alterPartitionVersion = 3;
 /** The first pause after a failure; each further one in a row is twice as long. */
-const retryMs = { first: 50, max: 1000 };
+const retryMs = { min: 50, max: 1000 };
 
 interface ChangedSet {
   readonly partition: string;
@@ -105,7 +105,7 @@ export class InSyncSetChanges {
     // Only the first failure in a row is logged.
     if (this.#failures === 0)
       this.#options.logger.warn("The controller has not changed the in-sync set; retrying", { error });
-    const pauseMs = Math.min(retryMs.max, retryMs.first * 2 ** this.#failures++);
+    const pauseMs = backoffMs(retryMs, this.#failures++);
     this.#retry = this.#options.clock.setTimer(pauseMs, () => {
       this.#retry = undefined;
       this.#refused.clear();

@@ -2,7 +2,7 @@
  * For tests: producers that write to one partition of a cluster whatever happens to its brokers, and the result for
  * each record.
  */
-import type { Clock } from "@samsa/env";
+import { type Clock, sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { buildControlBatch, buildRecordBatch } from "@samsa/protocol/records";
 import type { TestCluster } from "./test-cluster.ts";
@@ -115,6 +115,6 @@ export class TestWriters {
   }
 
   #pause(msMax: number): Promise<void> {
-    return new Promise((resolve) => void this.#clock.setTimer(this.#random.integer(msMax), resolve));
+    return sleep(this.#clock, this.#random.integer(msMax));
   }
 }

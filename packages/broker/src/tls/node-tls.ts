@@ -6,7 +6,7 @@
  *
  * Invariant: certificates in force were read completely, and the platform has accepted them.
  */
-import type { TlsListenerOptions, TlsOptions, World } from "@samsa/env";
+import { messageOf, type TlsListenerOptions, type TlsOptions, type World } from "@samsa/env";
 import { type BrokerConfig, ConfigurationError } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { clientTls, listenerTls, settingsOfListener, storeFiles } from "@samsa/metadata/tls";
@@ -191,10 +191,6 @@ export class NodeTls {
 
 function toCompare({ listeners, atBrokers, atControllers }: Certificates) {
   return [[...listeners], atBrokers, atControllers];
-}
-
-function messageOf(error: unknown): string {
-  return Error.isError(error) ? error.message : String(error);
 }
 
 type Encrypted = NodeTlsOptions["config"];

@@ -2,8 +2,10 @@
  * Heartbeats of a Kafka Streams application create its internal topics; if one cannot be created, the member gets the
  * reason.
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
+import { sleep } from "@samsa/env";
 import { findCoordinatorRequest } from "@samsa/protocol/messages/find-coordinator-request";
 import { findCoordinatorResponse } from "@samsa/protocol/messages/find-coordinator-response";
 import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
@@ -36,7 +38,7 @@ async function join({ connect, simulation }: TestNode, replicationFactor: number
   let memberEpoch = 0;
   return {
     async beat() {
-      await new Promise<void>((resolve) => simulation.world("client").clock.setTimer(heartbeatMs, resolve));
+      await sleep(simulation.world("client").clock, heartbeatMs);
       const answer = await client.call(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse, 0, {
         ...{ groupId: "counting", memberId: "one", memberEpoch, processId: "p" },
         ...(memberEpoch === 0 ? { rebalanceTimeoutMs: 60_000, topology: { epoch: 0, subtopologies }, ...tasks } : {}),

@@ -5,7 +5,7 @@
  * Invariants: each topic has one creation in progress at a time, and none while its error is kept; both are bounded,
  * and whatever exceeds the bounds is left for the next heartbeat.
  */
-import type { Clock, Logger } from "@samsa/env";
+import { BoundedMap, type Clock, type Logger } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { CreateTopicsRequestCreatableTopic } from "@samsa/protocol/messages/create-topics-request";
@@ -25,7 +25,7 @@ export class ApplicationTopics {
   readonly #requestTimeoutMs: number;
   readonly #inFlight = new Set<string>();
   /** Failures by topic, the oldest first. */
-  readonly #failures = new Map<string, Failure>();
+  readonly #failures = new BoundedMap<string, Failure>(applicationTopicErrorsMax);
 
   constructor(options: { clock: Clock; logger: Logger; controller: ControllerRequests; requestTimeoutMs: number }) {
     this.#clock = options.clock;
@@ -71,7 +71,5 @@ export class ApplicationTopics {
   #remember(name: string, failure: Failure): void {
     this.#failures.delete(name);
     this.#failures.set(name, failure);
-    const [oldest] = this.#failures.keys();
-    if (this.#failures.size > applicationTopicErrorsMax && oldest !== undefined) this.#failures.delete(oldest);
   }
 }

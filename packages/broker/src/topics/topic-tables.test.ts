@@ -1,7 +1,9 @@
 /** A node says which topics are tables, and keeps their records until the tables have them. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
+import { sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { createNode } from "../node/node.ts";
 import { nodeHost, testNodeConfig } from "../node/test-node.ts";
@@ -32,7 +34,7 @@ test("retention waits for the table of a topic", async () => {
     await kafka.admin().topics.create([{ name: "orders", partitions: 1, configs }]);
     const producer = kafka.producer();
     for (let sent = 0; sent < 4; sent++) await producer.send("orders", { value: Buffer.alloc(800_000) });
-    const pause = (ms: number) => new Promise<void>((resolve) => void world.clock.setTimer(ms, resolve));
+    const pause = (ms: number) => sleep(world.clock, ms);
     const start = async () =>
       (await kafka.admin().records.offsets([{ topic: "orders", partition: 0 }], "earliest"))[0]?.offset;
     await pause(60_000);

@@ -8,14 +8,13 @@
  *
  * Invariant: every call settles within its deadline.
  */
-import type { Logger, World } from "@samsa/env";
+import { Backoff, type Logger, type World } from "@samsa/env";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { findCoordinatorRequest } from "@samsa/protocol/messages/find-coordinator-request";
 import { findCoordinatorResponse } from "@samsa/protocol/messages/find-coordinator-response";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { type MetadataResponse, metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import type { Api, MessageOf } from "../connections/api.ts";
-import { Backoff } from "../connections/backoff.ts";
 import { type BrokerAddress, behindGateway, formatBroker } from "../connections/broker-address.ts";
 import type { BrokerConnection } from "../connections/broker-connection.ts";
 import type { ConnectionPurpose, Connections } from "../connections/connections.ts";

@@ -1,6 +1,8 @@
 /** The client limits how often it asks for a coordinator that does not exist. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { KafkaError } from "../kafka-error.ts";
 import { CoordinatorSearches } from "./coordinator-searches.ts";
@@ -19,7 +21,7 @@ test("five callers that look for one coordinator ask four times a second togethe
     for (;;) {
       const found = await searches.find("group readers", ask).catch(() => undefined);
       if (found !== undefined) return found;
-      await new Promise<void>((resolve) => void clock.setTimer(50, resolve));
+      await sleep(clock, 50);
     }
   };
   const found = await simulation.settle(Promise.all([look(), look(), look(), look(), look()]), { eventsMax: 10_000 });

@@ -6,9 +6,8 @@
  * caller that repeats a refresh because of errors waits longer each time. A topic is created only when a record waits
  * for it.
  */
-import type { World } from "@samsa/env";
+import { Backoff, sleep, type World } from "@samsa/env";
 import type { MetadataResponse } from "@samsa/protocol/messages/metadata-response";
-import { Backoff } from "../connections/backoff.ts";
 import { type ClusterMetadata, noMetadata, withAnswer } from "./cluster-metadata.ts";
 
 export interface MetadataSourceOptions {
@@ -182,7 +181,7 @@ export class MetadataSource {
       return answering;
     }
     if (waitMs > 0) {
-      await new Promise<void>((resolve) => void this.#options.world.clock.setTimer(waitMs, resolve));
+      await sleep(this.#options.world.clock, waitMs);
       // The application seems to use one topic after the other. A single request for all topics replaces many.
       question.isOfAllTopics = true;
     }

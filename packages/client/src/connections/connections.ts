@@ -5,9 +5,8 @@
  * Invariants: all callers that request a connection while it is being opened get the same one; after each failure the
  * backoff grows.
  */
-import type { Timer, World } from "@samsa/env";
+import { Backoff, type Timer, type World } from "@samsa/env";
 import { KafkaError } from "../kafka-error.ts";
-import { Backoff } from "./backoff.ts";
 import { type BrokerAddress, formatBroker } from "./broker-address.ts";
 import { BrokerConnection, type ClientState } from "./broker-connection.ts";
 import type { ConnectionSettings } from "./connection-settings.ts";

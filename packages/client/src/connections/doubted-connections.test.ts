@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { createRealWorld, silentLogger, type World } from "@samsa/env";
+import { createRealWorld, silentLogger, sleep, type World } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { type RunningNode, startNode } from "samsa";
 import { Kafka } from "../kafka.ts";
@@ -97,8 +97,7 @@ test("while the gateway is away a client tries less and less, and at once when s
   const connecting = kafka.consumer({ topics: "prices" })[Symbol.asyncIterator]().next();
   connecting.catch(() => {});
   const minute = 60_000;
-  const wait = (ms: number) =>
-    simulation.settle(new Promise<void>((resolve) => void world.clock.setTimer(ms, resolve)), { eventsMax });
+  const wait = (ms: number) => simulation.settle(sleep(world.clock, ms), { eventsMax });
   await wait(5 * minute);
   const inFirst5s = triedMs.filter((ms) => ms < (triedMs[0] ?? 0) + 5000).length;
   assert(inFirst5s >= 3 && inFirst5s <= 8, `${inFirst5s} attempts in five seconds`);

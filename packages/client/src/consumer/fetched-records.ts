@@ -6,6 +6,7 @@
  * Invariants: no record below the requested offset is returned, and with read_committed none of an aborted transaction;
  * when all records are taken, `nextOffset` is the offset of the next fetch.
  */
+import { messageOf } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import {
   compression,
@@ -88,7 +89,7 @@ export class FetchedRecords {
     try {
       return this.#takeNext();
     } catch (error) {
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = messageOf(error);
       const message = `the records of ${this.#partition} are corrupt from offset ${this.nextOffset} on (${reason}); \`seek\` can skip them`;
       throw new KafkaError("CORRUPT_MESSAGE", message, { retriable: false, cause: error });
     }

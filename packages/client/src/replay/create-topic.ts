@@ -2,6 +2,7 @@
  * Creates the topic of a server's state. It gets three replicas if the cluster has three brokers: the default of many
  * clusters is one, but the loss of this topic would stop much more than its own readers.
  */
+import { sleep } from "@samsa/env";
 import type { Kafka } from "../kafka.ts";
 import type { KafkaError } from "../kafka-error.ts";
 
@@ -29,8 +30,7 @@ export async function createTopic(kafka: Kafka, settings: ReplayedTopicSettings)
   let error = await create(requested ?? replicasMax);
   if (requested === undefined && lacksBrokers(error)) {
     const endMs = clock.monotonicMs() + brokersTimeoutMs;
-    while (lacksBrokers(await validateDefault()) && clock.monotonicMs() < endMs)
-      await new Promise<void>((resolve) => void clock.setTimer(pauseMs, resolve));
+    while (lacksBrokers(await validateDefault()) && clock.monotonicMs() < endMs) await sleep(clock, pauseMs);
     // The controller also counts brokers that are down, which the metadata does not list.
     for (let replicas = replicasMax; replicas > 0 && lacksBrokers(error); replicas--) error = await create(replicas);
   }

@@ -1,4 +1,5 @@
 /** Reads the committed records of all partitions of a topic, for `ReplayedTopic`. */
+import { sleep } from "@samsa/env";
 import type { PartitionState } from "../consumer/reading/partition-state.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
@@ -74,7 +75,7 @@ async function whenKnown<Result>(kafka: Kafka, request: () => Promise<Result>): 
     } catch (error) {
       const isRetriable = KafkaError.is(error) && (error.retriable || error.code === "UNKNOWN_TOPIC_OR_PARTITION");
       if (!isRetriable || clock.monotonicMs() > endMs) throw error;
-      await new Promise<void>((resolve) => void clock.setTimer(newTopicPauseMs, resolve));
+      await sleep(clock, newTopicPauseMs);
     }
   }
 }

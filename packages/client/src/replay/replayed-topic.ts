@@ -4,7 +4,7 @@
  *
  * Invariant: when `caughtUp` resolves, every record that was committed before the call has been replayed.
  */
-import type { Clock, Logger } from "@samsa/env";
+import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 
 export interface ReplayedRecord {
   readonly partition: number;
@@ -132,10 +132,10 @@ export class ReplayedTopic {
       } catch (error) {
         if (signal.aborted) return;
         if ("stop" in onFailure) return this.#stop(onFailure.stop(error));
-        logger.error(`${source.name} is replayed again: ${Error.isError(error) ? error.message : String(error)}`);
+        logger.error(`${source.name} is replayed again: ${messageOf(error)}`);
         // The state may contain records that the topic has lost, so nobody is caught up until it is replayed.
         this.#positions.clear();
-        await new Promise<void>((resolve) => void clock.setTimer(retryMs, resolve));
+        await sleep(clock, retryMs);
       }
     }
   }

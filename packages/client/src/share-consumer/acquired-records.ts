@@ -5,6 +5,7 @@
  * Invariant: each acquired offset is either delivered or acknowledged here: as a gap if it has no record for the
  * application, and as rejected if its batch is corrupted.
  */
+import { messageOf } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { FetchedRecords } from "../consumer/fetched-records.ts";
 import { endOf, isWhole, lastOffsetOf } from "../consumer/reading/batches/batch-places.ts";
@@ -94,7 +95,7 @@ export class AcquiredRecords {
       this.#skip(lastOffset + 1, acknowledgeType.reject);
       this.#fetched = new FetchedRecords(partition, records.subarray(end), lastOffset + 1);
       const { cause } = error as KafkaError;
-      const reason = Error.isError(cause) ? cause.message : String(cause);
+      const reason = messageOf(cause);
       const message = `records of ${partition} are corrupt from offset ${from} on (${reason})`;
       throw new KafkaError("CORRUPT_MESSAGE", message, { retriable: false, cause });
     }

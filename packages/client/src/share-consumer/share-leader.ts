@@ -6,10 +6,9 @@
  * is lost, other members may receive its records: none of them is delivered any more, and their acknowledgements are
  * not sent.
  */
-import type { Logger, Timer } from "@samsa/env";
+import { Backoff, type Logger, type Timer } from "@samsa/env";
 import type { Cluster } from "../cluster/cluster.ts";
 import { Deadline } from "../cluster/deadline.ts";
-import { Backoff } from "../connections/backoff.ts";
 import { keyOf, type PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { type AcknowledgedRange, acknowledgeType } from "./acknowledgements.ts";

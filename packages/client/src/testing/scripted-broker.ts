@@ -4,7 +4,7 @@
  * promise, the broker reads nothing more from this connection until that is settled, nor while it throttles the client
  * (`throttleTimeMs`), as Kafka's do.
  */
-import { createBufferPool, type World } from "@samsa/env";
+import { createBufferPool, sleep, type World } from "@samsa/env";
 import {
   apiKey,
   decodeRequestHeader,
@@ -147,7 +147,7 @@ export class ScriptedBroker {
       connection.send(encodeResponseFrame(response, version, header.correlationId, answered));
       const { throttleTimeMs = 0 } = answered as { readonly throttleTimeMs?: number };
       if (throttleTimeMs === 0) return undefined;
-      return new Promise((resolve) => void this.#world.clock.setTimer(throttleTimeMs, resolve));
+      return sleep(this.#world.clock, throttleTimeMs);
     };
     const answered = answer(message);
     return answered instanceof Promise ? answered.then(send) : send(answered);

@@ -4,6 +4,7 @@
  *
  * Invariant: only one call is in progress at a time.
  */
+import { messageOf } from "@samsa/env";
 import type { Chapter, Play } from "./chapter.ts";
 import type { Frame } from "./frame.ts";
 import { MessagesUnderWay } from "./messages-under-way.ts";
@@ -139,7 +140,7 @@ export class Run<State = unknown> {
     this.actions.push(action);
     this.#actionsUnderWay++;
     work(action.argument)
-      .catch((error: unknown) => this.#stage.explain(Error.isError(error) ? error.message : String(error)))
+      .catch((error: unknown) => this.#stage.explain(messageOf(error)))
       .finally(() => this.#actionsUnderWay--);
   }
 

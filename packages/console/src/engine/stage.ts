@@ -1,8 +1,10 @@
 /**
  * The tools of a chapter: the simulation and its cluster, clients on their own hosts, and explanations for the user.
  */
+
 import { SimulatedCluster, type SimulatedClusterOptions } from "@samsa/broker/simulated";
 import { Kafka, type KafkaOptions } from "@samsa/client";
+import { sleep } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import type { Explanation } from "./frame.ts";
 
@@ -36,7 +38,7 @@ export class Stage {
 
   /** Waits in virtual time. */
   sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.simulation.world("stage").clock.setTimer(ms, resolve));
+    return sleep(this.simulation.world("stage").clock, ms);
   }
 
   /** Resolves when the condition holds. It is polled, so it must be cheap. */

@@ -2,7 +2,9 @@
  * An error as the page gets it. An authorization error names the missing permission, and the command that grants it if
  * one is known.
  */
+
 import { KafkaError } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 
 export interface Failure {
   readonly code: string;
@@ -28,7 +30,7 @@ const tooLarge = "The record is larger than max.message.bytes of the topic allow
 export function sentenceOf(error: unknown): string {
   if (KafkaError.is(error))
     return error.code === "MESSAGE_TOO_LARGE" ? tooLarge : (notAllowed[error.code]?.[1] ?? error.message);
-  return Error.isError(error) ? error.message : String(error);
+  return messageOf(error);
 }
 
 export function failureOf(error: unknown): Failure {

@@ -2,6 +2,7 @@
  * Writes the transaction markers to the partitions of an ended transaction. Failed writes are retried for as long as
  * this broker is the coordinator. When all partitions have their marker, the transaction is complete.
  */
+import { backoffMs } from "@samsa/env";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices } from "../runtime/coordinator-state.ts";
@@ -11,7 +12,7 @@ import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionMarker, TransactionServices } from "./transaction-services.ts";
 
 /** The delay doubles with each retry. The first one is about as long as a leader change takes. */
-const retryDelayMs = { first: 50, highest: 500 };
+const retryDelayMs = { min: 50, max: 500 };
 
 /** How far the markers of one transaction are written. */
 interface MarkerProgress {
@@ -20,7 +21,7 @@ interface MarkerProgress {
   readonly missing: Set<TopicPartition>;
   /** Missing partitions to retry. */
   failed: TopicPartition[];
-  delayMs: number;
+  retries: number;
 }
 
 type Change = (transaction: Transaction) => CoordinatorResult<TransactionRecord, void>;
@@ -38,7 +39,7 @@ export class MarkerWriter {
 
   write(transaction: Transaction): void {
     const partitions = [...eachPartition(transaction.partitions)];
-    const progress = { transaction, missing: new Set(partitions), failed: [], delayMs: retryDelayMs.first };
+    const progress = { transaction, missing: new Set(partitions), failed: [], retries: 0 };
     this.#try(progress, partitions);
   }
 
@@ -79,10 +80,10 @@ export class MarkerWriter {
     progress.failed.push(partition);
     const key = `markers of ${progress.transaction.transactionalId}`;
     if (this.#services.isScheduled(key)) return;
-    this.#services.schedule(key, progress.delayMs, () => {
+    this.#services.schedule(key, backoffMs(retryDelayMs, progress.retries), () => {
       const { failed } = progress;
       progress.failed = [];
-      progress.delayMs = Math.min(2 * progress.delayMs, retryDelayMs.highest);
+      progress.retries++;
       this.#try(progress, failed);
       return { records: [], response: undefined };
     });

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import type { World } from "@samsa/env";
+import { sleep, type World } from "@samsa/env";
 import { createBufferPool, createSimulation, type Simulation } from "@samsa/env/simulated";
 import { recordBatch } from "@samsa/protocol/records";
 import type { PartitionLog } from "../partition-log.ts";
@@ -59,7 +59,7 @@ class ScrubbedStore {
   }
 
   pass(ms: number): Promise<void> {
-    return this.settle(new Promise<void>((resolve) => this.world.clock.setTimer(ms, resolve)));
+    return this.settle(sleep(this.world.clock, ms));
   }
 
   /** Creates several segments; all but the last are below the recovery point. */

@@ -3,8 +3,10 @@
  * often the log was compacted, stopped or killed, reads return the latest record of each key, and all records that were
  * not compacted yet.
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
+import { sleep } from "@samsa/env";
 import { buildControlBatch, buildRecordBatch, compression, readRecords, recordBatch } from "@samsa/protocol/records";
 import fc from "fast-check";
 import type { LogConfig } from "../log-config.ts";
@@ -177,14 +179,14 @@ test("a tombstone goes when its delete horizon has passed", async () => {
     (await committed(t)).some((record) => record.key === "a" && record.value === null),
     "it is kept at first",
   );
-  await t.simulation.settle(new Promise<void>((resolve) => t.world.clock.setTimer(400, resolve)), { eventsMax: 1000 });
+  await t.simulation.settle(sleep(t.world.clock, 400), { eventsMax: 1000 });
   await fill(100);
   assert(await compact(t));
   assert(
     (await committed(t)).some((record) => record.key === "a"),
     "until the horizon",
   );
-  await t.simulation.settle(new Promise<void>((resolve) => t.world.clock.setTimer(1000, resolve)), { eventsMax: 1000 });
+  await t.simulation.settle(sleep(t.world.clock, 1000), { eventsMax: 1000 });
   await fill(200);
   assert(await compact(t));
   assert(!(await committed(t)).some((record) => record.key === "a"));
@@ -369,7 +371,7 @@ class Model {
         this.#cleanedUpTo = Math.max(this.#cleanedUpTo, t.log.cleanedUpTo ?? 0);
         return this.check();
       case "wait":
-        await t.simulation.settle(new Promise<void>((resolve) => t.world.clock.setTimer(2000, resolve)), {
+        await t.simulation.settle(sleep(t.world.clock, 2000), {
           eventsMax: 1000,
         });
         return;

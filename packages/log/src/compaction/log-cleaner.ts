@@ -7,7 +7,7 @@
  * cleaned, because the copy would keep records whose deletion marker has been removed meanwhile; retention of compacted
  * partitions is enforced here, so that it never runs during a cleaning.
  */
-import { FileSystemError, type Timer, type World } from "@samsa/env";
+import { FileSystemError, messageOf, type Timer, type World } from "@samsa/env";
 import { Throttle } from "../long-work/throttle.ts";
 import { TimeSlice } from "../long-work/time-slice.ts";
 import type { PartitionLog } from "../partition-log.ts";
@@ -191,7 +191,7 @@ export class LogCleaner {
    */
   #skip(log: PartitionLog, error: unknown): void {
     const partition = `${log.topic}-${log.partition}`;
-    const problem = Error.isError(error) ? error.message : String(error);
+    const problem = messageOf(error);
     if (error instanceof FileSystemError && error.code === "ENOSPC") {
       this.#world.logger.warn("disk is full: log not compacted", { partition });
       return;

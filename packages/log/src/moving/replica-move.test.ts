@@ -1,7 +1,7 @@
 /** Moving replicas between log directories during writes, reads, truncations and crashes. */
 import assert from "node:assert";
 import { test } from "node:test";
-import type { BufferPool, FileSystemError, World } from "@samsa/env";
+import { type BufferPool, type FileSystemError, sleep, type World } from "@samsa/env";
 import { createBufferPool, createSimulation, type Simulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import { readRecords, recordBatch } from "@samsa/protocol/records";
@@ -99,7 +99,7 @@ class MovingStore {
 
   async until(condition: () => boolean): Promise<void> {
     for (let round = 0; round < 10_000 && !condition(); round++) {
-      await this.settle(new Promise<void>((resolve) => this.world.clock.setTimer(1, resolve)));
+      await this.settle(sleep(this.world.clock, 1));
     }
     assert(condition(), "it came to pass");
   }
@@ -214,7 +214,7 @@ test("a replica moves while it is written and read; the old files go after their
   log.updateHighWatermark(40);
   assert.deepStrictEqual(await t.values(), valuesUpTo(40));
   assert.strictEqual(await t.append(big("v40")), 40);
-  await t.settle(new Promise<void>((resolve) => t.world.clock.setTimer(2000, resolve)));
+  await t.settle(sleep(t.world.clock, 2000));
   assert.deepStrictEqual(await t.places(), ["/two/a-0"]);
   assert.deepStrictEqual(t.failed, []);
   await t.restart();
@@ -400,7 +400,7 @@ test("a log is not compacted while its copy waits to be continued", async () => 
   await t.open(options);
   t.log.updateConfig(config);
   t.log.updateHighWatermark(20);
-  await t.settle(new Promise<void>((resolve) => t.world.clock.setTimer(1000, resolve)));
+  await t.settle(sleep(t.world.clock, 1000));
   assert.deepStrictEqual([t.log.cleanedUpTo, (await t.values()).length], [undefined, 20]);
   t.agrees = true;
   await t.settle(t.store.resumeMove("a", 0, t.assign));
@@ -481,7 +481,7 @@ test("a source that fails after the controller has agreed keeps its copy from be
   const failing = files.fail({ operations: ["write", "read", "sync"], under: "/one" });
   assert.strictEqual((await t.settle(t.start("lost"))).error, errorCode.KAFKA_STORAGE_ERROR);
   await t.until(() => t.lines.some(({ message }) => message.startsWith("replica cannot be moved")));
-  await t.settle(new Promise<void>((resolve) => t.world.clock.setTimer(5000, resolve)));
+  await t.settle(sleep(t.world.clock, 5000));
   t.agrees = true;
   await t.until(() => t.assigned.length > 1);
   assert.deepStrictEqual(t.assigned, ["/two", "/one"], "told until it is taken");
@@ -655,7 +655,7 @@ for (const what of ["read", "search", "scrub"] as const) {
       const get = (): number => (quickCalls-- > 0 ? 0 : 1);
       Object.defineProperty(conditions, "slowProbability", { configurable: true, get });
       ask[what]();
-      await new Promise<void>((resolve) => t.world.clock.setTimer(1, resolve));
+      await sleep(t.world.clock, 1);
       Object.defineProperty(conditions, "slowProbability", { value: 0 });
       t.simulation.files("disk").fail({ operations: ["read"], under: "/one" });
     });
@@ -684,7 +684,7 @@ test("what goes wrong with the old files after the exchange does not undo the mo
   };
   t.agrees = true;
   await t.arrived("/two");
-  await t.settle(new Promise<void>((resolve) => t.world.clock.setTimer(2000, resolve)));
+  await t.settle(sleep(t.world.clock, 2000));
   assert.deepStrictEqual([await t.places(), t.assigned, t.failed], [["/two/a-0"], ["/two"], []]);
   await t.settle(t.store.close());
 });
@@ -696,7 +696,7 @@ test("moves are held to their rate, until it changes", async () => {
   const copied = (): number => t.store.futures[0]?.logEndOffset ?? -1;
   await t.until(() => copied() > 0);
   const first = copied();
-  await t.settle(new Promise<void>((resolve) => t.world.clock.setTimer(60_000, resolve)));
+  await t.settle(sleep(t.world.clock, 60_000));
   assert.deepStrictEqual([first < 10, copied()], [true, first]);
   t.store.updateMoves(1_000_000);
   await t.arrived("/two");

@@ -1,6 +1,8 @@
 /** The expiration of a store's producers, and changing it while the store is open. */
+
 import assert from "node:assert";
 import { test } from "node:test";
+import { sleep } from "@samsa/env";
 import { createBufferPool, createSimulation } from "@samsa/env/simulated";
 import { LogStore } from "../store/log-store.ts";
 import { batchOf, smallConfig } from "../test-log.ts";
@@ -11,8 +13,7 @@ test("a change of producer.id.expiration.ms holds from the next check on, in all
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("disk");
   const settle = <T>(promise: Promise<T>): Promise<T> => simulation.settle(promise, { eventsMax: 100_000 });
-  const passes = (durationMs: number) =>
-    settle(new Promise<void>((resolve) => void world.clock.setTimer(durationMs, resolve)));
+  const passes = (durationMs: number) => settle(sleep(world.clock, durationMs));
   const store = await settle(
     LogStore.open(world, {
       directories: ["/one", "/two"],

@@ -2,8 +2,10 @@
  * Retention by size, by age and by the log start offset; changing the configuration; and the effects of stops and power
  * failures.
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
+import { sleep } from "@samsa/env";
 import type { LogConfig } from "../log-config.ts";
 import { batchOf, smallConfig, TestLog } from "../test-log.ts";
 
@@ -41,7 +43,7 @@ test("the oldest segments go while the log without them is still over retention.
   assert(t.log.sizeInBytes >= 6000);
   assert.deepStrictEqual(await logs(t), ["3", "6", "9"]);
   assert((await t.files()).includes("00000000000000000000.log.deleted"));
-  await t.simulation.settle(new Promise<void>((resolve) => t.world.clock.setTimer(1001, resolve)), {
+  await t.simulation.settle(sleep(t.world.clock, 1001), {
     eventsMax: 10_000,
   });
   assert(!(await t.files()).some((name) => name.endsWith(".deleted")));

@@ -1,7 +1,7 @@
 /** A node's log directories: locks, ids, creation, deletion, clean and unclean starts, and a failed directory. */
 import assert from "node:assert";
 import { test } from "node:test";
-import type { FileSystemError, World } from "@samsa/env";
+import { type FileSystemError, sleep, type World } from "@samsa/env";
 import { createBufferPool, createSimulation, type Simulation } from "@samsa/env/simulated";
 import { errorCode, zeroUuid } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
@@ -416,7 +416,7 @@ test("the cleaner compacts by itself, remembers how far, and leaves alone what i
   file.writeNow([Buffer.alloc(100, 1)], 200);
   await t.settle(file.close());
   const sizeBefore = good.sizeInBytes;
-  await t.settle(new Promise<void>((resolve) => t.world.clock.setTimer(10_000, resolve)));
+  await t.settle(sleep(t.world.clock, 10_000));
   const { cleanedUpTo } = good;
   assert(cleanedUpTo !== undefined && cleanedUpTo > 0 && good.sizeInBytes < sizeBefore / 2);
   assert.strictEqual(await t.text("/data/cleaner-offset-checkpoint"), `0\n1\ngood 0 ${cleanedUpTo}\n`);
@@ -488,7 +488,7 @@ test("a change of the cleaner's configuration ends its pause", async () => {
     );
   }
   log.updateHighWatermark(log.logEndOffset);
-  const wait = () => t.settle(new Promise<void>((resolve) => t.world.clock.setTimer(1000, resolve)));
+  const wait = () => t.settle(sleep(t.world.clock, 1000));
   t.store.updateCleaner({ ...cleaner });
   await wait();
   assert.strictEqual(log.cleanedUpTo, undefined);
@@ -507,7 +507,7 @@ test("compacted and deleted: the cleaner enforces retention too", async () => {
   const append = { records, owner: undefined, leaderEpoch: 0, origin: "client" } as const;
   await t.settle(new Promise((resolve) => log.append(append, resolve)));
   log.updateHighWatermark(1);
-  await t.settle(new Promise<void>((resolve) => t.world.clock.setTimer(3000, resolve)));
+  await t.settle(sleep(t.world.clock, 3000));
   assert.strictEqual(log.logStartOffset, 1);
   await t.settle(t.store.close());
 });

@@ -5,7 +5,7 @@
  * the others continue; memory and file descriptors are limited regardless of the number of partitions.
  */
 import assert from "node:assert";
-import type { BufferPool, FileSystemError, Timer, World } from "@samsa/env";
+import { BoundedMap, type BufferPool, type FileSystemError, type Timer, type World } from "@samsa/env";
 import { WriteTurns } from "../appending/write-turns.ts";
 import { defaultScrubConfig, LogScrub, type ScrubConfig, type ScrubRound } from "../checking/log-scrub.ts";
 import type { DamagedBatch } from "../checking/scrub-partition.ts";
@@ -154,7 +154,7 @@ export class LogStore {
   readonly #removal: PartitionRemoval;
   readonly #moves: ReplicaMoves;
   /** The directory ids chosen in advance for partitions that do not exist yet, by name. */
-  readonly #preferred = new Map<string, string>();
+  readonly #preferred = new BoundedMap<string, string>(preferredMax);
   #closed = false;
 
   private constructor(
@@ -419,8 +419,6 @@ export class LogStore {
   #prefer(name: string, { id }: LogDirectory): void {
     this.#preferred.delete(name);
     this.#preferred.set(name, id);
-    const [oldest] = this.#preferred.keys();
-    if (this.#preferred.size > preferredMax && oldest !== undefined) this.#preferred.delete(oldest);
   }
 
   #preferredOnline(name: string): string | undefined {

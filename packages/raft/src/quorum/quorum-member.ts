@@ -1,4 +1,5 @@
 /** This replica's connection to the other members of the quorum: the requests it sends and those it answers. */
+import { sleep } from "@samsa/env";
 import type { AddRaftVoterRequest } from "@samsa/protocol/messages/add-raft-voter-request";
 import type { BeginQuorumEpochRequest } from "@samsa/protocol/messages/begin-quorum-epoch-request";
 import type { DescribeQuorumRequest } from "@samsa/protocol/messages/describe-quorum-request";
@@ -94,8 +95,7 @@ export class QuorumMember implements QuorumRequests {
     if (untold() === 0) return;
     this.update();
     const deadlineMs = clock.monotonicMs() + waitMsMax;
-    while (untold() > 0 && clock.monotonicMs() < deadlineMs)
-      await new Promise<void>((resolve) => void clock.setTimer(farewellCheckMs, resolve));
+    while (untold() > 0 && clock.monotonicMs() < deadlineMs) await sleep(clock, farewellCheckMs);
   }
 
   close(): void {

@@ -5,6 +5,7 @@
  * Invariant: a change starts only when the previous one is committed, so the majorities of successive voter sets always
  * overlap.
  */
+import { messageOf } from "@samsa/env";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { AddRaftVoterRequest } from "@samsa/protocol/messages/add-raft-voter-request";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
@@ -226,7 +227,7 @@ export class VoterChanges {
       const message = `The new voter supports kraft.version ${minVersion} to ${maxVersion}, but the cluster uses ${kraftVersion}`;
       return refused(errorCode.INVALID_REQUEST, message);
     } catch (error) {
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = messageOf(error);
       return refused(
         errorCode.REQUEST_TIMED_OUT,
         `The new voter does not respond at ${endpoint.host}:${endpoint.port}: ${reason}`,

@@ -2,8 +2,8 @@
  * The requests to a registry. Temporary errors are retried, with the next server if there are several: lost
  * connections, overload, and servers that are about to elect a leader.
  */
-import { Backoff, tlsReason } from "@samsa/client/internals";
-import type { HttpResponse, Logger, World } from "@samsa/env";
+import { tlsReason } from "@samsa/client/internals";
+import { Backoff, type HttpResponse, type Logger, type World } from "@samsa/env";
 import { RegistryError } from "./registry-error.ts";
 import type { RegistrySettings } from "./registry-options.ts";
 

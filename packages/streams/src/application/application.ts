@@ -1,7 +1,7 @@
 /** A running instance of an application. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline, type EpochMembership, type PartitionReader, type PartitionState } from "@samsa/client/internals";
-import type { Logger } from "@samsa/env";
+import { type Logger, messageOf } from "@samsa/env";
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { CommandSender, type CommandTarget, type SendOptions } from "../event-sourcing/command-sender.ts";
 import type { Topology } from "../graph/topology.ts";
@@ -322,7 +322,7 @@ export class Application implements AsyncDisposable {
 
   #fail(error: unknown): void {
     const { logger } = this.#parts;
-    const message = Error.isError(error) ? error.message : String(error);
+    const message = messageOf(error);
     if (this.#closing !== undefined) {
       logger.warn(`Error while the application closes: ${message}`);
       return;

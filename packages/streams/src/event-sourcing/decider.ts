@@ -2,7 +2,9 @@
  * Event sourcing: `decide` turns a command into events, and `evolve` turns events into the state for the next command.
  * All of it is plain functions, which tests can call without a broker.
  */
+
 import { checkCall } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
 import { synchronous } from "../checks/synchronous.ts";
 import { functions } from "../generated/calls.ts";
 
@@ -59,6 +61,6 @@ function attempt<Result>(work: () => Result): { readonly result: Result } | { re
   try {
     return { result: work() };
   } catch (error) {
-    return { refusal: Error.isError(error) ? error.message : String(error) };
+    return { refusal: messageOf(error) };
   }
 }

@@ -2,7 +2,9 @@
  * Serializes and deserializes keys and values. Null is handled by the callers: it is null in every type, as in Kafka
  * Streams.
  */
+
 import { KafkaError, type RecordOrigin, type ValueType } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import { synchronous } from "../checks/synchronous.ts";
 
 /** Throws KafkaError BAD_VALUE. `what` returns the name of the key or value for the message. */
@@ -54,5 +56,5 @@ export function preparedWithin(
 }
 
 function reasonOf(cause: unknown): string {
-  return Error.isError(cause) ? cause.message : String(cause);
+  return messageOf(cause);
 }

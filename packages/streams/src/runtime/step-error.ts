@@ -1,4 +1,5 @@
 /** The only error that a task throws for errors in its steps. `cause` is the original one. */
+import { messageOf } from "@samsa/env";
 import type { TopicRecord } from "../records/topic-record.ts";
 
 export class StepError extends Error {
@@ -10,7 +11,7 @@ export class StepError extends Error {
   constructor(step: string, record: TopicRecord | undefined, cause: unknown) {
     const where =
       record === undefined ? " in a timer" : ` at offset ${record.offset} of ${record.topic}-${record.partition}`;
-    super(`${step} failed${where}: ${Error.isError(cause) ? cause.message : String(cause)}`, { cause });
+    super(`${step} failed${where}: ${messageOf(cause)}`, { cause });
     this.step = step;
     this.record = record;
   }

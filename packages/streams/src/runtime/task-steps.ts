@@ -1,7 +1,7 @@
 /** The connected steps of one task, and the context that they use. An error names the step that has thrown it. */
 import { KafkaError } from "@samsa/client";
 import { Deadline, headerCompletion, originOf } from "@samsa/client/internals";
-import type { Clock, Logger } from "@samsa/env";
+import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { synchronous } from "../checks/synchronous.ts";
 import { topicFor } from "../graph/internal-topics.ts";
 import { parentsOf, type Step, type TopicOf, type Topology } from "../graph/topology.ts";
@@ -267,7 +267,7 @@ function topicOf(to: TopicOf, record: StreamRecord): string {
 }
 
 function failure(step: string, what: "start" | "close", error: unknown): Error {
-  const reason = Error.isError(error) ? error.message : String(error);
+  const reason = messageOf(error);
   return new Error(`${step} cannot ${what}: ${reason}`, { cause: error });
 }
 

@@ -2,7 +2,16 @@
  * Reads the part of a partition that is only in the object store. A read never waits: it is answered from the cache, or
  * what it needs is loaded, and the caller tries again.
  */
-import { type Clock, type Logger, ObjectStoreError, type World } from "@samsa/env";
+import {
+  BoundedMap,
+  backoffMs,
+  type Clock,
+  type Logger,
+  messageOf,
+  ObjectStoreError,
+  sleep,
+  type World,
+} from "@samsa/env";
 import {
   type AbortedTransaction,
   emptyRead,
@@ -27,7 +36,7 @@ import { type FoundRecord, findByTimestamp, findMaxTimestamp } from "./timestamp
 /** Only an offset if the next record is in the log's files, because compaction has removed those before it. */
 export type RemoteRead = ReadResult | { readonly offset: number };
 
-const retryMs = { first: 250, max: 30_000 };
+const retryMs = { min: 250, max: 30_000 };
 /** How long a read that failed for good is not tried again: Java's consumer asks again at once. */
 const unreadableMs = 10_000;
 const unreadableMax = 1000;
@@ -46,7 +55,7 @@ export class RemoteReader {
   /** The reads whose data is being loaded, by partition and offset, with those that wait for them. */
   readonly #loading = new Map<string, (() => void)[]>();
   /** Until when a read that failed for good fails again without a request, by partition and offset. */
-  readonly #unreadable = new Map<string, number>();
+  readonly #unreadable = new BoundedMap<string, number>(unreadableMax);
   readonly #recent: RecentReads;
   #isClosed = false;
 
@@ -150,7 +159,7 @@ export class RemoteReader {
 
   async #loadAll(partition: RemotePartition, request: ReadRequest, first: Missing): Promise<void> {
     const segmentId = partition.remote.at(request.offset, partition.log)?.id;
-    let delayMs = retryMs.first;
+    let retries = 0;
     for (let missing: unknown = first; missing instanceof Missing && !this.#isClosed; ) {
       try {
         await missing.load();
@@ -161,10 +170,10 @@ export class RemoteReader {
           return;
         }
         const { place } = this.#options.store;
+        const delayMs = backoffMs(retryMs, retries++);
         const found = { offset: request.offset, problem: error.message, retryMs: delayMs };
         this.#logger.warn(`${nameOf(partition)} cannot be read from ${place}; the readers wait`, found);
-        await new Promise<void>((resolve) => this.#clock.setTimer(delayMs, resolve, { background: true }));
-        delayMs = Math.min(retryMs.max, delayMs * 2);
+        await sleep(this.#clock, delayMs, { background: true });
       }
     }
   }
@@ -178,16 +187,14 @@ export class RemoteReader {
       await this.#options.caughtUp(partition);
       return partition.remote.at(offset, partition.log)?.id === id;
     } catch {
-      await new Promise<void>((resolve) => this.#clock.setTimer(retryMs.first, resolve, { background: true }));
+      await sleep(this.#clock, retryMs.min, { background: true });
       return false;
     }
   }
 
   #noteUnreadable(partition: RemotePartition, request: ReadRequest, error: unknown): void {
-    const problem = Error.isError(error) ? error.message : String(error);
+    const problem = messageOf(error);
     this.#logger.error(`${nameOf(partition)} cannot be read at offset ${request.offset}: ${problem}`);
-    const [oldest] = this.#unreadable.keys();
-    if (this.#unreadable.size >= unreadableMax && oldest !== undefined) this.#unreadable.delete(oldest);
     this.#unreadable.set(keyOf(partition, request), this.#clock.monotonicMs() + unreadableMs);
   }
 

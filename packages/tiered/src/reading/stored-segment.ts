@@ -4,7 +4,7 @@
  * Functions that return `T | Missing` never wait: what is not in the cache is described by `Missing`, and the caller
  * decides whether to load it.
  */
-import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
+import { messageOf, type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { compression, inflateWork } from "@samsa/protocol/records";
 import type { ByteRange } from "../layout/chunk-index.ts";
@@ -197,7 +197,7 @@ export class StoredSegment {
     try {
       return work();
     } catch (error) {
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = messageOf(error);
       throw new UnreadableObjectError(`${this.#objects.log} cannot be decrypted: ${reason}`, { cause: error });
     }
   }

@@ -2,7 +2,7 @@
  * Answers requests to recover topics. Clients repeat a request until nothing is under way: each answer has the progress,
  * and the work does not depend on a connection.
  */
-import { type Clock, type Logger, ObjectStoreError } from "@samsa/env";
+import { type Clock, type Logger, messageOf, ObjectStoreError } from "@samsa/env";
 import { someAtOnce } from "@samsa/log";
 import { ProtocolError } from "@samsa/protocol";
 import { readSchemas, type SavedSchemas } from "./saved-schemas.ts";
@@ -189,7 +189,7 @@ export class Recoveries {
     try {
       topic.problem = await recoverTopic(this.#options, topic.found, topic);
     } catch (error) {
-      topic.problem = Error.isError(error) ? error.message : String(error);
+      topic.problem = messageOf(error);
       if (!(error instanceof ObjectStoreError) && !(error instanceof ProtocolError))
         logger.error(`The recovery of ${topic.name} failed`, { error });
     }

@@ -14,7 +14,7 @@ import {
   type StoredShareState,
   shareCoordinatorKey,
 } from "@samsa/coordinator";
-import type { Logger, World } from "@samsa/env";
+import { backoffMs, type Logger, type World } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode, type MessageCodec } from "@samsa/protocol";
 import { sharePartitionsPerRequestMax } from "../../limits.ts";
@@ -165,7 +165,7 @@ export class ShareStateRequests implements ShareStateStore {
     const { clock } = this.#options.world;
     const { promise, resolve: wake } = Promise.withResolvers<void>();
     this.#wakers.add(wake);
-    const timer = clock.setTimer(Math.min(pauseMs.max, pauseMs.min * 2 ** (tries - 1)), wake, { background: true });
+    const timer = clock.setTimer(backoffMs(pauseMs, tries - 1), wake, { background: true });
     await promise;
     timer.cancel();
     this.#wakers.delete(wake);

@@ -3,9 +3,11 @@
  * and lose power one after the other: readers of committed records get each copy once. `SAMSA_SEED=7` changes the order
  * of events.
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
 import { type Consumer, Kafka, text } from "@samsa/client";
+import { sleep } from "@samsa/env";
 import { combined, TestCluster } from "../../node/test-cluster.ts";
 
 const brokers = [1, 2, 3];
@@ -74,7 +76,7 @@ test(`each copy is there once, whatever happens to the brokers (seed ${seed})`, 
     const sent: string[] = [];
     for (let round = 0; round < rounds; round++) {
       const writing = write(kafka, round);
-      await new Promise<void>((resolve) => void world.clock.setTimer(world.random.integer(60), resolve));
+      await sleep(world.clock, world.random.integer(60));
       const victim = 1 + world.random.integer(brokers.length);
       const fault = faults[world.random.integer(faults.length)];
       if (fault === "stops") await cluster.stop(victim);

@@ -15,7 +15,7 @@ import {
   type TransactionPartitions,
   type Verification,
 } from "@samsa/coordinator";
-import type { Clock } from "@samsa/env";
+import { backoffMs, type Clock, sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import type { AddPartitionsRequests } from "./add-partitions-requests.ts";
 
@@ -120,10 +120,10 @@ export class TransactionAdmission {
     const { clock, settings, coordinator } = this.#options;
     const { waitMsMax, retryDelayMsMax } = settings();
     const deadlineMs = clock.monotonicMs() + waitMsMax;
-    for (let delayMs = firstRetryDelayMs; ; delayMs = Math.min(2 * delayMs, retryDelayMsMax)) {
+    for (let retries = 0; ; retries++) {
       const error = await coordinator.add({ ...write, version: raisedEpochVersion });
       if (error !== errorCode.CONCURRENT_TRANSACTIONS || clock.monotonicMs() >= deadlineMs) return error;
-      await new Promise<void>((resolve) => clock.setTimer(delayMs, resolve));
+      await sleep(clock, backoffMs({ min: firstRetryDelayMs, max: retryDelayMsMax }, retries));
     }
   }
 }

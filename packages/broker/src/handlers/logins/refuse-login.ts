@@ -2,6 +2,7 @@
  * A failed login is answered after `connection.failed.authentication.delay.ms`, and then its connection is closed. The
  * node logs one line. It does not contain unknown user names, since people type passwords there too.
  */
+import { sleep } from "@samsa/env";
 import type { ClientConnection } from "../client-connection.ts";
 import type { NodeServices } from "../node-services.ts";
 
@@ -13,6 +14,6 @@ export async function refuseLogin(
 ): Promise<void> {
   world.logger.child("Logins").warn(`Login from ${remoteAddress} failed on listener ${listenerName}: ${reason}`);
   const delayMs = configuration.current.number("connection.failed.authentication.delay.ms");
-  await new Promise<void>((resolve) => void world.clock.setTimer(delayMs, resolve, { background: true }));
+  await sleep(world.clock, delayMs, { background: true });
   login?.fail();
 }

@@ -1,6 +1,8 @@
 /** Share groups on a node: what members and administrators get, and where the state is stored. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sleep } from "@samsa/env";
 import { type Encodable, errorCode } from "@samsa/protocol";
 import { alterShareGroupOffsetsRequest } from "@samsa/protocol/messages/alter-share-group-offsets-request";
 import { alterShareGroupOffsetsResponse } from "@samsa/protocol/messages/alter-share-group-offsets-response";
@@ -38,7 +40,7 @@ async function joinedMember({ connect, simulation }: TestNode) {
   await client.call(findCoordinatorRequest, findCoordinatorResponse, 6, { keyType: 0, coordinatorKeys: [groupId] });
   let answer = await beat({ memberEpoch: 0, subscribedTopicNames: ["t"] });
   while (answer.errorCode === errorCode.COORDINATOR_LOAD_IN_PROGRESS || !answer.assignment?.topicPartitions.length) {
-    await new Promise<void>((resolve) => clock.setTimer(answer.heartbeatIntervalMs || 100, resolve));
+    await sleep(clock, answer.heartbeatIntervalMs || 100);
     answer = await beat({ memberEpoch: answer.memberEpoch, subscribedTopicNames: ["t"] });
   }
   return { client, beat, answer };

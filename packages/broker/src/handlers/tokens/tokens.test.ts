@@ -1,8 +1,10 @@
 /** Delegation tokens over the wire: who may create them, who sees them, and a login with one. */
+
 import assert from "node:assert/strict";
 import { createHash, createHmac, pbkdf2Sync } from "node:crypto";
 import { test } from "node:test";
 import { authenticator, Connections, type PasswordLogin } from "@samsa/client/connections";
+import { sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { createDelegationTokenRequest } from "@samsa/protocol/messages/create-delegation-token-request";
 import { createDelegationTokenResponse } from "@samsa/protocol/messages/create-delegation-token-response";
@@ -117,7 +119,7 @@ test("a login by a token ends with the token", () =>
     const { client, sessionLifetimeMs } = await logInByToken(node, token);
     assert(Number(sessionLifetimeMs) <= 5000);
     const { clock } = node.simulation.world("client");
-    await new Promise<void>((resolve) => void clock.setTimer(5001, resolve));
+    await sleep(clock, 5001);
     await assert.rejects(client.call(describeApi.request, describeApi.response, 3, { owners: null }));
     assert.equal((await logInByToken(node, token)).errorCode, errorCode.SASL_AUTHENTICATION_FAILED);
     assert.match(node.lines.join("\n"), /a request after its session had expired.*\n.*delegation token .* has expired/);

@@ -10,6 +10,7 @@
  * together, only the first one's response is encoded.
  */
 
+import { BoundedMap } from "@samsa/env";
 import type { ClusterImage, TopicImage, TopicsImage } from "@samsa/metadata/image";
 import { encodeMessage, errorCode, zeroUuid } from "@samsa/protocol";
 import { type MetadataRequest, metadataRequest } from "@samsa/protocol/messages/metadata-request";
@@ -105,14 +106,12 @@ function answerAboutAll(exchange: MetadataExchange, services: NodeServices): Buf
   const key = `${version} ${controllerId} ${services.clusterId} ${connection.listenerName}`;
   let kept = answersAboutAll.get(topics);
   if (kept?.cluster !== cluster) {
-    kept = { cluster, bodies: new Map() };
+    kept = { cluster, bodies: new BoundedMap(keptAnswersMax) };
     answersAboutAll.set(topics, kept);
   }
   const known = kept.bodies.get(key);
   if (known !== undefined) return known;
   const body = encodeMessage(metadataResponse, version, describe(exchange, services, controllerId));
-  const [oldest] = kept.bodies.keys();
-  if (oldest !== undefined && kept.bodies.size >= keptAnswersMax) kept.bodies.delete(oldest);
   kept.bodies.set(key, body);
   return body;
 }

@@ -3,6 +3,7 @@
  *
  * Clients repeat the request until no topic is under way.
  */
+import { messageOf } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { type RecoverTopicsResponse, recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
@@ -45,7 +46,7 @@ export const recoverTopics = defineHandler({
       const errorMessage = `The saved schemas need READ for the topic ${schemasTopic}.`;
       exchange.answer({ errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage });
     } catch (error) {
-      const errorMessage = Error.isError(error) ? error.message : String(error);
+      const errorMessage = messageOf(error);
       exchange.answer({ errorCode: errorCode.KAFKA_STORAGE_ERROR, errorMessage });
     }
   },

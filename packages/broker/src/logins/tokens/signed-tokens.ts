@@ -5,6 +5,7 @@
  * Invariant: only public keys are accepted, with the algorithms that they were made for. So nobody can use a public key
  * as the secret of another algorithm, or omit the signature.
  */
+import { errorOf } from "@samsa/env";
 import { type CompactVerifyGetKey, compactVerify, createLocalJWKSet, errors } from "jose";
 import { refusedToken } from "./token-claims.ts";
 
@@ -55,5 +56,5 @@ function refusal(error: unknown): Error {
   if (error instanceof errors.JWSSignatureVerificationFailed) return refusedToken("has an invalid signature");
   if (error instanceof errors.JOSEAlgNotAllowed) return refusedToken("is not signed with a public-key algorithm");
   if (error instanceof errors.JOSEError) return refusedToken("cannot be parsed");
-  return Error.isError(error) ? error : new Error(String(error));
+  return errorOf(error);
 }

@@ -4,7 +4,7 @@
  * If loading fails, the old ones stay in force. A token may name an unknown key because its issuer has a new one: then
  * the keys are reloaded at once, but at most every `unknownKeyReadsMsMin`, as any client can name unknown keys.
  */
-import type { Clock, Logger, Timer } from "@samsa/env";
+import { backoffMs, type Clock, type Logger, messageOf, type Timer } from "@samsa/env";
 import type { TokenKeysPlace } from "@samsa/metadata/configuration";
 import { unknownKeyReadsMsMin } from "../../limits.ts";
 
@@ -68,7 +68,7 @@ export class TokenKeys<Keys> {
       if (this.#failures > 0) this.#options.logger.info("The keys that verify tokens were reloaded successfully");
       this.#failures = 0;
     } catch (error) {
-      waitMs = Math.min(place.retryBackoffMs * 2 ** this.#failures, place.retryBackoffMsMax);
+      waitMs = backoffMs({ min: place.retryBackoffMs, max: place.retryBackoffMsMax }, this.#failures);
       this.#failures++;
       if (this.#failures === 1 && !this.#isClosed) this.#logFailure(error);
     }
@@ -78,7 +78,7 @@ export class TokenKeys<Keys> {
 
   /** Logs only the first failure until loading succeeds again. */
   #logFailure(error: unknown): void {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     const meanwhile = this.#keys === undefined ? "OAUTHBEARER logins fail" : "the previous ones stay in force";
     this.#options.logger.warn(
       `The keys that verify tokens could not be loaded; ${meanwhile} until that succeeds: ${reason}`,

@@ -4,7 +4,7 @@
  *
  * Invariant: one request is in progress at a time.
  */
-import type { Clock } from "@samsa/env";
+import { type Clock, sleep } from "@samsa/env";
 import { type ControllerRequests, supportedFeatures } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode } from "@samsa/protocol";
@@ -70,7 +70,7 @@ export class ControllerRegistration {
       if (answer.errorCode === errorCode.NONE) return;
       if (!errorByCode(answer.errorCode).retriable)
         throw NodeRefusedError.byAnswer("The controller failed to register", answer);
-      await new Promise<void>((resolve) => void clock.setTimer(retryMs, resolve));
+      await sleep(clock, retryMs);
     }
   }
 }

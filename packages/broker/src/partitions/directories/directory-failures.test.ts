@@ -4,7 +4,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import { FileSystemError } from "@samsa/env";
+import { FileSystemError, sleep } from "@samsa/env";
 import { noLeader } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
@@ -50,7 +50,7 @@ async function until({ simulation }: TestNode, condition: () => boolean): Promis
   const { clock } = simulation.world("client");
   for (let round = 0; round < 200; round++) {
     if (condition()) return;
-    await new Promise<void>((resolve) => void clock.setTimer(5, resolve));
+    await sleep(clock, 5);
   }
   assert.fail("it did not come to pass");
 }

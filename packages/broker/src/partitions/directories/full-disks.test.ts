@@ -5,7 +5,7 @@
 import assert from "node:assert";
 import { mock, test } from "node:test";
 import { Kafka, text } from "@samsa/client";
-import type { World } from "@samsa/env";
+import { sleep, type World } from "@samsa/env";
 import { directoryOf, lostDirectory } from "@samsa/metadata/image";
 import { TestCluster } from "../../node/test-cluster.ts";
 import { hostOf } from "../../simulated/index.ts";
@@ -52,7 +52,7 @@ test("another replica takes over within a second, and with room again the first 
     assert(clock.monotonicMs() - beganMs < 1000, `it took ${clock.monotonicMs() - beganMs} ms`);
     await producer.send("t", { value: "b" });
     assert.deepStrictEqual([partitionOf(cluster).leader, partitionOf(cluster).isr], [2, [2]]);
-    await new Promise<void>((resolve) => void clock.setTimer(5000, resolve));
+    await sleep(clock, 5000);
     assert.deepStrictEqual([partitionOf(cluster).leader, partitionOf(cluster).isr], [2, [2]]);
     makeRoom();
     await cluster.until(() => partitionOf(cluster).isr.length === 2);

@@ -2,8 +2,10 @@
  * Replicas that move between the log directories of a whole node: requested, described, reported to the controller, and
  * resumed after a restart.
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
+import { sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { alterReplicaLogDirsRequest } from "@samsa/protocol/messages/alter-replica-log-dirs-request";
 import { alterReplicaLogDirsResponse } from "@samsa/protocol/messages/alter-replica-log-dirs-response";
@@ -56,7 +58,7 @@ async function until(test: TestNode, condition: () => Promise<boolean>): Promise
   const { clock } = test.simulation.world("client");
   for (let round = 0; round < 2000; round++) {
     if (await condition()) return;
-    await new Promise<void>((resolve) => clock.setTimer(5, resolve));
+    await sleep(clock, 5);
   }
   assert.fail("it did not come to pass");
 }

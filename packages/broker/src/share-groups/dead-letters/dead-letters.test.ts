@@ -1,7 +1,9 @@
 /** Each record that a share group rejects gets a dead letter, whatever its size and wherever it is stored. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka, nullable, text } from "@samsa/client";
+import { sleep } from "@samsa/env";
 import { createSimulation, SimulatedBucket } from "@samsa/env/simulated";
 import { SimulatedCluster } from "../../simulated/index.ts";
 
@@ -46,7 +48,7 @@ function withGroup(configs: Record<string, string>, work: (stage: Stage) => Prom
       "errors.deadletterqueue.copy.record.enable": "true",
     };
     await admin.configs.alter([{ type: "group", name: "g", set }]);
-    await work({ kafka, cluster, sleep: (ms) => new Promise((resolve) => void world.clock.setTimer(ms, resolve)) });
+    await work({ kafka, cluster, sleep: (ms) => sleep(world.clock, ms) });
     await kafka.close();
     await cluster.stopAll();
   };

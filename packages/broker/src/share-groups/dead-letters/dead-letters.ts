@@ -6,7 +6,7 @@
  * Retriable errors delay the archiving for as long as they last. A topic that is missing or configured wrongly delays
  * nothing: the reason is logged, and the records are archived all the same.
  */
-import type { Clock, Logger } from "@samsa/env";
+import { backoffMs, type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import { type BrokerConfig, topicConfig } from "@samsa/metadata/configuration";
 import { configResourceType, errorByCode, errorCode } from "@samsa/protocol";
@@ -49,7 +49,7 @@ const produceApi = { request: produceRequest, response: produceResponse, lowestV
 const createTopicsVersion = 7;
 /** From this attempt on, failures are logged, and a missing topic counts as deleted. */
 const quietAttempts = 8;
-const backoffMs = { min: 100, max: 10_000 };
+const retryMs = { min: 100, max: 10_000 };
 const requestTimeoutMs = 30_000;
 /** The number of records in one batch of the topic. Each has some 200 bytes of headers. */
 const recordsPerBatchMax = 1000;
@@ -90,7 +90,7 @@ export class DeadLetters {
       }
     } catch (error) {
       if (error instanceof Abandoned) return false;
-      this.#log(given, `could not be written to a dead letter topic: ${Error.isError(error) ? error.message : error}`);
+      this.#log(given, `could not be written to a dead letter topic: ${messageOf(error)}`);
     }
     return true;
   }
@@ -199,8 +199,8 @@ export class DeadLetters {
   /** Rejects with `Abandoned`. */
   async #backOff({ given, isWanted }: Delivery, attempt: number, problem: string): Promise<void> {
     if (attempt >= quietAttempts) this.#log(given, `wait for their dead letters: ${problem}`);
-    const delayMs = Math.min(backoffMs.max, backoffMs.min * 2 ** (attempt - 1));
-    await new Promise<void>((resolve) => this.#options.clock.setTimer(delayMs, resolve, { background: true }));
+    const delayMs = backoffMs(retryMs, attempt - 1);
+    await sleep(this.#options.clock, delayMs, { background: true });
     if (!isWanted()) throw new Abandoned();
   }
 

@@ -4,6 +4,7 @@
  * Patterns are user input. RE2 matches them in linear time; look-arounds and back references, which Java has, are
  * refused by name.
  */
+import { messageOf } from "@samsa/env";
 import { ConfigurationError } from "@samsa/metadata/configuration";
 import { RE2JS } from "re2js";
 
@@ -44,7 +45,7 @@ function ruleOf(text: string): Rule | "DEFAULT" {
     const compiled = RE2JS.compile(pattern);
     return { pattern: compiled, replacement: literalReferences(replacement, compiled.groupCount()), letters };
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     throw new ConfigurationError(`ssl.principal.mapping.rules: invalid pattern ${pattern}: ${reason}`);
   }
 }

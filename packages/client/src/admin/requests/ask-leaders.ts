@@ -2,9 +2,9 @@
  * Sends requests that only the leader of a partition can answer. Each leader is asked for its own partitions, and all
  * leaders at once.
  */
+import { Backoff } from "@samsa/env";
 import type { TopicInfo } from "../../cluster/cluster-metadata.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
-import { Backoff } from "../../connections/backoff.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
 import { NotReached } from "./patience.ts";

@@ -1,4 +1,5 @@
 /** Notices when a consumer with `until: "end"` has finished all records that its partitions had at their assignment. */
+import { sleep } from "@samsa/env";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { offsetsAt, specialTimestamp } from "../../offsets/list-offsets.ts";
@@ -51,7 +52,7 @@ export class EndWatch {
           this.#ends.set(partitionName(end), end.offset);
       }
       if (partitions().length > 0 && partitions().every((state) => this.#isAtEnd(state))) return reached();
-      await new Promise<void>((resolve) => void clock.setTimer(checkIntervalMs, resolve, { background: true }));
+      await sleep(clock, checkIntervalMs, { background: true });
     }
   }
 

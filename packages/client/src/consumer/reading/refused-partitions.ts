@@ -2,10 +2,9 @@
  * Partitions that were rejected or have no leader wait here for current metadata. The backoff grows as long as that
  * does not help.
  */
-import type { Logger } from "@samsa/env";
+import { Backoff, type Logger } from "@samsa/env";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
-import { Backoff } from "../../connections/backoff.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { passes } from "../../offsets/passing-errors.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";

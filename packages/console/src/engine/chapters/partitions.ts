@@ -2,7 +2,9 @@
  * Chapter 9: the key of an entry is the lamp that it switches, and determines its partition. A consumer reads the
  * partitions one after the other and gets every lamp right, until a partition is added and a lamp has entries in two.
  */
+
 import { text } from "@samsa/client";
+import { sleep } from "@samsa/env";
 import type { Chapter } from "../chapter.ts";
 import { inTurn } from "../in-turn.ts";
 import type { Stage } from "../stage.ts";
@@ -156,7 +158,7 @@ class House {
       const [lamp = "", state] = value.split(" ");
       this.#seemsOn.set(lamp, state === "on");
       this.#read.push({ partition, offset });
-      await new Promise<void>((resolve) => void clock.setTimer(readingMs, resolve));
+      await sleep(clock, readingMs);
       if (this.#read.length >= wanted) break;
     }
     await reader.close();

@@ -2,7 +2,9 @@
  * Follows partitions as they grow. Only a bounded number of records is read: a reader that falls too far behind skips
  * to the newest ones.
  */
+
 import type { PartitionState, RawRecord } from "@samsa/client/internals";
+import { sleep } from "@samsa/env";
 import type { ConsoleContext } from "../context.ts";
 import { prepareSchemas } from "./record-schemas.ts";
 import { type Position, type ShownRecord, shownRecord } from "./shown-record.ts";
@@ -78,7 +80,7 @@ export async function followRecords(
       const taken = { records, skipped: newest.skipped };
       if (taken.records.length > 0 || taken.skipped > 0) push(taken);
       reader.wake();
-      await new Promise<void>((resolve) => context.clock.setTimer(pauseMs, resolve));
+      await sleep(context.clock, pauseMs);
     }
   } finally {
     signal.removeEventListener("abort", notice);

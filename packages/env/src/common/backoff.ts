@@ -2,7 +2,7 @@
  * The backoff between retries. It doubles after each failure, and is random, so that clients do not all retry at the
  * same time.
  */
-import type { World } from "@samsa/env";
+import type { World } from "../world.ts";
 
 const jitterShareDefault = 0.2;
 const jitterSteps = 1000;
@@ -13,6 +13,9 @@ export interface BackoffBounds {
   /** By which part of itself a pause may be longer or shorter; 0.2 by default. */
   readonly jitterShare?: number;
 }
+
+/** The delay before a retry, without jitter. The first retry is number 0. */
+export const backoffMs = ({ min, max }: BackoffBounds, retries: number): number => Math.min(max, min * 2 ** retries);
 
 export class Backoff {
   readonly #world: World;
@@ -31,16 +34,16 @@ export class Backoff {
     this.#failures = 0;
   }
 
-  /** Retries now: there is a reason to hope. */
+  /** Ends the current pauses, so that the retries start now. */
   hurry(): void {
     this.succeeded();
     for (const end of [...this.#pauses]) end();
   }
 
   failed(): void {
-    const { min, max, jitterShare = jitterShareDefault } = this.#bounds;
+    const { jitterShare = jitterShareDefault } = this.#bounds;
     const { clock, random } = this.#world;
-    const pauseMs = Math.min(max, min * 2 ** this.#failures++);
+    const pauseMs = backoffMs(this.#bounds, this.#failures++);
     const jitter = 1 + jitterShare * ((2 * random.integer(jitterSteps)) / jitterSteps - 1);
     this.#notBeforeMs = clock.monotonicMs() + pauseMs * jitter;
   }

@@ -1,0 +1,16 @@
+/** A Map that evicts its oldest key when it is full. Setting a key again does not make it younger. */
+
+export class BoundedMap<Key, Value> extends Map<Key, Value> {
+  readonly #sizeMax: number;
+
+  constructor(sizeMax: number) {
+    super();
+    this.#sizeMax = sizeMax;
+  }
+
+  override set(key: Key, value: Value): this {
+    super.set(key, value);
+    if (this.size > this.#sizeMax) this.delete(this.keys().next().value as Key);
+    return this;
+  }
+}

@@ -1,0 +1,27 @@
+/** The small functions that all packages share. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { BoundedMap, backoffMs, createRealWorld, messageOf, silentLogger, sleep } from "../index.ts";
+
+test("messageOf returns the messages within an AggregateError that has none", () => {
+  assert.equal(messageOf(new AggregateError([new Error("::1 refused"), "timeout"])), "::1 refused, timeout");
+  assert.equal(messageOf(new AggregateError([new Error("inner")], "outer")), "outer");
+});
+
+test("sleep resolves early when its signal aborts", async () => {
+  const { clock } = createRealWorld({ logger: silentLogger });
+  const stopping = new AbortController();
+  const slept = sleep(clock, 3_600_000, { signal: stopping.signal }).then(() => "resolved");
+  stopping.abort();
+  assert.equal(await slept, "resolved");
+});
+
+test("backoffMs doubles with each retry up to its maximum", () => {
+  const delays = [0, 1, 2, 5_000].map((retries) => backoffMs({ min: 100, max: 300 }, retries));
+  assert.deepEqual(delays, [100, 200, 300, 300]);
+});
+
+test("a full BoundedMap evicts its oldest key", () => {
+  const map = new BoundedMap<string, number>(2).set("a", 1).set("b", 2).set("a", 3).set("c", 4);
+  assert.deepEqual([...map.keys()], ["b", "c"]);
+});
