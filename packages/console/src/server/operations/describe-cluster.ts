@@ -5,6 +5,7 @@ import { Type } from "typebox";
 import { healthOf, type SeenTopic } from "../cluster/cluster-health.ts";
 import { changesOf, idsOfLive, type RegisteredBroker, registeredBrokers } from "../cluster/live-brokers.ts";
 import { operation } from "../operation.ts";
+import { isInternalTopic } from "../topics/internal-topics.ts";
 
 export interface ShownBroker {
   readonly id: number;
@@ -29,7 +30,7 @@ export const describeCluster = operation({
     return {
       health: healthOf(topics, live),
       brokers: withWork(registered, topics),
-      topics: topics.filter(({ isInternal }) => !isInternal).length,
+      topics: topics.filter((topic) => !isInternalTopic(topic)).length,
       partitions: topics.reduce((sum, { partitions }) => sum + partitions.length, 0),
       changes: changes.all,
       seenSinceMs: changes.sinceMs,

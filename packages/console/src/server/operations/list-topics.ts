@@ -1,6 +1,7 @@
 /** All topics of the cluster, with the columns that need no further requests. */
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
+import { isInternalTopic } from "../topics/internal-topics.ts";
 
 export const listTopics = operation({
   access: "read",
@@ -9,7 +10,7 @@ export const listTopics = operation({
     const topics = await admin.topics.list();
     return topics.map(({ name, isInternal, partitions }) => ({
       name,
-      isInternal,
+      isInternal: isInternalTopic({ name, isInternal }),
       partitions: partitions.length,
       replicationFactor: partitions[0]?.replicas.length ?? 0,
       withoutLeader: partitions.filter(({ leader }) => leader < 0).length,

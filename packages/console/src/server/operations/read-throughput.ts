@@ -5,6 +5,7 @@
 import type { Admin, TopicPartition } from "@samsa/client";
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
+import { isInternalTopic } from "../topics/internal-topics.ts";
 
 const stepMs = 30_000;
 const stepsMax = 30;
@@ -21,7 +22,7 @@ export const readThroughput = operation({
   access: "read",
   input: Type.Object({}),
   async answer({ admin, clock }) {
-    const topics = (await admin.topics.list()).filter(({ isInternal }) => !isInternal);
+    const topics = (await admin.topics.list()).filter((topic) => !isInternalTopic(topic));
     const partitions = topics.flatMap(({ name: topic, partitions: all }) =>
       all.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition })),
     );
