@@ -33,11 +33,14 @@ export function isChangeEvent({ value }: Data): boolean {
   return isPlainObject(value) && typeof value.op === "string" && isPlainObject(value.source) && "after" in value;
 }
 
-/** Debezium has no such record. Without it, sinks would keep the rows of the earlier snapshot. */
-function isSnapshotRestart(event: Data): boolean {
-  return (
-    fieldAt(event, ["op"])?.value === "t" && String(fieldAt(event, ["source", "snapshot"])?.value ?? false) !== "false"
-  );
+/**
+ * Without it, sinks would keep the earlier rows. Only the record of a TRUNCATE statement in Debezium's own form, which has
+ * no `source.columns`, is dropped as in Debezium.
+ */
+function isKeptTruncate(event: Data): boolean {
+  if (fieldAt(event, ["op"])?.value !== "t") return false;
+  const isOfSnapshot = String(fieldAt(event, ["source", "snapshot"])?.value ?? false) !== "false";
+  return isOfSnapshot || typeof fieldAt(event, ["source", "columns"])?.value === "string";
 }
 
 const deleteModes = ["drop", "tombstone", "rewrite", "rewrite-with-tombstone"] as const;
@@ -96,7 +99,7 @@ export const unwrap = transformPlugin({
       });
       const record = more.length === 0 ? given : { ...given, headers: [...given.headers, ...more] };
       // Rows that are routed by a field are in other topics.
-      if (route === "" && isSnapshotRestart(record.value))
+      if (route === "" && isKeptTruncate(record.value))
         return {
           ...record,
           value: { value: null },

@@ -89,6 +89,8 @@ test("unwrap keeps the truncate record of a restarted snapshot for sinks, unless
   assert.equal(rowChangeOf(unwrapped as SinkRecord, false)?.isTruncate, true);
   assert.equal(chainOf({ type: "ValueToKey", fields: "id" })(unwrapped), undefined);
   assert.equal(chainOf({ type: "unwrap" })(truncate("false")), undefined);
+  const statement = recordOf({ op: "t", before: null, after: null, source: { snapshot: "false", columns: "integer" } });
+  assert.deepEqual(chainOf({ type: "unwrap" })(statement)?.headers, unwrapped.headers);
 });
 
 test("unwrap replaces null with the column's default only if replace.null.with.default is set", () => {

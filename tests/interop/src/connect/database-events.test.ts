@@ -208,6 +208,12 @@ cases.set("the status names a slot that begins after Debezium's position", async
   await shop.untilStatus(/RUNNING.*begins after Debezium's position/);
 });
 
+cases.set("the status names the operations that a publication leaves out", async (create) => {
+  const shop = await create(`${items}; CREATE PUBLICATION part FOR ALL TABLES WITH (publish = 'insert')`);
+  await shop.configure({ "publication.name": "part", "skipped.operations": "u" });
+  await shop.untilStatus(/RUNNING.*part leaves out delete:/);
+});
+
 cases.set("a position of another database fails the connector", async (create) => {
   const shop = await create(items);
   await shop.configure();

@@ -143,6 +143,8 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await becomes(async () => Object.keys(await documents("mixed")), ["7"]);
     await add("mixed", "opensearch", "db.keyed,db.keyless", { "index.format": "mixed" });
     await becomes(async () => Object.keys(await documents("mixed")).sort(), ["7", "db.keyless-0-2"]);
+    await send("db.keyless", [{ op: "d" }]);
+    await statusMatches(worker, "mixed", /^RUNNING The table of db.keyless has no key/);
     await send("db.emptied", [row(1), { op: "t" }, row(2)]);
     for (const kind of ["redis", "opensearch"] as const) await add(`emptied-${kind}`, kind, "db.emptied");
     await becomes(async () => Object.keys(await documents("emptied")), ["2"]);

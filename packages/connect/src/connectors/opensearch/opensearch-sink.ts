@@ -101,6 +101,11 @@ class SearchWriter {
     const nameOf = (text: string): string => documentName(index.name, documentId(text));
     const { key, record } = change;
     const generation = await index.generationOf(record);
+    if (key === undefined && change.isEnvelope && (change.before !== undefined || change.row === undefined)) {
+      this.#report(
+        `The table of ${change.topic} has no key, so the index ${index.name} keeps the earlier documents of rows that are updated or deleted. Add a primary key, or set message.key.columns in the source.`,
+      );
+    }
     if (key === undefined) return [{ change, name: nameOf(keylessId(record, generation)), escapedName: undefined }];
     const addsKey = this.#context.config["decode.keys"] && !change.isEnvelope && !key.has(plainKeyColumn);
     return namedChanges(addsKey ? withKeyColumns(change) : change, key, nameOf);
@@ -148,6 +153,8 @@ class SearchWriter {
     for (const group of groups.values()) {
       let isOwn: ((version: number) => boolean) | undefined;
       for (const [write, version] of group) {
+        // The id of a record without a key has its offset, so no other record has written it.
+        if (write.change.key === undefined) continue;
         isOwn ??= await this.#indexOf(write.change).ownVersions(write.change.record);
         if (!isOwn(version)) due.push({ ...write, version: version + 1 });
       }

@@ -102,7 +102,6 @@ export const postgresqlSink = sink({
       decodesKeys,
       isCompacted: (topic) => isCompacted(context, topic),
       isEvolving: config["schema.evolution"] === "basic",
-      warn,
       report(problem) {
         warn(problem);
         context.reportProblem(problem);

@@ -15,9 +15,7 @@ export interface TableOptions {
   isCompacted(topic: string): Promise<boolean>;
   /** Whether tables and columns are created and widened. */
   readonly isEvolving: boolean;
-  /** Logs each text once. */
-  warn(text: string): void;
-  /** For the status: the table differs from its topic. */
+  /** For the status: the table may differ from its topic. */
   report(problem: string): void;
 }
 

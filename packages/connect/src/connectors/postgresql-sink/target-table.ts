@@ -198,7 +198,7 @@ export class TargetTable {
       [quotedTable(this.name)],
     );
     if (cascades.length === 0) return;
-    this.#options.warn(
+    this.#options.report(
       `Deletions in ${tableText(this.name)} cascade to other tables, whose topics may be ahead. session.replication.role=replica prevents that.`,
     );
   }

@@ -44,3 +44,15 @@ export const droppedTable = (name: string): string =>
 
 export const lostPartition = (table: TableName): string =>
   `A partition of ${tableText(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;
+
+/** Operations that `skipped.operations` names are left out on purpose. */
+export function omittedOperations({ settings, publication }: Publisher): string[] {
+  const skipped = settings["skipped.operations"].map((operation) => operation.toLowerCase());
+  const letters: Readonly<Record<string, string>> = { insert: "c", update: "u", delete: "d" };
+  const omitted = publication?.omitted.filter((operation) => !skipped.includes(letters[operation] ?? "")) ?? [];
+  if (omitted.length === 0) return [];
+  const name = settings["publication.name"];
+  return [
+    `The publication ${name} leaves out ${omitted.join(" and ")}: ALTER PUBLICATION ${quotedName(name)} SET (publish = 'insert, update, delete, truncate') and reset the offsets, or list these in skipped.operations`,
+  ];
+}

@@ -50,7 +50,7 @@ export function readingParts(
   const loading = new LoadingTables(position.unfinished);
   const status = new SourceStatus(context, { owner: { server: prefix }, warn, isFirst });
   const addDifference = (text: string): void => status.addDifference(text);
-  const survey = new TableSurvey(context, { database, publication, loading, status, user, warn });
+  const survey = new TableSurvey(context, { database, publication, loading, status, user });
   const shapes = new Shapes({
     database,
     settings: shapeSettings(config, prefix),

@@ -25,6 +25,7 @@ import {
   droppedTable,
   identityProblem,
   lostPartition,
+  omittedOperations,
   type Publisher,
   publishProblem,
   readProblem,
@@ -61,8 +62,6 @@ export interface SurveyOptions {
   readonly loading: LoadingTables;
   readonly status: SourceStatus;
   readonly user: string;
-  /** Logs each text once. */
-  warn(text: string): void;
 }
 
 export class TableSurvey {
@@ -110,7 +109,7 @@ export class TableSurvey {
     if (!isFirst) this.#reportRemovedRows(states, existing);
     const unfinished = loading.unfinished.join();
     const marks = new Map<string, TableMark>();
-    const problems: string[] = [];
+    const problems = omittedOperations(publisher);
     const readable: SurveyedTable[] = [];
     for (const state of states) {
       const name = tableText(state.table);
@@ -171,7 +170,7 @@ export class TableSurvey {
     readonly publisher: Publisher;
     readonly existing: ReadonlySet<string>;
   }> {
-    const { database, user, warn } = this.#options;
+    const { database, user } = this.#options;
     const settings = this.#context.config;
     // A rewrite is only recognized if the new file and the altered column are in the same survey.
     const { all, catalog } = await database.atOneMoment(async (moment) => {
@@ -185,7 +184,6 @@ export class TableSurvey {
         `the publication ${settings["publication.name"]} was dropped, and changes were lost. ${startAgain}`,
       );
     }
-    if (publication.omitted.length > 0) warn(`The publication does not publish: ${publication.omitted.join(", ")}`);
     this.#names = new Map(
       all.flatMap((table) => [table, ...table.partitions]).map((each) => [each.id, tableText(each)]),
     );
