@@ -1,6 +1,8 @@
 /** Values as a query and the binlog give them become the same, and offsets name what is written. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { printType } from "@samsa/values";
+import { typeOfSchema } from "../../connector/types.ts";
 import { columnCodec, type Modes } from "./column-codec.ts";
 import { offsetOf, positionOf, startingAt, withGtid } from "./position.ts";
 
@@ -60,4 +62,20 @@ test("an offset keeps the rows of a transaction, prepared transactions and unfin
   assert.deepEqual(positionOf({ ...at, samsa_rows: 3 })?.position, { ...takenOver, rows: 3 });
   assert.deepEqual(positionOf({ ...at, row: 2, event: 3 })?.position, { ...takenOver, rows: 2, events: 3 });
   assert.equal(withGtid("0-1-5,10-2-7", "0-3-1"), "0-3-1,10-2-7");
+});
+
+test("a column has its type and encoding in each mode, and TIME is no time of day", () => {
+  const expectations = [
+    ["decimal(10,2)", "decimal(10,2) as text", "decimal(10,2) as text"],
+    ["bigint unsigned", "int64", "decimal(20,0) as text"],
+    ["datetime", "timestamp(3) as debezium", "timestamp(3) as text"],
+    ["timestamp(6)", "timestamptz(6) as text", "timestamptz(6) as text"],
+    ["time(6)", "int64", "string"],
+    ["blob", "bytes", "bytes as hex"],
+    ["uuid", "uuid", "uuid"],
+  ] as const;
+  const typeOf = (text: string, modes: Modes) =>
+    printType(typeOfSchema(columnCodec({ text, labels: [] }, modes)!.schema));
+  const hex: Modes = { ...readable, "binary.handling.mode": "hex" };
+  for (const [text, ...types] of expectations) assert.deepEqual([typeOf(text, debezium), typeOf(text, hex)], types);
 });

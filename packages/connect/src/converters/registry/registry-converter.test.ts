@@ -203,14 +203,15 @@ test("a union takes nothing from the fields beside it", async () => {
   assert.deepEqual(decoder(read.logical!)(read.value), [[0, 7], 1230n]);
 });
 
-test("a Decimal of the header keeps its text, and a string gets the header's type", async () => {
-  const converter = converterNamed("avro");
-  const logical = { kind: "decimal", precision: 10, scale: 2, encoding: "text" } as const;
-  const schema = struct({ "net price": { type: "string", logical }, tax: decimal });
-  const value = { schema, value: { "net price": "12.30", tax: "0.000000000001" } };
-  const converters = { key: converter, value: converter, header: converter };
-  const header = new TypesHeaders({ converters, own: {} }).of({ topic: "typed", key: { value: null }, value });
-  const read = await converter.fromBytes("typed", await converter.toBytes("typed", value));
-  const typed = new DeclaredTypesReader().apply(header?.value, "typed", { value: null }, read);
-  assert.deepEqual(decoder(typesOf(typed).value!)(typed.value.value), [1230n, 1n]);
-});
+for (const name of ["avro", "protobuf", "json-schema"])
+  test(`${name}: with the header, a string gets its type, and the decimals of a map their scale`, async () => {
+    const [converter, topic] = [converterNamed(name), `typed-${name}`];
+    const logical = { kind: "decimal", precision: 10, scale: 2, encoding: "text" } as const;
+    const schema = struct({ "net price": { type: "string", logical }, taxes: { type: "map", values: decimal } });
+    const value = { schema, value: { "net price": "12.30", taxes: { vat: "0.000000000001" } } };
+    const converters = { key: converter, value: converter, header: converter };
+    const header = new TypesHeaders({ converters, own: {} }).of({ topic, key: { value: null }, value });
+    const read = await converter.fromBytes(topic, await converter.toBytes(topic, value));
+    const typed = new DeclaredTypesReader().apply(header?.value, topic, { value: null }, read);
+    assert.deepEqual(decoder(typesOf(typed).value!)(typed.value.value), [1230n, new Map([["vat", 1n]])]);
+  });
