@@ -55,8 +55,8 @@ export interface Applied {
   /** The topic of a new stream or table, with its WITH properties. */
   readonly topic?: TopicOfSource;
   readonly deletedTopic?: string;
-  /** The schemas of the deleted topic are in the registry. */
-  readonly deletedSchemas?: boolean;
+  /** Those of the deleted topic in the registry. */
+  readonly deletedSubjects?: readonly string[];
 }
 
 export interface TopicOfSource {

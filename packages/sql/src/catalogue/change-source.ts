@@ -1,5 +1,4 @@
 /** ALTER and DROP of streams and tables. */
-import { isOfRegistry } from "../formats/format-of.ts";
 import type { AlterSource, DropSource } from "../parser/statements/change-source.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { takenNames } from "../plan/read-source.ts";
@@ -59,10 +58,11 @@ export function dropSource({ kind, name, isIfExists, isTopicDeleted }: DropSourc
     throw new Refusal(name, `${source.name} is used by ${ids}. TERMINATE these queries first.`);
   }
   const queries = makers.reduce((all, { id }) => withoutEntry(all, id), new Map(catalogue.queries));
+  const subjects = [source.keyFormat, source.valueFormat].flatMap(({ schemas }) => schemas?.name ?? []);
   return {
     catalogue: { ...catalogue, queries, sources: withoutEntry(catalogue.sources, source.name) },
     message: `Source \`${source.name}\` (topic: ${source.topic}) was dropped.`,
-    ...(isTopicDeleted ? { deletedTopic: source.topic, deletedSchemas: isOfRegistry(source.valueFormat.name) } : {}),
+    ...(isTopicDeleted ? { deletedTopic: source.topic, deletedSubjects: subjects } : {}),
   };
 }
 

@@ -1,7 +1,8 @@
 /** CREATE STREAM and CREATE TABLE over a topic, with explicit columns. */
 
-import { formatOf, isOfRegistry } from "../formats/format-of.ts";
+import { formatOf, isOfRegistry, type Part } from "../formats/format-of.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
+import { Subject } from "../formats/registry/subject.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
 import type { ColumnDefinition } from "../parser/columns.ts";
 import type { CreateSource } from "../parser/statements/create-source.ts";
@@ -24,13 +25,13 @@ export function defineSource(
   if (definitions.length === 0)
     throw new Refusal(
       name,
-      `${name.name} needs columns. Only the formats AVRO, JSON_SR and PROTOBUF read them from the schema registry.`,
+      `${name.name} needs columns. They are only inferred for JSON, AVRO, JSON_SR and PROTOBUF.`,
     );
   const written = definitions.map((definition) => columnOf(definition, create, context));
   checkColumns(written, create);
   // Key columns first, as in SELECT *. INSERT without column names relies on this order.
   const columns = [...columnsOf({ columns: written }, "key"), ...written.filter(({ role }) => role !== "key")];
-  const { topic, window } = properties;
+  const { topic, window, envelope } = properties;
   if (topic === undefined)
     throw new Refusal(name, `${name.name} needs a topic: add WITH (KAFKA_TOPIC = '…') after the columns.`);
   const valueFormat = properties.valueFormat ?? defaults.value;
@@ -45,7 +46,7 @@ export function defineSource(
     topic,
     ...withSchemas(
       formatsOf({
-        ...wrapping(columns, defaults, valueFormat),
+        ...wrapping(columns, defaults, valueFormat, context),
         ...properties,
         keyFormat: properties.keyFormat ?? defaults.key ?? "KAFKA",
         valueFormat,
@@ -53,45 +54,53 @@ export function defineSource(
       topic,
       defaults,
     ),
+    ...(envelope === undefined ? {} : { envelope, isOfDatabase: true }),
     ...(window === undefined ? {} : { window }),
     ...timestampOf(properties),
   };
   if (!hasKey && window !== undefined)
     throw new Refusal(name, `${name.name} has windows in its keys, but no key column.`);
+  if (envelope !== undefined && valueFormat !== "JSON" && !isOfRegistry(valueFormat))
+    throw new Refusal(name, `ENVELOPE needs the format JSON, AVRO, JSON_SR or PROTOBUF, not ${valueFormat}.`);
   checkFormats(source, name);
   if (source.timestamp !== undefined) rowTime(source.timestamp, relationOf(source, source.name), context, name);
   return { source, properties };
 }
 
-/** Values whose schemas are in the registry are read and written by them. */
+/** Keys and values whose schemas are in the registry are read and written by them. */
 export function withSchemas(
   { keyFormat, valueFormat }: Pick<Source, "keyFormat" | "valueFormat">,
   topic: string,
   { registry }: DefaultFormats,
 ): Pick<Source, "keyFormat" | "valueFormat"> {
-  const { name } = valueFormat;
-  if (registry === undefined || !isOfRegistry(name)) return { keyFormat, valueFormat };
-  return { keyFormat, valueFormat: { ...valueFormat, schemas: registry.valuesOf(topic, name) } };
+  const withSubject = (format: FormatSettings, part: Part): FormatSettings => {
+    const { name } = format;
+    if (registry === undefined || !isOfRegistry(name)) return format;
+    return { ...format, schemas: new Subject(registry, `${topic}-${part}`, { ...format, name }) };
+  };
+  return { keyFormat: withSubject(keyFormat, "key"), valueFormat: withSubject(valueFormat, "value") };
 }
 
 /** The formats of statements that name none. */
 export interface DefaultFormats {
   readonly key?: FormatSettings["name"];
   readonly value?: FormatSettings["name"];
-  /** Whether a single value column is wrapped in a JSON object. */
+  /** Whether a single value column is wrapped in an object or a record. */
   readonly isWrapped?: boolean;
   /** Undefined where statements are only checked. */
   readonly registry?: SchemaRegistry;
 }
 
-/** Only JSON distinguishes wrapped from unwrapped values. */
+/** The default applies to formats that support both wrapped and unwrapped values. */
 export function wrapping(
   columns: readonly Pick<SourceColumn, "role">[],
   { isWrapped }: DefaultFormats,
   valueFormat: FormatSettings["name"],
+  { version }: PlanContext,
 ): Pick<SourceProperties, "isWrapped"> {
   const isSingle = columns.filter(({ role }) => role === "value").length === 1;
-  return isWrapped === undefined || !isSingle || valueFormat !== "JSON" ? {} : { isWrapped };
+  const hasBoth = (version > 2 ? ["JSON", "JSON_SR", "AVRO", "PROTOBUF_NOSR"] : ["JSON"]).includes(valueFormat);
+  return isWrapped === undefined || !isSingle || !hasBoth ? {} : { isWrapped };
 }
 
 export function formatsOf(
@@ -99,9 +108,18 @@ export function formatsOf(
 ): Pick<Source, "keyFormat" | "valueFormat"> {
   const { keyFormat, valueFormat, keyDelimiter, valueDelimiter, isWrapped } = properties;
   return {
-    keyFormat: { name: keyFormat, ...(keyDelimiter === undefined ? {} : { delimiter: keyDelimiter }) },
+    keyFormat: {
+      name: keyFormat,
+      schemaId: properties.keySchemaId,
+      fullName: properties.keyFullName,
+      nullable: properties.keyNullable,
+      ...(keyDelimiter === undefined ? {} : { delimiter: keyDelimiter }),
+    },
     valueFormat: {
       name: valueFormat,
+      schemaId: properties.valueSchemaId,
+      fullName: properties.valueFullName,
+      nullable: properties.valueNullable,
       ...(valueDelimiter === undefined ? {} : { delimiter: valueDelimiter }),
       ...(isWrapped === undefined ? {} : { isWrapped }),
     },
@@ -118,7 +136,7 @@ export function timestampOf({ timestampColumn, timestampFormat }: SourceProperti
 export function checkFormats(source: Source, node: Node): void {
   for (const part of ["key", "value"] as const) {
     const columns = columnsOf(source, part);
-    if (part === "key" && columns.length === 0) continue;
+    if (part === "key" && columns.length === 0 && source.keyFormat.schemaId === undefined) continue;
     try {
       formatOf(part === "key" ? source.keyFormat : source.valueFormat, columns, part);
     } catch (error) {

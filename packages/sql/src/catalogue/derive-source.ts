@@ -4,7 +4,7 @@ import type { CreateSource } from "../parser/statements/create-source.ts";
 import type { InsertSelect } from "../parser/statements/insert.ts";
 import type { Node } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { type PlannedQuery, planSelect, type ResultColumn } from "../plan/plan-select.ts";
+import { type PlannedQuery, planSelect, readsDatabase, type ResultColumn } from "../plan/plan-select.ts";
 import { rowTime } from "../plan/row-time.ts";
 import type { Computed } from "../plan/steps.ts";
 import { Refusal } from "../refusal.ts";
@@ -36,6 +36,7 @@ export function deriveSource(
   const properties = readSourceProperties(create.properties);
   if (properties.window !== undefined)
     throw new Refusal(name, "WINDOW_TYPE is only allowed for existing topics. Here the query defines the window.");
+  if (properties.envelope !== undefined) throw new Refusal(name, "ENVELOPE is only allowed for existing topics.");
   const columns: SourceColumn[] = [
     ...plan.keys.map((column) => ({ ...column, role: "key" as const })),
     ...plan.columns.map((column) => ({ ...column, role: "value" as const })),
@@ -48,6 +49,7 @@ export function deriveSource(
     columns,
     topic,
     ...withSchemas(derivedFormats({ ...properties, columns }, plan, [create, query], context, formats), topic, formats),
+    ...(readsDatabase(query, context) ? { isOfDatabase: true } : {}),
     ...(plan.window === undefined ? {} : { window: plan.window }),
     ...timestampOf(properties),
   };
@@ -60,9 +62,10 @@ function derivedFormats(
   properties: SourceProperties & Pick<Source, "columns">,
   { keys, columns }: PlannedQuery,
   [{ name }, { from, partitionBy }]: readonly [CreateSource, Select],
-  { source, version }: PlanContext,
+  context: PlanContext,
   defaults: DefaultFormats,
 ): Pick<Source, "keyFormat" | "valueFormat"> {
+  const { source, version } = context;
   const first = source(from.name);
   if (properties.isWrapped !== undefined && columns.length > 1)
     throw new Refusal(name, "WRAP_SINGLE_VALUE requires a value with a single column.");
@@ -74,12 +77,13 @@ function derivedFormats(
   )
     throw new Refusal(name, `${name.name} has no key column, so KEY_FORMAT is not allowed.`);
   const defaultKey = version === 1 ? "KAFKA" : (defaults.key ?? "KAFKA");
-  const keptKey = first.keyFormat.name === "NONE" && keys.length > 0 ? defaultKey : first.keyFormat.name;
+  const ownKey = first.isOfDatabase === true && keys.length > 0 ? readableKeyFormat(keys) : first.keyFormat.name;
+  const keptKey = ownKey === "NONE" && keys.length > 0 ? defaultKey : ownKey;
   const inheritedKey = version > 2 && partitionBy.length > 0 && keys.length === 0 ? "NONE" : keptKey;
   const { keyFormat = inheritedKey, valueFormat = first.valueFormat.name } = properties;
   const { keyDelimiter = first.keyFormat.delimiter, valueDelimiter = first.valueFormat.delimiter } = properties;
   return formatsOf({
-    ...wrapping(properties.columns, defaults, valueFormat),
+    ...wrapping(properties.columns, defaults, valueFormat, context),
     ...properties,
     // A source without a key still keeps the key format, for sources derived from it that have a key.
     keyFormat: keys.length === 0 && version === 1 ? "NONE" : keyFormat,
@@ -87,6 +91,11 @@ function derivedFormats(
     ...(keyDelimiter === undefined || keyFormat !== "DELIMITED" ? {} : { keyDelimiter }),
     ...(valueDelimiter === undefined || valueFormat !== "DELIMITED" ? {} : { valueDelimiter }),
   });
+}
+
+/** Results over a database's table have keys that sinks and users can read without a schema: `Oslo`, `7`, `{"A":1,"B":2}`. */
+function readableKeyFormat(keys: readonly ResultColumn[]): "KAFKA" | "JSON" {
+  return keys.length === 1 && keys[0]?.type.kind === "VARCHAR" ? "KAFKA" : "JSON";
 }
 
 function checkKind({ kind, name }: CreateSource, query: Select, plan: PlannedQuery): void {
@@ -114,6 +123,7 @@ export function planInsert(insert: InsertSelect, target: Source, context: PlanCo
   const { into, query } = insert;
   if (target.isReadOnly)
     throw new Refusal(into, `${target.name} is read-only, because it was created with CREATE SOURCE.`);
+  if (target.envelope !== undefined) throw new Refusal(into, `${target.name} is read-only, because it has an ENVELOPE.`);
   if (target.kind === "TABLE")
     throw new Refusal(into, `INSERT INTO … SELECT requires a stream, but ${target.name} is a table.`);
   const plan = planSelect(query, context, target.name);

@@ -11,6 +11,7 @@ export function checkReplacedSource(old: Source, next: Source, node: Node): void
     throw new Refusal(node, `${old.name} is a ${old.kind.toLowerCase()}, which cannot be changed.`);
   if (old.topic !== next.topic)
     throw new Refusal(node, `The topic of ${old.name} cannot be changed from ${old.topic}.`);
+  if (old.envelope !== next.envelope) throw new Refusal(node, `The ENVELOPE of ${old.name} cannot be changed.`);
   for (const part of ["key", "value"] as const) {
     const formats = part === "key" ? [old.keyFormat, next.keyFormat] : [old.valueFormat, next.valueFormat];
     const columns = columnsOf(next, part);

@@ -22,6 +22,9 @@ function oneOf(...words: readonly string[]): Pick<Setting, "allowed" | "isValid"
 
 const number = { allowed: "a whole number", isValid: (value: string) => wholeNumber.test(value) };
 
+const formats = ["kafka", "json", "delimited", "none", "avro", "json_sr", "protobuf", "protobuf_nosr"];
+
+const typesHeader = "samsa.types.header";
 const tableScans = "ksql.query.pull.table.scan.enabled";
 const variables = "ksql.variable.substitution.enable";
 
@@ -29,14 +32,15 @@ export const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["auto.offset.reset", { default: "latest", ...oneOf("earliest", "latest") }],
   ["processing.guarantee", { default: "at_least_once", ...oneOf("at_least_once", "exactly_once", "exactly_once_v2") }],
   ["commit.interval.ms", { default: "100", ...number }],
-  ["ksql.persistence.default.format.key", { default: "KAFKA", ...oneOf("kafka", "json", "delimited", "none") }],
+  ["ksql.persistence.default.format.key", { default: "KAFKA", ...oneOf(...formats) }],
   [
     "ksql.persistence.default.format.value",
-    { default: undefined, ...oneOf("kafka", "json", "delimited", "none", "avro", "json_sr", "protobuf") },
+    { default: undefined, ...oneOf(...formats) },
   ],
   ["ksql.persistence.wrap.single.values", { default: undefined, ...oneOf("true", "false") }],
   ["ksql.output.topic.name.prefix", { default: "", allowed: "a text", isValid: () => true }],
   [tableScans, { default: "true", ...oneOf("true", "false") }],
+  [typesHeader, { default: "true", ...oneOf("true", "false") }],
   [variables, { default: "true", ...oneOf("true", "false") }],
 ]);
 
@@ -89,6 +93,11 @@ export function startOf(properties: ReadonlyMap<string, string>): "earliest" | "
 /** Whether a pull query may scan a whole table. */
 export function hasTableScans(properties: ReadonlyMap<string, string>): boolean {
   return settingOf(properties, tableScans) === "true";
+}
+
+/** Whether the results of new queries have the header `samsa.types`. */
+export function hasTypesHeader(properties: ReadonlyMap<string, string>): boolean {
+  return settingOf(properties, typesHeader) === "true";
 }
 
 /** Whether `${name}` in statements is replaced by a variable. */

@@ -1,7 +1,7 @@
 /** Number literals: without a point they are INT or BIGINT, with a point DECIMAL, with an exponent DOUBLE. */
 import type { Literal, NumberLiteral } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
-import { bigintValue } from "../values/bigints.ts";
+import { integerOf } from "@samsa/values";
 import { parseDecimal, typeOfDecimal } from "../values/decimals.ts";
 import { boolean, double, varchar } from "../values/sql-type.ts";
 import { typeOfWhole } from "./coerce.ts";
@@ -34,5 +34,5 @@ export function compileNumber(node: NumberLiteral, sign: "-" | ""): Compiled {
   const type = typeOfWhole(decimal.digits);
   if (type.kind === "DECIMAL")
     throw new Refusal(node, `${text} is too large for BIGINT. For a DECIMAL add a point: ${text}.0`);
-  return literal(type, bigintValue(decimal.digits));
+  return literal(type, integerOf(decimal.digits));
 }

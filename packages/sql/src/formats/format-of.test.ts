@@ -9,7 +9,6 @@ import type { FormatSettings } from "./row-format.ts";
 test("names are read whatever their case", () => {
   assert.equal(readFormatName("Delimited"), "DELIMITED");
   assert.equal(readFormatName("avro"), "AVRO");
-  assert.throws(() => readFormatName("protobuf_nosr"), /PROTOBUF_NOSR is not supported/);
   assert.throws(() => readFormatName("JSNO"), { message: "Unknown format JSNO. Did you mean JSON?" });
 });
 
@@ -27,9 +26,10 @@ test("columns that a format does not take are refused", () => {
     [{ name: "DELIMITED" }, "value", "a ARRAY<INT>", /DELIMITED does not support ARRAY, the type of `A`/],
     [{ name: "KAFKA" }, "key", "a INT, b INT", /KAFKA supports only a single column, not 2/],
     [{ name: "KAFKA" }, "key", "a BOOLEAN", /KAFKA does not support BOOLEAN, the type of `A`/],
-    [{ name: "AVRO" }, "key", "a INT", /AVRO is for values/],
+    [{ name: "JSON", schemaId: 1 }, "key", "a INT", /JSON does not support KEY_SCHEMA_ID/],
+    [{ name: "AVRO", nullable: "WRAPPER" }, "value", "a INT", /AVRO does not support VALUE_PROTOBUF_NULLABLE/],
     [{ name: "AVRO" }, "value", "a INT", /AVRO needs a schema registry/],
-    [{ name: "AVRO", isWrapped: false }, "value", "a INT", /AVRO always wraps/],
+    [{ name: "PROTOBUF", isWrapped: false }, "value", "a INT", /PROTOBUF always wraps/],
     [{ name: "KAFKA", isWrapped: true }, "value", "a INT", /KAFKA cannot wrap/],
     [{ name: "NONE" }, "key", "a INT", /NONE does not allow columns, but there is `A`/],
   ];

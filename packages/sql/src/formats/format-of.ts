@@ -5,45 +5,66 @@ import { delimitedFormat } from "./delimited.ts";
 import { jsonFormat } from "./json.ts";
 import { kafkaFormat } from "./kafka.ts";
 import { noneFormat } from "./none.ts";
-import type { FormatColumn, FormatName, FormatSettings, RegistryFormatName, RowFormat } from "./row-format.ts";
+import type { FormatColumn, FormatName, FormatSettings, ReadOptions, RegistryFormatName, RowFormat } from "./row-format.ts";
+import { protobufNosrFormat } from "./typed/protobuf-nosr.ts";
 
 export type Part = "key" | "value";
 
 /** Throws an Error with the reason if the format does not support the columns. */
-export function formatOf(settings: FormatSettings, columns: readonly FormatColumn[], part: Part): RowFormat {
+export function formatOf(
+  settings: FormatSettings,
+  columns: readonly FormatColumn[],
+  part: Part,
+  options: ReadOptions = {},
+): RowFormat {
   if (part === "key") refuseMaps(columns);
   else refuseWrapping(settings, columns);
-  if (settings.delimiter !== undefined && settings.name !== "DELIMITED") {
-    throw new Error(`The format ${settings.name} has no delimiter; only DELIMITED has one.`);
-  }
+  refuseOtherSettings(settings, part);
+  const wraps = isWrapped(settings, columns, part);
   switch (settings.name) {
     case "JSON":
-      return jsonFormat(columns, part === "value" && settings.isWrapped !== false);
+      return jsonFormat(columns, wraps, options);
     case "DELIMITED":
       return delimitedFormat(columns, settings.delimiter);
     case "KAFKA":
       return kafkaFormat(columns);
     case "NONE":
       return noneFormat(columns);
-    case "AVRO":
-    case "JSON_SR":
-    case "PROTOBUF":
-      return registryFormat(settings, columns, part);
+    case "PROTOBUF_NOSR":
+      return protobufNosrFormat(columns, wraps, settings.nullable);
+    default:
+      if (settings.schemas !== undefined) return settings.schemas.format(columns, wraps, options);
+      throw new Error(`The format ${settings.name} needs a schema registry, and there is none here.`);
   }
 }
 
-function registryFormat({ name, schemas }: FormatSettings, columns: readonly FormatColumn[], part: Part): RowFormat {
-  if (part === "key") throw new Error(`The format ${name} is for values; keys can be KAFKA, JSON or DELIMITED.`);
-  if (schemas === undefined) throw new Error(`The format ${name} needs a schema registry, and there is none here.`);
-  return schemas.format(columns);
+/** Whether the columns are the fields of an object, a record or a message. A single key column is not, as in ksqlDB. */
+export function isWrapped(settings: FormatSettings, columns: readonly FormatColumn[], part: Part): boolean {
+  return columns.length !== 1 || settings.name === "PROTOBUF" || (settings.isWrapped ?? part === "value");
+}
+
+function refuseOtherSettings({ name, delimiter, schemaId, fullName, nullable }: FormatSettings, part: Part): void {
+  if (delimiter !== undefined && name !== "DELIMITED")
+    throw new Error(`The format ${name} has no delimiter; only DELIMITED has one.`);
+  const refuse = (property: string): never => {
+    throw new Error(`The format ${name} does not support ${part.toUpperCase()}_${property}.`);
+  };
+  if (schemaId !== undefined && !isOfRegistry(name)) refuse("SCHEMA_ID");
+  if (fullName !== undefined && !isOfRegistry(name)) refuse("SCHEMA_FULL_NAME");
+  if (nullable !== undefined && !name.startsWith("PROTOBUF")) refuse("PROTOBUF_NULLABLE_REPRESENTATION");
 }
 
 const registryNames: readonly RegistryFormatName[] = ["AVRO", "JSON_SR", "PROTOBUF"];
-const names: readonly FormatName[] = ["JSON", "DELIMITED", "KAFKA", "NONE", ...registryNames];
+const names: readonly FormatName[] = ["JSON", "DELIMITED", "KAFKA", "NONE", ...registryNames, "PROTOBUF_NOSR"];
 
 /** Whether the schemas of the format are in a registry. */
 export function isOfRegistry(name: FormatName): name is RegistryFormatName {
   return (registryNames as readonly FormatName[]).includes(name);
+}
+
+/** Whether the format has a schema, in a registry or from the columns. */
+export function hasSchema(name: FormatName): boolean {
+  return isOfRegistry(name) || name === "PROTOBUF_NOSR";
 }
 
 /** Parses the name in KEY_FORMAT, VALUE_FORMAT or FORMAT. */
@@ -51,8 +72,6 @@ export function readFormatName(text: string): FormatName {
   const written = text.toUpperCase();
   const name = names.find((known) => known === written);
   if (name !== undefined) return name;
-  if (written === "PROTOBUF_NOSR")
-    throw new Error("The format PROTOBUF_NOSR is not supported; use PROTOBUF, with its schemas in the registry.");
   const nearest = nearestName(written, names);
   const advice = nearest === undefined ? `Supported are ${names.join(", ")}.` : `Did you mean ${nearest}?`;
   throw new Error(`Unknown format ${text}. ${advice}`);
@@ -75,7 +94,6 @@ function hasMap(type: SqlType): boolean {
 function refuseWrapping({ name, isWrapped }: FormatSettings, columns: readonly FormatColumn[]): void {
   if (isWrapped === undefined) return;
   if (columns.length !== 1) throw new Error("WRAP_SINGLE_VALUE requires a value with a single column.");
-  if (isOfRegistry(name) && !isWrapped) throw new Error(`The format ${name} always wraps a single value.`);
-  if (isWrapped && name !== "JSON" && !isOfRegistry(name))
-    throw new Error(`The format ${name} cannot wrap a single value.`);
+  if (name === "PROTOBUF" && !isWrapped) throw new Error(`The format ${name} always wraps a single value.`);
+  if (isWrapped && name !== "JSON" && !hasSchema(name)) throw new Error(`The format ${name} cannot wrap a single value.`);
 }

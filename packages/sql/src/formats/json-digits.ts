@@ -2,31 +2,12 @@
  * JSON numbers with all their digits. `JSON.parse` alone returns doubles, which are usually exact enough and take a
  * fraction of the time. A reader that needs all digits calls `missDigits`.
  */
-
-/** A number as written in the text. */
-export class Digits {
-  readonly text: string;
-
-  constructor(text: string) {
-    this.text = text;
-  }
-
-  toJSON(): unknown {
-    return rawJson(this.text);
-  }
-}
-
-/** TypeScript has no types for `JSON.rawJSON` and source text access yet. */
-const { rawJSON: rawJson } = JSON as unknown as { rawJSON(text: string): unknown };
-const parse = JSON.parse as (
-  text: string,
-  revive?: (name: string, value: unknown, context: { readonly source: string }) => unknown,
-) => unknown;
+import { parseExactJson } from "@samsa/values";
 
 let isComplete = false;
 let areMissed = false;
 
-/** Whether numbers are parsed as `Digits` now. */
+/** Whether each number that a double would change is an ExactNumber now. */
 export function hasDigits(): boolean {
   return isComplete;
 }
@@ -45,9 +26,15 @@ export function readJson(text: string, needsDigits: boolean, read: (json: unknow
   if (!needsDigits) {
     isComplete = false;
     areMissed = false;
-    read(parse(text));
+    read(JSON.parse(text));
     if (!areMissed) return;
   }
+  const json = parseExactJson(text);
+  readExactJson(() => read(json));
+}
+
+/** Runs readers over values that have all their digits. */
+export function readExactJson<Result>(read: () => Result): Result {
   isComplete = true;
-  read(parse(text, (_, value, { source }) => (typeof value === "number" ? new Digits(source) : value)));
+  return read();
 }

@@ -2,21 +2,63 @@
  * Converts parsed JSON to column values. Texts convert to numbers and numbers to texts, as in ksqlDB. Any other type
  * mismatch throws an Error that names the column.
  */
+import { isExactNumber, isPlainObject, printJson, type Type } from "@samsa/values";
 import { parseDecimal, rescale } from "../values/decimals.ts";
 import { type SqlType, type StructField, typeText } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import { Digits, hasDigits, missDigits } from "./json-digits.ts";
+import { hasDigits, missDigits } from "./json-digits.ts";
+import type { ReadOptions } from "./row-format.ts";
 import { textReader } from "./text-values.ts";
+import { fieldsOfColumns } from "./typed/aligned-types.ts";
+import { type ColumnsReader, type Guard, type PlainReader, typedReader } from "./typed/typed-readers.ts";
 
-export type JsonReader = (json: unknown) => SqlValue;
+export interface JsonOptions extends ReadOptions {
+  /** Only in an inserted row may a text stand for a BOOLEAN. */
+  readonly isInserted?: boolean;
+  /** For the outermost fields. */
+  readonly guard?: Guard;
+}
 
 /** Never called with null. */
 type Reader = (json: NonNullable<unknown>) => SqlValue;
 
-/** `place` names the value in errors. Only in an inserted row may a text stand for a BOOLEAN. */
-export function valueReader(type: SqlType, place: string, isInserted = false): JsonReader {
-  const read = readerOf(type, place, isInserted);
+/** `place` names the value in errors. */
+export function valueReader(type: SqlType, place: string, options: JsonOptions = {}): PlainReader {
+  const { written } = options;
+  if (written !== undefined && isEncoded(written, type)) return typedReader(written, type, place);
+  const read = readerOf(type, place, options);
   return (json) => (json === null || json === undefined ? null : read(json));
+}
+
+/** Whether the JSON alone would be misread: a number of microseconds, a decimal in base64, a map as a list. */
+function isEncoded(written: Type, { kind }: SqlType): boolean {
+  const encoding = "encoding" in written ? written.encoding : undefined;
+  if (kind === "DATE" || kind === "TIME" || kind === "TIMESTAMP") {
+    if (written.kind === "date") return encoding !== "text" && (encoding !== undefined || kind !== "DATE");
+    return "digits" in written && encoding !== "text" && (encoding !== undefined || written.digits > 3 || kind === "DATE");
+  }
+  if (kind === "DECIMAL" || kind === "DOUBLE") return encoding === "bytes" || encoding === "message";
+  if (kind === "BYTES") return encoding === "hex" || encoding === "base64url";
+  return kind === "MAP" ? written.kind === "map" && encoding !== undefined : kind === "STRUCT" && written.kind === "union";
+}
+
+/** Whether any value of the type needs `written` to be read. */
+export function needsType(written: Type | undefined, type: SqlType): boolean {
+  if (written === undefined) return false;
+  if (isEncoded(written, type)) return true;
+  if (type.kind === "ARRAY") return needsType(itemsOf(written), type.items);
+  if (type.kind === "MAP") return needsType(itemsOf(written), type.values);
+  if (type.kind !== "STRUCT") return false;
+  const types = typesOfFields(written, type.fields);
+  return type.fields.some((field, index) => needsType(types[index], field.type));
+}
+
+function itemsOf(written: Type | undefined): Type | undefined {
+  return written?.kind === "list" ? written.items : written?.kind === "map" ? written.values : undefined;
+}
+
+function typesOfFields(written: Type | undefined, fields: readonly StructField[]): (Type | undefined)[] {
+  return written?.kind === "struct" ? fieldsOfColumns(written.fields, fields).map((field) => field?.type) : [];
 }
 
 /** Marks a field of the row that the JSON has not had yet. */
@@ -27,16 +69,15 @@ const spellingsMax = 1_000;
 
 /**
  * Reads the fields of an object into a row. Names are case-insensitive. The first of several fields with the same name
- * wins.
+ * wins, unless columns differ only in case, too.
  */
-export function fieldsReader(
-  fields: readonly StructField[],
-  place: string,
-  isInserted = false,
-): (json: unknown, row: SqlValue[], from: number) => void {
-  const readers = fields.map(({ name, type }) =>
-    valueReader(type, `${place === "" ? "" : `${place}->`}\`${name}\``, isInserted),
-  );
+export function fieldsReader(fields: readonly StructField[], place: string, options: JsonOptions = {}): ColumnsReader {
+  const { guard = (read) => read, ...inner } = options;
+  const types = typesOfFields(options.written, fields);
+  const readers = fields.map(({ name, type }, index) => {
+    const path = `${place === "" ? "" : `${place}->`}\`${name}\``;
+    return guard(valueReader(type, path, { ...inner, written: types[index] }), index);
+  });
   const indexes = Map.groupBy(fields.keys(), (index) => fields[index]?.name.toUpperCase());
   const spellings = new Map<string, readonly number[]>();
   const indexesOf = (name: string): readonly number[] => {
@@ -45,83 +86,84 @@ export function fieldsReader(
     return found;
   };
   return (json, row, from) => {
-    if (!isObject(json))
+    if (!isPlainObject(json))
       throw new Error(`${place === "" ? "The row" : place} should be an object, but the JSON has ${shown(json)}.`);
     const end = from + fields.length;
     for (let index = from; index < end; index++) row[index] = unread;
     for (const name in json) {
-      for (const index of spellings.get(name) ?? indexesOf(name)) {
-        if (row[from + index] === unread) row[from + index] = readers[index]?.(json[name]) ?? null;
+      const matching = spellings.get(name) ?? indexesOf(name);
+      for (const index of matching) {
+        const isOwn = matching.length > 1 && fields[index]?.name === name;
+        if (isOwn || row[from + index] === unread) row[from + index] = readers[index]?.(json[name]) ?? null;
       }
     }
     for (let index = from; index < end; index++) if (row[index] === unread) row[index] = null;
   };
 }
 
-function readerOf(type: SqlType, place: string, isInserted: boolean): Reader {
+function readerOf(type: SqlType, place: string, options: JsonOptions): Reader {
+  const ofItems = { ...options, written: itemsOf(options.written) };
   switch (type.kind) {
     case "INT": {
-      const readOther = otherReader(type, place);
+      const readOther = otherReader(type, place, options);
       return (json) => {
-        if (typeof json !== "number") return readOther(json);
-        return Math.abs(json) < 2 ** 31 ? json | 0 : missDigits();
+        return typeof json === "number" && (json | 0) === json ? json | 0 : readOther(json);
       };
     }
     case "BIGINT":
     case "DATE":
     case "TIME":
     case "TIMESTAMP": {
-      const readOther = otherReader(type, place);
+      const readOther = otherReader(type, place, options);
       return (json) => {
-        if (typeof json !== "number") return readOther(json);
         // Adding zero turns -0 into 0.
-        return Math.abs(json) < 2 ** 53 ? Math.trunc(json) + 0 : missDigits();
+        return Number.isSafeInteger(json) ? (json as number) + 0 : readOther(json);
       };
     }
     case "DOUBLE": {
-      const readOther = otherReader(type, place);
+      const readOther = otherReader(type, place, options);
       return (json) => (typeof json === "number" ? json : readOther(json));
     }
     case "DECIMAL": {
-      const readOther = otherReader(type, place);
+      const readOther = otherReader(type, place, options);
       const factor = 10 ** type.scale;
       const limit = Math.min(10 ** type.precision, exactDigitsLimit);
       return (json) => {
         if (typeof json !== "number") return readOther(json);
         const digits = Math.round(json * factor);
-        return digits / factor === json && Math.abs(digits) < limit ? BigInt(digits) : missDigits();
+        return digits / factor === json && Math.abs(digits) < limit ? BigInt(digits) : readOther(json);
       };
     }
     case "BOOLEAN": {
-      const readOther = otherReader(type, place);
+      const readOther = otherReader(type, place, options);
       return (json) => {
         if (typeof json === "boolean") return json;
-        if (!isInserted) throw wrong(place, type, json);
+        if (options.isInserted !== true) throw wrong(place, type, json);
         return readOther(json);
       };
     }
     case "VARCHAR":
       return (json) => (typeof json === "string" ? json : textOf(json));
     case "BYTES":
-      return otherReader(type, place);
+      return otherReader(type, place, options);
     case "ARRAY": {
-      const readItem = valueReader(type.items, `${place}[]`, isInserted);
+      const readItem = valueReader(type.items, `${place}[]`, ofItems);
       return (json) => {
         if (!Array.isArray(json)) throw wrong(place, type, json);
         return json.map(readItem);
       };
     }
     case "MAP": {
-      const readValue = valueReader(type.values, `${place}[]`, isInserted);
+      const readValue = valueReader(type.values, `${place}[]`, ofItems);
       return (json) => {
-        if (!isObject(json)) throw wrong(place, type, json);
+        if (!isPlainObject(json)) throw wrong(place, type, json);
         const map = new Map<SqlValue, SqlValue>();
         for (const key in json) map.set(key, readValue(json[key]));
         return map;
       };
     }
     case "STRUCT": {
-      const readFields = fieldsReader(type.fields, place, isInserted);
+      const readFields = fieldsReader(type.fields, place, options);
       return (json) => {
         const values: SqlValue[] = [];
         readFields(json, values, 0);
@@ -135,10 +177,23 @@ function readerOf(type: SqlType, place: string, isInserted: boolean): Reader {
 const exactDigitsLimit = 1e15;
 
 /** For values that `JSON.parse` did not return as that type: texts, and numbers with all their digits. */
-function otherReader(type: SqlType, place: string): Reader {
+function otherReader(type: SqlType, place: string, { report }: JsonOptions): Reader {
   const readText = textReader(type);
+  const isNumeric = type.kind !== "BOOLEAN" && type.kind !== "BYTES";
+  const isWhole = type.kind !== "DOUBLE" && type.kind !== "DECIMAL";
+  /** Integers lose their fraction, as in ksqlDB. */
+  const withoutFraction = (text: string): string => {
+    const decimal = isWhole && /[.eE]/.test(text) ? parseDecimal(text) : undefined;
+    if (decimal === undefined) return text;
+    const whole = rescale(decimal.digits, decimal.scale, 0, "down");
+    if (rescale(whole, 0, decimal.scale) !== decimal.digits)
+      report?.(`${place} is ${typeText(type)}, so ${text.slice(0, shownLengthMax)} has lost its fraction.`);
+    return String(whole);
+  };
   return (json) => {
-    const text = json instanceof Digits ? numberText(json.text, type) : json;
+    if (typeof json === "number" && !hasDigits()) return missDigits();
+    const digits = isExactNumber(json) ? json.rawJSON : typeof json === "number" || typeof json === "bigint" ? `${json}` : undefined;
+    const text = digits !== undefined && isNumeric ? withoutFraction(digits) : json;
     if (typeof text !== "string") throw wrong(place, type, json);
     try {
       return readText(text);
@@ -148,30 +203,16 @@ function otherReader(type: SqlType, place: string): Reader {
   };
 }
 
-/** Integers lose their fraction, as in ksqlDB. Returns undefined if the type is not numeric. */
-function numberText(text: string, { kind }: SqlType): string | undefined {
-  if (kind === "BOOLEAN" || kind === "BYTES") return undefined;
-  const isFraction = kind !== "DOUBLE" && kind !== "DECIMAL" && /[.eE]/.test(text);
-  const decimal = isFraction ? parseDecimal(text) : undefined;
-  return decimal === undefined ? text : String(rescale(decimal.digits, decimal.scale, 0, "down"));
-}
-
 /** JSON that is not a string, as text. Numbers keep their digits, even nested ones. */
 function textOf(json: NonNullable<unknown>): string | null {
-  if (typeof json === "boolean") return String(json);
-  if (!hasDigits()) return missDigits();
-  return json instanceof Digits ? json.text : JSON.stringify(json);
-}
-
-function isObject(json: unknown): json is Readonly<Record<string, unknown>> {
-  return typeof json === "object" && json !== null && !Array.isArray(json) && !(json instanceof Digits);
+  return typeof json === "boolean" || hasDigits() ? printJson(json) : missDigits();
 }
 
 /** Characters of an invalid value that an error shows. */
 const shownLengthMax = 50;
 
 function shown(json: unknown): string {
-  const text = JSON.stringify(json);
+  const text = printJson(json);
   return text.length > shownLengthMax ? `${text.slice(0, shownLengthMax)}…` : text;
 }
 

@@ -73,7 +73,7 @@ test("what has the wrong type is an error with column and type", () => {
     ["id INT", '{"id":2147483648}', "`ID` is INTEGER, but the JSON has 2147483648."],
     ["id BIGINT", '{"id":9223372036854775808}', "`ID` is BIGINT, but the JSON has 9223372036854775808."],
     ["d DECIMAL(4, 2)", '{"d":123.4}', "`D` is DECIMAL(4, 2), but the JSON has 123.4."],
-    ["d DATE", '{"d":"2021-01-01"}', '`D` is DATE, but the JSON has "2021-01-01".'],
+    ["d DATE", '{"d":"2021-02-30"}', '`D` is DATE, but the JSON has "2021-02-30".'],
     ["b BYTES", '{"b":"*"}', '`B` is BYTES, but the JSON has "*".'],
     ["a ARRAY<INT>", '{"a":[1,true]}', "`A`[] is INTEGER, but the JSON has true."],
     ["s STRUCT<a INT>", '{"s":{"a":[]}}', "`S`->`A` is INTEGER, but the JSON has []."],

@@ -1,22 +1,24 @@
 /** JSON: an object with a field for each column, or the bare value of a single column. */
 import { type SqlType, typeText } from "../values/sql-type.ts";
 import { readJson } from "./json-digits.ts";
-import { fieldsReader, valueReader } from "./json-readers.ts";
+import { fieldsReader, needsType, valueReader } from "./json-readers.ts";
 import { fieldsWriter, valueWriter } from "./json-writers.ts";
 import { plainReader } from "./plain-json.ts";
-import type { FormatColumn, RowFormat } from "./row-format.ts";
+import type { FormatColumn, ReadOptions, RowFormat } from "./row-format.ts";
 import { utf8Text } from "./utf8-text.ts";
 
 /** Several columns are always wrapped in an object. */
-export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean): RowFormat {
+export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean, given: ReadOptions = {}): RowFormat {
   for (const { name, type } of columns) refuseOtherKeys(type, name);
+  const single = !isWrapped && columns.length === 1 ? columns[0] : undefined;
+  const isTyped = needsType(given.written, single?.type ?? { kind: "STRUCT", fields: columns });
+  const options = isTyped ? given : { report: given.report };
   const hasDecimals = columns.some(({ type }) => typeText(type).includes("DECIMAL("));
   // A double does not show that it has lost decimal places.
-  const needsDigits = (text: string) => hasDecimals && /[\d.]{16}/.test(text);
-  const [single] = columns;
-  if (!isWrapped && single !== undefined && columns.length === 1) return bareValue(single, needsDigits);
-  const readPlain = plainReader(columns);
-  const read = fieldsReader(columns, "");
+  const needsDigits = (text: string) => isTyped || (hasDecimals && /[\d.]{16}/.test(text));
+  if (single !== undefined) return bareValue(single, needsDigits, options);
+  const readPlain = isTyped ? undefined : plainReader(columns);
+  const read = fieldsReader(columns, "", options);
   const write = fieldsWriter(columns);
   return {
     decode(bytes, row, from) {
@@ -28,8 +30,12 @@ export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean)
   };
 }
 
-function bareValue({ name, type }: FormatColumn, needsDigits: (text: string) => boolean): RowFormat {
-  const read = valueReader(type, `\`${name}\``);
+function bareValue(
+  { name, type }: FormatColumn,
+  needsDigits: (text: string) => boolean,
+  options: ReadOptions,
+): RowFormat {
+  const read = valueReader(type, `\`${name}\``, options);
   const write = valueWriter(type);
   return {
     decode(bytes, row, from) {

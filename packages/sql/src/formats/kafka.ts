@@ -1,5 +1,5 @@
 /** KAFKA: a single column, in the bytes of Kafka's own serializers. */
-import { bigintValue } from "../values/bigints.ts";
+import { integerOf } from "@samsa/values";
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { FormatColumn, RowFormat } from "./row-format.ts";
@@ -23,7 +23,7 @@ const serializers: Partial<Record<SqlType["kind"], Serializer>> = {
   },
   BIGINT: {
     size: 8,
-    read: (bytes) => bigintValue(bytes.readBigInt64BE(0)),
+    read: (bytes) => integerOf(bytes.readBigInt64BE(0)),
     write(value: number | bigint) {
       const bytes = Buffer.allocUnsafe(8);
       bytes.writeBigInt64BE(BigInt(value));

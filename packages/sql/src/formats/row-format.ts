@@ -1,8 +1,10 @@
 /** A format encodes some columns of a row as the bytes of a key or a value, and decodes them. */
-
+import type { RecordOrigin } from "@samsa/client";
+import type { Type } from "@samsa/values";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import type { SubjectValues } from "./registry/subject-values.ts";
+import type { Subject } from "./registry/subject.ts";
+import type { NullableRepresentation } from "./typed/generated-schema.ts";
 
 export interface FormatColumn {
   readonly name: string;
@@ -14,21 +16,33 @@ export interface RowFormat {
    * Writes the column values into `row`, starting at index `from`. Throws an Error with the reason if the bytes are
    * invalid.
    */
-  decode(bytes: Buffer, row: SqlValue[], from: number): void;
+  decode(bytes: Buffer, row: SqlValue[], from: number, origin?: RecordOrigin): void;
   /** Returns null if there is no key or value. */
   encode(row: Row, from: number): string | Uint8Array | null;
 }
 
+export interface ReadOptions {
+  /** The type that the header `samsa.types` declares. */
+  readonly written?: Type | undefined;
+  /** Called for values that are read with a loss, as in ksqlDB. */
+  readonly report?: ((misfit: string) => void) | undefined;
+}
+
 /** Formats whose schemas are in a registry. */
 export type RegistryFormatName = "AVRO" | "JSON_SR" | "PROTOBUF";
-export type FormatName = "JSON" | "DELIMITED" | "KAFKA" | "NONE" | RegistryFormatName;
+export type FormatName = "JSON" | "DELIMITED" | "KAFKA" | "NONE" | "PROTOBUF_NOSR" | RegistryFormatName;
 
 export interface FormatSettings {
   readonly name: FormatName;
   /** The delimiter of DELIMITED; a comma by default. */
   readonly delimiter?: string;
-  /** Whether a single column of a JSON value is wrapped in an object; true by default. */
+  /** Whether a single value column is wrapped in an object or a record; true by default. */
   readonly isWrapped?: boolean;
-  /** How values are read and written whose schemas are in a registry. */
-  readonly schemas?: SubjectValues;
+  /** The schema that is written, instead of the newest one of the subject. */
+  readonly schemaId?: number | undefined;
+  /** The name of the Avro record or the Protobuf message. */
+  readonly fullName?: string | undefined;
+  readonly nullable?: NullableRepresentation | undefined;
+  /** Set if the schemas are in a registry. */
+  readonly schemas?: Subject;
 }

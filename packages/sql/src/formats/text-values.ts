@@ -1,4 +1,5 @@
-/** Single values as text, for JSON and DELIMITED: dates and times are numbers, and BYTES are Base64. */
+/** Single values as text, for JSON and DELIMITED: dates and times are written as numbers, and BYTES are Base64. */
+import { parseDate, parseTime, parseTimestamp } from "@samsa/values";
 import { castOf } from "../values/casts.ts";
 import { parseDecimal, rescale, toDecimalType } from "../values/decimals.ts";
 import { type DecimalSqlType, type SqlType, varchar } from "../values/sql-type.ts";
@@ -9,7 +10,7 @@ import { valueText } from "../values/value-text.ts";
 export function textReader(type: SqlType): (text: string) => SqlValue {
   if (type.kind === "BYTES") return readBase64;
   if (type.kind === "BOOLEAN") return readBoolean;
-  if (isMoment(type)) return readMoment;
+  if (isMoment(type)) return (text) => readMoment(text, type.kind);
   if (type.kind === "DECIMAL") return (text) => exactDecimal(text, type);
   const cast = castOf(varchar, type);
   if (cast === undefined) throw new Error(`${type.kind} cannot be represented as text.`);
@@ -39,11 +40,12 @@ function isMoment({ kind }: SqlType): boolean {
   return kind === "DATE" || kind === "TIME" || kind === "TIMESTAMP";
 }
 
-function readMoment(text: string): number {
-  const moment = Number(text);
-  if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(moment))
-    throw new Error(`'${text}' is not a number of days or milliseconds.`);
-  return moment;
+/** A number of days or milliseconds, or ISO 8601. Digits beyond milliseconds are cut. */
+function readMoment(text: string, kind: SqlType["kind"]): number {
+  const parse = kind === "DATE" ? parseDate : kind === "TIME" ? parseTime : parseTimestamp;
+  const moment = /^-?\d+$/.test(text) ? Number(text) : parse(text, 3);
+  if (Number.isSafeInteger(moment)) return moment as number;
+  throw new Error(`'${text}' is neither a number of days or milliseconds nor ISO 8601.`);
 }
 
 function readBoolean(text: string): boolean {

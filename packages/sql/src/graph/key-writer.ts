@@ -1,4 +1,5 @@
 /** Serializes keys, and converts them between formats. */
+import { bufferOf } from "@samsa/values";
 import { formatOf } from "../formats/format-of.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
 import { unchanged } from "../values/casts.ts";
@@ -6,7 +7,6 @@ import { isSameType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { wideningOf } from "../values/widening.ts";
 import type { Key, KeyShape } from "./flow.ts";
-import { asBuffer } from "./row-reader.ts";
 
 /** The returned function returns null if there is no key. */
 export function keyWriter({ format, columns }: KeyShape): (values: Row) => Uint8Array | null {
@@ -21,7 +21,7 @@ export function keyReader({ format, columns }: KeyShape): (key: Uint8Array) => S
   const reader = formatOf(format, columns, "key");
   return (key) => {
     const values = new Array<SqlValue>(columns.length).fill(null);
-    reader.decode(asBuffer(key), values, 0);
+    reader.decode(bufferOf(key), values, 0);
     return values;
   };
 }

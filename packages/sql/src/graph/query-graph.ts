@@ -1,13 +1,15 @@
 /** The graph of a persistent query: from its source topics to its result topic. */
 import { Builder, type Stored, type View } from "@samsa/streams";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { startOf } from "../catalogue/settings.ts";
+import { hasTypesHeader, startOf } from "../catalogue/settings.ts";
+import { hasSchema } from "../formats/format-of.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 import { buildGraph } from "./build-graph.ts";
 import type { Key, StoredRows, TableFlow } from "./flow.ts";
 import { type GraphContext, names, type ProcessingLog } from "./graph-context.ts";
 import { keyReader, keyWriter } from "./key-writer.ts";
+import { typesHeaderOf } from "./result-types.ts";
 import { innerKey } from "./row-reader.ts";
 import { writeRows } from "./write-rows.ts";
 
@@ -42,7 +44,8 @@ export function queryGraph(query: PersistentQuery, target: Source, log: Processi
     nameOf: names(),
   };
   const flow = buildGraph(isKeeper ? plan.step.from : plan.step, context);
-  if (!isKeeper) writeRows(target, flow, time, context);
+  const header = version > 2 && hasTypesHeader(properties) ? typesHeaderOf(target) : undefined;
+  if (!isKeeper) writeRows(target, flow, { time, header }, context);
   return { builder, rows: flow.kind === "table" && flow.rows ? keptRows(flow, flow.rows, isKeeper) : undefined };
 }
 
@@ -63,9 +66,9 @@ function keptRows({ key, window: keyWindow }: TableFlow, { rowOf, ...rows }: Sto
   };
 }
 
-/** A result without a key may still need keys inside the graph, of any type. */
+/** A result without a key may still need keys inside the graph, of any type. Keys with a schema get it at the end. */
 function innerKeyFormat(target: Source, isOfFirstRelease: boolean): GraphContext["keyFormat"] {
   const { keyFormat } = target;
   const hasNone = isOfFirstRelease ? keyFormat.name === "NONE" : columnsOf(target, "key").length === 0;
-  return hasNone ? { name: "JSON" } : keyFormat;
+  return hasNone || hasSchema(keyFormat.name) ? { name: "JSON" } : keyFormat;
 }

@@ -1,68 +1,95 @@
-/** Decodes the records of a topic into rows. Unreadable ones are skipped, and reported in the processing log. */
-import type { Processor, StreamRecord, ValueContext } from "@samsa/streams";
+/** Decodes the records of a topic into a stream or table of rows. */
+import { keyValueStore, type Stream } from "@samsa/streams";
+import { typesHeaderName } from "@samsa/values";
 import { rowBytes } from "../formats/row-bytes.ts";
 import type { Read } from "../plan/steps.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
-import type { Row, SqlValue } from "../values/sql-value.ts";
-import { type Flow, type Key, type KeyShape, noRow } from "./flow.ts";
-import { type GraphContext, type ProcessingLog, reasonOf } from "./graph-context.ts";
-import { keyBytes, type RowReader, rowReader, valueBytes } from "./row-reader.ts";
-import { sourceKeys } from "./source-keys.ts";
+import type { SqlType } from "../values/sql-type.ts";
+import type { Row } from "../values/sql-value.ts";
+import { type Flow, type Key, noRow } from "./flow.ts";
+import type { GraphContext } from "./graph-context.ts";
+import { keyBytes, type RecordHeader, rowReader, undecodedBytes } from "./row-reader.ts";
+import { SourceChanges, type SourceRecord } from "./source-changes.ts";
+import { hasForeignKeys, keyShapeOf, sourceKeys } from "./source-keys.ts";
 
-type RawRecord = Pick<StreamRecord<Key | null, Uint8Array | null>, "key" | "value" | "timestamp">;
+type Records = Stream<Key, Uint8Array>;
 
-export function readRows({ source, time }: Read, context: GraphContext): Flow {
+export function readRows(step: Read, context: GraphContext): Flow {
+  const { source, time } = step;
   const { builder, from, log, nameOf } = context;
-  const keyType = context.hasRawKeys ? keyBytes(source.window) : sourceKeys(source);
-  const reader = rowReader(source);
-  const timestamp = ({ key, value, timestamp: recordMs }: RawRecord): number => {
-    if (time === undefined) return recordMs;
-    try {
-      return value === null ? recordMs : Number(time.evaluate(reader.read(key, value)));
-    } catch (error) {
-      log({ doing: `reading the time of a record of ${source.topic}`, reason: reasonOf(error) });
-      // Skips the record.
-      return -1;
-    }
-  };
+  const changes = new SourceChanges(step, log);
   const records = builder.stream<Key, Uint8Array>(source.topic, {
-    key: keyType,
-    value: valueBytes(source),
+    key: context.hasRawKeys ? keyBytes(source.window) : sourceKeys(source),
+    value: undecodedBytes(source.valueFormat),
     from: source.kind === "TABLE" ? "earliest" : from(source.topic),
-    ...(time === undefined ? {} : { timestamp }),
+    ...(time === undefined ? {} : { timestamp: (record: SourceRecord) => changes.timeOf(record) }),
   });
-  const stream = records.processValues<Row>(() => rowsOf(source, reader, log), { value: rowBytes });
-  const key: KeyShape = { format: source.keyFormat, columns: columnsOf(source, "key") };
+  const hasOwnKeys = hasForeignKeys(source);
+  const stream = hasOwnKeys ? rekeyedRows(records, source, changes, context) : rowsOf(records, changes);
+  const { window } = source;
+  const key = keyShapeOf(source);
   if (source.kind === "STREAM") {
-    const rowOfKey = (recordKey: Key | null): Row => reader.read(recordKey, undefined);
-    return { kind: "stream", stream, key, window: source.window, rowOfKey };
+    const reader = rowReader({ ...source, keyFormat: key.format, envelope: undefined });
+    return { kind: "stream", stream, key, window, rowOfKey: (recordKey) => reader.read(recordKey, undefined) };
   }
   const table = stream.toTable({ store: nameOf(`table-${source.name}`) });
-  return {
-    kind: "table",
-    table,
-    key,
-    window: source.window,
-    rows: { view: table.view, rowOf: (_key, row) => row },
-  };
+  return { kind: "table", table, key, window, rows: { view: table.view, rowOf: (_key, row) => row, hasOwnKeys } };
 }
 
-function rowsOf(source: Source, reader: RowReader, log: ProcessingLog): Processor<Key, Uint8Array, ValueContext<Row>> {
-  return {
-    process({ key, value, timestamp, headers }, { forward, origin }) {
-      if (value === null) {
-        forward({ value: noRow });
-        return;
-      }
-      let row: SqlValue[];
-      try {
-        row = reader.read(key, value);
-      } catch (error) {
-        log({ doing: `reading a record of ${source.topic}`, reason: reasonOf(error) });
-        return;
-      }
-      reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
-      forward({ value: row });
-    },
-  };
+function rowsOf(records: Records, changes: SourceChanges): Stream<Key, Row> {
+  return records.processValues<Row>(
+    () => ({
+      process(record, { forward, origin }) {
+        const change = changes.changeOf(record, origin);
+        if (typeof change === "object") forward({ value: change.row ?? noRow, headers: passedOn(record.headers) });
+      },
+    }),
+    { value: rowBytes },
+  );
+}
+
+/** Values of these types have a fixed size, so a database sends them with each change. */
+const smallKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DOUBLE", "DATE", "TIME", "TIMESTAMP"];
+
+/**
+ * The rows get new keys, so they are repartitioned before a step that needs equal keys together. A database's table
+ * keeps its keys and large values in a store before that, for updates without them and for TRUNCATE.
+ */
+function rekeyedRows(
+  records: Records,
+  source: Source,
+  changes: SourceChanges,
+  { builder, nameOf, log }: GraphContext,
+): Stream<Key, Row> {
+  const types = { key: keyBytes(source.window), value: rowBytes };
+  const isStored = source.envelope !== undefined && source.kind === "TABLE";
+  const handle = isStored ? builder.store(nameOf(`previous-${source.name}`), keyValueStore(types)) : undefined;
+  const areLarge = columnsOf(source, "value").map(({ type }) => !smallKinds.includes(type.kind));
+  return records.process<Key, Row>(
+    () => ({
+      process(record, context) {
+        const store = handle && context.store(handle);
+        const change = changes.changeOf(record, context.origin, store && ((key) => store.get(key)?.value));
+        const headers = passedOn(record.headers);
+        const emit = (key: Key, row: Row | null): void => {
+          store?.put(key, row && areLarge.map((isLarge, index) => (isLarge ? (row[index] ?? null) : null)), record.timestamp);
+          context.forward({ key, value: row ?? noRow, headers });
+        };
+        // The key is null for records without one, although the type does not say so.
+        if (typeof change === "object") emit(change.key as Key, change.row);
+        if (change !== "truncate" || store === undefined) return;
+        for (const key of Array.from(store.range(), ([each]) => each)) emit(key, null);
+        const reason = `The table was truncated. If the topic has other partitions than ${context.partition}, their rows remain.`;
+        log({ doing: `reading a record of ${source.topic}`, reason });
+      },
+    }),
+    { ...types, stores: handle === undefined ? [] : [handle] },
+  );
+}
+
+/** These headers describe the bytes of the input record, which results do not have. */
+const describingHeaders: ReadonlySet<string> = new Set([typesHeaderName, "__key_schema_id", "__value_schema_id"]);
+
+function passedOn<Header extends RecordHeader>(headers: readonly Header[]): readonly Header[] {
+  return headers.length === 0 ? headers : headers.filter(({ key }) => !describingHeaders.has(key));
 }

@@ -1,6 +1,10 @@
 /** Decodes a record into a row, laid out as in `Read`. */
+import type { RecordOrigin } from "@samsa/client";
 import { bytes, sessionWindowed, timeWindowed, type ValueType } from "@samsa/streams";
-import { formatOf } from "../formats/format-of.ts";
+import { bufferOf, envelopeType, type RecordTypes, TypesHeaderReader, typesHeaderName } from "@samsa/values";
+import { databaseKeyReader, databaseValueReader, type RecordNotes } from "../formats/database-format.ts";
+import { formatOf, isWrapped, type Part } from "../formats/format-of.ts";
+import type { FormatSettings, RowFormat } from "../formats/row-format.ts";
 import { columnsOf, type KeyWindow, type Source, type SourceColumnRole } from "../sources/source.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { Key } from "./flow.ts";
@@ -20,7 +24,9 @@ export interface RecordPlace {
 
 export interface RowReader {
   /** Without a value only the key columns are set. Throws an Error if the bytes are invalid. */
-  read(key: Key | null, value: Uint8Array | undefined): SqlValue[];
+  read(key: Key | null, value: Uint8Array | undefined, headers?: readonly RecordHeader[]): SqlValue[];
+  /** Those of the record that was read last. */
+  readonly notes: RecordNotes;
   /** Sets the columns for the timestamp, headers, partition and offset. */
   complete(row: SqlValue[], place: RecordPlace): void;
   /** The index of the first key column. */
@@ -31,32 +37,35 @@ export interface RowReader {
 }
 
 export function rowReader(source: Source): RowReader {
-  const values = columnsOf(source, "value");
-  const keys = columnsOf(source, "key");
-  const headers = source.columns.filter(({ role }) => role !== "key" && role !== "value");
-  const valueFormat = formatOf(source.valueFormat, values, "value");
-  const keyFormat = keys.length === 0 ? undefined : formatOf(source.keyFormat, keys, "key");
-  const headersAt = values.length;
-  const timeAt = headersAt + headers.length;
+  const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
+  const notes: RecordNotes = { operation: undefined, unchanged: [], misfits: new Set() };
+  const decodersFor = decodersByHeader(source, notes);
+  const headersAt = columnsOf(source, "value").length;
+  const timeAt = headersAt + headerColumns.length;
   const keysAt = timeAt + 3;
-  const width = keysAt + keys.length + (source.window === undefined ? 0 : 2);
+  const width = keysAt + columnsOf(source, "key").length + (source.window === undefined ? 0 : 2);
   return {
     keysAt,
     timeAt,
     width,
-    read(key, value) {
+    notes,
+    read(key, value, headers = noHeaders) {
+      notes.operation = undefined;
+      if (notes.unchanged.length > 0) notes.unchanged.length = 0;
+      if (notes.misfits.size > 0) notes.misfits.clear();
+      const decoders = decodersFor(headers);
       const row = new Array<SqlValue>(width).fill(null);
-      if (value !== undefined) valueFormat.decode(asBuffer(value), row, 0);
+      if (value !== undefined) decoders.value(bufferOf(value), row, 0, originOf("value", headers));
       if (key === null) return row;
-      keyFormat?.decode(asBuffer(innerKey(key)), row, keysAt);
+      decoders.key?.(bufferOf(innerKey(key)), row, keysAt, originOf("key", headers));
       if ("startMs" in key) {
         row[width - 2] = key.startMs;
         row[width - 1] = key.endMs;
       }
       return row;
     },
-    complete(row, { timestamp, headers: given, partition, offset }) {
-      for (const [index, { role }] of headers.entries()) row[headersAt + index] = headerValue(given, role);
+    complete(row, { timestamp, headers, partition, offset }) {
+      for (const [index, { role }] of headerColumns.entries()) row[headersAt + index] = headerValue(headers, role);
       row[timeAt] = timestamp;
       row[timeAt + 1] = partition ?? null;
       row[timeAt + 2] = offset ?? null;
@@ -64,14 +73,68 @@ export function rowReader(source: Source): RowReader {
   };
 }
 
-/** If a header occurs several times, the last one counts. */
-function headerValue(headers: readonly RecordHeader[], role: SourceColumnRole): SqlValue {
-  if (typeof role === "object") return bytesOf(headers.findLast(({ key }) => key === role.header)?.value);
-  return headers.map(({ key, value }) => [key, bytesOf(value)]);
+const noHeaders: readonly RecordHeader[] = [];
+
+interface Decoders {
+  /** Undefined without key columns. */
+  readonly key: RowFormat["decode"] | undefined;
+  readonly value: RowFormat["decode"];
 }
 
-function bytesOf(value: string | Uint8Array | null | undefined): Uint8Array | null {
-  return typeof value === "string" ? Buffer.from(value) : (value ?? null);
+/** Compiles the decoders once for each header `samsa.types`. */
+function decodersByHeader(source: Source, notes: RecordNotes): (headers: readonly RecordHeader[]) => Decoders {
+  const untyped = decodersOf(source, undefined, notes);
+  const typed = new WeakMap<RecordTypes, Decoders>();
+  const reader = new TypesHeaderReader();
+  return (headers) => {
+    const types = headers.length === 0 ? undefined : reader.read(lastHeader(headers, typesHeaderName), source.topic);
+    if (types === undefined) return untyped;
+    const known = typed.get(types);
+    if (known !== undefined) return known;
+    const decoders = decodersOf(source, types, notes);
+    typed.set(types, decoders);
+    return decoders;
+  };
+}
+
+function decodersOf(source: Source, types: RecordTypes | undefined, notes: RecordNotes): Decoders {
+  const { keyFormat, valueFormat, envelope } = source;
+  const [keys, values] = [columnsOf(source, "key"), columnsOf(source, "value")];
+  if (envelope !== undefined)
+    return {
+      key: keys.length === 0 ? undefined : databaseKeyReader(keyFormat, keys, types),
+      value: databaseValueReader(valueFormat, values, envelope, { types, notes }),
+    };
+  const report = (misfit: string): void => void notes.misfits.add(misfit);
+  // The header has a struct for the key, also if that is a bare value.
+  const [field, other] = types?.key?.kind === "struct" ? types.key.fields : [];
+  const isBare = !isWrapped(keyFormat, keys, "key") && keys[0]?.type.kind !== "STRUCT" && other === undefined;
+  const ofKey = isBare ? (field?.type ?? types?.key) : types?.key;
+  const ofValue = types?.envelope !== undefined && types.value ? envelopeType(types.value) : types?.value;
+  return {
+    key: keys.length === 0 ? undefined : formatOf(keyFormat, keys, "key", { written: ofKey, report }).decode,
+    value: formatOf(valueFormat, values, "value", { written: ofValue, report }).decode,
+  };
+}
+
+/** Undefined for records without headers, as most are. */
+export function originOf(part: Part, headers: readonly RecordHeader[]): RecordOrigin | undefined {
+  return headers.length === 0 ? undefined : { part, header: (name) => lastHeader(headers, name) };
+}
+
+export function lastHeader(headers: readonly RecordHeader[], name: string): Buffer | undefined {
+  return bytesOf(headers.findLast(({ key }) => key === name)?.value) ?? undefined;
+}
+
+/** If a header occurs several times, the last one counts. */
+function headerValue(headers: readonly RecordHeader[], role: SourceColumnRole): SqlValue {
+  if (typeof role === "object") return lastHeader(headers, role.header) ?? null;
+  return headers.flatMap(({ key, value }) => (key === typesHeaderName ? [] : [[key, bytesOf(value)]]));
+}
+
+function bytesOf(value: string | Uint8Array | null | undefined): Buffer | null {
+  if (value === null || value === undefined) return null;
+  return typeof value === "string" ? Buffer.from(value) : bufferOf(value);
 }
 
 /** The type of keys with or without a window; `inner` is that of the key itself. */
@@ -81,16 +144,26 @@ export function keyBytes(window: KeyWindow | undefined, inner: ValueType<Uint8Ar
   return windowed as ValueType<Key>;
 }
 
-/** The type of values that are not decoded yet. Their schema may have to be fetched first. */
-export function valueBytes({ valueFormat: { schemas } }: Pick<Source, "valueFormat">): ValueType<Uint8Array> {
-  return schemas === undefined ? bytes : { ...bytes, prepare: (value) => schemas.prepare(value) };
+/** The type of keys or values that are not decoded yet. Their schema may have to be fetched first. */
+export function undecodedBytes({ schemas }: FormatSettings): ValueType<Uint8Array> {
+  return schemas === undefined ? bytes : { ...bytes, prepare: (value, origin) => schemas.prepare(value, origin) };
+}
+
+interface UndecodedRecord {
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  readonly headers: readonly RecordHeader[];
+}
+
+/** Fetches the schemas of the record. Returns undefined if it can be read now. */
+export function prepareSchemas(source: Source, { key, value, headers }: UndecodedRecord): Promise<unknown> | undefined {
+  // The schema id is at the start, so a window at the end does not matter.
+  const ofKey = key === null ? undefined : source.keyFormat.schemas?.prepare(key, originOf("key", headers));
+  const ofValue = value === null ? undefined : source.valueFormat.schemas?.prepare(value, originOf("value", headers));
+  return ofKey === undefined ? ofValue : Promise.all([ofKey, ofValue]);
 }
 
 /** The key without its window. */
 export function innerKey(key: Key): Uint8Array {
   return "startMs" in key ? key.key : key;
-}
-
-export function asBuffer(value: Uint8Array): Buffer {
-  return Buffer.isBuffer(value) ? value : Buffer.from(value.buffer, value.byteOffset, value.byteLength);
 }

@@ -3,15 +3,30 @@
  * example as `"caf\u00e9"` or `1.50`, while groups, joins and stores compare keys by their bytes.
  */
 import { bytes, type ValueType } from "@samsa/streams";
+import { hasSchema } from "../formats/format-of.ts";
 import { columnsOf, type Source } from "../sources/source.ts";
-import type { Key } from "./flow.ts";
+import type { Key, KeyShape } from "./flow.ts";
 import { keyReader, keyWriter } from "./key-writer.ts";
-import { keyBytes } from "./row-reader.ts";
+import { keyBytes, undecodedBytes } from "./row-reader.ts";
+
+/**
+ * Whether SQL cannot reproduce the bytes of the keys, and so their partitions: they depend on a schema id, or on a
+ * connector. Such keys are converted to JSON when they are read.
+ */
+export function hasForeignKeys(source: Source): boolean {
+  return source.envelope !== undefined || (hasSchema(source.keyFormat.name) && columnsOf(source, "key").length > 0);
+}
+
+/** The keys of the source's rows inside a query. */
+export function keyShapeOf(source: Source): KeyShape {
+  return { format: hasForeignKeys(source) ? { name: "JSON" } : source.keyFormat, columns: columnsOf(source, "key") };
+}
 
 export function sourceKeys(source: Source): ValueType<Key> {
   const { keyFormat: format, window } = source;
   const columns = columnsOf(source, "key");
   if (columns.length === 0 || format.name === "KAFKA") return keyBytes(window);
+  if (hasForeignKeys(source)) return keyBytes(window, undecodedBytes(format));
   const read = keyReader({ format, columns });
   const write = keyWriter({ format, columns });
   return keyBytes(window, {

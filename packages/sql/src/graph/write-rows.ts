@@ -8,10 +8,17 @@ import type { Row } from "../values/sql-value.ts";
 import type { Flow, Key, KeyShape } from "./flow.ts";
 import { type GraphContext, reasonOf } from "./graph-context.ts";
 import { keyReader, keyTranslation } from "./key-writer.ts";
-import { innerKey, keyBytes } from "./row-reader.ts";
+import { innerKey, keyBytes, type RecordHeader } from "./row-reader.ts";
 
-/** `time` is the column with the timestamp of the record; by default it is that of the row. */
-export function writeRows(target: Source, flow: Flow, time: Computed | undefined, { log }: GraphContext): void {
+interface WriteOptions {
+  /** The column with the timestamp of the record; by default it is that of the row. */
+  readonly time: Computed | undefined;
+  /** Added to each record. */
+  readonly header: RecordHeader | undefined;
+}
+
+export function writeRows(target: Source, flow: Flow, { time, header }: WriteOptions, { log }: GraphContext): void {
+  const own = header === undefined ? [] : [header];
   const stream = flow.kind === "stream" ? flow.stream : flow.table.toStream();
   const keys = columnsOf(target, "key");
   const shape: KeyShape = { format: target.keyFormat, columns: keys };
@@ -25,14 +32,15 @@ export function writeRows(target: Source, flow: Flow, time: Computed | undefined
   const timeOf = ({ evaluate }: Computed, row: Row, key: Key | null): number =>
     Number(evaluate(key === null ? row : [...row, ...read(innerKey(key))]));
   const written = stream.process<Key | null, Uint8Array | null>(() => ({
-    process({ key, value, timestamp }, { forward }) {
+    process({ key, value, timestamp, headers: given }, { forward }) {
       try {
         const timeMs = time === undefined || value === null ? timestamp : timeOf(time, value, key);
         // A negative time means that the row is skipped.
         if (timeMs < 0) return;
         // Records of a stream may have no key, although the type does not say so.
         const newKey = key === null || translate === undefined ? key : translate(key);
-        forward({ key: newKey, value: valueBytes(value), timestamp: timeMs });
+        const headers = given.length === 0 ? own : [...given, ...own];
+        forward({ key: newKey, value: valueBytes(value), timestamp: timeMs, headers });
       } catch (error) {
         log({ doing: `writing a row to ${target.topic}`, reason: reasonOf(error) });
       }

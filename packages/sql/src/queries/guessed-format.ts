@@ -16,7 +16,8 @@ const controls = /(?![\t\n\v\f\r])\p{Cc}/u;
 /** Escape and bell: some programs write terminal colours and titles into their texts. */
 const forTerminals = ["\u001b", "\u0007"];
 
-function textOf(bytes: Buffer): string | undefined {
+/** Undefined unless the bytes are UTF-8 without control characters. */
+export function textOf(bytes: Buffer): string | undefined {
   try {
     const text = utf8.decode(bytes);
     const plainText = forTerminals.reduce((rest, character) => rest.replaceAll(character, ""), text);
@@ -101,6 +102,9 @@ const others: readonly Guess[] = [
   { name: "KAFKA_BYTES", read: (bytes) => bytes.toString("base64") },
 ];
 
+/** The caller decodes these. */
+const withSchema: readonly Guess[] = ["AVRO", "JSON_SR", "PROTOBUF"].map((name) => ({ name, read: () => undefined }));
+
 export class GuessedFormat {
   readonly #common: readonly Guess[];
   /** The formats that fit all records so far; undefined before the first one. */
@@ -116,9 +120,9 @@ export class GuessedFormat {
     return this.#possible.length === 0 ? "MIXED" : this.#possible.map(({ name }) => name).join(" or ");
   }
 
-  /** Excludes the formats in which the bytes are invalid. */
-  see(bytes: Buffer): void {
-    const fitting = this.#fitting(bytes);
+  /** Excludes the formats in which the bytes are invalid. `formatOfSchema`: the registry has their schema. */
+  see(bytes: Buffer, formatOfSchema?: string): void {
+    const fitting = formatOfSchema === undefined ? this.#fitting(bytes) : withSchema.filter(({ name }) => name === formatOfSchema);
     this.#possible = this.#possible?.filter((guess) => fitting.includes(guess)) ?? fitting;
   }
 

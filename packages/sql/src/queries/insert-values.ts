@@ -68,8 +68,9 @@ export function valueFor(expression: Expression, { type }: SourceColumn, context
   }
 }
 
-export function checkWritable({ name, isReadOnly, columns, window }: Source, node: Node): void {
+export function checkWritable({ name, isReadOnly, columns, window, envelope }: Source, node: Node): void {
   if (isReadOnly) throw new Refusal(node, `${name} is read-only, because it was created with CREATE SOURCE.`);
+  if (envelope !== undefined) throw new Refusal(node, `${name} is read-only, because it has an ENVELOPE.`);
   if (window !== undefined) throw new Refusal(node, `${name} has windowed keys, so only queries can write to it.`);
   if (columns.some(({ role }) => role !== "key" && role !== "value"))
     throw new Refusal(node, `${name} has header columns, which INSERT does not support.`);

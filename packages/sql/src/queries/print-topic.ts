@@ -3,6 +3,11 @@
  * they are repeated when later records change them.
  */
 import type { Kafka } from "@samsa/client";
+import { printJson } from "@samsa/values";
+import type { Part } from "../formats/format-of.ts";
+import { guessedDocument } from "../formats/registry/schema-documents.ts";
+import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
+import { originOf } from "../graph/row-reader.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { PrintTopic } from "../parser/statements/print-topic.ts";
 import { Refusal } from "../refusal.ts";
@@ -13,6 +18,7 @@ import { type TopicRecord, topicRecords } from "./topic-records.ts";
 
 export interface PrintOptions {
   readonly kafka: Kafka;
+  readonly registry: SchemaRegistry | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -39,28 +45,43 @@ function isSameWord(one: string, other: string): boolean {
   return one.toLowerCase() === other.toLowerCase();
 }
 
+/** After this many keys or values that only look as if they had a schema, the registry is no longer used. */
+const failuresMax = 3;
+
 async function* printedLines(
   { topic, isFromBeginning }: PrintTopic,
   every: number,
   limit: number,
-  { kafka, signal }: PrintOptions,
+  { kafka, registry, signal }: PrintOptions,
 ): AsyncGenerator<string, void, undefined> {
   if (limit === 0) return;
   const formats = { key: new GuessedFormat("key"), value: new GuessedFormat("value") };
   const starts = new Map([[topic.value, isFromBeginning ? "earliest" : "latest"] as const]);
+  const failures = { key: 0, value: 0 };
   let [shownNames, read, printed] = ["", 0, 0];
   for await (const batch of topicRecords(kafka, starts, { endsWithLast: false, signal })) {
     // The whole batch is checked first, since more records give a better guess.
-    for (const { key, value } of batch) {
-      if (key !== null) formats.key.see(key);
-      if (value !== null) formats.value.see(value);
-    }
+    const decoded = new Map<Buffer, string>();
+    for (const record of batch)
+      for (const part of ["key", "value"] as const) {
+        const bytes = record[part];
+        if (bytes === null) continue;
+        const origin = originOf(part, record.headers?.headers ?? []);
+        const document = registry && failures[part] < failuresMax ? await guessedDocument(registry, bytes, origin) : undefined;
+        formats[part].see(bytes, document?.format);
+        failures[part] = document === undefined ? failures[part] : 0;
+        if (document !== undefined) decoded.set(bytes, printJson(document.plain));
+        // Otherwise each record could wait for a registry that is unavailable, or request another id.
+        else if (bytes[0] === 0 || bytes[0] === 1) failures[part]++;
+      }
+    const textOf = (part: Part, bytes: Buffer | null): string =>
+      bytes === null ? "<null>" : withoutControls(decoded.get(bytes) ?? formats[part].read(bytes));
     const names = `Key format: ${formats.key.name}\nValue format: ${formats.value.name}`;
     if (names !== shownNames) yield* names.split("\n");
     shownNames = names;
     for (const record of batch) {
       if (read++ % every !== 0) continue;
-      yield lineOf(record, formats);
+      yield lineOf(record, textOf);
       if (++printed >= limit) return;
     }
   }
@@ -68,10 +89,8 @@ async function* printedLines(
 
 function lineOf(
   { key, value, timestamp, partition }: TopicRecord,
-  formats: { readonly key: GuessedFormat; readonly value: GuessedFormat },
+  textOf: (part: Part, bytes: Buffer | null) => string,
 ): string {
   const time = timestampText(timestamp).replaceAll("-", "/").replace("T", " ");
-  const keyText = key === null ? "<null>" : withoutControls(formats.key.read(key));
-  const valueText = value === null ? "<null>" : withoutControls(formats.value.read(value));
-  return `rowtime: ${time} Z, key: ${keyText}, value: ${valueText}, partition: ${partition}`;
+  return `rowtime: ${time} Z, key: ${textOf("key", key)}, value: ${textOf("value", value)}, partition: ${partition}`;
 }

@@ -8,7 +8,7 @@ import { sourcesOf } from "../catalogue/new-query.ts";
 import { buildGraph } from "../graph/build-graph.ts";
 import { names, type ProcessingLog } from "../graph/graph-context.ts";
 import { keyReader } from "../graph/key-writer.ts";
-import { innerKey } from "../graph/row-reader.ts";
+import { innerKey, prepareSchemas } from "../graph/row-reader.ts";
 import type { PlannedQuery } from "../plan/plan-select.ts";
 import type { ResultRow } from "../service/engine.ts";
 import type { Source } from "../sources/source.ts";
@@ -22,10 +22,13 @@ export interface PushOptions {
   readonly log: ProcessingLog;
 }
 
-/** A joined table is always read from the beginning, since the join needs all its rows. */
+/** A join needs all rows of a table, and so do the updates of a database's table that lack a large value. */
 function startsOf(sources: readonly Source[], from: PushOptions["from"]): Starts {
   return new Map(
-    sources.map(({ topic, kind }) => [topic, kind === "TABLE" && sources.length > 1 ? "earliest" : from] as const),
+    sources.map(({ topic, kind, envelope }) => {
+      const needsAll = kind === "TABLE" && (sources.length > 1 || envelope !== undefined);
+      return [topic, needsAll ? "earliest" : from] as const;
+    }),
   );
 }
 
@@ -54,13 +57,15 @@ export async function* pushRows(
   const driver = test(builder, { keepsWritten: false });
   const sources = sourcesOf(step);
   const starts = startsOf(sources, from);
-  const schemas = new Map(sources.map((source) => [source.topic, source.valueFormat.schemas]));
   let count = 0;
   try {
     for await (const batch of topicRecords(kafka, starts, { endsWithLast: false, signal })) {
       for (const { topic, partition, offset, key, value, timestamp, headers, isOld } of batch) {
-        if (value !== null) await schemas.get(topic)?.prepare(value);
         const record = { key, value, timestamp, headers: headers?.headers ?? [], origin: { partition, offset } };
+        for (const source of sources) {
+          const preparing = source.topic === topic ? prepareSchemas(source, record) : undefined;
+          if (preparing !== undefined) await preparing;
+        }
         driver.topic(topic, raw).send(record);
         const emitted = results.splice(0);
         // Old records were only read to build the tables.

@@ -10,8 +10,8 @@ export interface TopicRecord extends RawRecord {
   readonly isOld: boolean;
 }
 
-/** The start position in each topic. */
-export type Starts = ReadonlyMap<string, "earliest" | "latest">;
+/** The start position in each topic. `last`: this many offsets before the end of each partition. */
+export type Starts = ReadonlyMap<string, "earliest" | "latest" | { readonly last: number }>;
 
 export interface ReadingOptions {
   /** Stops after the last record that exists now; otherwise waits for new ones. */
@@ -142,10 +142,12 @@ async function placesOf(kafka: Kafka, topics: Starts): Promise<Place[]> {
     const start = starts[index];
     if (end.error !== undefined) throw end.error;
     if (start === undefined || start.error !== undefined) throw start?.error ?? new Error("a partition has no start");
+    const from = topics.get(end.topic) ?? "earliest";
+    const last = typeof from === "object" ? from.last : from === "latest" ? 0 : Number.POSITIVE_INFINITY;
     return {
       topic: end.topic,
       partition: end.partition,
-      startOffset: topics.get(end.topic) === "latest" ? end.offset : start.offset,
+      startOffset: Math.max(start.offset, end.offset - last),
       endOffset: end.offset,
     };
   });

@@ -8,7 +8,7 @@ import {
 import { type Catalogue, sourceCalled } from "../catalogue/catalogue.ts";
 import { faultOfSetting, hasEffect } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
-import { SchemaNotReady } from "../formats/registry/subject-values.ts";
+import { SchemaNotReady } from "../formats/registry/subject.ts";
 import { printStatement } from "../parser/print-statement.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { InsertValues } from "../parser/statements/insert.ts";
@@ -16,8 +16,8 @@ import type { RecordProducer } from "../people/rows-of-person.ts";
 import type { StateInUse } from "../people/visible-state.ts";
 import { recordOf } from "../queries/insert-values.ts";
 import { inText, Refusal } from "../refusal.ts";
-import { columnsOf } from "../sources/source.ts";
-import { assertSchema } from "./assert-schema.ts";
+import { readyToWrite } from "../sources/ready-to-write.ts";
+import { assertSchema } from "./schemas/assert-schema.ts";
 import { assertTopic } from "./assert-topic.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";
 import type { CurrentStatus, Entity, EntityBody } from "./entities.ts";
@@ -133,7 +133,7 @@ function settingText(name: string, value: string): string {
 
 async function insertValues(statement: InsertValues, { producer, state, functions }: StatementContext): Promise<void> {
   const source = sourceCalled(statement.into, state.catalogue);
-  await source.valueFormat.schemas?.ready(columnsOf(source, "value"));
+  await readyToWrite(source);
   const { key, value, timestamp } = recordOf(statement, source, planContext(state.catalogue, functions));
   await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
 }

@@ -1,12 +1,14 @@
 /** Inserts many rows into one stream or table, as objects with its column names. */
 import { sourceCalled } from "../catalogue/catalogue.ts";
-import { type JsonReader, valueReader } from "../formats/json-readers.ts";
+import { readExactJson } from "../formats/json-digits.ts";
+import { valueReader } from "../formats/json-readers.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { Node } from "../parser/tree.ts";
 import type { RecordProducer } from "../people/rows-of-person.ts";
 import type { StateInUse } from "../people/visible-state.ts";
 import { checkWritable, recordOfValues, timeColumn } from "../queries/insert-values.ts";
-import { columnsOf, type Source } from "../sources/source.ts";
+import { readyToWrite } from "../sources/ready-to-write.ts";
+import type { Source } from "../sources/source.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { Inserter } from "./engine.ts";
 
@@ -25,7 +27,7 @@ export function inserterOf(
   let readying: Promise<void> | undefined;
   return {
     async insert(row) {
-      readying ??= source.valueFormat.schemas?.ready(columnsOf(source, "value"));
+      readying ??= readyToWrite(source);
       await readying;
       const { key, value, timestamp } = recordOfValues(valuesOf(row), source, nowhere);
       await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
@@ -37,7 +39,7 @@ export function inserterOf(
 function rowReader({ name, columns }: Source): (row: Readonly<Record<string, unknown>>) => Map<string, SqlValue> {
   const own = [timeColumn, ...columns.filter(({ role }) => role === "key" || role === "value")];
   const readers = new Map(
-    own.map((column): [string, JsonReader] => [column.name, valueReader(column.type, column.name, true)]),
+    own.map((column) => [column.name, valueReader(column.type, column.name, { isInserted: true })] as const),
   );
   return (row) => {
     const values = new Map<string, SqlValue>();
@@ -48,7 +50,7 @@ function rowReader({ name, columns }: Source): (row: Readonly<Record<string, unk
         const nearest = nearestName(column, readers.keys());
         throw new Error(`${name} has no column ${written}.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`);
       }
-      values.set(column, read(value));
+      values.set(column, readExactJson(() => read(value)));
     }
     return values;
   };

@@ -3,7 +3,7 @@ import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerOf } from "@samsa/client/internals";
 import { createRealWorld } from "@samsa/env";
 import { functionsWith } from "../expressions/calls/registry.ts";
-import { SchemaRegistry } from "../formats/registry/schema-registry.ts";
+import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
 import type { SqlOptions } from "./options.ts";
 import { ServiceState } from "./service-state.ts";
 import { SqlService } from "./sql-service.ts";
@@ -20,7 +20,7 @@ export async function openService(options: SqlOptions): Promise<SqlService> {
   const functions = functionsWith(world, own);
   try {
     const { clusterId } = await kafka.admin().cluster.describe();
-    const registry = new SchemaRegistry(registryOptions, { world, logger });
+    const registry = new RemoteRegistry(registryOptions, { world, logger });
     const state = new ServiceState({
       kafka,
       registry,

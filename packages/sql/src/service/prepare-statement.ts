@@ -4,18 +4,16 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { Applied } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
-import { isOfRegistry } from "../formats/format-of.ts";
-import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { topicsOfOthers, topicUseOf } from "../people/authorship.ts";
 import type { Author, Person, ReadRules, TopicUse } from "../people/person.ts";
 import { mayDoEverything, requireRights } from "../people/require-rights.ts";
-import { columnsOf, type Source } from "../sources/source.ts";
+import type { Source } from "../sources/source.ts";
 import type { NewStatement } from "./log/statement-log.ts";
+import { registerSchemas } from "./schemas/register-schemas.ts";
 import { checkTopicsOf, makeTopic, startsOf } from "./source-topics.ts";
 
 export interface Preparation {
   readonly kafka: Kafka;
-  readonly registry: SchemaRegistry;
   readonly readRules: ReadRules | undefined;
   /** The authenticated user; undefined if authentication is off. */
   readonly person: Person | undefined;
@@ -23,10 +21,10 @@ export interface Preparation {
   readonly before: Catalogue;
 }
 
-/** Creates the topic of a new stream or table, and registers its schema. Rejects with an Error whose message is shown to the user. */
+/** Creates the topic of a new stream or table, and registers its schemas. Rejects with an Error whose message is shown to the user. */
 export async function prepareStatement(
   { catalogue, queryId, topic, deletedTopic }: Applied,
-  { kafka: own, registry, readRules, person, before }: Preparation,
+  { kafka: own, readRules, person, before }: Preparation,
 ): Promise<Pick<NewStatement, "starts" | "author">> {
   const kafka = person?.kafka ?? own;
   const writes = person === undefined ? [] : topicsOfOthers(before, catalogue, person.principal);
@@ -39,32 +37,21 @@ export async function prepareStatement(
   const isShared = query !== undefined && query.id === queryId;
   if (isShared && target !== undefined) await checkTopicsOf(kafka, query, target);
   if (topic !== undefined) await makeTopic(kafka, topic).catch((error: unknown) => refuse(error, topic.name, person));
-  for (const source of catalogue.sources.values())
-    if (before.sources.get(source.name) !== source) {
-      // A query needs its own schema, and so does a new column.
-      const isChanged = isShared || before.sources.has(source.name);
-      await registerSchema(source, registry, { isResult: isChanged, person });
-    }
+  for (const source of catalogue.sources.values()) {
+    const old = before.sources.get(source.name);
+    if (old !== source) await registerSchemas(source, { old, isResult: isShared, mayWrite: () => mayWrite(person, source) });
+  }
   const author = person && (await authorOf(person, use, own, readRules));
   const starts = isShared ? await startsOf(kafka, query) : undefined;
   return { ...(starts === undefined ? {} : { starts }), ...(author === undefined ? {} : { author }) };
 }
 
-/** A user who may only read the topic does not change its schemas. */
-async function registerSchema(
-  source: Source,
-  registry: SchemaRegistry,
-  { isResult, person }: { readonly isResult: boolean; readonly person: Person | undefined },
-): Promise<void> {
-  const { name } = source.valueFormat;
-  if (!isOfRegistry(name)) return;
-  const mayWrite =
-    person === undefined ||
-    (await requireRights(person, { writes: [source.topic] }).then(
-      () => true,
-      () => false,
-    ));
-  if (mayWrite) await registry.register(source.topic, name, columnsOf(source, "value"), { isResult });
+async function mayWrite(person: Person | undefined, { topic }: Source): Promise<boolean> {
+  if (person === undefined) return true;
+  return requireRights(person, { writes: [topic] }).then(
+    () => true,
+    () => false,
+  );
 }
 
 function refuse(error: unknown, topic: string, person: Person | undefined): never {

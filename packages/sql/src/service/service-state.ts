@@ -118,7 +118,6 @@ export class ServiceState {
       if (checked.catalogue === before) return undefined;
       const prepared = await prepareStatement(checked, {
         kafka,
-        registry,
         readRules: environment.readRules,
         person,
         before,
@@ -134,7 +133,7 @@ export class ServiceState {
     if (Error.isError(outcome)) throw outcome;
     if (outcome.deletedTopic !== undefined) {
       await this.#deleteTopic(outcome.deletedTopic, person?.kafka ?? kafka);
-      if (outcome.deletedSchemas === true) await registry.forget(outcome.deletedTopic);
+      for (const subject of outcome.deletedSubjects ?? []) await registry.delete(subject);
     }
     return { ...outcome, number };
   }

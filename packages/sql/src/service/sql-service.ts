@@ -32,7 +32,8 @@ import type { AskConnect } from "./connect-api.ts";
 import type { Engine, Inserter, PrintResult, QueryResult, ResultRow, Session } from "./engine.ts";
 import type { Entity } from "./entities.ts";
 import { checkAll, executeStatement, type StatementContext } from "./execute-statement.ts";
-import { withInferredColumns } from "./infer-columns.ts";
+import { inferSource } from "./schemas/infer-source.ts";
+import { newestRecords } from "./schemas/newest-records.ts";
 import { inserterOf } from "./inserter.ts";
 import type { ServiceState } from "./service-state.ts";
 import { ShownQueries, type ShownQuery } from "./shown-queries.ts";
@@ -72,9 +73,7 @@ export class SqlService implements Engine {
   async executeWritten({ text, statements: given }: Written, session: Session): Promise<readonly Entity[]> {
     const entities: Entity[] = [];
     const state = await this.#state();
-    const { formats } = state.applyOptions(session.properties);
-    const inferring = Promise.all(given.map((statement) => withInferredColumns(statement, formats, this.#parts.kafka)));
-    const statements = await inferring.catch((error: unknown) =>
+    const statements = await this.#inferred(given, state, session).catch((error: unknown) =>
       inText(text, (): never => {
         throw error;
       }),
@@ -140,6 +139,20 @@ export class SqlService implements Engine {
     await this.#parts.kafka.close();
   }
 
+  /** A SET before a statement applies to it. */
+  async #inferred(given: readonly Statement[], state: StateInUse, session: Session): Promise<Statement[]> {
+    const properties = new Map(session.properties);
+    const recordsOf = (topic: string) => newestRecords(this.#parts.kafka, topic);
+    const statements: Statement[] = [];
+    for (const statement of given) {
+      if (statement.type === "set") properties.set(statement.name.value, statement.value.value);
+      if (statement.type === "unset") properties.delete(statement.name.value);
+      const { formats } = state.applyOptions(properties);
+      statements.push(await inferSource(statement, { catalogue: state.catalogue, formats, recordsOf }));
+    }
+    return statements;
+  }
+
   async #state(): Promise<StateInUse> {
     const { state, person } = this.#parts;
     return person === undefined ? state : visibleState(state, person);
@@ -173,7 +186,9 @@ export class SqlService implements Engine {
   #print(print: PrintTopic, topics: readonly string[], signal: AbortSignal): PrintResult {
     const query = this.#newQuery(print, "print");
     const until = AbortSignal.any([signal, query.ending.signal]);
-    const lines = printTopic(print, topics, { kafka: this.#parts.kafka, signal: until });
+    const { kafka, state } = this.#parts;
+    const { registry } = state.applyOptions(new Map()).formats;
+    const lines = printTopic(print, topics, { kafka, registry, signal: until });
     return { type: "lines", queryId: query.id, lines: this.#shown.follow(query, lines) };
   }
 

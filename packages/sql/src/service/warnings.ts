@@ -1,18 +1,36 @@
-/** The warnings in the results of statements: rows that queries could not process. */
+/** The warnings in the results of statements: rows that queries could not process, and columns that lose something. */
 import { queriesOf } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { reasonOf } from "../graph/graph-context.ts";
 import type { Statement } from "../parser/statement.ts";
+import type { Source } from "../sources/source.ts";
 import type { IntrospectionContext } from "./introspection/introspection-context.ts";
+import { columnWarnings } from "./schemas/column-warnings.ts";
+import { newestRecords } from "./schemas/newest-records.ts";
 
 export async function warningsOf(statement: Statement, context: IntrospectionContext): Promise<string[]> {
-  const { sources, queries } = context.state.catalogue;
-  if (statement.type === "show" && statement.what === "QUERIES") return problemsOf([...queries.values()], context);
-  if (statement.type !== "describe" || typeof statement.what === "string") return [];
-  const source = sources.get(statement.what.name);
+  const { catalogue } = context.state;
+  if (statement.type === "show" && statement.what === "QUERIES")
+    return problemsOf([...catalogue.queries.values()], context);
+  const isDescribed = statement.type === "describe" && typeof statement.what !== "string";
+  const isChanged = statement.type === "create source" || statement.type === "alter source";
+  const name = isDescribed ? statement.what : isChanged ? statement.name : undefined;
+  const source = typeof name === "object" ? catalogue.sources.get(name.name) : undefined;
+  if (source === undefined) return [];
+  const { readers, writers } = queriesOf(source, catalogue);
+  const ofColumns = writers.every(({ isKeeper }) => isKeeper) ? await warningsOfColumns(source, context) : [];
   // EXTENDED has the problems in its result.
-  if (source === undefined || statement.isExtended) return [];
-  const { readers, writers } = queriesOf(source, context.state.catalogue);
-  return problemsOf([...new Set([...writers, ...readers])], context);
+  if (statement.type !== "describe" || statement.isExtended) return ofColumns;
+  return [...ofColumns, ...problemsOf([...new Set([...writers, ...readers])], context)];
+}
+
+/** The statement has succeeded already, so this does not fail. */
+async function warningsOfColumns(source: Source, { kafka, state, session }: IntrospectionContext): Promise<string[]> {
+  const { registry } = state.applyOptions(session.properties).formats;
+  if (registry === undefined) return [];
+  return columnWarnings(source, registry, (topic) => newestRecords(kafka, topic)).catch((error: unknown) => [
+    `The columns could not be compared with the topic: ${reasonOf(error)}`,
+  ]);
 }
 
 function problemsOf(queries: readonly PersistentQuery[], { state }: IntrospectionContext): string[] {

@@ -22,13 +22,22 @@ function roleText({ role }: SourceColumn, kind: Source["kind"]): string {
 }
 
 /** The WITH properties, with their values as SQL. */
-function propertiesOf({ topic, keyFormat, valueFormat, timestamp, window }: Source): [string, string][] {
+function propertiesOf({ topic, keyFormat, valueFormat, envelope, timestamp, window }: Source): [string, string][] {
   const texts: [string, string | undefined][] = [
     ["KAFKA_TOPIC", topic],
     ["KEY_FORMAT", keyFormat.name],
     ["KEY_DELIMITER", keyFormat.delimiter],
     ["VALUE_FORMAT", valueFormat.name],
     ["VALUE_DELIMITER", valueFormat.delimiter],
+    ...(["KEY", "VALUE"] as const).flatMap((part): [string, string | undefined][] => {
+      const { schemaId, fullName, nullable } = part === "KEY" ? keyFormat : valueFormat;
+      return [
+        [`${part}_SCHEMA_ID`, schemaId?.toString()],
+        [`${part}_SCHEMA_FULL_NAME`, fullName],
+        [`${part}_PROTOBUF_NULLABLE_REPRESENTATION`, nullable],
+      ];
+    }),
+    ["ENVELOPE", envelope],
     ["TIMESTAMP", timestamp === undefined ? undefined : `\`${timestamp.column.replaceAll("`", "``")}\``],
     ["TIMESTAMP_FORMAT", timestamp?.format],
     ["WINDOW_TYPE", window?.type],

@@ -1,12 +1,13 @@
 /** The WITH properties of streams and tables. */
 import { readFormatName } from "../formats/format-of.ts";
 import type { FormatName } from "../formats/row-format.ts";
+import type { NullableRepresentation } from "../formats/typed/generated-schema.ts";
 import { printLiteral } from "../parser/names.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { Property } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
 import { millisecondsOfText } from "../values/durations.ts";
-import type { KeyWindow } from "./source.ts";
+import type { Envelope, KeyWindow } from "./source.ts";
 
 export interface SourceProperties {
   readonly topic?: string;
@@ -19,6 +20,13 @@ export interface SourceProperties {
   readonly keyDelimiter?: string;
   readonly valueDelimiter?: string;
   readonly isWrapped?: boolean;
+  readonly keySchemaId?: number;
+  readonly valueSchemaId?: number;
+  readonly keyFullName?: string;
+  readonly valueFullName?: string;
+  readonly keyNullable?: NullableRepresentation;
+  readonly valueNullable?: NullableRepresentation;
+  readonly envelope?: Envelope;
   readonly timestampColumn?: string;
   readonly timestampFormat?: string;
   readonly window?: KeyWindow;
@@ -38,20 +46,20 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ["KEY_DELIMITER", (property) => ({ keyDelimiter: textOf(property) })],
   ["VALUE_DELIMITER", (property) => ({ valueDelimiter: textOf(property) })],
   ["WRAP_SINGLE_VALUE", (property) => ({ isWrapped: booleanOf(property) })],
+  ["KEY_SCHEMA_ID", (property) => ({ keySchemaId: countOf(property) })],
+  ["VALUE_SCHEMA_ID", (property) => ({ valueSchemaId: countOf(property) })],
+  ["KEY_SCHEMA_FULL_NAME", (property) => ({ keyFullName: fullNameOf(property) })],
+  ["VALUE_SCHEMA_FULL_NAME", (property) => ({ valueFullName: fullNameOf(property) })],
+  ["VALUE_AVRO_SCHEMA_FULL_NAME", (property) => ({ valueFullName: fullNameOf(property) })],
+  ["KEY_PROTOBUF_NULLABLE_REPRESENTATION", (property) => ({ keyNullable: wordOf(property, "OPTIONAL", "WRAPPER") })],
+  ["VALUE_PROTOBUF_NULLABLE_REPRESENTATION", (property) => ({ valueNullable: wordOf(property, "OPTIONAL", "WRAPPER") })],
+  ["ENVELOPE", (property) => ({ envelope: wordOf(property, "DEBEZIUM", "UNWRAPPED") })],
   ["TIMESTAMP", (property) => ({ timestampColumn: columnOf(property) })],
   ["TIMESTAMP_FORMAT", (property) => ({ timestampFormat: textOf(property) })],
 ]);
 
 /** Read together, since the type determines whether a size is allowed. */
 const windowProperties = ["WINDOW_TYPE", "WINDOW_SIZE"] as const;
-
-const registryProperties: ReadonlySet<string> = new Set([
-  "KEY_SCHEMA_ID",
-  "VALUE_SCHEMA_ID",
-  "KEY_SCHEMA_FULL_NAME",
-  "VALUE_SCHEMA_FULL_NAME",
-  "VALUE_AVRO_SCHEMA_FULL_NAME",
-]);
 
 /** Throws a Refusal for unknown or invalid properties. */
 export function readSourceProperties(properties: readonly Property[]): SourceProperties {
@@ -63,6 +71,8 @@ export function readSourceProperties(properties: readonly Property[]): SourcePro
   }
   refuseBoth(given, "FORMAT", "KEY_FORMAT");
   refuseBoth(given, "FORMAT", "VALUE_FORMAT");
+  if (given.has("VALUE_AVRO_SCHEMA_FULL_NAME") && given.has("VALUE_SCHEMA_FULL_NAME"))
+    throw new Refusal(properties[0] as Property, "VALUE_AVRO_SCHEMA_FULL_NAME is the old name of VALUE_SCHEMA_FULL_NAME. Use only one.");
   const results = [...given].map(([name, property]) => readProperty(name, property));
   return Object.assign({}, ...results, readWindow(given)) as SourceProperties;
 }
@@ -71,8 +81,6 @@ function readProperty(name: string, property: Property): Partial<SourcePropertie
   const reader = readers.get(name);
   if (reader !== undefined) return reader(property);
   if ((windowProperties as readonly string[]).includes(name)) return {};
-  if (registryProperties.has(name))
-    throw new Refusal(property, `${name} is not supported. The latest schema of the topic is used.`);
   const nearest = nearestName(name, [...readers.keys(), ...windowProperties]);
   throw new Refusal(
     property,
@@ -108,6 +116,19 @@ function readWindow(given: ReadonlyMap<string, Property>): Partial<SourcePropert
 function textOf({ name, value }: Property): string {
   if (value.type === "text") return value.value;
   throw new Refusal(value, `${name.name} must be a quoted text, not ${printLiteral(value)}.`);
+}
+
+function wordOf<const Word extends string>(property: Property, ...words: readonly Word[]): Word {
+  const text = textOf(property).trim().toUpperCase();
+  const word = words.find((each) => each === text);
+  if (word !== undefined) return word;
+  throw new Refusal(property.value, `${property.name.name} must be '${words.join("' or '")}'.`);
+}
+
+function fullNameOf(property: Property): string {
+  const name = textOf(property).trim();
+  if (name !== "") return name;
+  throw new Refusal(property.value, `${property.name.name} must not be empty.`);
 }
 
 /** Column names in strings are also case-insensitive unless they are in backticks. */

@@ -14,7 +14,7 @@ export interface Source {
   readonly keyFormat: FormatSettings;
   readonly valueFormat: FormatSettings;
   /** Set if the records are changes of a database's table. SQL cannot write to such a topic. */
-  readonly envelope?: Envelope;
+  readonly envelope?: Envelope | undefined;
   /** The source has an envelope, or is the result of a query over such a source, directly or not. */
   readonly isOfDatabase?: true;
   /** Set if the keys are windowed. */

@@ -3,8 +3,8 @@
  * its state and its topic.
  *
  * - Version 1 compares keys by their raw bytes, and does not pass on the key format of rows without a key.
- * - Before version 3, queries write no header `samsa.types`, PARTITION BY NULL keeps the key format, and a MAP is
- *   Protobuf's own `map`.
+ * - Before version 3, queries write no header `samsa.types`, PARTITION BY NULL keeps the key format, and
+ *   `ksql.persistence.wrap.single.values` applies only to JSON.
  */
 export type StatementVersion = 1 | 2 | 3;
 

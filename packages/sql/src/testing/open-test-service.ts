@@ -11,6 +11,11 @@ export function openTestService(): TestService {
   return service;
 }
 
+/** Also for statements that need inference or the registry. */
+export async function executeText(service: TestService, text: string): Promise<void> {
+  for (const statement of parseStatements(text)) await service.execute(statement);
+}
+
 export function runText(service: TestService, text: string): void {
   for (const statement of parseStatements(text)) service.run(statement);
 }

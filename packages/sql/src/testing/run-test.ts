@@ -3,11 +3,13 @@
 import { planContext } from "../catalogue/apply-statement.ts";
 import { sourceCalled } from "../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
+import { hasSchema } from "../formats/format-of.ts";
+import { reasonOf } from "../graph/graph-context.ts";
 import { keyBytes, rowReader } from "../graph/row-reader.ts";
 import type { ColumnDefinition } from "../parser/columns.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import { parseStatements } from "../parser/read-statements.ts";
-import { SqlError } from "../parser/sql-error.ts";
+import type { Statement } from "../parser/statement.ts";
 import type { AssertSource, AssertValues } from "../parser/statements/assert-content.ts";
 import { windowColumns } from "../plan/read-source.ts";
 import { timeColumn, valueFor } from "../queries/insert-values.ts";
@@ -41,19 +43,22 @@ export async function runTest(
   const { name, text, failure: expected } = test;
   const service = new TestService(functions);
   const read = new Map<string, number>();
-  const runAll = (script: string, depth: number): void => {
-    for (const statement of parseStatements(script))
-      inText(script, () => {
-        if (statement.type === "assert values") assertValues(statement, service, functions, read);
-        else if (statement.type === "assert source") assertSource(statement, service, functions);
-        else if (statement.type === "run script") {
-          if (depth === scriptDepthMax)
-            throw new Refusal(statement, `Scripts are nested more than ${scriptDepthMax} deep.`);
-          runAll(readScript(statement.path.value), depth + 1);
-        } else service.run(statement);
-      });
+  const runOne = async (statement: Statement, depth: number): Promise<void> => {
+    if (statement.type === "assert values") assertValues(statement, service, functions, read);
+    else if (statement.type === "assert source") assertSource(statement, service, functions);
+    else if (statement.type !== "run script") await service.execute(statement);
+    else if (depth < scriptDepthMax) await runAll(readScript(statement.path.value), depth + 1);
+    else throw new Refusal(statement, `Scripts are nested more than ${scriptDepthMax} deep.`);
   };
-  const failure = messageOfFailure(() => runAll(text, 0));
+  const runAll = async (script: string, depth: number): Promise<void> => {
+    for (const statement of parseStatements(script))
+      await runOne(statement, depth).catch((error: unknown) =>
+        inText(script, () => {
+          throw error;
+        }),
+      );
+  };
+  const failure = await runAll(text, 0).then(() => undefined, reasonOf);
   await service.close();
   if (expected === undefined) return { name, failure };
   if (failure === undefined) return { name, failure: "The test expects an error, but there was none." };
@@ -66,16 +71,6 @@ export async function runTest(
     name,
     failure: `The test expects an error with the text\n  ${message}\nbut the error is\n  ${failure}`,
   };
-}
-
-function messageOfFailure(work: () => void): string | undefined {
-  try {
-    work();
-    return undefined;
-  } catch (error) {
-    if (error instanceof SqlError || Error.isError(error)) return error.message;
-    throw error;
-  }
 }
 
 /** Throws a Refusal unless the next record of the topic has these values. `read` counts the records read by topic. */
@@ -134,7 +129,7 @@ function columnsOfAssertion({ columns, isDeletion }: AssertValues, source: Sourc
 function valuesOf({ key, value, timestamp, headers = [] }: TestTopicRecord, source: Source): Map<string, SqlValue> {
   const reader = rowReader(source);
   const keyOfRow = key === null ? null : keyBytes(source.window).decode(Buffer.from(key));
-  const row = reader.read(keyOfRow, value ?? undefined);
+  const row = reader.read(keyOfRow, value ?? undefined, headers);
   reader.complete(row, { timestamp, headers, partition: 0, offset: undefined });
   const named = [
     ...columnsOf(source, "value"),
@@ -163,7 +158,7 @@ function assertSource(statement: AssertSource, service: TestService, functions: 
   const given = readSourceProperties(properties);
   const { topic = source.topic, keyFormat = source.keyFormat.name, valueFormat = source.valueFormat.name } = given;
   const { timestampColumn, timestampFormat, isWrapped } = given;
-  const isWrappedHere = source.valueFormat.isWrapped ?? source.valueFormat.name === "JSON";
+  const isWrappedHere = source.valueFormat.isWrapped ?? (source.valueFormat.name === "JSON" || hasSchema(source.valueFormat.name));
   if (isWrapped !== undefined && isWrapped !== isWrappedHere)
     throw new Refusal(statement, `WRAP_SINGLE_VALUE of ${source.name} is ${isWrappedHere}.`);
   if (topic !== source.topic)

@@ -1,5 +1,6 @@
 /** Runs statements and their queries without a broker: when `write` returns, all queries have processed the record. */
 import { bytes, type TestDriver, test, type ValueType } from "@samsa/streams";
+import { bufferOf } from "@samsa/values";
 import {
   type Applied,
   type ApplyOptions,
@@ -18,6 +19,11 @@ import type { Statement } from "../parser/statement.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { type NewRecord, recordOf } from "../queries/insert-values.ts";
 import { Refusal } from "../refusal.ts";
+import { inferSource } from "../service/schemas/infer-source.ts";
+import type { SampleRecord } from "../service/schemas/newest-records.ts";
+import { registerSchemas } from "../service/schemas/register-schemas.ts";
+import { readyToWrite } from "../sources/ready-to-write.ts";
+import { MemoryRegistry } from "./memory-registry.ts";
 import { newestVersion, type StatementVersion } from "../sources/statement-version.ts";
 
 export interface TestTopicRecord extends Omit<NewRecord, "timestamp"> {
@@ -39,6 +45,7 @@ export class TestService {
   readonly problems: Problem[] = [];
   /** The version of further statements. */
   version: StatementVersion = newestVersion;
+  readonly registry: MemoryRegistry = new MemoryRegistry();
   readonly #functions: FunctionRegistry;
   readonly #queries = new Map<string, RunningQuery>();
   readonly #topics = new Map<string, TestTopicRecord[]>();
@@ -56,6 +63,23 @@ export class TestService {
 
   set(name: string, value: string): void {
     this.#properties.set(name, value);
+  }
+
+  /** Like `run`, but also infers columns and uses the registry, as a server does. */
+  async execute(given: Statement): Promise<void> {
+    const { catalogue } = this;
+    const recordsOf = async (topic: string) => this.#newestRecords(topic);
+    const statement = await inferSource(given, { catalogue, formats: this.#formats, recordsOf });
+    const isInsert = statement.type === "insert values" || statement.type === "insert select";
+    if (isInsert) await readyToWrite(sourceCalled(statement.into, catalogue));
+    const { queryId, deletedSubjects = [] } = this.run(statement) ?? {};
+    for (const subject of deletedSubjects) await this.registry.delete(subject);
+    for (const source of this.catalogue.sources.values()) {
+      const old = catalogue.sources.get(source.name);
+      if (old === source) continue;
+      await registerSchemas(source, { old, isResult: queryId !== undefined, mayWrite: async () => true });
+      if (queryId !== undefined) await readyToWrite(source);
+    }
   }
 
   /** Throws a Refusal if the statement is invalid. */
@@ -91,11 +115,22 @@ export class TestService {
     for (const { driver } of this.#queries.values()) await driver.close();
   }
 
+  get #formats(): ApplyOptions["formats"] {
+    return { ...defaultFormats(this.#properties), registry: this.registry };
+  }
+
+  #newestRecords(topic: string): SampleRecord[] {
+    const samples = this.records(topic).flatMap(({ key, value, headers = [] }) =>
+      value === null ? [] : [{ key: key && bufferOf(key), value: bufferOf(value), headers }],
+    );
+    return samples.reverse();
+  }
+
   #apply(statement: Parameters<typeof applyStatement>[0]): Applied {
     const options: ApplyOptions = {
       functions: this.#functions,
       number: this.#number,
-      formats: defaultFormats(this.#properties),
+      formats: this.#formats,
       properties: this.#properties,
       version: this.version,
     };

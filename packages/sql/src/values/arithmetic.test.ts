@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { bigintOperators, bigintValue } from "./bigints.ts";
-import { decimalText, divideRounded, parseDecimal, type Rounding } from "./decimals.ts";
+import { bigintOperators } from "./bigints.ts";
+import { integerOf, decimalText } from "@samsa/values";
+import { divideRounded, parseDecimal, type Rounding } from "./decimals.ts";
 
 const settings = { seed: Number(process.env.SAMSA_SEED ?? 39), numRuns: 5_000 };
 
@@ -29,7 +30,7 @@ test("BIGINT calculates as 64 bits do, and equal values have one form", () => {
   const operators = fc.constantFrom("+", "-", "*", "/", "%");
   const property = fc.property(operators, anyBigint, anyBigint, (operator, left, right) => {
     if (right === 0n && (operator === "/" || operator === "%")) return;
-    const result = bigintOperators[operator](bigintValue(left), bigintValue(right));
+    const result = bigintOperators[operator](integerOf(left), integerOf(right));
     const expected = BigInt.asIntN(64, exact[operator](left, right));
     assert.equal(BigInt(result), expected);
     assert(!Object.is(result, -0));

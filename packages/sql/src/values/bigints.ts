@@ -1,16 +1,11 @@
 /** BIGINT values: a number up to 2^53, a bigint beyond. Arithmetic overflows and divides like Java's `long`. */
+import { integerOf } from "@samsa/values";
 
 export type BigintValue = number | bigint;
 
-/** Normalizes a BIGINT, so that equal values are `===`. */
-export function bigintValue(value: bigint): BigintValue {
-  const number = Number(value);
-  return Number.isSafeInteger(number) ? number : value;
-}
-
 /** The lowest 64 bits, as after an overflow. */
 export function wrappedBigint(value: bigint): BigintValue {
-  return bigintValue(BigInt.asIntN(64, value));
+  return integerOf(BigInt.asIntN(64, value));
 }
 
 export const bigintOperators: Readonly<
@@ -34,7 +29,7 @@ export const bigintOperators: Readonly<
     return (left - (left % right)) / right + 0;
   },
   "%": (left, right) => {
-    if (typeof left !== "number" || typeof right !== "number") return bigintValue(BigInt(left) % BigInt(right));
+    if (typeof left !== "number" || typeof right !== "number") return integerOf(BigInt(left) % BigInt(right));
     return (left % right) + 0;
   },
 };

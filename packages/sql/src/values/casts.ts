@@ -1,6 +1,7 @@
 /** CAST between all supported pairs of types. Values are never NULL here. */
-import { type BigintValue, bigintValue, intOfBigint, wrappedBigint } from "./bigints.ts";
-import { type Decimal, decimalOfDouble, doubleOfDecimal, parseDecimal, rescale, toDecimalType } from "./decimals.ts";
+import { type BigintValue, intOfBigint, wrappedBigint } from "./bigints.ts";
+import { integerOf, type Decimal } from "@samsa/values";
+import { decimalOfDouble, doubleOfDecimal, parseDecimal, rescale, toDecimalType } from "./decimals.ts";
 import type { SqlType, StructSqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 import { parseDate, parseTime, parseTimestamp } from "./time-text.ts";
@@ -113,7 +114,7 @@ function wholeNumber(text: string, bits: 32 | 64): BigintValue {
   const whole = rescale(digits, scale, 0, "down");
   if (rescale(whole, 0, scale) !== digits) throw new Error(`'${text}' is not a whole number.`);
   if (BigInt.asIntN(bits, whole) !== whole) throw new Error(`'${text}' does not fit into ${bits} bits.`);
-  return bigintValue(whole);
+  return integerOf(whole);
 }
 
 function doubleOfText(text: string): number {
@@ -165,6 +166,6 @@ function castOfWhole(from: "INT" | "BIGINT", to: SqlType): Conversion | undefine
 export function wholeOfDouble(value: number, bits: 32 | 64): BigintValue {
   if (Number.isNaN(value)) return 0;
   const limit = 2 ** (bits - 1);
-  if (value >= limit) return bigintValue(2n ** BigInt(bits - 1) - 1n);
-  return bigintValue(BigInt(Math.trunc(Math.max(value, -limit))));
+  if (value >= limit) return integerOf(2n ** BigInt(bits - 1) - 1n);
+  return integerOf(BigInt(Math.trunc(Math.max(value, -limit))));
 }

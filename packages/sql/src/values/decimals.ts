@@ -1,31 +1,16 @@
-/** DECIMAL values: all digits as a bigint, and the number of decimal places. Nothing is rounded unless requested. */
+/** The arithmetic of DECIMAL values, which are all their digits as a bigint. Nothing is rounded unless requested. */
+import { type Decimal, decimalText, parseDecimal as parseAnyDecimal, powerOfTen } from "@samsa/values";
 import { precisionMax } from "./limits.ts";
 import type { DecimalSqlType } from "./sql-type.ts";
-
-export interface Decimal {
-  readonly digits: bigint;
-  readonly scale: number;
-}
 
 /** Rounding modes. Half up rounds away from zero, half towards positive to the next higher number. */
 export type Rounding = "half up" | "half towards positive" | "down" | "floor" | "ceiling";
 
-const powers: bigint[] = [1n];
-
-export function powerOfTen(exponent: number): bigint {
-  for (let next = powers.length; next <= exponent; next++) powers.push((powers[next - 1] ?? 1n) * 10n);
-  return powers[exponent] ?? 1n;
-}
-
-/** Parses `-12.50` and `1.25e3`; returns undefined if the text is not a number. */
+/** Parses `-12.50` and `1.25e3`, with a scale of at least 0; returns undefined if the text is not a number. */
 export function parseDecimal(text: string): Decimal | undefined {
-  const parts = /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,6}))?$/.exec(text);
-  if (parts === null || text.length > precisionMax) return undefined;
-  const [, sign, whole = "", fraction = "", exponent = "0"] = parts;
-  if (whole + fraction === "" || Math.abs(Number(exponent)) > precisionMax) return undefined;
-  const digits = BigInt(whole + fraction) * (sign === "-" ? -1n : 1n);
-  const scale = fraction.length - Number(exponent);
-  return scale >= 0 ? { digits, scale } : { digits: digits * powerOfTen(-scale), scale: 0 };
+  const decimal = text.length > precisionMax ? undefined : parseAnyDecimal(text);
+  if (decimal === undefined || Math.abs(decimal.scale) > 2 * precisionMax) return undefined;
+  return decimal.scale >= 0 ? decimal : { digits: decimal.digits * powerOfTen(-decimal.scale), scale: 0 };
 }
 
 /** The digits that JavaScript prints for the number. Throws for Infinity and NaN. */
@@ -37,13 +22,6 @@ export function decimalOfDouble(value: number): Decimal {
 
 export function doubleOfDecimal(digits: bigint, scale: number): number {
   return Number(decimalText(digits, scale));
-}
-
-export function decimalText(digits: bigint, scale: number): string {
-  if (scale === 0) return String(digits);
-  const sign = digits < 0n ? "-" : "";
-  const text = String(digits < 0n ? -digits : digits).padStart(scale + 1, "0");
-  return `${sign}${text.slice(0, -scale)}.${text.slice(-scale)}`;
 }
 
 /** Changes the number of decimal places to `to`. */

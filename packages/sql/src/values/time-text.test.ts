@@ -1,7 +1,8 @@
 /** Dates and times as text: formatting, parsing, and invalid input. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { dateText, parseDate, parseTime, parseTimestamp, timestampText, timeText } from "./time-text.ts";
+import { parseDate, parseTime, parseTimestamp, timestampText, timeText } from "./time-text.ts";
+import { dateText } from "@samsa/values";
 
 test("moments become text, and come back", () => {
   for (const [ms, text] of [

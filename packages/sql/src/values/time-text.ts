@@ -2,7 +2,7 @@
  * Dates and times as ISO 8601 text, for casts, comparisons and formats. The default zone is UTC. Missing trailing
  * fields have their minimum, so `2021` is the start of that year.
  */
-import { LocalDate, LocalTime } from "@js-joda/core";
+import { epochDayOf, timeText as isoTime, timestampText as isoTimestamp } from "@samsa/values";
 
 const dayMs = 86_400_000;
 
@@ -12,24 +12,13 @@ const zonePart = /^(?<sign>[+-])(?<hours>\d\d)(?::?(?<minutes>\d\d))?$/;
 
 /** For example `2021-03-17T08:06:05.120`. */
 export function timestampText(ms: number): string {
-  const days = Math.floor(ms / dayMs);
-  const time = timeOf(ms - days * dayMs);
-  const seconds = [time.hour(), time.minute(), time.second()].map((part) => String(part).padStart(2, "0")).join(":");
-  return `${dateText(days)}T${seconds}.${String(time.nano() / 1e6).padStart(3, "0")}`;
-}
-
-/** For example `2021-03-17`. */
-export function dateText(days: number): string {
-  return LocalDate.ofEpochDay(days).toString();
+  return isoTimestamp(ms, 3);
 }
 
 /** For example `08:06:05.120`. Zero seconds and milliseconds are omitted. */
 export function timeText(ms: number): string {
-  return timeOf(ms).toString();
-}
-
-function timeOf(ms: number): LocalTime {
-  return LocalTime.ofNanoOfDay(ms * 1e6);
+  if (!(ms >= 0 && ms < dayMs)) throw new Error(`${ms} milliseconds are not a TIME.`);
+  return isoTime(ms, 3).replace(/(?::00)?\.000$/, "");
 }
 
 /** Parses `2021-03-17T08:06:05.123Z`, `2021-03-17T08:06:05+0100` and everything shorter. */
@@ -58,10 +47,7 @@ function daysOf(text: string): number | undefined {
   const parts = datePart.exec(text);
   if (parts === null || parts[0] !== text) return undefined;
   const { year, month = "1", day = "1" } = parts.groups ?? {};
-  const isDay = Number(month) >= 1 && Number(month) <= 12 && Number(day) >= 1;
-  if (!isDay) return undefined;
-  const first = LocalDate.of(Number(year), Number(month), 1);
-  return Number(day) <= first.lengthOfMonth() ? first.toEpochDay() + Number(day) - 1 : undefined;
+  return epochDayOf(Number(year), Number(month), Number(day));
 }
 
 /** Milliseconds since midnight in UTC, which the zone offset can make negative or more than a day. */

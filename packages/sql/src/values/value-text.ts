@@ -1,8 +1,8 @@
 /** Values as text for CAST AS VARCHAR, in Java's format as in ksqlDB. */
-import { decimalText } from "./decimals.ts";
+import { decimalText, dateText } from "@samsa/values";
 import type { SqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
-import { dateText, timestampText, timeText } from "./time-text.ts";
+import { timestampText, timeText } from "./time-text.ts";
 
 export function valueText(value: SqlValue, type: SqlType): string {
   if (value === null) return "null";

@@ -1,20 +1,34 @@
-/** The schema registry as streams and tables use it: columns of new ones, and the values of their topics. */
+/** What streams and tables need from a schema registry, and its implementation by HTTP. */
 import { loggerOf } from "@samsa/client/internals";
 import type { Logger, World } from "@samsa/env";
 import { RegistryApi, RegistryError, type RegistryOptions, registrySettings } from "@samsa/registry/api";
-import { shapeOf } from "@samsa/registry/shapes";
+import type { SchemaSource } from "@samsa/registry/schemas";
 import { SchemaStore, type StoredSchema } from "@samsa/registry/values";
-import type { FormatColumn, RegistryFormatName } from "../row-format.ts";
-import { schemaTextOf } from "./schema-text.ts";
-import { columnsOfShape } from "./shape-types.ts";
-import { SubjectValues } from "./subject-values.ts";
 
-const schemaTypes = { AVRO: "AVRO", JSON_SR: "JSON", PROTOBUF: "PROTOBUF" } as const;
+/** A schema's id, or its GUID. */
+export type SchemaKey = number | string;
 
-export class SchemaRegistry {
+/** Everything throws or rejects if the server has no registry. */
+export interface SchemaRegistry {
+  readonly isConfigured: boolean;
+  /** Returns undefined if `get` needs no request. Retries for as long as the registry is unavailable. */
+  load(key: SchemaKey): Promise<unknown> | undefined;
+  /** Throws the reason if the schema is not loaded. */
+  get(key: SchemaKey): StoredSchema;
+  /** Rejects if there is no such schema, or after the timeout. */
+  fetch(key: SchemaKey): Promise<StoredSchema>;
+  /** Undefined if the subject does not exist. */
+  latest(subject: string): Promise<StoredSchema | undefined>;
+  /** Rejects if the registry refuses the schema. */
+  register(subject: string, source: SchemaSource): Promise<void>;
+  /** Whether there is a schema with this subject and this id, as far as they are given. */
+  has(subject: string | undefined, id: number | undefined): Promise<boolean>;
+  delete(subject: string): Promise<void>;
+}
+
+export class RemoteRegistry implements SchemaRegistry {
   /** Undefined if this server has no registry. Its streams and tables are known all the same. */
-  readonly #api: RegistryApi | undefined;
-  readonly #schemas: SchemaStore | undefined;
+  readonly #client: { readonly api: RegistryApi; readonly store: SchemaStore } | undefined;
 
   constructor(
     options: RegistryOptions | undefined,
@@ -22,97 +36,66 @@ export class SchemaRegistry {
   ) {
     if (options === undefined) return;
     const log = loggerOf({ logger });
-    this.#api = new RegistryApi(world, log, registrySettings(options, log));
-    this.#schemas = new SchemaStore(this.#api, world.clock);
+    const api = new RegistryApi(world, log, registrySettings(options, log));
+    this.#client = { api, store: new SchemaStore(api, world.clock) };
   }
 
-  /** The values of a topic. */
-  valuesOf(topic: string, format: RegistryFormatName): SubjectValues {
-    return new SubjectValues(format, {
-      latest: () => this.#latest(topic, format),
-      schemas: () => this.#schemas ?? missing(),
-    });
+  get isConfigured(): boolean {
+    return this.#client !== undefined;
   }
 
-  /** Returns the columns of the newest schema. Rejects if there is none, or if it has something that SQL has not. */
-  async columnsOf(topic: string, format: RegistryFormatName): Promise<FormatColumn[]> {
-    const { source } = await this.#latest(topic, format);
-    try {
-      return columnsOfShape(shapeOf(source));
-    } catch (error) {
-      throw new Error(
-        `The schema of ${topic}-value cannot be converted to columns: ${messageOf(error)}. List the columns in the statement.`,
-      );
-    }
+  load(key: SchemaKey): Promise<unknown> | undefined {
+    return this.#connected().store.load(key);
   }
 
-  /**
-   * Registers a schema for the columns. `isResult`: a query writes the topic; otherwise a schema that is there already
-   * stays as it is. Rejects if the registry refuses the schema.
-   */
-  async register(
-    topic: string,
-    format: RegistryFormatName,
-    columns: readonly FormatColumn[],
-    { isResult }: { readonly isResult: boolean },
-  ): Promise<void> {
-    const api = this.#api ?? missing();
-    if (!isResult && (await this.has(`${topic}-value`, undefined))) return;
-    const schemaType = schemaTypes[format];
-    const body = { schema: schemaTextOf(format, columns), ...(schemaType === "AVRO" ? {} : { schemaType }) };
-    await api.ask("POST", `${pathOf(topic)}/versions`, { forMs: api.timeoutMs }, body);
+  get(key: SchemaKey): StoredSchema {
+    return this.#connected().store.get(key);
   }
 
-  /** Whether there is a schema with this subject and this id, as far as they are given. */
+  async fetch(key: SchemaKey): Promise<StoredSchema> {
+    const { api, store } = this.#connected();
+    await store.load(key, { forMs: api.timeoutMs });
+    return store.get(key);
+  }
+
+  async latest(subject: string): Promise<StoredSchema | undefined> {
+    const { api, store } = this.#connected();
+    return store.version(subject, "latest", { forMs: api.timeoutMs }).catch(ignoreMissing);
+  }
+
+  async register(subject: string, { schema, schemaType, references }: SchemaSource): Promise<void> {
+    const body = { schema, ...(schemaType !== "AVRO" && { schemaType }), ...(references.length > 0 && { references }) };
+    await this.#request("POST", `${pathOf(subject)}/versions`, body);
+  }
+
   async has(subject: string | undefined, id: number | undefined): Promise<boolean> {
-    const api = this.#api ?? missing();
-    const path =
-      id === undefined ? `/subjects/${encodeURIComponent(subject ?? "")}/versions` : `/schemas/ids/${id}/versions`;
-    try {
-      const versions = (await api.ask("GET", path, { forMs: api.timeoutMs })) as readonly {
-        readonly subject?: string;
-      }[];
-      return id === undefined || subject === undefined || versions.some((each) => each.subject === subject);
-    } catch (error) {
-      if (isMissing(error)) return false;
-      throw error;
-    }
+    const path = `${id === undefined ? pathOf(subject ?? "") : `/schemas/ids/${id}`}/versions`;
+    const found = await this.#request("GET", path).catch(ignoreMissing);
+    const versions = found as readonly { readonly subject?: string }[] | undefined;
+    if (versions === undefined) return false;
+    return id === undefined || subject === undefined || versions.some((each) => each.subject === subject);
   }
 
-  /** Deletes the schemas of a deleted topic. */
-  async forget(topic: string): Promise<void> {
-    const api = this.#api ?? missing();
-    await api.ask("DELETE", pathOf(topic), { forMs: api.timeoutMs }).catch((error: unknown) => {
-      if (!isMissing(error)) throw error;
-    });
+  async delete(subject: string): Promise<void> {
+    await this.#request("DELETE", pathOf(subject)).catch(ignoreMissing);
   }
 
-  async #latest(topic: string, format: RegistryFormatName): Promise<StoredSchema> {
-    const schemas = this.#schemas ?? missing();
-    const subject = `${topic}-value`;
-    const found = await schemas
-      .version(subject, "latest", { forMs: this.#api?.timeoutMs ?? 0 })
-      .catch((error: unknown) => {
-        throw isMissing(error) ? new Error(`The registry has no schema ${subject}.`) : error;
-      });
-    if (found.source.schemaType !== schemaTypes[format])
-      throw new Error(`The schema of ${subject} is of the type ${found.source.schemaType}, not ${format}.`);
-    return found;
+  async #request(method: "GET" | "POST" | "DELETE", path: string, body?: object): Promise<unknown> {
+    const { api } = this.#connected();
+    return api.ask(method, path, { forMs: api.timeoutMs }, body);
+  }
+
+  #connected(): { readonly api: RegistryApi; readonly store: SchemaStore } {
+    if (this.#client !== undefined) return this.#client;
+    throw new Error("This server has no schema registry: its setting ksql.schema.registry.url names one.");
   }
 }
 
-function missing(): never {
-  throw new Error("This server has no schema registry: its setting ksql.schema.registry.url names one.");
+function ignoreMissing(error: unknown): undefined {
+  if (RegistryError.is(error) && (error.code === 404 || Math.floor(error.code / 100) === 404)) return undefined;
+  throw error;
 }
 
-function isMissing(error: unknown): boolean {
-  return RegistryError.is(error) && (error.code === 404 || Math.floor(error.code / 100) === 404);
-}
-
-function pathOf(topic: string): string {
-  return `/subjects/${encodeURIComponent(`${topic}-value`)}`;
-}
-
-function messageOf(error: unknown): string {
-  return Error.isError(error) ? error.message : String(error);
+function pathOf(subject: string): string {
+  return `/subjects/${encodeURIComponent(subject)}`;
 }

@@ -3,7 +3,8 @@
  * DECIMAL sum has more digits than its result, so a sum that does not fit fails without losing a row.
  */
 import { type BigintValue, bigintOperators } from "../../values/bigints.ts";
-import { decimalText, doubleOfDecimal, powerOfTen } from "../../values/decimals.ts";
+import { doubleOfDecimal } from "../../values/decimals.ts";
+import { decimalText, powerOfTen } from "@samsa/values";
 import { type SqlType, typeText } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { type AggregateFunction, aggregate, typedAggregate } from "../sql-function.ts";

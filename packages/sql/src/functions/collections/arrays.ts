@@ -1,5 +1,6 @@
 /** Functions of arrays, and those that choose one of their arguments. */
-import { type BigintValue, bigintValue } from "../../values/bigints.ts";
+import { type BigintValue } from "../../values/bigints.ts";
+import { integerOf } from "@samsa/values";
 import { compareValues, isSameValue } from "../../values/comparing.ts";
 import { itemsMax } from "../../values/limits.ts";
 import type { ArraySqlType, SqlType } from "../../values/sql-type.ts";
@@ -158,6 +159,6 @@ function series(from: BigintValue, to: BigintValue, step: number): Items {
   const length = (BigInt(to) - BigInt(from)) / BigInt(step) + 1n;
   if (length > itemsMax) throw new Error(`This sequence would have ${length} items, but the limit is ${itemsMax}.`);
   return Array.from({ length: Math.max(Number(length), 0) }, (_, index) =>
-    bigintValue(BigInt(from) + BigInt(index * step)),
+    integerOf(BigInt(from) + BigInt(index * step)),
   );
 }

@@ -1,12 +1,12 @@
 /** Conversions of BYTES to text and numbers, and back. */
-import { bigintValue } from "../../values/bigints.ts";
+import { integerOf } from "@samsa/values";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 import { encodeText, readEncoded } from "./bytes-encodings.ts";
 
 export const bytesFunctions: readonly SqlFunction[] = [
   ...number("INT_FROM_BYTES", "INT", 4, (view, isLittle) => view.getInt32(0, isLittle)),
-  ...number("BIGINT_FROM_BYTES", "BIGINT", 8, (view, isLittle) => bigintValue(view.getBigInt64(0, isLittle))),
+  ...number("BIGINT_FROM_BYTES", "BIGINT", 8, (view, isLittle) => integerOf(view.getBigInt64(0, isLittle))),
   ...number("DOUBLE_FROM_BYTES", "DOUBLE", 8, (view, isLittle) => view.getFloat64(0, isLittle)),
   scalar("FROM_BYTES", ["BYTES", "VARCHAR"], "VARCHAR", textOf, {
     description: "Encodes bytes as text, as hex, utf8, ascii or base64.",

@@ -7,7 +7,8 @@ import { reasonOf } from "../../graph/graph-context.ts";
 import { type QueryGraph, queryGraph } from "../../graph/query-graph.ts";
 import { topicUseOf } from "../../people/authorship.ts";
 import type { JudgeAuthor, ReadRules } from "../../people/person.ts";
-import { columnsOf, type Source } from "../../sources/source.ts";
+import { readyToWrite } from "../../sources/ready-to-write.ts";
+import type { Source } from "../../sources/source.ts";
 import { applicationIdOf, groupDelays } from "./application-id.ts";
 import { QueryProblems } from "./query-problems.ts";
 import { runSettings } from "./run-settings.ts";
@@ -130,7 +131,7 @@ export class RunningQuery {
 
   /** What is written has the newest schema of its topic. */
   async #readySchema(): Promise<void> {
-    if (this.#query.isKeeper !== true) await this.target.valueFormat.schemas?.ready(columnsOf(this.target, "value"));
+    if (this.#query.isKeeper !== true) await readyToWrite(this.target);
   }
 
   /** Rejects if the author lacks a permission. */

@@ -1,10 +1,10 @@
 /** ASSERT [NOT EXISTS] SCHEMA: waits until the registry has the schema, or until the timeout. */
 import type { World } from "@samsa/env";
-import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
-import type { AssertSchema } from "../parser/statements/assert-existence.ts";
-import { Refusal } from "../refusal.ts";
-import { milliseconds } from "../values/durations.ts";
-import type { Asserted } from "./entities.ts";
+import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
+import type { AssertSchema } from "../../parser/statements/assert-existence.ts";
+import { Refusal } from "../../refusal.ts";
+import { milliseconds } from "../../values/durations.ts";
+import type { Asserted } from "../entities.ts";
 
 /** ksqlDB's `ksql.assert.schema.default.timeout.ms`. */
 const defaultTimeoutMs = 1000;

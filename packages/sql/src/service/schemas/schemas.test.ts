@@ -10,7 +10,7 @@ import { Registry } from "@samsa/registry";
 import { ModelTopic, openTestRegistry } from "@samsa/registry/testing";
 import { createRegistryServer, signInAt } from "@samsa/servers/registry";
 import { startNode } from "samsa";
-import { openSql } from "../program/open-sql.ts";
+import { openSql } from "../../program/open-sql.ts";
 
 const node = await startNode({
   properties: {
@@ -49,10 +49,8 @@ for (const format of ["AVRO", "PROTOBUF", "JSON_SR"])
     const name = `all_${format}`;
     const columns =
       "id STRING KEY, flag BOOLEAN, small INT, large BIGINT, ratio DOUBLE, city STRING, raw BYTES, day DATE, clock TIME, at TIMESTAMP, tags ARRAY<STRING>, place STRUCT<x INT, y STRING>, counts MAP<STRING, INT>";
-    const price = format === "PROTOBUF" ? "" : ", price DECIMAL(9, 2)";
-    const text = `CREATE STREAM ${name} (${columns}${price}) WITH (KAFKA_TOPIC='${name}', PARTITIONS=1, VALUE_FORMAT='${format}');`;
-    const cents = format === "PROTOBUF" ? "" : ", -12.30";
-    const values = `'a', true, -7, 9007199254740993, 1.5, 'Oslo', 'AQI=', '2026-12-22', '07:30:00', '2026-12-22T07:30:00', ARRAY['x', 'y'], STRUCT(x := 1, y := 'z'), MAP('k' := 5)${cents}`;
+    const text = `CREATE STREAM ${name} (${columns}, price DECIMAL(9, 2)) WITH (KAFKA_TOPIC='${name}', PARTITIONS=1, FORMAT='${format}');`;
+    const values = `'a', true, -7, 9007199254740993, 1.5, 'Oslo', 'AQI=', '2026-12-22', '07:30:00', '2026-12-22T07:30:00', ARRAY['x', 'y'], STRUCT(x := 1, y := 'z'), MAP('k' := 5), -12.30`;
     await db.run([text] as never);
     await db.run([`INSERT INTO ${name} VALUES (${values}); INSERT INTO ${name} (id) VALUES ('b');`] as never);
     const copy = `copy_${format}`;
@@ -69,9 +67,12 @@ for (const format of ["AVRO", "PROTOBUF", "JSON_SR"])
       LARGE: 9007199254740993n,
       CITY: "Oslo",
       TAGS: ["x", "y"],
-      ...(format === "PROTOBUF" ? {} : { PRICE: "-12.30" }),
+      PRICE: "-12.30",
     });
     assert.partialDeepStrictEqual(rows[1], { ID: "b", SMALL: null, CITY: null });
+    const lines = await Array.fromAsync(db.print(name, { from: "earliest", limit: 1 }));
+    assert.deepEqual(lines.slice(0, 2), [`Key format: ${format}`, `Value format: ${format}`]);
+    assert.match(lines[2] ?? "", /key: \S*"a".*"CITY":"Oslo"/);
     assert.notEqual(schemaOf(`${copy.toUpperCase()}-value`), undefined);
   });
 
@@ -122,4 +123,29 @@ test("a topic may have its schema before it exists", async () => {
   await db.run`CREATE STREAM planned WITH (KAFKA_TOPIC = 'planned', PARTITIONS = 1, VALUE_FORMAT = 'AVRO');`;
   await db.run`INSERT INTO planned (day) VALUES ('Monday');`;
   assert.deepEqual(await db.all`SELECT * FROM planned;`, [{ DAY: "Monday" }]);
+});
+
+test("a database's table in several partitions is joined by its key, and DESCRIBE names what is lost", async () => {
+  await kafka.admin().topics.create([{ name: "shop.orders", partitions: 4 }]);
+  const value = "struct<id int32,price decimal(10,2) as text,placed timestamptz(6) as text>";
+  const types = JSON.stringify({ topic: "shop.orders", envelope: "debezium", key: "struct<id int32>", value });
+  const producer = kafka.producer();
+  const ids = [1, 2, 3, 4, 5, 6];
+  for (const id of ids) {
+    const after = { id, price: id === 6 ? "NaN" : `${id}.50`, placed: "2026-01-05T10:15:32.299686Z" };
+    const change = JSON.stringify({ before: null, after, source: {}, op: "c" });
+    await producer.send("shop.orders", { key: `{"id":${id}}`, value: change, headers: { "samsa.types": types } });
+  }
+  const [created] = await db.run`CREATE TABLE orders WITH (KAFKA_TOPIC = 'shop.orders');`;
+  assert.match(created?.warnings[0]?.message ?? "", /cut to milliseconds in PLACED/);
+  await db.run`CREATE TABLE notes (id INT PRIMARY KEY, note STRING) WITH (KAFKA_TOPIC = 'notes', PARTITIONS = 4, VALUE_FORMAT = 'JSON');
+    CREATE TABLE noted AS SELECT n.id, note, price FROM notes n JOIN orders o ON n.id = o.id;`;
+  await db.insert("notes", ids.map((id) => ({ id, note: "x" })));
+  const rows = await db.all<{ N_ID: number; PRICE: string | null }>`SELECT * FROM noted EMIT CHANGES LIMIT 6;`;
+  assert.deepEqual(
+    rows.toSorted((one, other) => one.N_ID - other.N_ID).map(({ PRICE }) => PRICE),
+    ["1.50", "2.50", "3.50", "4.50", "5.50", null],
+  );
+  const [described] = await db.run`DESCRIBE orders;`;
+  assert.match(described?.warnings[1]?.message ?? "", /In CTAS_NOTED_\d+, 1 error .*\n.*`PRICE` is DECIMAL\(10, 2\), but the JSON has "NaN"/);
 });

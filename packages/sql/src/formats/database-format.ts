@@ -1,0 +1,96 @@
+/**
+ * The keys and values that a connector writes for a database's table, in JSON or with a schema. A value that does not
+ * fit costs only its column, because a skipped change would leave an outdated row.
+ */
+import type { RecordOrigin } from "@samsa/client";
+import {
+  isEnvelope,
+  isOperation,
+  isPlainObject,
+  type Operation,
+  placeholderTest,
+  type RecordTypes,
+  rowTypeOfEnvelope,
+} from "@samsa/values";
+import type { Envelope } from "../sources/source.ts";
+import { type Document, documentReader, jsonDocuments } from "./documents.ts";
+import { formatOf } from "./format-of.ts";
+import type { FormatColumn, FormatSettings, RowFormat } from "./row-format.ts";
+import type { Guard } from "./typed/typed-readers.ts";
+
+/** The column that gets the operation of Debezium's envelope. */
+export const operationColumn = "__OP";
+
+/** What a record says besides its row. */
+export interface RecordNotes {
+  operation: Operation | undefined;
+  /** The indexes of the value columns that have Debezium's placeholder. They are NULL in the row. */
+  readonly unchanged: number[];
+  /** The values that did not arrive equal. */
+  readonly misfits: Set<string>;
+}
+
+type Decode = RowFormat["decode"];
+
+/** Undefined if the format has no structs. */
+function documentsOf({ name, schemas }: FormatSettings): ((bytes: Buffer, origin?: RecordOrigin) => Document) | undefined {
+  if (schemas !== undefined) return (bytes, origin) => schemas.documentOf(bytes, origin);
+  return name === "JSON" ? jsonDocuments() : undefined;
+}
+
+/** A key is a struct, also with a single column, unless a transform has extracted that. */
+export function databaseKeyReader(
+  settings: FormatSettings,
+  columns: readonly FormatColumn[],
+  types: RecordTypes | undefined,
+): Decode {
+  const documentOf = documentsOf(settings);
+  if (documentOf === undefined) return formatOf(settings, columns, "key").decode;
+  const options = { written: types?.key };
+  const [readStruct, readBare] = [documentReader(columns, true, options), documentReader(columns, false, options)];
+  return (bytes, row, from, origin) => {
+    const document = documentOf(bytes, origin);
+    (columns.length > 1 || isPlainObject(document.plain) ? readStruct : readBare)(document, row, from);
+  };
+}
+
+/** The reader adds to `notes`. A deletion has the row of `before`. */
+export function databaseValueReader(
+  settings: FormatSettings,
+  columns: readonly FormatColumn[],
+  envelope: Envelope,
+  { types, notes }: { readonly types: RecordTypes | undefined; readonly notes: RecordNotes },
+): Decode {
+  const documentOf = documentsOf(settings);
+  if (documentOf === undefined) throw new Error(`ENVELOPE needs JSON or a format with a schema, not ${settings.name}.`);
+  const report = (misfit: string): void => void notes.misfits.add(misfit);
+  const read = documentReader(columns, true, { written: types?.value, guard: guardOf(types, notes), report });
+  if (envelope === "UNWRAPPED") return (bytes, row, from, origin) => read(documentOf(bytes, origin), row, from);
+  const operationAt = columns.findIndex(({ name }) => name === operationColumn);
+  return (bytes, row, from, origin) => {
+    const { plain, type, isJson } = documentOf(bytes, origin);
+    if (!isEnvelope(plain) || !isOperation(plain.op)) throw new Error("The value is not a change in Debezium's envelope.");
+    notes.operation = plain.op;
+    const data = (plain.op === "d" ? plain.before : plain.after) ?? null;
+    if (data !== null) read({ plain: data, type: type && rowTypeOfEnvelope(type), isJson }, row, from);
+    else if (plain.op !== "d" && plain.op !== "t") throw new Error(`The change '${plain.op}' has no row in after.`);
+    if (operationAt >= 0) row[from + operationAt] = plain.op;
+  };
+}
+
+function guardOf(types: RecordTypes | undefined, notes: RecordNotes): Guard {
+  const isPlaceholder = placeholderTest(types?.placeholder);
+  return (read, index) => (plain) => {
+    if (isPlaceholder(plain)) {
+      notes.unchanged.push(index);
+      return null;
+    }
+    try {
+      return read(plain);
+    } catch (error) {
+      const reason = Error.isError(error) ? error.message : String(error);
+      notes.misfits.add(`${reason.replace(/\.$/, "")}. The column is NULL.`);
+      return null;
+    }
+  };
+}

@@ -1,0 +1,102 @@
+/** A key or a value as a plain value, with the type of its schema, and its conversion to columns. */
+import type { AnnotatedType } from "@samsa/registry/types";
+import { isPlainObject, parseExactJson, type Type, typeOfConnectName, withDeclaredTypes } from "@samsa/values";
+import type { SqlValue } from "../values/sql-value.ts";
+import { readExactJson } from "./json-digits.ts";
+import { fieldsReader, type JsonOptions, valueReader } from "./json-readers.ts";
+import type { FormatColumn } from "./row-format.ts";
+import { type ColumnsReader, typedColumnsReader, typedReader } from "./typed/typed-readers.ts";
+
+export interface Document {
+  /** Numbers of JSON have all their digits. */
+  readonly plain: unknown;
+  /** The same object for all records with the same schema; undefined without one. */
+  readonly type: AnnotatedType | undefined;
+  readonly isJson: boolean;
+}
+
+/** Compiles once for each type, and once for documents without one. */
+export function oncePerType<T>(compile: (type: Type | undefined) => T): (type: Type | undefined) => T {
+  const compiled = new WeakMap<object, T>();
+  return (type) => {
+    let result = compiled.get(type ?? compile);
+    if (result === undefined) {
+      result = compile(type);
+      compiled.set(type ?? compile, result);
+    }
+    return result;
+  };
+}
+
+/** The type of a schema, with what the header `samsa.types` declares. */
+export function declaredWith(schema: Type | undefined, declared: Type | undefined): Type | undefined {
+  return schema !== undefined && declared !== undefined ? withDeclaredTypes(schema, declared) : (schema ?? declared);
+}
+
+/** `options.written` is the type in the header. The returned function throws if a value does not fit. */
+export function documentReader(
+  columns: readonly FormatColumn[],
+  isWrapped: boolean,
+  options: JsonOptions,
+): (document: Document, row: SqlValue[], from: number) => void {
+  const single = isWrapped ? undefined : columns[0];
+  const ofJson = oncePerType((schema): ColumnsReader => {
+    const own = { ...options, written: declaredWith(schema, options.written) };
+    const read = single ? intoRow(valueReader(single.type, `\`${single.name}\``, own)) : fieldsReader(columns, "", own);
+    return (plain, row, from) => readExactJson(() => read(plain, row, from));
+  });
+  const ofSchema = oncePerType((schema): ColumnsReader => {
+    const written = declaredWith(schema, options.written) ?? anyJson;
+    if (single === undefined) return typedColumnsReader(written, columns, options.guard);
+    return intoRow(typedReader(written, single.type, single.name));
+  });
+  return ({ plain, type, isJson }, row, from) => (isJson ? ofJson : ofSchema)(type)(plain, row, from);
+}
+
+function intoRow(read: (plain: unknown) => SqlValue): ColumnsReader {
+  return (plain, row, from) => {
+    row[from] = read(plain);
+  };
+}
+
+const anyJson: Type = { kind: "json", encoding: "inline" };
+
+/** Partitions of one topic can be at different versions of a table. */
+const connectSchemasMax = 16;
+
+/** Parses JSON. Kafka Connect's JsonConverter writes `{ schema, payload }` by default, which gives the payload a type. */
+export function jsonDocuments(): (bytes: Buffer) => Document {
+  const types = new Map<string, Type>();
+  return (bytes) => {
+    const plain = parseExactJson(bytes);
+    if (!isPlainObject(plain) || !isPlainObject(plain.schema) || !("payload" in plain) || Object.keys(plain).length > 2)
+      return { plain, type: undefined, isJson: true };
+    const text = JSON.stringify(plain.schema);
+    const type = types.get(text) ?? typeOfConnectSchema(plain.schema);
+    if (!types.has(text) && types.size >= connectSchemasMax) types.clear();
+    types.set(text, type);
+    return { plain: plain.payload, type, isJson: true };
+  };
+}
+
+const connectTypes: ReadonlyMap<unknown, Type> = new Map<string, Type>([
+  ...(["boolean", "int8", "int16", "int32", "int64", "string", "bytes"] as const).map((kind) => [kind, { kind }] as const),
+  ["float", { kind: "float32" }],
+  ["double", { kind: "float64" }],
+]);
+
+/** The nesting is limited by the parser of JSON. */
+function typeOfConnectSchema(schema: unknown): Type {
+  if (!isPlainObject(schema)) return anyJson;
+  const { type, name, parameters, fields } = schema;
+  const logical = typeOfConnectName(String(name), isPlainObject(parameters) ? (parameters as never) : undefined);
+  if (logical !== undefined) return logical;
+  if (type === "array") return { kind: "list", items: typeOfConnectSchema(schema.items) };
+  if (type === "map") {
+    const [keys, values] = [typeOfConnectSchema(schema.keys), typeOfConnectSchema(schema.values)];
+    return { kind: "map", keys, values, encoding: keys.kind === "string" ? undefined : "pairs" };
+  }
+  if (type !== "struct" || !Array.isArray(fields)) return connectTypes.get(type) ?? anyJson;
+  const named = fields.filter(isPlainObject);
+  return { kind: "struct", fields: named.map((each) => ({ name: String(each.field), type: typeOfConnectSchema(each) })) };
+}

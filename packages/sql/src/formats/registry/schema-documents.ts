@@ -1,0 +1,67 @@
+/** Decodes keys and values that name their schema in a registry. */
+import type { RecordOrigin } from "@samsa/client";
+import type { SchemaType } from "@samsa/registry/schemas";
+import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
+import { avroDecoder, decodeIndexes, protobufDecoders, type StoredSchema, schemaPlaceOf } from "@samsa/registry/values";
+import { parseExactJson } from "@samsa/values";
+import type { Document } from "../documents.ts";
+import type { RegistryFormatName } from "../row-format.ts";
+import type { SchemaRegistry } from "./schema-registry.ts";
+
+export const schemaTypes: Readonly<Record<RegistryFormatName, SchemaType>> = {
+  AVRO: "AVRO",
+  JSON_SR: "JSON",
+  PROTOBUF: "PROTOBUF",
+};
+
+export const formatOfSchema = ({ source: { schemaType } }: StoredSchema): RegistryFormatName =>
+  schemaType === "JSON" ? "JSON_SR" : schemaType;
+
+interface Reading {
+  readonly type: AnnotatedType;
+  readonly decode: (data: Buffer) => unknown;
+}
+
+/** By the indexes of the message, which only Protobuf has. */
+const readings = new WeakMap<StoredSchema, Map<string, Reading>>();
+
+export function readingOf(stored: StoredSchema, indexes?: readonly number[]): Reading {
+  const known = readings.get(stored) ?? new Map<string, Reading>();
+  const name = indexes?.join() ?? "";
+  const found = known.get(name);
+  if (found !== undefined) return found;
+  const { source } = stored;
+  const type = typeOfSchema(source, indexes);
+  const isAvro = source.schemaType === "AVRO";
+  const decoder = isAvro ? avroDecoder(source, undefined) : indexes && protobufDecoders(source, undefined)(indexes);
+  const reading = { type, decode: (data: Buffer) => (decoder ? decoder.decode(data, 0) : parseExactJson(data)) };
+  readings.set(stored, known.set(name, reading));
+  return reading;
+}
+
+/** Throws if the schema is not loaded, or if the bytes are invalid. */
+export function schemaDocument(registry: SchemaRegistry, bytes: Buffer, origin: RecordOrigin | undefined): Document {
+  const { key, rest, data } = schemaPlaceOf(bytes, origin);
+  const stored = registry.get(key);
+  const { schemaType } = stored.source;
+  const message = schemaType === "PROTOBUF" ? decodeIndexes(rest) : undefined;
+  const { type, decode } = readingOf(stored, message?.indexes);
+  return { plain: decode(data ?? rest.subarray(message?.length ?? 0)), type, isJson: schemaType === "JSON" };
+}
+
+/** For bytes of an unknown format. Undefined if they are not a value of a schema in the registry. */
+export async function guessedDocument(
+  registry: SchemaRegistry,
+  bytes: Buffer,
+  origin: RecordOrigin | undefined,
+): Promise<(Document & { readonly format: RegistryFormatName }) | undefined> {
+  try {
+    const { key } = schemaPlaceOf(bytes, origin);
+    // Small numbers of the format KAFKA begin like this.
+    if (key === 0) return undefined;
+    const format = formatOfSchema(await registry.fetch(key));
+    return { ...schemaDocument(registry, bytes, origin), format };
+  } catch {
+    return undefined;
+  }
+}

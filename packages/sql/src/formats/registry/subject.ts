@@ -1,0 +1,120 @@
+/**
+ * The keys or the values of a topic whose schemas are in the registry. Each record names its own schema. Written
+ * records have the newest one, or that of KEY_SCHEMA_ID or VALUE_SCHEMA_ID.
+ */
+import type { RecordOrigin } from "@samsa/client";
+import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
+import { Slab, type StoredSchema, schemaPlaceOf, writingOf } from "@samsa/registry/values";
+import type { Row } from "../../values/sql-value.ts";
+import { type Document, declaredWith, documentReader, oncePerType } from "../documents.ts";
+import { jsonFormat } from "../json.ts";
+import type { FormatColumn, FormatSettings, ReadOptions, RegistryFormatName, RowFormat } from "../row-format.ts";
+import { typedWriter } from "../typed/typed-writers.ts";
+import { formatOfSchema, readingOf, schemaDocument } from "./schema-documents.ts";
+import type { SchemaRegistry } from "./schema-registry.ts";
+
+/** A value was to be written before `ready` had resolved. */
+export class SchemaNotReady extends Error {
+  override readonly name = "SchemaNotReady";
+}
+
+type SubjectSettings = Pick<FormatSettings, "schemaId" | "fullName"> & { readonly name: RegistryFormatName };
+
+export class Subject {
+  /** For example `orders-value`. */
+  readonly name: string;
+  readonly registry: SchemaRegistry;
+  readonly #settings: SubjectSettings;
+  #write: RowFormat["encode"] | undefined;
+
+  constructor(registry: SchemaRegistry, name: string, settings: SubjectSettings) {
+    this.registry = registry;
+    this.name = name;
+    this.#settings = settings;
+  }
+
+  /** The schema that is written; undefined if the subject does not exist. */
+  async current(): Promise<StoredSchema | undefined> {
+    const { schemaId } = this.#settings;
+    return schemaId === undefined ? this.registry.latest(this.name) : this.registry.fetch(schemaId);
+  }
+
+  /** Like `current`, but rejects if there is no schema of the format. */
+  async required(): Promise<StoredSchema> {
+    const stored = await this.current();
+    if (stored === undefined) throw new Error(`The registry has no schema ${this.name}.`);
+    const { name, schemaId } = this.#settings;
+    if (formatOfSchema(stored) === name) return stored;
+    const which = schemaId === undefined ? `of ${this.name}` : `with the id ${schemaId}`;
+    throw new Error(`The schema ${which} is of the type ${stored.source.schemaType}, not ${name}.`);
+  }
+
+  /** Throws if a Protobuf schema has no message with the full name of the settings. */
+  typeOf({ source }: StoredSchema): AnnotatedType {
+    return typeOfSchema(source, this.#settings.fullName);
+  }
+
+  /** Fetches the schema that is written. Rejects if the columns do not fit it. */
+  async ready(columns: readonly FormatColumn[], isWrapped: boolean): Promise<void> {
+    const stored = await this.required();
+    try {
+      const write = typedWriter(this.typeOf(stored), columns, isWrapped);
+      const { encoder, prefix } = writingOf(stored, { message: this.#settings.fullName });
+      const slab = new Slab();
+      this.#write = (row: Row, from) =>
+        !isWrapped && (row[from] ?? null) === null ? null : encoder.encode(write(row, from), prefix, slab);
+    } catch (error) {
+      const reason = Error.isError(error) ? error.message : String(error);
+      throw new Error(`The columns do not fit the schema of ${this.name}: ${reason}.`);
+    }
+  }
+
+  /** Returns undefined if the bytes can be read now; otherwise they can be read after the promise. */
+  prepare(bytes: Buffer, origin: RecordOrigin | undefined): Promise<unknown> | undefined {
+    try {
+      return this.registry.load(schemaPlaceOf(bytes, origin).key);
+    } catch {
+      // The reader reports the reason.
+      return undefined;
+    }
+  }
+
+  documentOf(bytes: Buffer, origin: RecordOrigin | undefined): Document {
+    return schemaDocument(this.registry, bytes, origin);
+  }
+
+  format(columns: readonly FormatColumn[], isWrapped: boolean, options: ReadOptions): RowFormat {
+    const isJson = this.#settings.name === "JSON_SR";
+    // The constructor of the JSON format refuses columns that JSON does not support.
+    if (isJson) jsonFormat(columns, isWrapped);
+    const read = documentReader(columns, isWrapped, options);
+    return {
+      decode: isJson
+        ? this.#jsonReader(columns, isWrapped, options)
+        : (bytes, row, from, origin) => read(this.documentOf(bytes, origin), row, from),
+      encode: (row, from) => {
+        if (this.#write === undefined)
+          throw new SchemaNotReady("its schema has not been fetched from the registry yet");
+        return this.#write(row, from);
+      },
+    };
+  }
+
+  /** JSON can be read without its schema, which only adds units and encodings. */
+  #jsonReader(columns: readonly FormatColumn[], isWrapped: boolean, options: ReadOptions): RowFormat["decode"] {
+    const formatFor = oncePerType((type) =>
+      jsonFormat(columns, isWrapped, { ...options, written: declaredWith(type, options.written) }),
+    );
+    const typeOf = (key: number | string): AnnotatedType | undefined => {
+      try {
+        return readingOf(this.registry.get(key)).type;
+      } catch {
+        return undefined;
+      }
+    };
+    return (bytes, row, from, origin) => {
+      const { key, rest, data } = schemaPlaceOf(bytes, origin);
+      formatFor(typeOf(key)).decode(data ?? rest, row, from);
+    };
+  }
+}

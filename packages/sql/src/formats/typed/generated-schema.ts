@@ -1,0 +1,47 @@
+/** The schemas that SQL writes for columns, with ksqlDB's names and forms. */
+import type { SchemaSource, SchemaType } from "@samsa/registry/schemas";
+import { type AnnotatedType, schemaText } from "@samsa/registry/types";
+import type { SqlType } from "../../values/sql-type.ts";
+import { typeOfSql } from "./sql-types.ts";
+
+/** How Protobuf represents NULL: by an optional field, or by one of Google's wrapper messages. */
+export type NullableRepresentation = "OPTIONAL" | "WRAPPER";
+
+export interface SchemaOptions {
+  readonly fullName?: string | undefined;
+  /** Without one, Protobuf writes NULL as 0 or an empty text. */
+  readonly nullable?: NullableRepresentation | undefined;
+  /** Protobuf's own `map`, instead of ksqlDB's list of entries. */
+  readonly hasOwnMaps?: boolean | undefined;
+  /** Whether the whole value may be null. */
+  readonly isNullable?: boolean | undefined;
+}
+
+/** Throws if the format does not support the type or its names. */
+export function generatedSchema(schemaType: SchemaType, type: SqlType, options: SchemaOptions): SchemaSource {
+  const { fullName, isNullable, nullable, hasOwnMaps = false } = options;
+  const isProtobuf = schemaType === "PROTOBUF";
+  const isRequired = isProtobuf && nullable === undefined;
+  const hasEntries = schemaType === "AVRO" || (isProtobuf && !hasOwnMaps);
+  const typeOf = (each: SqlType): AnnotatedType => {
+    switch (each.kind) {
+      case "STRUCT":
+        return { kind: "struct", fields: each.fields.map(({ name, type }) => ({ name, type: typeOf(type), isRequired })) };
+      case "ARRAY":
+        return { kind: "list", items: typeOf(each.items) };
+      case "MAP": {
+        const [keys, values] = [typeOf(each.keys), typeOf(each.values)];
+        return { kind: "map", keys, values, encoding: hasEntries ? "entries" : undefined, areValuesRequired: isRequired };
+      }
+      default: {
+        const own = typeOfSql(each);
+        const isWrapper = isProtobuf && nullable === "WRAPPER" && wrappedKinds.includes(each.kind);
+        return isWrapper ? ({ ...own, encoding: "wrapper" } as AnnotatedType) : own;
+      }
+    }
+  };
+  const schema = schemaText(schemaType, typeOf(type), { dialect: "ksqldb", fullName, isNullable });
+  return { schemaType, schema, references: [], dependencies: new Map() };
+}
+
+const wrappedKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DOUBLE", "VARCHAR", "BYTES"];

@@ -1,0 +1,103 @@
+/** Maps between SQL's types and those of `@samsa/values`. A SQL value is also a value of its type there. */
+import type { Field, StructType, Type } from "@samsa/values";
+import { precisionMax } from "../../values/limits.ts";
+import { bigint, double, int, type SqlType, type StructField, varchar } from "../../values/sql-type.ts";
+
+const types = {
+  BOOLEAN: { kind: "boolean" },
+  INT: { kind: "int32" },
+  BIGINT: { kind: "int64" },
+  DOUBLE: { kind: "float64" },
+  VARCHAR: { kind: "string" },
+  BYTES: { kind: "bytes" },
+  DATE: { kind: "date" },
+  TIME: { kind: "time", digits: 3 },
+  TIMESTAMP: { kind: "timestamptz", digits: 3 },
+} as const;
+
+/** The encodings are those of the format JSON. */
+export function typeOfSql(type: SqlType): Type {
+  switch (type.kind) {
+    case "DECIMAL":
+      return { kind: "decimal", precision: type.precision, scale: type.scale, encoding: "number" };
+    case "ARRAY":
+      return { kind: "list", items: typeOfSql(type.items) };
+    case "MAP":
+      return { kind: "map", keys: typeOfSql(type.keys), values: typeOfSql(type.values) };
+    case "STRUCT":
+      return structOfColumns(type.fields);
+    default:
+      return types[type.kind];
+  }
+}
+
+export function structOfColumns(columns: readonly StructField[]): StructType {
+  return { kind: "struct", fields: columns.map(({ name, type }) => ({ name, type: typeOfSql(type) })) };
+}
+
+export interface InferenceOptions {
+  /** By default names are in upper case. */
+  readonly keepsCase?: boolean;
+  /** Times with more than milliseconds become VARCHAR, so that different keys stay different. */
+  readonly isKey?: boolean;
+  /** The maps of JSON have only keys of VARCHAR. */
+  readonly isJson?: boolean;
+}
+
+export function sqlTypeOf(type: Type, options: InferenceOptions = {}): SqlType {
+  switch (type.kind) {
+    case "boolean":
+      return { kind: "BOOLEAN" };
+    case "int8":
+    case "int16":
+    case "int32":
+      return int;
+    case "int64":
+    case "uint32":
+      return bigint;
+    case "uint64":
+      return { kind: "DECIMAL", precision: 20, scale: 0 };
+    case "float32":
+    case "float64":
+      return double;
+    case "bytes":
+      return { kind: "BYTES" };
+    case "decimal": {
+      const scale = Math.max(type.scale, 0);
+      const precision = Math.max(type.precision - type.scale, 0) + scale;
+      return precision > precisionMax ? varchar : { kind: "DECIMAL", precision, scale };
+    }
+    case "numeric":
+      return { kind: "DECIMAL", precision: 38, scale: 18 };
+    case "date":
+      return { kind: "DATE" };
+    case "time":
+    case "timestamp":
+    case "timestamptz":
+      // Protobuf has only one message for times of all units.
+      if (options.isKey === true && type.digits > 3 && type.encoding !== "message") return varchar;
+      return { kind: type.kind === "time" ? "TIME" : "TIMESTAMP" };
+    case "list":
+      return { kind: "ARRAY", items: sqlTypeOf(type.items, options) };
+    case "map": {
+      const keys = options.isJson === true ? varchar : sqlTypeOf(type.keys, { ...options, isKey: true });
+      return { kind: "MAP", keys, values: sqlTypeOf(type.values, options) };
+    }
+    case "struct":
+    case "union": {
+      const fields = columnsOfFields(type.kind === "struct" ? type.fields : type.branches, options);
+      return fields.length === 0 ? varchar : { kind: "STRUCT", fields };
+    }
+    default:
+      return varchar;
+  }
+}
+
+/** Names that differ only in case keep it. */
+export function columnsOfFields(fields: readonly Field[], options: InferenceOptions = {}): StructField[] {
+  const byUpperCase = Map.groupBy(fields, ({ name }) => name.toUpperCase());
+  return fields.map(({ name, type }) => {
+    const isKept = options.keepsCase === true || byUpperCase.get(name.toUpperCase())?.length !== 1;
+    return { name: isKept ? name : name.toUpperCase(), type: sqlTypeOf(type, options) };
+  });
+}

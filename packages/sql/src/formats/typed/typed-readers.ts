@@ -1,0 +1,81 @@
+/** Converts plain values whose type is known, from a schema or from the header `samsa.types`, to column values. */
+import type { AnnotatedType } from "@samsa/registry/types";
+import { decoder, fieldOf, isPlainObject, Misfit, MisfitError, mismatch, orThrow, type Type } from "@samsa/values";
+import { type Conversion, castOf, castOfPlain, unchanged } from "../../values/casts.ts";
+import { type SqlType, type StructField, typeText, varchar } from "../../values/sql-type.ts";
+import type { SqlValue } from "../../values/sql-value.ts";
+import { alignedType, fieldsOfColumns } from "./aligned-types.ts";
+import { typeOfSql } from "./sql-types.ts";
+
+/** Throws an Error with the path, the original and the reason if the value does not fit. */
+export type PlainReader = (plain: unknown) => SqlValue;
+
+/** Writes the column values into `row`, starting at index `from`. */
+export type ColumnsReader = (plain: unknown, row: SqlValue[], from: number) => void;
+
+/** Replaces the reader of the column with this index. */
+export type Guard = (read: PlainReader, index: number) => PlainReader;
+
+/** `path` names the value in errors. */
+export function typedReader(written: AnnotatedType, column: SqlType, path: string): PlainReader {
+  const from = alignedType(written, column);
+  const exact = exactType(from, column);
+  const decode = decoder(from, typeOfSql(exact));
+  const finish = castOf(exact, column, lastStep) ?? unchanged;
+  return (plain) => {
+    if (plain === null || plain === undefined) return null;
+    const decoded = decode(plain);
+    if (decoded instanceof Misfit) return orThrow<never>(decoded.within(path));
+    try {
+      return decoded === null ? null : finish(decoded);
+    } catch (error) {
+      throw error instanceof MisfitError ? new MisfitError(error.misfit.within(path)) : error;
+    }
+  };
+}
+
+/** Columns without a field are NULL, and fields without a column are ignored. */
+export function typedColumnsReader(
+  written: AnnotatedType,
+  columns: readonly StructField[],
+  guard: Guard = (read) => read,
+): ColumnsReader {
+  const fields = fieldsOfColumns(written.kind === "struct" ? written.fields : [], columns);
+  const readers = columns.map(({ name, type }, index) => {
+    const field = fields[index];
+    return field && { property: field.property ?? field.name, read: guard(typedReader(field.type, type, name), index) };
+  });
+  return (plain, row, from) => {
+    if (!isPlainObject(plain) || written.kind !== "struct") orThrow(new Misfit(plain, "has no fields for columns"));
+    else for (const [index, each] of readers.entries()) row[from + index] = each?.read(fieldOf(plain, each.property)) ?? null;
+  };
+}
+
+const exactKinds: readonly Type["kind"][] = ["int64", "uint64", "decimal", "numeric"];
+
+/** A DOUBLE column rounds exact numbers, as it does in expressions. They are decoded as text first. */
+function exactType(from: Type, column: SqlType): SqlType {
+  if (column.kind === "DOUBLE") return exactKinds.includes(from.kind) ? varchar : column;
+  if (from.kind === "list" && column.kind === "ARRAY") return { ...column, items: exactType(from.items, column.items) };
+  if (from.kind === "map" && column.kind === "MAP") return { ...column, values: exactType(from.values, column.values) };
+  if (from.kind !== "struct" || column.kind !== "STRUCT") return column;
+  const fields = fieldsOfColumns(from.fields, column.fields);
+  const exact = column.fields.map((own, index) => {
+    const type = fields[index]?.type;
+    return type === undefined ? own : { ...own, type: exactType(type, own.type) };
+  });
+  return { ...column, fields: exact };
+}
+
+function lastStep(from: SqlType, to: SqlType): Conversion | undefined {
+  if (to.kind !== "TIMESTAMP") return castOfPlain(from, to);
+  return (value) => (typeof value === "number" ? value : orThrow<never>(new Misfit(value, beyondTimestamps)));
+}
+
+const beyondTimestamps = "is outside the range of TIMESTAMP";
+
+/** Returns why no value of the type can be read into the column; undefined if some can. */
+export function columnMismatch(written: AnnotatedType, { name, type }: StructField): string | undefined {
+  const reason = mismatch(alignedType(written, type), typeOfSql(type));
+  return reason && `The column ${name} is ${typeText(type)}, but ${reason}.`;
+}

@@ -1,0 +1,136 @@
+/**
+ * Turns the records of a source into rows and deletions, for all kinds of queries. Whatever cannot be read is reported
+ * in the processing log.
+ */
+import type { FormatColumn } from "../formats/row-format.ts";
+import type { Read } from "../plan/steps.ts";
+import { columnsOf, type Source } from "../sources/source.ts";
+import type { Row, SqlValue } from "../values/sql-value.ts";
+import type { Key } from "./flow.ts";
+import { type ProcessingLog, reasonOf } from "./graph-context.ts";
+import { keyWriter } from "./key-writer.ts";
+import { type RecordHeader, type RecordPlace, type RowReader, rowReader } from "./row-reader.ts";
+import { hasForeignKeys, keyShapeOf } from "./source-keys.ts";
+
+/** The transform `unwrap` marks a truncate record with this header. */
+const truncateHeader = "__samsa.truncate";
+
+export interface SourceRecord {
+  readonly key: Key | null;
+  readonly value: Uint8Array | null;
+  readonly timestamp: number;
+  readonly headers: readonly RecordHeader[];
+}
+
+export type Change =
+  | {
+      /** In the format of `keyShapeOf`. */
+      readonly key: Key | null;
+      /** Null for a deletion, and for a record of a stream without a value. */
+      readonly row: Row | null;
+    }
+  | "truncate";
+
+export class SourceChanges {
+  readonly #source: Source;
+  readonly #time: Read["time"];
+  readonly #log: ProcessingLog;
+  readonly #reader: RowReader;
+  readonly #columns: readonly FormatColumn[];
+  readonly #keyCount: number;
+  /** Undefined if records keep their keys. */
+  readonly #writeKey: ((values: Row) => Uint8Array | null) | undefined;
+
+  constructor({ source, time }: Pick<Read, "source" | "time">, log: ProcessingLog) {
+    this.#source = source;
+    this.#time = time;
+    this.#log = log;
+    this.#reader = rowReader(source);
+    this.#columns = columnsOf(source, "value");
+    this.#keyCount = columnsOf(source, "key").length;
+    if (hasForeignKeys(source)) this.#writeKey = this.#keyCount === 0 ? () => null : keyWriter(keyShapeOf(source));
+  }
+
+  /** The time of the record's row; negative if the record is skipped. */
+  timeOf({ key, value, timestamp, headers }: SourceRecord): number {
+    if (this.#time === undefined || value === null) return timestamp;
+    const doing = `reading the time of a record of ${this.#source.topic}`;
+    try {
+      const row = this.#reader.read(key, value, headers);
+      const { operation } = this.#reader.notes;
+      // These changes usually have no columns but the key.
+      if (operation === "d" || operation === "t") return timestamp;
+      const timeMs = Number(this.#time.evaluate(row));
+      if (timeMs < 0) this.#log({ doing, reason: `${this.#time.text} is NULL or before 1970` });
+      return timeMs;
+    } catch (error) {
+      this.#log({ doing, reason: reasonOf(error) });
+      return -1;
+    }
+  }
+
+  /**
+   * Returns undefined if the record is skipped. `previous` returns the row that a table has for the key, for values that
+   * an update has not sent.
+   */
+  changeOf(
+    record: SourceRecord,
+    origin: Pick<RecordPlace, "partition" | "offset"> | undefined,
+    previous?: (key: Key) => Row | undefined,
+  ): Change | undefined {
+    const { key, value, timestamp, headers } = record;
+    if (value === null && this.#writeKey === undefined) return { key, row: null };
+    try {
+      const row = this.#reader.read(key, value ?? undefined, headers);
+      this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
+      if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
+      this.#reportMisfits();
+      return { key: this.#keyOf(key, row), row: value === null ? null : row };
+    } catch (error) {
+      this.#report(reasonOf(error));
+      return undefined;
+    }
+  }
+
+  #ofDatabase(
+    { key: given, value, headers }: SourceRecord,
+    row: SqlValue[],
+    previous: ((key: Key) => Row | undefined) | undefined,
+  ): Change | undefined {
+    const { kind, envelope } = this.#source;
+    const { keysAt, notes } = this.#reader;
+    const key = this.#keyOf(given, row);
+    if (kind === "TABLE") {
+      if (notes.operation === "t" || headers.some((header) => header.key === truncateHeader)) return "truncate";
+      if (key === null || row.slice(keysAt, keysAt + this.#keyCount).includes(null))
+        throw new Error("The record's key has no value for a column of the PRIMARY KEY.");
+      if (value === null || notes.operation === "d") return { key, row: null };
+    }
+    // In an envelope, the tombstone repeats the deletion before it.
+    if (value === null) return envelope === "DEBEZIUM" ? undefined : { key, row: null };
+    const before = key === null || notes.unchanged.length === 0 ? undefined : previous?.(key);
+    for (const index of notes.unchanged) {
+      row[index] = before?.[index] ?? null;
+      if (row[index] === null)
+        this.#report(`${this.#columns[index]?.name} is NULL: the change lacks its large value, and no earlier row has it.`);
+    }
+    this.#reportMisfits();
+    return { key, row };
+  }
+
+  #keyOf(key: Key | null, row: Row): Key | null {
+    if (key === null || this.#writeKey === undefined) return key;
+    const { keysAt } = this.#reader;
+    const inner = this.#writeKey(row.slice(keysAt, keysAt + this.#keyCount));
+    return inner !== null && "startMs" in key ? { ...key, key: inner } : inner;
+  }
+
+  #reportMisfits(): void {
+    const { misfits } = this.#reader.notes;
+    if (misfits.size > 0) for (const misfit of misfits) this.#report(misfit);
+  }
+
+  #report(reason: string): void {
+    this.#log({ doing: `reading a record of ${this.#source.topic}`, reason });
+  }
+}

@@ -1,0 +1,109 @@
+/** The current rows of a stream or table, from all its records. */
+import { bufferOf } from "@samsa/values";
+import type { Key } from "../../graph/flow.ts";
+import { type ProcessingLog, reasonOf } from "../../graph/graph-context.ts";
+import { keyBytes, prepareSchemas, type RecordHeader } from "../../graph/row-reader.ts";
+import { type Change, SourceChanges } from "../../graph/source-changes.ts";
+import { hasForeignKeys, sourceKeys } from "../../graph/source-keys.ts";
+import type { Read } from "../../plan/steps.ts";
+import type { Source } from "../../sources/source.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { keptRowsMax, type RowBatches } from "./rows-at-rest.ts";
+
+export interface StoredRecord {
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  readonly timestamp: number;
+  readonly headers: { readonly headers: readonly RecordHeader[] } | undefined;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+type Batches = AsyncIterable<readonly StoredRecord[]> | Iterable<readonly StoredRecord[]>;
+
+/** Rows that are returned in one batch. */
+const batchMax = 500;
+
+/** For a table, returns only the latest row of each key, without deleted ones. */
+export async function* rowsOfRecords(step: Read, records: Batches, log: ProcessingLog): RowBatches {
+  const { source } = step;
+  if (source.kind === "TABLE" && hasForeignKeys(source)) {
+    yield* inBatches(await latestRows(step, records, log));
+    return;
+  }
+  const changesOf = changeReader(step, log);
+  // Only the latest record of each key is decoded.
+  for await (const batch of source.kind === "TABLE" ? inBatches(await latestRecords(source, records)) : records) {
+    const rows: Row[] = [];
+    await changesOf(batch, (change) => {
+      if (change !== "truncate" && change.row !== null) rows.push(change.row);
+    });
+    yield rows;
+  }
+}
+
+function changeReader(
+  step: Read,
+  log: ProcessingLog,
+  previous?: (key: Key) => Row | undefined,
+): (batch: readonly StoredRecord[], apply: (change: Change) => void) => Promise<void> {
+  const changes = new SourceChanges(step, log);
+  const keys = keyBytes(step.source.window);
+  return async (batch, apply) => {
+    for (const stored of batch) {
+      const { value, timestamp } = stored;
+      const headers = stored.headers?.headers ?? [];
+      const preparing = prepareSchemas(step.source, { key: stored.key, value, headers });
+      if (preparing !== undefined) await preparing;
+      let key: Key | null;
+      try {
+        key = stored.key === null ? null : keys.decode(stored.key);
+      } catch (error) {
+        log({ doing: `reading a record of ${step.source.topic}`, reason: reasonOf(error) });
+        continue;
+      }
+      const timeMs = changes.timeOf({ key, value, timestamp, headers });
+      const change = timeMs < 0 ? undefined : changes.changeOf({ key, value, timestamp: timeMs, headers }, stored, previous);
+      if (change !== undefined) apply(change);
+    }
+  };
+}
+
+/** Such keys are only known after decoding, and a row may depend on the one before it. */
+async function latestRows(step: Read, records: Batches, log: ProcessingLog): Promise<Row[]> {
+  const latest = new Map<string, Row>();
+  const keys = keyBytes(step.source.window);
+  const textOf = (key: Key): string => latin1(keys.encode(key));
+  const changesOf = changeReader(step, log, (key) => latest.get(textOf(key)));
+  for await (const batch of records)
+    await changesOf(batch, (change) => {
+      if (change === "truncate") latest.clear();
+      else if (change.key !== null) update(latest, textOf(change.key), change.row, step.source);
+    });
+  return [...latest.values()];
+}
+
+async function latestRecords(source: Source, records: Batches): Promise<StoredRecord[]> {
+  const latest = new Map<string, StoredRecord>();
+  // Equal keys get the same bytes, however they were serialized.
+  const keys = sourceKeys(source);
+  for await (const batch of records)
+    for (const record of batch)
+      if (record.key !== null)
+        update(latest, latin1(keys.encode(keys.decode(record.key))), record.value === null ? null : record, source);
+  return [...latest.values()];
+}
+
+const latin1 = (bytes: string | Uint8Array): string => bufferOf(bytes as Uint8Array).toString("latin1");
+
+function update<Item>(latest: Map<string, Item>, key: string, item: Item | null, { name }: Source): void {
+  // Deleting the key first keeps the rows in the order of their latest update.
+  latest.delete(key);
+  if (item !== null) latest.set(key, item);
+  if (latest.size > keptRowsMax)
+    throw new Error(`${name} has more than ${keptRowsMax} rows, which is the limit for a pull query that reads all.`);
+}
+
+function* inBatches<Item>(items: readonly Item[]): Generator<readonly Item[], void, undefined> {
+  for (let from = 0; from < items.length; from += batchMax) yield items.slice(from, from + batchMax);
+}

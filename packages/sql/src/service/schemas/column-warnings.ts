@@ -1,0 +1,45 @@
+/** Names the columns of a stream or table that do not get everything that its topic has. */
+import type { Type } from "@samsa/values";
+import { operationColumn } from "../../formats/database-format.ts";
+import { isWrapped } from "../../formats/format-of.ts";
+import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
+import { fieldsOfColumns } from "../../formats/typed/aligned-types.ts";
+import { columnsOf, type Source } from "../../sources/source.ts";
+import { type SqlType, typeText } from "../../values/sql-type.ts";
+import type { SampleRecord } from "./newest-records.ts";
+import { TopicTypes } from "./topic-types.ts";
+
+/** `recordsOf` is only called if there may be a warning. */
+export async function columnWarnings(
+  source: Source,
+  registry: SchemaRegistry,
+  recordsOf: (topic: string) => Promise<readonly SampleRecord[]>,
+): Promise<string[]> {
+  const { topic, valueFormat, envelope } = source;
+  const columns = columnsOf(source, "value").filter(({ name }) => envelope === undefined || name !== operationColumn);
+  const hasFields = valueFormat.schemas !== undefined || envelope !== undefined;
+  const hasTimes = valueFormat.name === "JSON" && columns.some(({ type }) => typeText(type).includes("TIME"));
+  if (!(hasFields || hasTimes) || !isWrapped(valueFormat, columns, "value")) return [];
+  const found = await new TopicTypes(topic, await recordsOf(topic), registry).of("value", valueFormat);
+  const type = envelope === "DEBEZIUM" ? found?.row : found?.type;
+  if (type?.kind !== "struct") return [];
+  const fields = fieldsOfColumns(type.fields, columns);
+  const cut = columns.filter((column, index) => isCut(fields[index]?.type, column.type));
+  const missing = hasFields ? columns.filter((_, index) => fields[index] === undefined) : [];
+  const names = (list: typeof columns): string => list.map(({ name }) => name).join(", ");
+  return [
+    ...(cut.length === 0 ? [] : [`Times are cut to milliseconds in ${names(cut)}. A VARCHAR column keeps all digits.`]),
+    ...(missing.length === 0 ? [] : [`The newest schema of ${topic} has no field for ${names(missing)}, which is NULL.`]),
+  ];
+}
+
+function isCut(type: Type | undefined, column: SqlType): boolean {
+  if (type === undefined) return false;
+  if (type.kind === "list" && column.kind === "ARRAY") return isCut(type.items, column.items);
+  if (type.kind === "map" && column.kind === "MAP") return isCut(type.values, column.values);
+  if (type.kind === "struct" && column.kind === "STRUCT") {
+    const fields = fieldsOfColumns(type.fields, column.fields);
+    return column.fields.some((field, index) => isCut(fields[index]?.type, field.type));
+  }
+  return "digits" in type && type.digits > 3 && (column.kind === "TIME" || column.kind === "TIMESTAMP");
+}

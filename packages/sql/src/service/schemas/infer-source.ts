@@ -1,0 +1,196 @@
+/**
+ * Completes CREATE STREAM and CREATE TABLE with the formats and columns of their topic. The log gets the completed
+ * statement, so its meaning never depends on later records or schemas.
+ */
+import { isPlainObject, type Type } from "@samsa/values";
+import type { Catalogue } from "../../catalogue/catalogue.ts";
+import type { DefaultFormats } from "../../catalogue/define-source.ts";
+import { operationColumn } from "../../formats/database-format.ts";
+import { isOfRegistry } from "../../formats/format-of.ts";
+import type { FormatName } from "../../formats/row-format.ts";
+import { columnsOfFields, sqlTypeOf } from "../../formats/typed/sql-types.ts";
+import type { ColumnDefinition, ColumnRole } from "../../parser/columns.ts";
+import type { DataType } from "../../parser/data-types.ts";
+import type { Statement } from "../../parser/statement.ts";
+import type { CreateSource } from "../../parser/statements/create-source.ts";
+import type { Place, Property } from "../../parser/tree.ts";
+import { textOf } from "../../queries/guessed-format.ts";
+import { Refusal } from "../../refusal.ts";
+import type { Envelope } from "../../sources/source.ts";
+import { readSourceProperties, type SourceProperties } from "../../sources/source-properties.ts";
+import { type SqlType, type StructField, varchar } from "../../values/sql-type.ts";
+import type { SampleRecord } from "./newest-records.ts";
+import { type PartType, TopicTypes } from "./topic-types.ts";
+
+export interface InferenceContext {
+  readonly catalogue: Catalogue;
+  readonly formats: DefaultFormats;
+  /** With the permissions of the user. */
+  readonly recordsOf: (topic: string) => Promise<readonly SampleRecord[]>;
+}
+
+/** Returns other statements unchanged. Rejects with a Refusal if nothing can be inferred. */
+export async function inferSource(statement: Statement, context: InferenceContext): Promise<Statement> {
+  if (statement.type !== "create source" || statement.query !== undefined) return statement;
+  if (statement.isIfNotExists && context.catalogue.sources.has(statement.name.name)) return statement;
+  try {
+    return await completed(statement, readSourceProperties(statement.properties), context);
+  } catch (error) {
+    throw error instanceof Refusal || !Error.isError(error) ? error : new Refusal(statement.name, error.message);
+  }
+}
+
+const isKey = ({ role }: ColumnDefinition): boolean => role === "KEY" || role === "PRIMARY KEY";
+
+async function completed(create: CreateSource, given: SourceProperties, context: InferenceContext): Promise<CreateSource> {
+  const { formats, recordsOf } = context;
+  const { topic, valueFormat = formats.value, valueSchemaId, valueFullName } = given;
+  const [hasKeys, hasValues] = [create.columns.some(isKey), create.columns.some(({ role }) => role === undefined)];
+  // ksqlDB refuses these statements. All others have its defaults.
+  const isOpen =
+    valueFormat === undefined || given.envelope !== undefined || (valueFormat === "JSON" && create.columns.length === 0);
+  const needsValues = valueFormat === undefined || (!hasValues && (isOpen || isOfRegistry(valueFormat)));
+  const guessesKey = isOpen || (create.kind === "TABLE" && needsValues && !hasKeys);
+  const keyFormat = given.keyFormat ?? (guessesKey ? undefined : formats.key);
+  const needsKeys = keyFormat === undefined ? guessesKey : !hasKeys && (guessesKey || isOfRegistry(keyFormat));
+  if (topic === undefined || formats.registry === undefined || !(needsValues || needsKeys)) return create;
+  const types = new TopicTypes(topic, await recordsOf(topic), formats.registry);
+  const value = needsValues
+    ? await types.of("value", { name: valueFormat, schemaId: valueSchemaId, fullName: valueFullName })
+    : undefined;
+  if (needsValues && value === undefined) {
+    if (hasValues) return create;
+    throw new Error(nothingFound(create.name.name, topic, valueFormat, types));
+  }
+  const envelope = given.envelope ?? (isOpen && value ? await envelopeOf(create, value, types, keyFormat) : undefined);
+  const key = needsKeys ? await keyOf(types, { ...given, ...(keyFormat && { keyFormat }) }, envelope) : undefined;
+  const listed = new Set(create.columns.map(({ name }) => name.name));
+  // A listed column with the name of a key field is the copy in the value.
+  const takesKeys = !hasKeys && key?.columns.every(({ name }) => !listed.has(name)) === true;
+  const keys = takesKeys ? key.columns : [];
+  for (const { name } of keys) listed.add(name);
+  const all = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope);
+  const values = all.filter(({ name }) => !listed.has(name));
+  const isSingle = values.length === 1 && formats.isWrapped === false && given.isWrapped === undefined;
+  const properties = {
+    KEY_FORMAT: given.keyFormat === undefined && (takesKeys || envelope !== undefined) ? key?.format : undefined,
+    VALUE_FORMAT: valueFormat === undefined ? value?.format : undefined,
+    ENVELOPE: given.envelope === undefined ? envelope : undefined,
+    WRAP_SINGLE_VALUE: isSingle ? "TRUE" : undefined,
+  };
+  return withAdded(create, keys, values, properties);
+}
+
+function nothingFound(name: string, topic: string, format: FormatName | undefined, { newest }: TopicTypes): string {
+  if (format !== undefined && isOfRegistry(format)) return `The registry has no schema ${topic}-value.`;
+  const reason =
+    newest === undefined
+      ? `the topic ${topic} has no record that you can read`
+      : `the newest record of ${topic} is neither JSON nor has a schema in the registry`;
+  return `${name} needs columns${format === undefined ? " and a VALUE_FORMAT" : ""}, because ${reason}.`;
+}
+
+async function envelopeOf({ columns }: CreateSource, value: PartType, types: TopicTypes, keyFormat: FormatName | undefined): Promise<Envelope | undefined> {
+  if (value.row !== undefined)
+    return columns.some(({ name }) => name.name === "AFTER" || name.name === "BEFORE") ? undefined : "DEBEZIUM";
+  // A database's row repeats the fields of its key, and the result of a query does not.
+  const key = fieldsOf(types.header?.key ?? (await types.of("key", { name: keyFormat }))?.type) ?? [];
+  const names = new Set(fieldsOf(value.type)?.map(({ name }) => name));
+  const repeatsKey = key.length > 0 && key.every(({ name }) => names.has(name));
+  return value.hasPayload === true || repeatsKey ? "UNWRAPPED" : undefined;
+}
+
+const fieldsOf = (type: Type | undefined) => (type?.kind === "struct" ? type.fields : undefined);
+
+function valueColumns(
+  { kind }: CreateSource,
+  { format, type, row }: PartType,
+  { isWrapped, valueSchemaId }: SourceProperties,
+  envelope: Envelope | undefined,
+): StructField[] {
+  const options = { keepsCase: valueSchemaId !== undefined, isJson: format.startsWith("JSON") };
+  if (isWrapped === false) return [{ name: "ROWVAL", type: sqlTypeOf(type, options) }];
+  const fields = fieldsOf(envelope === "DEBEZIUM" ? row : type) ?? [];
+  if (fields.length === 0)
+    throw new Error(
+      envelope === "DEBEZIUM"
+        ? "The values of the topic are not rows in Debezium's envelope."
+        : "The values of the topic have no fields. List the columns, or add WRAP_SINGLE_VALUE = FALSE for a single one.",
+    );
+  const operation = envelope === "DEBEZIUM" && kind === "STREAM" ? [{ name: operationColumn, type: varchar }] : [];
+  return [...columnsOfFields(fields, options), ...operation];
+}
+
+interface InferredKey {
+  readonly format: FormatName;
+  readonly columns: readonly StructField[];
+}
+
+/** Undefined if the topic has no keys that can be columns. */
+async function keyOf(
+  types: TopicTypes,
+  { keyFormat: name, keySchemaId: schemaId, keyFullName: fullName, window }: SourceProperties,
+  envelope: Envelope | undefined,
+): Promise<InferredKey | undefined> {
+  const { header, newest } = types;
+  if (header?.window !== undefined && window === undefined)
+    throw new Error("The keys of the topic have windows. Add WINDOW_TYPE, and WINDOW_SIZE unless they are sessions.");
+  const named = envelope === undefined ? fieldsOf(header?.key) : undefined;
+  if (named !== undefined && header?.keyFormat === "kafka" && (name ?? "KAFKA") === "KAFKA")
+    return { format: "KAFKA", columns: columnsOfFields(named, { keepsCase: true }) };
+  const found = await types.of("key", { name, schemaId, fullName });
+  const bytes = newest?.key ?? undefined;
+  // The text 123 is also JSON, but more likely a string of the format KAFKA.
+  const isText = found?.format === "JSON" && !name && !envelope && !header?.key && !/^["{]/.test(`${bytes}`);
+  if (found === undefined || isText) {
+    const isString = (name ?? "KAFKA") === "KAFKA" && bytes !== undefined && textOf(bytes) !== undefined;
+    return isString ? { format: "KAFKA", columns: [{ name: "ROWKEY", type: varchar }] } : undefined;
+  }
+  const { format, type, plain } = found;
+  const options = { isKey: true, keepsCase: schemaId !== undefined };
+  // A query writes a single key column without a struct around it, and names it in the header.
+  const isNamed = named !== undefined && (named.length > 1 || !isPlainObject(plain) || !(`${named[0]?.name}` in plain));
+  const fields = isNamed ? named : envelope !== undefined || format === "PROTOBUF" ? fieldsOf(type) : undefined;
+  return { format, columns: fields ? columnsOfFields(fields, options) : [{ name: "ROWKEY", type: sqlTypeOf(type, options) }] };
+}
+
+function withAdded(
+  create: CreateSource,
+  keys: readonly StructField[],
+  values: readonly StructField[],
+  added: Readonly<Record<string, string | undefined>>,
+): CreateSource {
+  const { at } = create.name;
+  const define = ({ name, type }: StructField, role?: ColumnRole): ColumnDefinition => ({
+    name: { name, at },
+    dataType: dataTypeOf(type, at),
+    ...(role === undefined ? {} : { role }),
+    at,
+  });
+  const role = create.kind === "TABLE" ? "PRIMARY KEY" : "KEY";
+  const properties = Object.entries(added).flatMap(([name, value]): Property[] =>
+    value === undefined ? [] : [{ name: { name, at }, value: { type: "text", value, at }, at }],
+  );
+  return {
+    ...create,
+    columns: [...keys.map((key) => define(key, role)), ...create.columns, ...values.map((value) => define(value))],
+    properties: [...create.properties, ...properties],
+  };
+}
+
+function dataTypeOf(type: SqlType, at: Place): DataType {
+  switch (type.kind) {
+    case "DECIMAL":
+      return { type: "DECIMAL", precision: String(type.precision), scale: String(type.scale), at };
+    case "ARRAY":
+      return { type: "ARRAY", items: dataTypeOf(type.items, at), at };
+    case "MAP":
+      return { type: "MAP", keys: dataTypeOf(type.keys, at), values: dataTypeOf(type.values, at), at };
+    case "STRUCT": {
+      const fields = type.fields.map((field) => ({ name: { name: field.name, at }, dataType: dataTypeOf(field.type, at), at }));
+      return { type: "STRUCT", fields, at };
+    }
+    default:
+      return { type: type.kind, at };
+  }
+}

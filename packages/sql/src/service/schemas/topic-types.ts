@@ -1,0 +1,156 @@
+/** The formats and types of a topic, in this order: from the header `samsa.types`, a schema, or JSON's own types. */
+import type { AnnotatedType } from "@samsa/registry/types";
+import {
+  envelopeType,
+  type Field,
+  fieldOf,
+  isEnvelope,
+  isExactNumber,
+  isPlainObject,
+  type PlainObject,
+  type RecordTypes,
+  rowTypeOfEnvelope,
+  rowTypeOfSourceColumns,
+  type Type,
+  TypesHeaderReader,
+  typesHeaderName,
+  withDeclaredTypes,
+} from "@samsa/values";
+import { type Document, jsonDocuments } from "../../formats/documents.ts";
+import { isOfRegistry, type Part } from "../../formats/format-of.ts";
+import { formatOfSchema, guessedDocument } from "../../formats/registry/schema-documents.ts";
+import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
+import { Subject } from "../../formats/registry/subject.ts";
+import type { FormatName, FormatSettings } from "../../formats/row-format.ts";
+import { lastHeader, originOf } from "../../graph/row-reader.ts";
+import type { SampleRecord } from "./newest-records.ts";
+
+/** The keys or the values of a topic. */
+export interface PartType {
+  readonly format: FormatName;
+  readonly type: AnnotatedType;
+  /** The type of the rows, if the values are Debezium's envelopes. */
+  readonly row: Type | undefined;
+  /** That of the newest record, if there is one. */
+  readonly plain: unknown;
+  /** Whether the JSON is `{ schema, payload }`. */
+  readonly hasPayload?: boolean;
+}
+
+/** What a statement says about a format. */
+export type GivenFormat = Pick<FormatSettings, "schemaId" | "fullName"> & { readonly name?: FormatName | undefined };
+
+export class TopicTypes {
+  /** That of the newest record. */
+  readonly header: RecordTypes | undefined;
+  readonly newest: SampleRecord | undefined;
+  readonly #topic: string;
+  readonly #records: readonly SampleRecord[];
+  readonly #registry: SchemaRegistry;
+
+  /** `records`: the newest first. */
+  constructor(topic: string, records: readonly SampleRecord[], registry: SchemaRegistry) {
+    // A truncate record has neither key nor row.
+    this.newest = records.find(({ key }) => key !== null) ?? records[0];
+    this.#topic = topic;
+    this.#records = records.slice(this.newest === undefined ? 0 : records.indexOf(this.newest));
+    this.#registry = registry;
+    this.header = new TypesHeaderReader().read(lastHeader(this.newest?.headers ?? [], typesHeaderName), topic);
+  }
+
+  /** Undefined if the part has neither a schema nor JSON. Rejects if its schema is of another format than the given. */
+  async of(part: Part, given: GivenFormat): Promise<PartType | undefined> {
+    const { name } = given;
+    const ofSchema = name === undefined || isOfRegistry(name) ? await this.#ofRegistry(part, given) : undefined;
+    if (ofSchema !== undefined) return this.#withHeader(part, ofSchema);
+    return name === undefined || name === "JSON" ? this.#ofJson(part) : undefined;
+  }
+
+  async #ofRegistry(part: Part, given: GivenFormat): Promise<(Document & Pick<PartType, "format">) | undefined> {
+    const [registry, { newest }, { name, schemaId }] = [this.#registry, this, given];
+    if (name === undefined && !registry.isConfigured) return undefined;
+    const bytes = newest?.[part] ?? undefined;
+    const document = bytes && (await guessedDocument(registry, bytes, originOf(part, newest?.headers ?? [])));
+    if (name === undefined && newest !== undefined && schemaId === undefined) return document;
+    const subjectName = `${this.#topic}-${part}`;
+    const stored = await (schemaId === undefined ? registry.latest(subjectName) : registry.fetch(schemaId));
+    if (stored === undefined) return document?.format === name ? document : undefined;
+    const format = name !== undefined && isOfRegistry(name) ? name : formatOfSchema(stored);
+    const subject = new Subject(registry, subjectName, { ...given, name: format });
+    return { format, type: subject.typeOf(await subject.required()), plain: document?.plain, isJson: false };
+  }
+
+  #withHeader(part: Part, { format, type: schema = text, plain }: Document & Pick<PartType, "format">): PartType {
+    const { [part]: own, envelope } = this.header ?? {};
+    const row = part === "value" ? (envelope ? own : rowTypeOfOldEnvelope(plain)) : undefined;
+    const declared = row === undefined ? own : envelopeType(row);
+    const type = declared === undefined ? schema : withDeclaredTypes(schema, declared);
+    return { format, type, row: rowTypeOfEnvelope(type), plain };
+  }
+
+  #ofJson(part: Part): PartType | undefined {
+    const documentOf = jsonDocuments();
+    const documents = this.#records.map(({ [part]: bytes }) => {
+      try {
+        return bytes === null ? undefined : documentOf(bytes);
+      } catch {
+        return undefined;
+      }
+    });
+    const [newest] = documents;
+    if (newest === undefined) return undefined;
+    if (newest.type !== undefined) return { ...this.#withHeader(part, { ...newest, format: "JSON" }), hasPayload: true };
+    const plains = documents.map((document) => document?.plain);
+    const declared = this.header?.[part];
+    if (part === "key" || !isEnvelope(newest.plain))
+      return { format: "JSON", type: overlaid(typeOfJson(plains), declared), row: undefined, plain: newest.plain };
+    const rows = plains.filter(isEnvelope).map(({ after, before }) => after ?? before);
+    const row = overlaid(typeOfJson(rows), declared ?? rowTypeOfOldEnvelope(newest.plain));
+    return { format: "JSON", type: envelopeType(row), row, plain: newest.plain };
+  }
+}
+
+const text: Type = { kind: "string" };
+
+/** `source.columns` does not say how values are encoded, so only types that are written as text are taken from it. */
+function rowTypeOfOldEnvelope(plain: unknown): Type | undefined {
+  if (!isEnvelope(plain)) return undefined;
+  const row = (plain.after ?? plain.before) as PlainObject;
+  const fields = rowTypeOfSourceColumns(plain)?.fields.filter(({ name, type }) => {
+    const encoding = "encoding" in type ? type.encoding : undefined;
+    return encoding === "text" ? typeof (row[name] ?? "") === "string" : encoding !== "inline";
+  });
+  return fields && { kind: "struct", fields };
+}
+
+/** The declared fields, and those that a transform has added. */
+function overlaid(own: Type, declared: Type | undefined): Type {
+  if (own.kind !== "struct" || declared?.kind !== "struct") return declared ?? own;
+  const types = new Map(declared.fields.map(({ name, type }) => [name, type]));
+  const isComplete = own.fields.every(({ name }) => types.has(name));
+  return isComplete
+    ? declared
+    : { kind: "struct", fields: own.fields.map(({ name, type }) => ({ name, type: types.get(name) ?? type })) };
+}
+
+/** The first value has the fields, and the others help with their types. Nothing is guessed: nested values are text. */
+function typeOfJson(values: readonly unknown[]): Type {
+  const objects = values.filter(isPlainObject);
+  const [newest] = objects;
+  if (newest === undefined || !isPlainObject(values.find((value) => (value ?? null) !== null))) return scalarType(values);
+  const fields = Object.keys(newest).map(
+    (name): Field => ({ name, type: scalarType(objects.map((object) => fieldOf(object, name))) }),
+  );
+  return { kind: "struct", fields };
+}
+
+function scalarType(values: readonly unknown[]): Type {
+  const present = values.filter((value) => (value ?? null) !== null);
+  if (present.length === 0) return text;
+  if (present.every((value) => typeof value === "boolean")) return { kind: "boolean" };
+  if (!present.every((value) => typeof value === "number" || typeof value === "bigint" || isExactNumber(value)))
+    return text;
+  const texts = present.map((value) => (isExactNumber(value) ? value.rawJSON : String(value)));
+  if (!texts.every((each) => /^-?\d+$/.test(each))) return { kind: "float64" };
+  return texts.every((each) => BigInt.asIntN(64, BigInt(each)) === BigInt(each)) ? { kind: "int64" } : text;
+}

@@ -1,0 +1,223 @@
+/** Streams and tables over the topics of database connectors, with inferred formats and columns. */
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { defaultPlaceholder, typesHeaderName } from "@samsa/values";
+import { queryGraph } from "../graph/query-graph.ts";
+import { columnWarnings } from "../service/schemas/column-warnings.ts";
+import { printSource } from "../sources/print-source.ts";
+import { executeText, openTestService } from "./open-test-service.ts";
+import { avroRecord, rowTexts, serializerOf } from "./schema-records.ts";
+import type { TestService } from "./test-service.ts";
+
+const rowType =
+  "struct<id int64,city string,price decimal(10,2) as text,placed timestamptz(6) as text,day date as text,note string>";
+const types = { topic: "orders", envelope: "debezium", key: "struct<id int64>", value: rowType };
+
+function order(id: number, price: string, more: object = {}): object {
+  return { id, city: "Oslo", price, placed: "2026-01-05T10:15:32.299686Z", day: "2026-02-28Z", note: "long", ...more };
+}
+
+const json = (value: unknown): Buffer | null => (value === null ? null : Buffer.from(JSON.stringify(value)));
+
+function write(service: TestService, key: unknown, value: unknown, header: object | null = types): void {
+  const headers = header === null ? [] : [{ key: typesHeaderName, value: JSON.stringify(header) }];
+  service.write("orders", { key: json(key), value: json(value), headers, timestamp: 1 });
+}
+
+function change(service: TestService, op: string, id: number, row: object | null): void {
+  write(service, { id }, { before: op === "d" ? { id } : null, after: row, source: {}, op });
+  if (op === "d") write(service, { id }, null);
+}
+
+function open(context: TestContext): TestService {
+  const service = openTestService();
+  context.after(() => service.close());
+  return service;
+}
+
+function definition(service: TestService, name: string): string {
+  const source = service.catalogue.sources.get(name);
+  assert(source !== undefined);
+  return printSource(source);
+}
+
+const createTable = "CREATE TABLE orders WITH (KAFKA_TOPIC = 'orders');";
+
+test("a table over Debezium's envelope gets the key, the types and the deletions of the database", async (context) => {
+  const service = open(context);
+  change(service, "r", 1, order(1, "9.00"));
+  await executeText(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
+  assert.equal(
+    definition(service, "ORDERS"),
+    "CREATE TABLE ORDERS (ID BIGINT PRIMARY KEY, CITY STRING, PRICE DECIMAL(10, 2), PLACED TIMESTAMP, DAY DATE, NOTE STRING) " +
+      "WITH (KAFKA_TOPIC = 'orders', KEY_FORMAT = 'JSON', VALUE_FORMAT = 'JSON', ENVELOPE = 'DEBEZIUM')",
+  );
+  change(service, "c", 2, order(2, "100.00"));
+  change(service, "u", 2, order(2, "12.30", { note: defaultPlaceholder }));
+  change(service, "d", 1, null);
+  for (const table of ["orders", "copy"])
+    assert.deepEqual(await rowTexts(service, `SELECT * FROM ${table};`), [
+      '[2,"Oslo",12.30,"2026-01-05T10:15:32.299","2026-02-28","long"]',
+    ]);
+  assert.deepEqual(service.problems, []);
+  await assert.rejects(executeText(service, "INSERT INTO orders (id) VALUES (5);"), /read-only/);
+});
+
+test("a value that does not fit is NULL and reported, and the rest of its change is applied", async (context) => {
+  const service = open(context);
+  change(service, "c", 1, order(1, "9.00"));
+  await executeText(service, createTable);
+  change(service, "u", 1, order(1, "NaN", { city: "Bergen", placed: "infinity" }));
+  change(service, "u", 7, order(7, "1.00", { note: defaultPlaceholder }));
+  write(service, { id: 8 }, { id: 8 });
+  assert.deepEqual(await rowTexts(service, "SELECT id, city, price, placed, note FROM orders;"), [
+    '[1,"Bergen",null,null,"long"]',
+    '[7,"Oslo",1.00,"2026-01-05T10:15:32.299",null]',
+  ]);
+  assert.deepEqual(
+    service.problems.map(({ reason }) => reason),
+    [
+      '`PRICE` is DECIMAL(10, 2), but the JSON has "NaN". The column is NULL.',
+      '`PLACED` is TIMESTAMP, but the JSON has "infinity". The column is NULL.',
+      "NOTE is NULL: the change lacks its large value, and no earlier row has it.",
+      "The value is not a change in Debezium's envelope.",
+    ],
+  );
+});
+
+test("a sum over a database's table has 38 digits, a plain key and its own types header", async (context) => {
+  const service = open(context);
+  change(service, "c", 1, order(1, "1.00"));
+  await executeText(service, `${createTable} CREATE TABLE totals AS SELECT city, SUM(price) AS total FROM orders GROUP BY city;`);
+  for (const id of [2, 3, 4]) change(service, "c", id, order(id, "99999999.99"));
+  change(service, "d", 4, null);
+  const { key, value, headers = [] } = service.records("TOTALS").at(-1) ?? {};
+  assert.deepEqual([`${key}`, `${value}`], ["Oslo", '{"TOTAL":199999999.98}']);
+  assert.deepEqual(
+    headers.map((header) => JSON.parse(`${header.value}`)),
+    [{ topic: "TOTALS", key: "struct<CITY string>", keyFormat: "kafka", value: "struct<TOTAL decimal(38,2) as number>" }],
+  );
+  await executeText(service, "CREATE TABLE again WITH (KAFKA_TOPIC = 'TOTALS');");
+  assert.match(definition(service, "AGAIN"), /\(CITY STRING PRIMARY KEY, TOTAL DECIMAL\(38, 2\)\).*KEY_FORMAT = 'KAFKA'/);
+});
+
+test("stored queries and those with samsa.types.header=false write no types header, and HEADERS omits it", async (context) => {
+  const service = open(context);
+  await executeText(
+    service,
+    `CREATE STREAM s (op VARCHAR, h ARRAY<STRUCT<key STRING, value BYTES>> HEADERS) WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON');`,
+  );
+  service.version = 2;
+  await executeText(service, "CREATE STREAM stored AS SELECT * FROM s;");
+  service.version = 3;
+  await executeText(service, "SET 'samsa.types.header' = 'false'; CREATE STREAM off AS SELECT * FROM s;");
+  change(service, "c", 1, order(1, "1.00"));
+  for (const topic of ["STORED", "OFF"])
+    assert.deepEqual(service.records(topic).map(({ value, headers }) => [`${value}`, headers]), [['{"OP":"c","H":[]}', []]]);
+});
+
+test("a stream over the envelope has each change with __op", async (context) => {
+  const service = open(context);
+  change(service, "c", 1, order(1, "9.00"));
+  change(service, "d", 1, null);
+  await executeText(service, "CREATE STREAM changes WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON', TIMESTAMP = 'placed');");
+  assert.deepEqual(await rowTexts(service, "SELECT __op, id, price FROM changes;"), ['["c",1,9.00]', '["d",1,null]']);
+});
+
+test("a truncate record deletes the rows of a table", async (context) => {
+  const service = open(context);
+  change(service, "c", 1, order(1, "9.00"));
+  await executeText(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
+  change(service, "c", 2, order(2, "9.00"));
+  write(service, null, { source: {}, op: "t" });
+  change(service, "c", 3, order(3, "9.00"));
+  for (const table of ["orders", "copy"]) assert.deepEqual(await rowTexts(service, `SELECT id FROM ${table};`), ["[3]"]);
+});
+
+test("a join with a database's table repartitions it, because the connector's keys have other bytes", async (context) => {
+  const service = open(context);
+  change(service, "c", 1, order(1, "9.00"));
+  await executeText(
+    service,
+    `${createTable} CREATE STREAM clicks (id BIGINT KEY, page VARCHAR) WITH (KAFKA_TOPIC = 'clicks', VALUE_FORMAT = 'JSON');
+    CREATE STREAM joined AS SELECT c.id, page, price FROM clicks c JOIN orders o ON c.id = o.id;`,
+  );
+  change(service, "u", 1, order(1, "12.30"));
+  await executeText(service, "INSERT INTO clicks (ROWTIME, id, page) VALUES (5, 1, 'home');");
+  assert.deepEqual(await rowTexts(service, "SELECT * FROM joined;"), ['[1,"home",12.30]']);
+  const [query] = service.catalogue.queries.values();
+  const target = service.catalogue.sources.get("JOINED");
+  assert(query !== undefined && target !== undefined);
+  assert.match(queryGraph(query, target, () => {}).builder.describe(), /TOTABLE-\d+-repartition/);
+});
+
+test("units and encodings come from the header, also for listed columns, and finer keys stay distinct", async (context) => {
+  const service = open(context);
+  const at = "at timestamp(6) as debezium";
+  const header = { topic: "orders", key: `struct<${at}>`, value: `struct<${at},seen timestamp(6) as debezium,price decimal(4,2) as bytes>` };
+  for (const micros of [1001, 1002]) write(service, { at: micros }, { at: micros, seen: 2_000_500, price: "BM4=" }, header);
+  await executeText(
+    service,
+    `${createTable} CREATE STREAM listed (seen TIMESTAMP, at BIGINT, price DECIMAL(4, 2)) WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON');`,
+  );
+  assert.match(definition(service, "ORDERS"), /AT STRING PRIMARY KEY.*ENVELOPE = 'UNWRAPPED'/);
+  assert.deepEqual(await rowTexts(service, "SELECT * FROM orders;"), [
+    '["1001","1970-01-01T00:00:02.000",12.30]',
+    '["1002","1970-01-01T00:00:02.000",12.30]',
+  ]);
+  assert.equal((await rowTexts(service, "SELECT * FROM listed;"))[0], '["1970-01-01T00:00:02.000",1001,12.30]');
+  const source = service.catalogue.sources.get("ORDERS");
+  assert(source !== undefined);
+  const records = service.records("orders").map(({ key, value, headers = [] }) => ({ key: key as Buffer, value: value as Buffer, headers }));
+  assert.deepEqual(await columnWarnings(source, service.registry, async () => records), [
+    "Times are cut to milliseconds in SEEN. A VARCHAR column keeps all digits.",
+  ]);
+});
+
+test("Debezium's own JSON with schema and payload, and older records with source.columns, have their types", async (context) => {
+  const service = open(context);
+  const struct = (field: string | undefined, ...fields: object[]) => ({ type: "struct", field, fields });
+  const id = { type: "int32", field: "id" };
+  const price = { type: "bytes", field: "price", name: "org.apache.kafka.connect.data.Decimal", parameters: { scale: "2", "connect.decimal.precision": "6" } };
+  const schema = struct(undefined, struct("before", id, price), struct("after", id, price), struct("source"), { type: "string", field: "op" });
+  const payload = { before: null, after: { id: 1, price: "BM4=" }, source: {}, op: "c" };
+  write(service, { schema: struct(undefined, id), payload: { id: 1 } }, { schema, payload }, null);
+  await executeText(service, createTable);
+  assert.deepEqual(await rowTexts(service, "SELECT * FROM orders;"), ["[1,12.30]"]);
+  const source = { columns: "bigint|numeric(10,2)|date" };
+  write(service, { id: 2 }, { before: null, after: { id: 2, price: "1.50", day: null }, source, op: "c" }, null);
+  await executeText(service, "CREATE TABLE older WITH (KAFKA_TOPIC = 'orders');");
+  assert.match(definition(service, "OLDER"), /\(ID BIGINT PRIMARY KEY, PRICE DECIMAL\(10, 2\), DAY DATE\)/);
+});
+
+test("an envelope in Avro is unwrapped by default, and stays with VALUE_FORMAT = 'AVRO'", async (context) => {
+  const service = open(context);
+  const row = avroRecord({ id: "long", price: "string", note: "string" }, "Value");
+  const envelope = avroRecord({ before: ["null", row], after: ["null", "Value"], source: "string", op: "string" });
+  const key = await serializerOf(service, "orders-key", "AVRO", avroRecord({ id: "long" }));
+  const value = await serializerOf(service, "orders-value", "AVRO", envelope);
+  const headers = [{ key: typesHeaderName, value: JSON.stringify(types) }];
+  for (const [price, note] of [["9.00", "long"], ["12.30", defaultPlaceholder]]) {
+    const after = { id: 1, price, note };
+    service.write("orders", { key: key({ id: 1 }), value: value({ before: null, after, source: "", op: "u" }), headers, timestamp: 1 });
+  }
+  await executeText(service, `${createTable} CREATE STREAM kept WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'AVRO');`);
+  assert.deepEqual(await rowTexts(service, "SELECT * FROM orders;"), ['[1,12.30,"long"]']);
+  assert.deepEqual(await rowTexts(service, "SELECT op, after->price FROM kept;"), ['["u",9.00]', '["u",12.30]']);
+});
+
+test("plain JSON gets only its own types, and a topic without records is refused", async (context) => {
+  const service = open(context);
+  await assert.rejects(executeText(service, createTable), /ORDERS needs columns and a VALUE_FORMAT, because the topic orders has no record/);
+  const send = (value: string) => service.write("orders", { key: Buffer.from("7"), value: Buffer.from(value), timestamp: 1 });
+  send('{"n":1,"ratio":0.5,"at":"2026-01-05","more":null,"a":1,"A":2}');
+  send('{"n":2,"ratio":1,"at":"2026-01-05","more":{"a":1.10},"a":1,"A":2}');
+  await executeText(service, "CREATE STREAM s WITH (KAFKA_TOPIC = 'orders');");
+  assert.match(definition(service, "S"), /\(ROWKEY STRING KEY, N BIGINT, RATIO DOUBLE, AT STRING, MORE STRING, `a` BIGINT, A BIGINT\)/);
+  send('{"n":2.5}');
+  assert.deepEqual((await rowTexts(service, "SELECT * FROM s;")).slice(1), [
+    '["7",2,1.0,"2026-01-05","{\\"a\\":1.10}",1,2]',
+    '["7",2,null,null,null,null,null]',
+  ]);
+  assert.match(service.problems[0]?.reason ?? "", /`N` is BIGINT, so 2\.5 has lost its fraction/);
+});

@@ -1,0 +1,34 @@
+/** For tests: writes records as other producers do, with their own schemas and headers. */
+import type { SchemaType } from "@samsa/registry/schemas";
+import { Slab, writingOf } from "@samsa/registry/values";
+import { rowJson } from "../values/json-text.ts";
+import { askFinished } from "./finished-rows.ts";
+import type { TestService } from "./test-service.ts";
+
+/** Registers the schema, and returns the function that serializes its plain values. */
+export async function serializerOf(
+  { registry }: TestService,
+  subject: string,
+  schemaType: SchemaType,
+  schema: string | object,
+  message?: string,
+): Promise<(plain: unknown) => Buffer> {
+  const text = typeof schema === "string" ? schema : JSON.stringify(schema);
+  await registry.register(subject, { schemaType, schema: text, references: [], dependencies: new Map() });
+  const stored = await registry.latest(subject);
+  if (stored === undefined) throw new Error(`${subject} has no schema`);
+  const { encoder, prefix } = writingOf(stored, { message });
+  return (plain) => encoder.encode(plain, prefix, new Slab());
+}
+
+/** An Avro record with these fields and their types. */
+export function avroRecord(fields: Readonly<Record<string, unknown>>, name = "R"): object {
+  return { type: "record", name, fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })) };
+}
+
+/** The rows of a pull query as JSON arrays. */
+export async function rowTexts(service: TestService, query: string): Promise<string[]> {
+  const { rows, columns } = await askFinished(service, query);
+  const types = columns.map(({ type }) => type);
+  return rows.map((row) => rowJson(row, types));
+}
