@@ -1,5 +1,5 @@
 /** Tab completion: keywords of the language, and names that exist on the server. */
-import { type Json, textOf } from "./exact-json.ts";
+import { textOfPlain } from "@samsa/values";
 import { fieldOf, type SessionState, type SqlService } from "./sql-service.ts";
 
 const firstWords =
@@ -49,15 +49,15 @@ export async function namesAt(service: SqlService, state: SessionState): Promise
   const ask = async ({ ksql, list, kind, name }: (typeof questions)[number]) => {
     for (const entity of await service.execute(ksql, state, AbortSignal.timeout(patienceMs)))
       for (const each of itemsOf(entity, list)) {
-        names[kind].add(textOf(fieldOf(each, name) ?? ""));
-        for (const field of itemsOf(each, "fields")) names.columns.add(textOf(fieldOf(field, "name") ?? ""));
+        names[kind].add(textOfPlain(fieldOf(each, name) ?? ""));
+        for (const field of itemsOf(each, "fields")) names.columns.add(textOfPlain(fieldOf(field, "name") ?? ""));
       }
   };
   await Promise.allSettled(questions.map(ask));
   return names;
 }
 
-function itemsOf(value: Json, list: string): readonly Json[] {
+function itemsOf(value: unknown, list: string): readonly unknown[] {
   const items = fieldOf(value, list);
   return Array.isArray(items) ? items : [];
 }

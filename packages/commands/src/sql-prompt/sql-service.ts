@@ -1,8 +1,8 @@
 /** A client for the HTTP API of SQL servers, Samsa's or ksqlDB's: one statement per request, with streamed rows. */
 import { createRealWorld, type HttpStream, readResponse, silentLogger } from "@samsa/env";
+import { parseExactJson, textOfPlain } from "@samsa/values";
 import { commandForm } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { type Json, parseExactly, textOf } from "./exact-json.ts";
 
 /** The part of a session that is sent with each statement. */
 export interface SessionState {
@@ -59,13 +59,13 @@ export class SqlService {
   }
 
   /** Runs any statements other than SELECT and PRINT, and returns their results. */
-  async execute(ksql: string, state: SessionState, signal: AbortSignal): Promise<readonly Json[]> {
+  async execute(ksql: string, state: SessionState, signal: AbortSignal): Promise<readonly unknown[]> {
     const answer = await this.#answer("ksql", bodyOf(ksql, state), signal);
     return Array.isArray(answer) ? answer : [answer];
   }
 
   /** Runs a SELECT. Yields the header, the rows and possibly a final message, grouped as they arrive. */
-  async *query(ksql: string, state: SessionState, signal: AbortSignal): AsyncGenerator<readonly Json[]> {
+  async *query(ksql: string, state: SessionState, signal: AbortSignal): AsyncGenerator<readonly unknown[]> {
     // Some servers send the end of a row's line together with the next row, which may take long.
     const isWhole = (rest: string) => rest.endsWith("}") && objectIn(rest) !== undefined;
     for await (const lines of this.#lines(ksql, state, signal, isWhole))
@@ -78,7 +78,7 @@ export class SqlService {
       for (const line of lines) {
         // Later errors are sent as JSON; no other line begins with a brace.
         const failure = line.startsWith("{") ? fieldOf(objectIn(line), "message") : undefined;
-        if (failure !== undefined) throw new StartError(textOf(failure));
+        if (failure !== undefined) throw new StartError(textOfPlain(failure));
         if (line.trim() !== "") yield line;
       }
   }
@@ -111,7 +111,7 @@ export class SqlService {
     }
   }
 
-  async #answer(path: string, body: string | undefined, signal: AbortSignal): Promise<Json> {
+  async #answer(path: string, body: string | undefined, signal: AbortSignal): Promise<unknown> {
     return this.#contentOf(await this.#request(path, body, signal));
   }
 
@@ -129,7 +129,7 @@ export class SqlService {
   }
 
   /** Returns the parsed body. Throws `StartError` with the server's message if the statement has failed. */
-  async #contentOf(response: HttpStream): Promise<Json> {
+  async #contentOf(response: HttpStream): Promise<unknown> {
     const { body } = await readResponse(response, partLengthMax).catch((error: NodeJS.ErrnoException) => {
       throw error.code === undefined ? new StartError(`${this.address}: ${error.message}.`) : this.#explained(error);
     });
@@ -168,20 +168,20 @@ function bodyOf(ksql: string, { properties, variables, commandSequenceNumber }: 
 }
 
 /** Parses the object in one line of a JSON array; undefined if there is none, or if it is incomplete. */
-function objectIn(line: string): Json | undefined {
+function objectIn(line: string): unknown {
   return parsed(line.slice(line.indexOf("{"), line.lastIndexOf("}") + 1));
 }
 
-function parsed(written: string): Json | undefined {
+function parsed(written: string): unknown {
   try {
-    return parseExactly(written);
+    return parseExactJson(written);
   } catch {
     return undefined;
   }
 }
 
-export function fieldOf(value: Json | undefined, name: string): Json | undefined {
+export function fieldOf(value: unknown, name: string): unknown {
   return typeof value === "object" && value !== null && Object.hasOwn(value, name)
-    ? (value as { readonly [name: string]: Json })[name]
+    ? (value as { readonly [name: string]: unknown })[name]
     : undefined;
 }

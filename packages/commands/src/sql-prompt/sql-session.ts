@@ -9,7 +9,6 @@ import { withVariables } from "@samsa/sql/variables";
 import { callersPath } from "../calling/invocation.ts";
 import { StartError, speaksForItself } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
-import type { Json } from "./exact-json.ts";
 import { entityText } from "./results/entity.ts";
 import { showRows } from "./results/rows.ts";
 import type { Screen } from "./screen.ts";
@@ -164,7 +163,7 @@ export class SqlSession {
     }
   }
 
-  #show(entity: Json): void {
+  #show(entity: unknown): void {
     const text = textOfResult(entity, this.#screen.width);
     this.#screen.write(this.#screen.isJson ? `${JSON.stringify(entity)}\n` : text);
     const warnings = fieldOf(entity, "warnings");
@@ -174,9 +173,9 @@ export class SqlSession {
 }
 
 /** Servers of other versions may omit fields: then the result is shown as JSON. */
-function textOfResult(entity: Json, room: number): string {
+function textOfResult(entity: unknown, room: number): string {
   try {
-    return entityText(entity as unknown as Entity, room);
+    return entityText(entity as Entity, room);
   } catch (error) {
     if (Error.isError(error) && error.name !== "TypeError") throw error;
     return `${JSON.stringify(entity, undefined, 2)}\n`;

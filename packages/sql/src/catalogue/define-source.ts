@@ -23,10 +23,7 @@ export function defineSource(
   const { kind, name, columns: definitions, isReadOnly } = create;
   const properties = readSourceProperties(create.properties);
   if (definitions.length === 0)
-    throw new Refusal(
-      name,
-      `${name.name} needs columns. They are only inferred for JSON, AVRO, JSON_SR and PROTOBUF.`,
-    );
+    throw new Refusal(name, `${name.name} needs columns. They are only inferred for JSON, AVRO, JSON_SR and PROTOBUF.`);
   const written = definitions.map((definition) => columnOf(definition, create, context));
   checkColumns(written, create);
   // Key columns first, as in SELECT *. INSERT without column names relies on this order.

@@ -4,7 +4,7 @@ import type { CreateSource } from "../parser/statements/create-source.ts";
 import type { InsertSelect } from "../parser/statements/insert.ts";
 import type { Node } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { type PlannedQuery, planSelect, readsDatabase, type ResultColumn } from "../plan/plan-select.ts";
+import { type PlannedQuery, planSelect, type ResultColumn, readsDatabase } from "../plan/plan-select.ts";
 import { rowTime } from "../plan/row-time.ts";
 import type { Computed } from "../plan/steps.ts";
 import { Refusal } from "../refusal.ts";
@@ -123,7 +123,8 @@ export function planInsert(insert: InsertSelect, target: Source, context: PlanCo
   const { into, query } = insert;
   if (target.isReadOnly)
     throw new Refusal(into, `${target.name} is read-only, because it was created with CREATE SOURCE.`);
-  if (target.envelope !== undefined) throw new Refusal(into, `${target.name} is read-only, because it has an ENVELOPE.`);
+  if (target.envelope !== undefined)
+    throw new Refusal(into, `${target.name} is read-only, because it has an ENVELOPE.`);
   if (target.kind === "TABLE")
     throw new Refusal(into, `INSERT INTO … SELECT requires a stream, but ${target.name} is a table.`);
   const plan = planSelect(query, context, target.name);

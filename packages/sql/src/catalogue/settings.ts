@@ -33,10 +33,7 @@ export const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["processing.guarantee", { default: "at_least_once", ...oneOf("at_least_once", "exactly_once", "exactly_once_v2") }],
   ["commit.interval.ms", { default: "100", ...number }],
   ["ksql.persistence.default.format.key", { default: "KAFKA", ...oneOf(...formats) }],
-  [
-    "ksql.persistence.default.format.value",
-    { default: undefined, ...oneOf(...formats) },
-  ],
+  ["ksql.persistence.default.format.value", { default: undefined, ...oneOf(...formats) }],
   ["ksql.persistence.wrap.single.values", { default: undefined, ...oneOf("true", "false") }],
   ["ksql.output.topic.name.prefix", { default: "", allowed: "a text", isValid: () => true }],
   [tableScans, { default: "true", ...oneOf("true", "false") }],

@@ -1,9 +1,10 @@
 /** `+ - * / %` and signs. Integers overflow as in Java; DECIMAL follows SQL's usual rules for precision and scale. */
+
+import { powerOfTen } from "@samsa/values";
 import type { Infix, Prefix } from "../parser/expression-tree.ts";
 import { Refusal } from "../refusal.ts";
 import { type BigintValue, bigintOperators } from "../values/bigints.ts";
 import { divideRounded, rescale } from "../values/decimals.ts";
-import { powerOfTen } from "@samsa/values";
 import { precisionMax, withinLimits } from "../values/limits.ts";
 import { bigint, type DecimalSqlType, double, int, type SqlType, typeText, varchar } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";

@@ -1,7 +1,8 @@
 /** Number literals: without a point they are INT or BIGINT, with a point DECIMAL, with an exponent DOUBLE. */
+
+import { integerOf } from "@samsa/values";
 import type { Literal, NumberLiteral } from "../parser/tree.ts";
 import { Refusal } from "../refusal.ts";
-import { integerOf } from "@samsa/values";
 import { parseDecimal, typeOfDecimal } from "../values/decimals.ts";
 import { boolean, double, varchar } from "../values/sql-type.ts";
 import { typeOfWhole } from "./coerce.ts";

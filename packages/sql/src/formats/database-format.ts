@@ -33,7 +33,10 @@ export interface RecordNotes {
 type Decode = RowFormat["decode"];
 
 /** Undefined if the format has no structs. */
-function documentsOf({ name, schemas }: FormatSettings): ((bytes: Buffer, origin?: RecordOrigin) => Document) | undefined {
+function documentsOf({
+  name,
+  schemas,
+}: FormatSettings): ((bytes: Buffer, origin?: RecordOrigin) => Document) | undefined {
   if (schemas !== undefined) return (bytes, origin) => schemas.documentOf(bytes, origin);
   return name === "JSON" ? jsonDocuments() : undefined;
 }
@@ -69,7 +72,8 @@ export function databaseValueReader(
   const operationAt = columns.findIndex(({ name }) => name === operationColumn);
   return (bytes, row, from, origin) => {
     const { plain, type, isJson } = documentOf(bytes, origin);
-    if (!isEnvelope(plain) || !isOperation(plain.op)) throw new Error("The value is not a change in Debezium's envelope.");
+    if (!isEnvelope(plain) || !isOperation(plain.op))
+      throw new Error("The value is not a change in Debezium's envelope.");
     notes.operation = plain.op;
     const data = (plain.op === "d" ? plain.before : plain.after) ?? null;
     if (data !== null) read({ plain: data, type: type && rowTypeOfEnvelope(type), isJson }, row, from);

@@ -80,7 +80,9 @@ export function jsonDocuments(): (bytes: Buffer) => Document {
 }
 
 const connectTypes: ReadonlyMap<unknown, Type> = new Map<string, Type>([
-  ...(["boolean", "int8", "int16", "int32", "int64", "string", "bytes"] as const).map((kind) => [kind, { kind }] as const),
+  ...(["boolean", "int8", "int16", "int32", "int64", "string", "bytes"] as const).map(
+    (kind) => [kind, { kind }] as const,
+  ),
   ["float", { kind: "float32" }],
   ["double", { kind: "float64" }],
 ]);
@@ -98,5 +100,8 @@ function typeOfConnectSchema(schema: unknown): Type {
   }
   if (type !== "struct" || !Array.isArray(fields)) return connectTypes.get(type) ?? anyJson;
   const named = fields.filter(isPlainObject);
-  return { kind: "struct", fields: named.map((each) => ({ name: String(each.field), type: typeOfConnectSchema(each) })) };
+  return {
+    kind: "struct",
+    fields: named.map((each) => ({ name: String(each.field), type: typeOfConnectSchema(each) })),
+  };
 }

@@ -5,7 +5,14 @@ import { delimitedFormat } from "./delimited.ts";
 import { jsonFormat } from "./json.ts";
 import { kafkaFormat } from "./kafka.ts";
 import { noneFormat } from "./none.ts";
-import type { FormatColumn, FormatName, FormatSettings, ReadOptions, RegistryFormatName, RowFormat } from "./row-format.ts";
+import type {
+  FormatColumn,
+  FormatName,
+  FormatSettings,
+  ReadOptions,
+  RegistryFormatName,
+  RowFormat,
+} from "./row-format.ts";
 import { protobufNosrFormat } from "./typed/protobuf-nosr.ts";
 
 export type Part = "key" | "value";
@@ -95,5 +102,6 @@ function refuseWrapping({ name, isWrapped }: FormatSettings, columns: readonly F
   if (isWrapped === undefined) return;
   if (columns.length !== 1) throw new Error("WRAP_SINGLE_VALUE requires a value with a single column.");
   if (name === "PROTOBUF" && !isWrapped) throw new Error(`The format ${name} always wraps a single value.`);
-  if (isWrapped && name !== "JSON" && !hasSchema(name)) throw new Error(`The format ${name} cannot wrap a single value.`);
+  if (isWrapped && name !== "JSON" && !hasSchema(name))
+    throw new Error(`The format ${name} cannot wrap a single value.`);
 }

@@ -35,11 +35,15 @@ function isEncoded(written: Type, { kind }: SqlType): boolean {
   const encoding = "encoding" in written ? written.encoding : undefined;
   if (kind === "DATE" || kind === "TIME" || kind === "TIMESTAMP") {
     if (written.kind === "date") return encoding !== "text" && (encoding !== undefined || kind !== "DATE");
-    return "digits" in written && encoding !== "text" && (encoding !== undefined || written.digits > 3 || kind === "DATE");
+    return (
+      "digits" in written && encoding !== "text" && (encoding !== undefined || written.digits > 3 || kind === "DATE")
+    );
   }
   if (kind === "DECIMAL" || kind === "DOUBLE") return encoding === "bytes" || encoding === "message";
   if (kind === "BYTES") return encoding === "hex" || encoding === "base64url";
-  return kind === "MAP" ? written.kind === "map" && encoding !== undefined : kind === "STRUCT" && written.kind === "union";
+  return kind === "MAP"
+    ? written.kind === "map" && encoding !== undefined
+    : kind === "STRUCT" && written.kind === "union";
 }
 
 /** Whether any value of the type needs `written` to be read. */
@@ -192,7 +196,11 @@ function otherReader(type: SqlType, place: string, { report }: JsonOptions): Rea
   };
   return (json) => {
     if (typeof json === "number" && !hasDigits()) return missDigits();
-    const digits = isExactNumber(json) ? json.rawJSON : typeof json === "number" || typeof json === "bigint" ? `${json}` : undefined;
+    const digits = isExactNumber(json)
+      ? json.rawJSON
+      : typeof json === "number" || typeof json === "bigint"
+        ? `${json}`
+        : undefined;
     const text = digits !== undefined && isNumeric ? withoutFraction(digits) : json;
     if (typeof text !== "string") throw wrong(place, type, json);
     try {

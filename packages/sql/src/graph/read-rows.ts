@@ -72,7 +72,11 @@ function rekeyedRows(
         const change = changes.changeOf(record, context.origin, store && ((key) => store.get(key)?.value));
         const headers = passedOn(record.headers);
         const emit = (key: Key, row: Row | null): void => {
-          store?.put(key, row && areLarge.map((isLarge, index) => (isLarge ? (row[index] ?? null) : null)), record.timestamp);
+          store?.put(
+            key,
+            row && areLarge.map((isLarge, index) => (isLarge ? (row[index] ?? null) : null)),
+            record.timestamp,
+          );
           context.forward({ key, value: row ?? noRow, headers });
         };
         // The key is null for records without one, although the type does not say so.

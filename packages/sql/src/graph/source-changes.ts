@@ -112,7 +112,9 @@ export class SourceChanges {
     for (const index of notes.unchanged) {
       row[index] = before?.[index] ?? null;
       if (row[index] === null)
-        this.#report(`${this.#columns[index]?.name} is NULL: the change lacks its large value, and no earlier row has it.`);
+        this.#report(
+          `${this.#columns[index]?.name} is NULL: the change lacks its large value, and no earlier row has it.`,
+        );
     }
     this.#reportMisfits();
     return { key, row };

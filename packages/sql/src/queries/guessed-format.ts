@@ -122,7 +122,8 @@ export class GuessedFormat {
 
   /** Excludes the formats in which the bytes are invalid. `formatOfSchema`: the registry has their schema. */
   see(bytes: Buffer, formatOfSchema?: string): void {
-    const fitting = formatOfSchema === undefined ? this.#fitting(bytes) : withSchema.filter(({ name }) => name === formatOfSchema);
+    const fitting =
+      formatOfSchema === undefined ? this.#fitting(bytes) : withSchema.filter(({ name }) => name === formatOfSchema);
     this.#possible = this.#possible?.filter((guess) => fitting.includes(guess)) ?? fitting;
   }
 

@@ -67,7 +67,8 @@ async function* printedLines(
         const bytes = record[part];
         if (bytes === null) continue;
         const origin = originOf(part, record.headers?.headers ?? []);
-        const document = registry && failures[part] < failuresMax ? await guessedDocument(registry, bytes, origin) : undefined;
+        const document =
+          registry && failures[part] < failuresMax ? await guessedDocument(registry, bytes, origin) : undefined;
         formats[part].see(bytes, document?.format);
         failures[part] = document === undefined ? failures[part] : 0;
         if (document !== undefined) decoded.set(bytes, printJson(document.plain));

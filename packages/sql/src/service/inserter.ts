@@ -50,7 +50,10 @@ function rowReader({ name, columns }: Source): (row: Readonly<Record<string, unk
         const nearest = nearestName(column, readers.keys());
         throw new Error(`${name} has no column ${written}.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`);
       }
-      values.set(column, readExactJson(() => read(value)));
+      values.set(
+        column,
+        readExactJson(() => read(value)),
+      );
     }
     return values;
   };

@@ -39,7 +39,8 @@ export async function prepareStatement(
   if (topic !== undefined) await makeTopic(kafka, topic).catch((error: unknown) => refuse(error, topic.name, person));
   for (const source of catalogue.sources.values()) {
     const old = before.sources.get(source.name);
-    if (old !== source) await registerSchemas(source, { old, isResult: isShared, mayWrite: () => mayWrite(person, source) });
+    if (old !== source)
+      await registerSchemas(source, { old, isResult: isShared, mayWrite: () => mayWrite(person, source) });
   }
   const author = person && (await authorOf(person, use, own, readRules));
   const starts = isShared ? await startsOf(kafka, query) : undefined;

@@ -5,7 +5,10 @@ import { columnsOf, type Source } from "./source.ts";
 /** Fetches the schemas that its keys and values are written with. Rejects if the columns do not fit them. */
 export async function readyToWrite(source: Source): Promise<void> {
   if (source.envelope !== undefined) return;
-  for (const [part, format] of [["key", source.keyFormat], ["value", source.valueFormat]] as const) {
+  for (const [part, format] of [
+    ["key", source.keyFormat],
+    ["value", source.valueFormat],
+  ] as const) {
     const columns = columnsOf(source, part);
     if (part === "value" || columns.length > 0) await format.schemas?.ready(columns, isWrapped(format, columns, part));
   }

@@ -52,7 +52,10 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ["VALUE_SCHEMA_FULL_NAME", (property) => ({ valueFullName: fullNameOf(property) })],
   ["VALUE_AVRO_SCHEMA_FULL_NAME", (property) => ({ valueFullName: fullNameOf(property) })],
   ["KEY_PROTOBUF_NULLABLE_REPRESENTATION", (property) => ({ keyNullable: wordOf(property, "OPTIONAL", "WRAPPER") })],
-  ["VALUE_PROTOBUF_NULLABLE_REPRESENTATION", (property) => ({ valueNullable: wordOf(property, "OPTIONAL", "WRAPPER") })],
+  [
+    "VALUE_PROTOBUF_NULLABLE_REPRESENTATION",
+    (property) => ({ valueNullable: wordOf(property, "OPTIONAL", "WRAPPER") }),
+  ],
   ["ENVELOPE", (property) => ({ envelope: wordOf(property, "DEBEZIUM", "UNWRAPPED") })],
   ["TIMESTAMP", (property) => ({ timestampColumn: columnOf(property) })],
   ["TIMESTAMP_FORMAT", (property) => ({ timestampFormat: textOf(property) })],
@@ -72,7 +75,10 @@ export function readSourceProperties(properties: readonly Property[]): SourcePro
   refuseBoth(given, "FORMAT", "KEY_FORMAT");
   refuseBoth(given, "FORMAT", "VALUE_FORMAT");
   if (given.has("VALUE_AVRO_SCHEMA_FULL_NAME") && given.has("VALUE_SCHEMA_FULL_NAME"))
-    throw new Refusal(properties[0] as Property, "VALUE_AVRO_SCHEMA_FULL_NAME is the old name of VALUE_SCHEMA_FULL_NAME. Use only one.");
+    throw new Refusal(
+      properties[0] as Property,
+      "VALUE_AVRO_SCHEMA_FULL_NAME is the old name of VALUE_SCHEMA_FULL_NAME. Use only one.",
+    );
   const results = [...given].map(([name, property]) => readProperty(name, property));
   return Object.assign({}, ...results, readWindow(given)) as SourceProperties;
 }

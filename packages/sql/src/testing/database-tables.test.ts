@@ -88,17 +88,30 @@ test("a value that does not fit is NULL and reported, and the rest of its change
 test("a sum over a database's table has 38 digits, a plain key and its own types header", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "1.00"));
-  await executeText(service, `${createTable} CREATE TABLE totals AS SELECT city, SUM(price) AS total FROM orders GROUP BY city;`);
+  await executeText(
+    service,
+    `${createTable} CREATE TABLE totals AS SELECT city, SUM(price) AS total FROM orders GROUP BY city;`,
+  );
   for (const id of [2, 3, 4]) change(service, "c", id, order(id, "99999999.99"));
   change(service, "d", 4, null);
   const { key, value, headers = [] } = service.records("TOTALS").at(-1) ?? {};
   assert.deepEqual([`${key}`, `${value}`], ["Oslo", '{"TOTAL":199999999.98}']);
   assert.deepEqual(
     headers.map((header) => JSON.parse(`${header.value}`)),
-    [{ topic: "TOTALS", key: "struct<CITY string>", keyFormat: "kafka", value: "struct<TOTAL decimal(38,2) as number>" }],
+    [
+      {
+        topic: "TOTALS",
+        key: "struct<CITY string>",
+        keyFormat: "kafka",
+        value: "struct<TOTAL decimal(38,2) as number>",
+      },
+    ],
   );
   await executeText(service, "CREATE TABLE again WITH (KAFKA_TOPIC = 'TOTALS');");
-  assert.match(definition(service, "AGAIN"), /\(CITY STRING PRIMARY KEY, TOTAL DECIMAL\(38, 2\)\).*KEY_FORMAT = 'KAFKA'/);
+  assert.match(
+    definition(service, "AGAIN"),
+    /\(CITY STRING PRIMARY KEY, TOTAL DECIMAL\(38, 2\)\).*KEY_FORMAT = 'KAFKA'/,
+  );
 });
 
 test("stored queries and those with samsa.types.header=false write no types header, and HEADERS omits it", async (context) => {
@@ -113,14 +126,20 @@ test("stored queries and those with samsa.types.header=false write no types head
   await executeText(service, "SET 'samsa.types.header' = 'false'; CREATE STREAM off AS SELECT * FROM s;");
   change(service, "c", 1, order(1, "1.00"));
   for (const topic of ["STORED", "OFF"])
-    assert.deepEqual(service.records(topic).map(({ value, headers }) => [`${value}`, headers]), [['{"OP":"c","H":[]}', []]]);
+    assert.deepEqual(
+      service.records(topic).map(({ value, headers }) => [`${value}`, headers]),
+      [['{"OP":"c","H":[]}', []]],
+    );
 });
 
 test("a stream over the envelope has each change with __op", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
   change(service, "d", 1, null);
-  await executeText(service, "CREATE STREAM changes WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON', TIMESTAMP = 'placed');");
+  await executeText(
+    service,
+    "CREATE STREAM changes WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON', TIMESTAMP = 'placed');",
+  );
   assert.deepEqual(await rowTexts(service, "SELECT __op, id, price FROM changes;"), ['["c",1,9.00]', '["d",1,null]']);
 });
 
@@ -131,7 +150,8 @@ test("a truncate record deletes the rows of a table", async (context) => {
   change(service, "c", 2, order(2, "9.00"));
   write(service, null, { source: {}, op: "t" });
   change(service, "c", 3, order(3, "9.00"));
-  for (const table of ["orders", "copy"]) assert.deepEqual(await rowTexts(service, `SELECT id FROM ${table};`), ["[3]"]);
+  for (const table of ["orders", "copy"])
+    assert.deepEqual(await rowTexts(service, `SELECT id FROM ${table};`), ["[3]"]);
 });
 
 test("a join with a database's table repartitions it, because the connector's keys have other bytes", async (context) => {
@@ -154,8 +174,13 @@ test("a join with a database's table repartitions it, because the connector's ke
 test("units and encodings come from the header, also for listed columns, and finer keys stay distinct", async (context) => {
   const service = open(context);
   const at = "at timestamp(6) as debezium";
-  const header = { topic: "orders", key: `struct<${at}>`, value: `struct<${at},seen timestamp(6) as debezium,price decimal(4,2) as bytes>` };
-  for (const micros of [1001, 1002]) write(service, { at: micros }, { at: micros, seen: 2_000_500, price: "BM4=" }, header);
+  const header = {
+    topic: "orders",
+    key: `struct<${at}>`,
+    value: `struct<${at},seen timestamp(6) as debezium,price decimal(4,2) as bytes>`,
+  };
+  for (const micros of [1001, 1002])
+    write(service, { at: micros }, { at: micros, seen: 2_000_500, price: "BM4=" }, header);
   await executeText(
     service,
     `${createTable} CREATE STREAM listed (seen TIMESTAMP, at BIGINT, price DECIMAL(4, 2)) WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON');`,
@@ -168,7 +193,9 @@ test("units and encodings come from the header, also for listed columns, and fin
   assert.equal((await rowTexts(service, "SELECT * FROM listed;"))[0], '["1970-01-01T00:00:02.000",1001,12.30]');
   const source = service.catalogue.sources.get("ORDERS");
   assert(source !== undefined);
-  const records = service.records("orders").map(({ key, value, headers = [] }) => ({ key: key as Buffer, value: value as Buffer, headers }));
+  const records = service
+    .records("orders")
+    .map(({ key, value, headers = [] }) => ({ key: key as Buffer, value: value as Buffer, headers }));
   assert.deepEqual(await columnWarnings(source, service.registry, async () => records), [
     "Times are cut to milliseconds in SEEN. A VARCHAR column keeps all digits.",
   ]);
@@ -178,8 +205,16 @@ test("Debezium's own JSON with schema and payload, and older records with source
   const service = open(context);
   const struct = (field: string | undefined, ...fields: object[]) => ({ type: "struct", field, fields });
   const id = { type: "int32", field: "id" };
-  const price = { type: "bytes", field: "price", name: "org.apache.kafka.connect.data.Decimal", parameters: { scale: "2", "connect.decimal.precision": "6" } };
-  const schema = struct(undefined, struct("before", id, price), struct("after", id, price), struct("source"), { type: "string", field: "op" });
+  const price = {
+    type: "bytes",
+    field: "price",
+    name: "org.apache.kafka.connect.data.Decimal",
+    parameters: { scale: "2", "connect.decimal.precision": "6" },
+  };
+  const schema = struct(undefined, struct("before", id, price), struct("after", id, price), struct("source"), {
+    type: "string",
+    field: "op",
+  });
   const payload = { before: null, after: { id: 1, price: "BM4=" }, source: {}, op: "c" };
   write(service, { schema: struct(undefined, id), payload: { id: 1 } }, { schema, payload }, null);
   await executeText(service, createTable);
@@ -197,9 +232,17 @@ test("an envelope in Avro is unwrapped by default, and stays with VALUE_FORMAT =
   const key = await serializerOf(service, "orders-key", "AVRO", avroRecord({ id: "long" }));
   const value = await serializerOf(service, "orders-value", "AVRO", envelope);
   const headers = [{ key: typesHeaderName, value: JSON.stringify(types) }];
-  for (const [price, note] of [["9.00", "long"], ["12.30", defaultPlaceholder]]) {
+  for (const [price, note] of [
+    ["9.00", "long"],
+    ["12.30", defaultPlaceholder],
+  ]) {
     const after = { id: 1, price, note };
-    service.write("orders", { key: key({ id: 1 }), value: value({ before: null, after, source: "", op: "u" }), headers, timestamp: 1 });
+    service.write("orders", {
+      key: key({ id: 1 }),
+      value: value({ before: null, after, source: "", op: "u" }),
+      headers,
+      timestamp: 1,
+    });
   }
   await executeText(service, `${createTable} CREATE STREAM kept WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'AVRO');`);
   assert.deepEqual(await rowTexts(service, "SELECT * FROM orders;"), ['[1,12.30,"long"]']);
@@ -208,12 +251,19 @@ test("an envelope in Avro is unwrapped by default, and stays with VALUE_FORMAT =
 
 test("plain JSON gets only its own types, and a topic without records is refused", async (context) => {
   const service = open(context);
-  await assert.rejects(executeText(service, createTable), /ORDERS needs columns and a VALUE_FORMAT, because the topic orders has no record/);
-  const send = (value: string) => service.write("orders", { key: Buffer.from("7"), value: Buffer.from(value), timestamp: 1 });
+  await assert.rejects(
+    executeText(service, createTable),
+    /ORDERS needs columns and a VALUE_FORMAT, because the topic orders has no record/,
+  );
+  const send = (value: string) =>
+    service.write("orders", { key: Buffer.from("7"), value: Buffer.from(value), timestamp: 1 });
   send('{"n":1,"ratio":0.5,"at":"2026-01-05","more":null,"a":1,"A":2}');
   send('{"n":2,"ratio":1,"at":"2026-01-05","more":{"a":1.10},"a":1,"A":2}');
   await executeText(service, "CREATE STREAM s WITH (KAFKA_TOPIC = 'orders');");
-  assert.match(definition(service, "S"), /\(ROWKEY STRING KEY, N BIGINT, RATIO DOUBLE, AT STRING, MORE STRING, `a` BIGINT, A BIGINT\)/);
+  assert.match(
+    definition(service, "S"),
+    /\(ROWKEY STRING KEY, N BIGINT, RATIO DOUBLE, AT STRING, MORE STRING, `a` BIGINT, A BIGINT\)/,
+  );
   send('{"n":2.5}');
   assert.deepEqual((await rowTexts(service, "SELECT * FROM s;")).slice(1), [
     '["7",2,1.0,"2026-01-05","{\\"a\\":1.10}",1,2]',

@@ -2,7 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type AnnotatedType, schemaText, typeOfSchema } from "@samsa/registry/types";
-import { convert, encoder, Misfit, printJson, printTypesHeader, type Type, typesHeaderName, type Value } from "@samsa/values";
+import {
+  convert,
+  encoder,
+  Misfit,
+  printJson,
+  printTypesHeader,
+  type Type,
+  typesHeaderName,
+  type Value,
+} from "@samsa/values";
 import { type Extremes, extremes } from "@samsa/values/testing";
 import { typeOfSql } from "../formats/typed/sql-types.ts";
 import { columnsOf } from "../sources/source.ts";

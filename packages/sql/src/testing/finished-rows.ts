@@ -29,5 +29,12 @@ export async function askFinished(service: TestService, text: string): Promise<F
 }
 
 function storedRecord({ key, value, timestamp, headers }: TestTopicRecord, offset: number): StoredRecord {
-  return { key: key && bufferOf(key), value: value && bufferOf(value), timestamp, headers: headers && { headers }, partition: 0, offset };
+  return {
+    key: key && bufferOf(key),
+    value: value && bufferOf(value),
+    timestamp,
+    headers: headers && { headers },
+    partition: 0,
+    offset,
+  };
 }

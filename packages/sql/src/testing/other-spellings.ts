@@ -1,7 +1,7 @@
 /** For tests: serializes rows as other languages and tools do. Each call returns one of many equivalent forms. */
 import type { Random } from "@samsa/env";
-import type { FormatColumn, FormatSettings } from "../formats/row-format.ts";
 import { decimalText } from "@samsa/values";
+import type { FormatColumn, FormatSettings } from "../formats/row-format.ts";
 import type { SqlType, StructField } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { valueText } from "../values/value-text.ts";

@@ -158,7 +158,8 @@ function assertSource(statement: AssertSource, service: TestService, functions: 
   const given = readSourceProperties(properties);
   const { topic = source.topic, keyFormat = source.keyFormat.name, valueFormat = source.valueFormat.name } = given;
   const { timestampColumn, timestampFormat, isWrapped } = given;
-  const isWrappedHere = source.valueFormat.isWrapped ?? (source.valueFormat.name === "JSON" || hasSchema(source.valueFormat.name));
+  const isWrappedHere =
+    source.valueFormat.isWrapped ?? (source.valueFormat.name === "JSON" || hasSchema(source.valueFormat.name));
   if (isWrapped !== undefined && isWrapped !== isWrappedHere)
     throw new Refusal(statement, `WRAP_SINGLE_VALUE of ${source.name} is ${isWrappedHere}.`);
   if (topic !== source.topic)

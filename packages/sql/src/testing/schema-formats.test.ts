@@ -1,8 +1,8 @@
 /** Formats with schemas, over schemas and records as ksqlDB, Kafka Connect and other producers write them. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { functionsWith } from "../expressions/calls/registry.ts";
 import { createSimulation } from "@samsa/env/simulated";
+import { functionsWith } from "../expressions/calls/registry.ts";
 import { printSource } from "../sources/print-source.ts";
 import { executeText, openTestService } from "./open-test-service.ts";
 import { runTest } from "./run-test.ts";
@@ -16,18 +16,27 @@ function open(context: TestContext): TestService {
 }
 
 /** Writes the values to the topic `t`. */
-async function produce(service: TestService, type: "AVRO" | "JSON" | "PROTOBUF", schema: string | object, ...values: unknown[]) {
+async function produce(
+  service: TestService,
+  type: "AVRO" | "JSON" | "PROTOBUF",
+  schema: string | object,
+  ...values: unknown[]
+) {
   const serialize = await serializerOf(service, "t-value", type, schema);
   for (const value of values) service.write("t", { key: null, value: serialize(value), timestamp: 0 });
 }
 
 /** The rows of a new stream over the topic `t`. */
 async function read(service: TestService, columns: string, format: string, more = ""): Promise<string[]> {
-  await executeText(service, `DROP STREAM IF EXISTS s; CREATE STREAM s ${columns} WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = '${format}'${more});`);
+  await executeText(
+    service,
+    `DROP STREAM IF EXISTS s; CREATE STREAM s ${columns} WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = '${format}'${more});`,
+  );
   return rowTexts(service, "SELECT * FROM s;");
 }
 
-const schemaOf = async ({ registry }: TestService, subject: string) => (await registry.latest(subject))?.source.schema ?? "";
+const schemaOf = async ({ registry }: TestService, subject: string) =>
+  (await registry.latest(subject))?.source.schema ?? "";
 const hexOf = (service: TestService, topic: string, part: "key" | "value") =>
   service.records(topic).map((record) => record[part] && Buffer.from(record[part]).toString("hex"));
 const proto = (text: string): string => `syntax = "proto3"; ${text}`;
@@ -37,9 +46,16 @@ test("fields without a column are ignored, and listed columns convert numbers an
   const made = { type: "long", logicalType: "timestamp-micros" };
   const schema = avroRecord({ id: "int", made, big: "long", extra: ["null", "string", "int"], next: ["null", "R"] });
   await produce(service, "AVRO", schema, { id: 1, made: 2500, big: 2n ** 53n + 1n, extra: "x", next: null });
-  assert.deepEqual(await read(service, "(id VARCHAR, made BIGINT, big DOUBLE)", "AVRO"), ['["1",2500,9.007199254740992E15]']);
-  assert.deepEqual(await read(service, "", "AVRO"), ['[1,"1970-01-01T00:00:00.002",9007199254740993,{"STRING":"x","INT":null},null]']);
-  await assert.rejects(read(service, "(id BOOLEAN)", "AVRO"), /t-value does not match\. The column ID is BOOLEAN, but int32/);
+  assert.deepEqual(await read(service, "(id VARCHAR, made BIGINT, big DOUBLE)", "AVRO"), [
+    '["1",2500,9.007199254740992E15]',
+  ]);
+  assert.deepEqual(await read(service, "", "AVRO"), [
+    '[1,"1970-01-01T00:00:00.002",9007199254740993,{"STRING":"x","INT":null},null]',
+  ]);
+  await assert.rejects(
+    read(service, "(id BOOLEAN)", "AVRO"),
+    /t-value does not match\. The column ID is BOOLEAN, but int32/,
+  );
   await assert.rejects(read(service, "(id INT)", "JSON_SR"), /of the type AVRO, not JSON_SR/);
 });
 
@@ -48,7 +64,11 @@ test("Protobuf's entries, wrappers and uint64 have their own types, and the colu
   const schema = proto(`import "google/protobuf/wrappers.proto"; import "google/protobuf/struct.proto";
     message M { repeated E1Entry stock = 1; google.protobuf.StringValue city = 2; uint64 n = 3; google.protobuf.Struct extra = 4;
       message E1Entry { string key = 1; int32 value = 2; } }`);
-  await produce(service, "PROTOBUF", schema, { stock: [{ key: "x", value: 2 }], city: { value: "Oslo" }, n: 2n ** 63n });
+  await produce(service, "PROTOBUF", schema, {
+    stock: [{ key: "x", value: 2 }],
+    city: { value: "Oslo" },
+    n: 2n ** 63n,
+  });
   assert.deepEqual(await read(service, "", "PROTOBUF"), ['[{"x":2},"Oslo",9223372036854775808,null]']);
   const earlier = "(stock ARRAY<STRUCT<key STRING, value INT>>, city STRUCT<value STRING>)";
   assert.deepEqual(await read(service, earlier, "PROTOBUF"), ['[[{"KEY":"x","VALUE":2}],{"VALUE":"Oslo"}]']);
@@ -58,18 +78,35 @@ test("Protobuf's entries, wrappers and uint64 have their own types, and the colu
 
 test("JSON Schema's $ref is followed, an open object is text, and a row that the schema forbids is refused", async (context) => {
   const service = open(context);
-  const properties = { id: { type: "integer", minimum: 1 }, to: { $ref: "#/definitions/Place" }, data: { type: "object" } };
+  const properties = {
+    id: { type: "integer", minimum: 1 },
+    to: { $ref: "#/definitions/Place" },
+    data: { type: "object" },
+  };
   const definitions = { Place: { type: "object", properties: { city: { type: "string" } } } };
-  await produce(service, "JSON", { type: "object", properties, required: ["id"], definitions }, { id: 1, to: { city: "Oslo" }, data: { a: 1 } });
+  await produce(
+    service,
+    "JSON",
+    { type: "object", properties, required: ["id"], definitions },
+    { id: 1, to: { city: "Oslo" }, data: { a: 1 } },
+  );
   await read(service, "", "JSON_SR");
   await executeText(service, "INSERT INTO s (id) VALUES (2);");
   assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ['[1,{"CITY":"Oslo"},"{\\"a\\":1}"]', "[2,null,null]"]);
-  for (const id of ["NULL", "0"]) await assert.rejects(executeText(service, `INSERT INTO s (id) VALUES (${id});`), /id/);
+  for (const id of ["NULL", "0"])
+    await assert.rejects(executeText(service, `INSERT INTO s (id) VALUES (${id});`), /id/);
 });
 
 test("INSERT without a column writes the default of its Avro field", async (context) => {
   const service = open(context);
-  await produce(service, "AVRO", { type: "record", name: "R", fields: [{ name: "id", type: "int" }, { name: "n", type: "int", default: 7 }] });
+  await produce(service, "AVRO", {
+    type: "record",
+    name: "R",
+    fields: [
+      { name: "id", type: "int" },
+      { name: "n", type: "int", default: 7 },
+    ],
+  });
   await read(service, "", "AVRO");
   await executeText(service, "INSERT INTO s (id) VALUES (1);");
   assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1,7]"]);
@@ -81,7 +118,10 @@ test("a stream follows a new field without changing its producer's subject, and 
   await read(service, "", "AVRO");
   await produce(service, "AVRO", avroRecord({ id: "int", city: ["null", "string"] }), { id: 2, city: "x" });
   const schema = await schemaOf(service, "t-value");
-  await executeText(service, "CREATE OR REPLACE STREAM s WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'AVRO'); ALTER STREAM s ADD COLUMN more INT;");
+  await executeText(
+    service,
+    "CREATE OR REPLACE STREAM s WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'AVRO'); ALTER STREAM s ADD COLUMN more INT;",
+  );
   assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1,null,null]", '[2,"x",null]']);
   assert.equal(await schemaOf(service, "t-value"), schema);
   await executeText(
@@ -94,7 +134,9 @@ test("a stream follows a new field without changing its producer's subject, and 
 
 test("a query continues with the schema that ksqlDB has registered for its result", async (context) => {
   const service = open(context);
-  const schema = proto("message ConnectDefault1 { int32 N = 1; repeated ConnectDefault2Entry M = 2; message ConnectDefault2Entry { string key = 1; int32 value = 2; } }");
+  const schema = proto(
+    "message ConnectDefault1 { int32 N = 1; repeated ConnectDefault2Entry M = 2; message ConnectDefault2Entry { string key = 1; int32 value = 2; } }",
+  );
   await serializerOf(service, "OUT-value", "PROTOBUF", schema);
   await executeText(
     service,
@@ -109,7 +151,7 @@ test("keys with schemas are inferred, and are equal whatever their schema id", a
   const service = open(context);
   const value = await serializerOf(service, "t-value", "AVRO", avroRecord({ n: "int" }));
   const keys = [
-    await serializerOf(service, "t-key", "AVRO", "\"string\""),
+    await serializerOf(service, "t-key", "AVRO", '"string"'),
     await serializerOf(service, "t-key", "AVRO", ["null", "string"]),
   ];
   await executeText(
@@ -124,20 +166,34 @@ test("keys with schemas are inferred, and are equal whatever their schema id", a
   assert.equal(await schemaOf(service, "PAGE_SUMS-key"), '"string"');
   assert.match(await schemaOf(service, "PAIRS-key"), /"name":"PairsKey","namespace":"io.confluent.ksql.avro_schemas"/);
   await serializerOf(service, "p-key", "PROTOBUF", proto("message K { int32 a = 1; string b = 2; }"));
-  await executeText(service, "CREATE TABLE p (v INT) WITH (KAFKA_TOPIC = 'p', FORMAT = 'PROTOBUF'); INSERT INTO p VALUES (1, 'x', 5);");
+  await executeText(
+    service,
+    "CREATE TABLE p (v INT) WITH (KAFKA_TOPIC = 'p', FORMAT = 'PROTOBUF'); INSERT INTO p VALUES (1, 'x', 5);",
+  );
   assert.deepEqual(await rowTexts(service, "SELECT a, b, v FROM p;"), ['[1,"x",5]']);
 });
 
 test("VALUE_SCHEMA_ID and VALUE_SCHEMA_FULL_NAME select a schema and a message, whose names keep their case", async (context) => {
   const service = open(context);
-  await serializerOf(service, "other", "PROTOBUF", proto("package shop; message A { bool x = 1; } message B { int32 n = 1; }"));
+  await serializerOf(
+    service,
+    "other",
+    "PROTOBUF",
+    proto("package shop; message A { bool x = 1; } message B { int32 n = 1; }"),
+  );
   await read(service, "", "PROTOBUF", ", VALUE_SCHEMA_ID = 1, VALUE_SCHEMA_FULL_NAME = 'shop.B'");
   await serializerOf(service, "t-value", "PROTOBUF", proto("message Newer { string s = 1; }"));
   await executeText(service, "INSERT INTO s (`n`) VALUES (3);");
   assert.deepEqual(hexOf(service, "t", "value"), ["0000000001" + "0202" + "0803"]);
   const source = service.catalogue.sources.get("S");
-  assert.match(source ? printSource(source) : "", /\(`n` INTEGER\).*VALUE_SCHEMA_ID = '1', VALUE_SCHEMA_FULL_NAME = 'shop.B'/);
-  await assert.rejects(executeText(service, "CREATE STREAM r WITH (VALUE_SCHEMA_ID = 1) AS SELECT * FROM s;"), /no field for the column n/);
+  assert.match(
+    source ? printSource(source) : "",
+    /\(`n` INTEGER\).*VALUE_SCHEMA_ID = '1', VALUE_SCHEMA_FULL_NAME = 'shop.B'/,
+  );
+  await assert.rejects(
+    executeText(service, "CREATE STREAM r WITH (VALUE_SCHEMA_ID = 1) AS SELECT * FROM s;"),
+    /no field for the column n/,
+  );
   const asAvro = "CREATE STREAM a WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'AVRO', VALUE_SCHEMA_ID = 1);";
   await assert.rejects(executeText(service, asAvro), /with the id 1 is of the type PROTOBUF, not AVRO/);
 });
@@ -148,7 +204,10 @@ test("WRAP_SINGLE_VALUE = FALSE reads and writes a schema without fields", async
   await assert.rejects(read(service, "", "AVRO"), /WRAP_SINGLE_VALUE = FALSE/);
   await assert.rejects(read(service, "(n INT)", "AVRO"), /WRAP_SINGLE_VALUE = FALSE/);
   await read(service, "", "AVRO", ", WRAP_SINGLE_VALUE = FALSE");
-  await executeText(service, "CREATE STREAM j WITH (VALUE_FORMAT = 'JSON_SR', WRAP_SINGLE_VALUE = FALSE) AS SELECT * FROM s; INSERT INTO s (ROWVAL) VALUES (2);");
+  await executeText(
+    service,
+    "CREATE STREAM j WITH (VALUE_FORMAT = 'JSON_SR', WRAP_SINGLE_VALUE = FALSE) AS SELECT * FROM s; INSERT INTO s (ROWVAL) VALUES (2);",
+  );
   assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1]", "[2]"]);
   assert.deepEqual(hexOf(service, "J", "value"), ["000000000232"]);
 });
@@ -177,7 +236,8 @@ test("a test file can use formats with schemas", async () => {
     CREATE TABLE t WITH (FORMAT = 'PROTOBUF') AS SELECT k, SUM(price) AS total FROM s GROUP BY k;
     CREATE TABLE inferred WITH (KAFKA_TOPIC = 'T', FORMAT = 'PROTOBUF');
     INSERT INTO s VALUES ('a', 19.99); ASSERT VALUES inferred (k, total) VALUES ('a', ${total});`;
-  const run = (total: string) => runTest({ name: "formats", text: text(total), failure: undefined }, functions, () => "");
+  const run = (total: string) =>
+    runTest({ name: "formats", text: text(total), failure: undefined }, functions, () => "");
   assert.equal((await run("19.99")).failure, undefined);
   assert.match((await run("1.00")).failure ?? "", /TOTAL of record 1 of INFERRED is 19\.99/);
 });

@@ -23,8 +23,8 @@ import { inferSource } from "../service/schemas/infer-source.ts";
 import type { SampleRecord } from "../service/schemas/newest-records.ts";
 import { registerSchemas } from "../service/schemas/register-schemas.ts";
 import { readyToWrite } from "../sources/ready-to-write.ts";
-import { MemoryRegistry } from "./memory-registry.ts";
 import { newestVersion, type StatementVersion } from "../sources/statement-version.ts";
+import { MemoryRegistry } from "./memory-registry.ts";
 
 export interface TestTopicRecord extends Omit<NewRecord, "timestamp"> {
   readonly timestamp: number;

@@ -1,9 +1,9 @@
 /** Properties of BIGINT and DECIMAL arithmetic, compared with BigInt and with fractions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { decimalText, integerOf } from "@samsa/values";
 import fc from "fast-check";
 import { bigintOperators } from "./bigints.ts";
-import { integerOf, decimalText } from "@samsa/values";
 import { divideRounded, parseDecimal, type Rounding } from "./decimals.ts";
 
 const settings = { seed: Number(process.env.SAMSA_SEED ?? 39), numRuns: 5_000 };

@@ -1,6 +1,7 @@
 /** CAST between all supported pairs of types. Values are never NULL here. */
+
+import { type Decimal, integerOf } from "@samsa/values";
 import { type BigintValue, intOfBigint, wrappedBigint } from "./bigints.ts";
-import { integerOf, type Decimal } from "@samsa/values";
 import { decimalOfDouble, doubleOfDecimal, parseDecimal, rescale, toDecimalType } from "./decimals.ts";
 import type { SqlType, StructSqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";

@@ -1,8 +1,8 @@
 /** Dates and times as text: formatting, parsing, and invalid input. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseDate, parseTime, parseTimestamp, timestampText, timeText } from "./time-text.ts";
 import { dateText } from "@samsa/values";
+import { parseDate, parseTime, parseTimestamp, timestampText, timeText } from "./time-text.ts";
 
 test("moments become text, and come back", () => {
   for (const [ms, text] of [

@@ -1,5 +1,5 @@
 /** Values as text for CAST AS VARCHAR, in Java's format as in ksqlDB. */
-import { decimalText, dateText } from "@samsa/values";
+import { dateText, decimalText } from "@samsa/values";
 import type { SqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 import { timestampText, timeText } from "./time-text.ts";

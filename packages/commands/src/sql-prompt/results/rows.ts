@@ -1,8 +1,8 @@
 /** Shows the result of a SELECT: rows in a table as they arrive, or one JSON object per line. */
 import { parseStatements } from "@samsa/sql/statements";
+import { textOfPlain } from "@samsa/values";
 import { StartError } from "../../calling/start-error.ts";
 import { linesWithoutControls } from "../../terminal/readable.ts";
-import { type Json, textOf } from "../exact-json.ts";
 import type { Screen } from "../screen.ts";
 import { fieldOf } from "../sql-service.ts";
 import { type Column, gap, layoutOf, TableLayout, usefulWidth } from "./table.ts";
@@ -29,14 +29,14 @@ interface ResultColumn extends Column {
 }
 
 interface ResultRow {
-  readonly values: readonly Json[];
+  readonly values: readonly unknown[];
   readonly isDeletion: boolean;
 }
 
 /** `isPush`: each row is shown at once, because the next one may take long. Returns the number of rows. */
 export async function showRows(
   screen: Screen,
-  batches: AsyncIterable<readonly Json[]>,
+  batches: AsyncIterable<readonly unknown[]>,
   isPush: boolean,
 ): Promise<number> {
   const rows = new RowsAsText(screen, isPush);
@@ -78,7 +78,7 @@ class RowsAsText {
   }
 
   /** Returns the text for the next message of the server. Throws `StartError` if the message is an error. */
-  next(message: Json): string {
+  next(message: unknown): string {
     refuseError(message);
     const schema = fieldOf(fieldOf(message, "header"), "schema");
     if (typeof schema === "string") {
@@ -107,12 +107,12 @@ class RowsAsText {
   }
 }
 
-function refuseError(message: Json): void {
+function refuseError(message: unknown): void {
   const error = fieldOf(message, "errorMessage") ?? (fieldOf(message, "error_code") === undefined ? null : message);
-  if (error !== null) throw new StartError(textOf(fieldOf(error, "message") ?? error));
+  if (error !== null) throw new StartError(textOfPlain(fieldOf(error, "message") ?? error));
 }
 
-function rowIn(message: Json): ResultRow | undefined {
+function rowIn(message: unknown): ResultRow | undefined {
   const row = fieldOf(message, "row");
   const values = fieldOf(row, "columns");
   return Array.isArray(values) ? { values, isDeletion: fieldOf(row, "tombstone") === true } : undefined;
@@ -143,10 +143,10 @@ function layoutByTypes(columns: readonly ResultColumn[], room: number): TableLay
 }
 
 function cellsOf({ values, isDeletion }: ResultRow): readonly string[] {
-  return values.map((value) => (isDeletion && value === null ? "deleted" : textOf(value)));
+  return values.map((value) => (isDeletion && value === null ? "deleted" : textOfPlain(value)));
 }
 
 function jsonOf(columns: readonly ResultColumn[], { values, isDeletion }: ResultRow): string {
-  const fields = columns.map(({ title }, index): [string, Json] => [title, values[index] ?? null]);
+  const fields = columns.map(({ title }, index): [string, unknown] => [title, values[index] ?? null]);
   return `${JSON.stringify(Object.fromEntries(isDeletion ? [...fields, ["@deleted", true]] : fields))}\n`;
 }

@@ -26,12 +26,21 @@ export function generatedSchema(schemaType: SchemaType, type: SqlType, options: 
   const typeOf = (each: SqlType): AnnotatedType => {
     switch (each.kind) {
       case "STRUCT":
-        return { kind: "struct", fields: each.fields.map(({ name, type }) => ({ name, type: typeOf(type), isRequired })) };
+        return {
+          kind: "struct",
+          fields: each.fields.map(({ name, type }) => ({ name, type: typeOf(type), isRequired })),
+        };
       case "ARRAY":
         return { kind: "list", items: typeOf(each.items) };
       case "MAP": {
         const [keys, values] = [typeOf(each.keys), typeOf(each.values)];
-        return { kind: "map", keys, values, encoding: hasEntries ? "entries" : undefined, areValuesRequired: isRequired };
+        return {
+          kind: "map",
+          keys,
+          values,
+          encoding: hasEntries ? "entries" : undefined,
+          areValuesRequired: isRequired,
+        };
       }
       default: {
         const own = typeOfSql(each);

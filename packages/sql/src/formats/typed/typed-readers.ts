@@ -47,7 +47,9 @@ export function typedColumnsReader(
   });
   return (plain, row, from) => {
     if (!isPlainObject(plain) || written.kind !== "struct") orThrow(new Misfit(plain, "has no fields for columns"));
-    else for (const [index, each] of readers.entries()) row[from + index] = each?.read(fieldOf(plain, each.property)) ?? null;
+    else
+      for (const [index, each] of readers.entries())
+        row[from + index] = each?.read(fieldOf(plain, each.property)) ?? null;
   };
 }
 

@@ -2,9 +2,10 @@
  * COUNT, SUM and AVG. Integers and DECIMAL are summed exactly. Integers overflow as in expressions. The state of a
  * DECIMAL sum has more digits than its result, so a sum that does not fit fails without losing a row.
  */
+
+import { decimalText, powerOfTen } from "@samsa/values";
 import { type BigintValue, bigintOperators } from "../../values/bigints.ts";
 import { doubleOfDecimal } from "../../values/decimals.ts";
-import { decimalText, powerOfTen } from "@samsa/values";
 import { type SqlType, typeText } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { type AggregateFunction, aggregate, typedAggregate } from "../sql-function.ts";

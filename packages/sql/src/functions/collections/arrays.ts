@@ -1,6 +1,7 @@
 /** Functions of arrays, and those that choose one of their arguments. */
-import { type BigintValue } from "../../values/bigints.ts";
+
 import { integerOf } from "@samsa/values";
+import type { BigintValue } from "../../values/bigints.ts";
 import { compareValues, isSameValue } from "../../values/comparing.ts";
 import { itemsMax } from "../../values/limits.ts";
 import type { ArraySqlType, SqlType } from "../../values/sql-type.ts";

@@ -63,7 +63,8 @@ function changeReader(
         continue;
       }
       const timeMs = changes.timeOf({ key, value, timestamp, headers });
-      const change = timeMs < 0 ? undefined : changes.changeOf({ key, value, timestamp: timeMs, headers }, stored, previous);
+      const change =
+        timeMs < 0 ? undefined : changes.changeOf({ key, value, timestamp: timeMs, headers }, stored, previous);
       if (change !== undefined) apply(change);
     }
   };

@@ -29,7 +29,9 @@ export async function columnWarnings(
   const names = (list: typeof columns): string => list.map(({ name }) => name).join(", ");
   return [
     ...(cut.length === 0 ? [] : [`Times are cut to milliseconds in ${names(cut)}. A VARCHAR column keeps all digits.`]),
-    ...(missing.length === 0 ? [] : [`The newest schema of ${topic} has no field for ${names(missing)}, which is NULL.`]),
+    ...(missing.length === 0
+      ? []
+      : [`The newest schema of ${topic} has no field for ${names(missing)}, which is NULL.`]),
   ];
 }
 

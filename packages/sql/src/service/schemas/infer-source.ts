@@ -42,13 +42,19 @@ export async function inferSource(statement: Statement, context: InferenceContex
 
 const isKey = ({ role }: ColumnDefinition): boolean => role === "KEY" || role === "PRIMARY KEY";
 
-async function completed(create: CreateSource, given: SourceProperties, context: InferenceContext): Promise<CreateSource> {
+async function completed(
+  create: CreateSource,
+  given: SourceProperties,
+  context: InferenceContext,
+): Promise<CreateSource> {
   const { formats, recordsOf } = context;
   const { topic, valueFormat = formats.value, valueSchemaId, valueFullName } = given;
   const [hasKeys, hasValues] = [create.columns.some(isKey), create.columns.some(({ role }) => role === undefined)];
   // ksqlDB refuses these statements. All others have its defaults.
   const isOpen =
-    valueFormat === undefined || given.envelope !== undefined || (valueFormat === "JSON" && create.columns.length === 0);
+    valueFormat === undefined ||
+    given.envelope !== undefined ||
+    (valueFormat === "JSON" && create.columns.length === 0);
   const needsValues = valueFormat === undefined || (!hasValues && (isOpen || isOfRegistry(valueFormat)));
   const guessesKey = isOpen || (create.kind === "TABLE" && needsValues && !hasKeys);
   const keyFormat = given.keyFormat ?? (guessesKey ? undefined : formats.key);
@@ -90,7 +96,12 @@ function nothingFound(name: string, topic: string, format: FormatName | undefine
   return `${name} needs columns${format === undefined ? " and a VALUE_FORMAT" : ""}, because ${reason}.`;
 }
 
-async function envelopeOf({ columns }: CreateSource, value: PartType, types: TopicTypes, keyFormat: FormatName | undefined): Promise<Envelope | undefined> {
+async function envelopeOf(
+  { columns }: CreateSource,
+  value: PartType,
+  types: TopicTypes,
+  keyFormat: FormatName | undefined,
+): Promise<Envelope | undefined> {
   if (value.row !== undefined)
     return columns.some(({ name }) => name.name === "AFTER" || name.name === "BEFORE") ? undefined : "DEBEZIUM";
   // A database's row repeats the fields of its key, and the result of a query does not.
@@ -151,7 +162,10 @@ async function keyOf(
   // A query writes a single key column without a struct around it, and names it in the header.
   const isNamed = named !== undefined && (named.length > 1 || !isPlainObject(plain) || !(`${named[0]?.name}` in plain));
   const fields = isNamed ? named : envelope !== undefined || format === "PROTOBUF" ? fieldsOf(type) : undefined;
-  return { format, columns: fields ? columnsOfFields(fields, options) : [{ name: "ROWKEY", type: sqlTypeOf(type, options) }] };
+  return {
+    format,
+    columns: fields ? columnsOfFields(fields, options) : [{ name: "ROWKEY", type: sqlTypeOf(type, options) }],
+  };
 }
 
 function withAdded(
@@ -187,7 +201,11 @@ function dataTypeOf(type: SqlType, at: Place): DataType {
     case "MAP":
       return { type: "MAP", keys: dataTypeOf(type.keys, at), values: dataTypeOf(type.values, at), at };
     case "STRUCT": {
-      const fields = type.fields.map((field) => ({ name: { name: field.name, at }, dataType: dataTypeOf(field.type, at), at }));
+      const fields = type.fields.map((field) => ({
+        name: { name: field.name, at },
+        dataType: dataTypeOf(field.type, at),
+        at,
+      }));
       return { type: "STRUCT", fields, at };
     }
     default:

@@ -35,7 +35,8 @@ export async function newestRecords(kafka: Kafka, topic: string): Promise<Sample
         );
         found = [...found, ...samples].slice(-samplesMax);
       }
-      if (timeout.signal.aborted) throw new Error(`The end of the topic ${topic} could not be read in ${timeoutMs} ms.`);
+      if (timeout.signal.aborted)
+        throw new Error(`The end of the topic ${topic} could not be read in ${timeoutMs} ms.`);
       if (found.length > 0) break;
     }
     return found.reverse();

@@ -34,10 +34,16 @@ interface PartOfSource {
 /** Rejects with an Error whose message is shown to the user. Nothing is registered unless both parts are valid. */
 export async function registerSchemas(source: Source, registration: Registration): Promise<void> {
   const needed: (readonly [Subject, SchemaSource])[] = [];
-  for (const [part, { name, ...format }] of [["key", source.keyFormat], ["value", source.valueFormat]] as const) {
+  for (const [part, { name, ...format }] of [
+    ["key", source.keyFormat],
+    ["value", source.valueFormat],
+  ] as const) {
     const [subject, columns] = [format.schemas, columnsOf(source, part)];
     if (subject === undefined || !isOfRegistry(name) || (part === "key" && columns.length === 0)) continue;
-    const schema = await schemaToRegister({ source, part, format: { ...format, name }, subject, columns }, registration);
+    const schema = await schemaToRegister(
+      { source, part, format: { ...format, name }, subject, columns },
+      registration,
+    );
     if (schema !== undefined) needed.push([subject, schema]);
   }
   if (needed.length === 0 || !(await registration.mayWrite())) return;
@@ -110,14 +116,17 @@ function checkColumns(own: PartOfSource, stored: StoredSchema): void {
     throw new Error(`The schema of ${subject.name} does not match. ${reason}`);
   };
   const isJson = stored.source.schemaType === "JSON";
-  if (isJson !== (format.name === "JSON_SR")) refuse(`It is of the type ${stored.source.schemaType}, not ${format.name}.`);
+  if (isJson !== (format.name === "JSON_SR"))
+    refuse(`It is of the type ${stored.source.schemaType}, not ${format.name}.`);
   const whole = subject.typeOf(stored);
   const type = source.envelope === "DEBEZIUM" && part === "value" ? rowTypeOfEnvelope(whole) : whole;
   if (type === undefined) refuse("It is not Debezium's envelope.");
   else if (type.kind !== "json") {
     const isStruct = source.envelope === undefined ? isWrapped(format, columns, part) : type.kind === "struct";
     if (isStruct && type.kind !== "struct" && !(isJson && type.kind === "map"))
-      refuse(`It has no fields, so it needs a single column${part === "value" ? " and WRAP_SINGLE_VALUE = FALSE" : ""}.`);
+      refuse(
+        `It has no fields, so it needs a single column${part === "value" ? " and WRAP_SINGLE_VALUE = FALSE" : ""}.`,
+      );
     const fields = fieldsOfColumns(type.kind === "struct" ? type.fields : [], columns);
     for (const [index, column] of columns.entries()) {
       const written = isStruct ? fields[index]?.type : type;

@@ -140,12 +140,20 @@ test("a database's table in several partitions is joined by its key, and DESCRIB
   assert.match(created?.warnings[0]?.message ?? "", /cut to milliseconds in PLACED/);
   await db.run`CREATE TABLE notes (id INT PRIMARY KEY, note STRING) WITH (KAFKA_TOPIC = 'notes', PARTITIONS = 4, VALUE_FORMAT = 'JSON');
     CREATE TABLE noted AS SELECT n.id, note, price FROM notes n JOIN orders o ON n.id = o.id;`;
-  await db.insert("notes", ids.map((id) => ({ id, note: "x" })));
-  const rows = await db.all<{ N_ID: number; PRICE: string | null }>`SELECT * FROM noted EMIT CHANGES LIMIT 6;`;
+  await db.insert(
+    "notes",
+    ids.map((id) => ({ id, note: "x" })),
+  );
+  const prices = new Map<unknown, unknown>();
+  for await (const { N_ID, PRICE } of db.query`SELECT * FROM noted EMIT CHANGES;`)
+    if (prices.set(N_ID, PRICE).size === ids.length) break;
   assert.deepEqual(
-    rows.toSorted((one, other) => one.N_ID - other.N_ID).map(({ PRICE }) => PRICE),
+    ids.map((id) => prices.get(id)),
     ["1.50", "2.50", "3.50", "4.50", "5.50", null],
   );
   const [described] = await db.run`DESCRIBE orders;`;
-  assert.match(described?.warnings[1]?.message ?? "", /In CTAS_NOTED_\d+, 1 error .*\n.*`PRICE` is DECIMAL\(10, 2\), but the JSON has "NaN"/);
+  assert.match(
+    described?.warnings[1]?.message ?? "",
+    /In CTAS_NOTED_\d+, 1 error .*\n.*`PRICE` is DECIMAL\(10, 2\), but the JSON has "NaN"/,
+  );
 });

@@ -99,7 +99,8 @@ export class TopicTypes {
     });
     const [newest] = documents;
     if (newest === undefined) return undefined;
-    if (newest.type !== undefined) return { ...this.#withHeader(part, { ...newest, format: "JSON" }), hasPayload: true };
+    if (newest.type !== undefined)
+      return { ...this.#withHeader(part, { ...newest, format: "JSON" }), hasPayload: true };
     const plains = documents.map((document) => document?.plain);
     const declared = this.header?.[part];
     if (part === "key" || !isEnvelope(newest.plain))
@@ -137,7 +138,8 @@ function overlaid(own: Type, declared: Type | undefined): Type {
 function typeOfJson(values: readonly unknown[]): Type {
   const objects = values.filter(isPlainObject);
   const [newest] = objects;
-  if (newest === undefined || !isPlainObject(values.find((value) => (value ?? null) !== null))) return scalarType(values);
+  if (newest === undefined || !isPlainObject(values.find((value) => (value ?? null) !== null)))
+    return scalarType(values);
   const fields = Object.keys(newest).map(
     (name): Field => ({ name, type: scalarType(objects.map((object) => fieldOf(object, name))) }),
   );
