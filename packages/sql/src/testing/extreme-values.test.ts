@@ -93,7 +93,7 @@ async function send(format: string, { name, type, values }: Extremes): Promise<s
     service.write("in", record);
     const problems = service.problems.splice(0);
     for (const [index, stream] of streams.entries()) {
-      const what = `${name} ${comparable(value)} from ${format} to ${stream}`;
+      const what: string = `${name} ${comparable(value)} from ${format} to ${stream}`;
       if (service.records(stream.toUpperCase()).length === before[index]) {
         assert(problems.length > 0, `${what} is lost without an error`);
         reported.push(name);

@@ -70,7 +70,8 @@ for (const format of ["AVRO", "PROTOBUF", "JSON_SR"])
       PRICE: "-12.30",
     });
     assert.partialDeepStrictEqual(rows[1], { ID: "b", SMALL: null, CITY: null });
-    const lines = await Array.fromAsync(db.print(name, { from: "earliest", limit: 1 }));
+    const lines: string[] = [];
+    for await (const line of db.print(name, { from: "earliest", limit: 1 })) lines.push(line);
     assert.deepEqual(lines.slice(0, 2), [`Key format: ${format}`, `Value format: ${format}`]);
     assert.match(lines[2] ?? "", /key: \S*"a".*"CITY":"Oslo"/);
     assert.notEqual(schemaOf(`${copy.toUpperCase()}-value`), undefined);
