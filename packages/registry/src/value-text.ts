@@ -1,10 +1,6 @@
 /** Formats values of any schema as JSON, with bytes in base64. */
-import { printJson } from "@samsa/values";
 
 export { hasSchema, schemaPlaceOf } from "./values/wire-format.ts";
-
-/** Keeps all digits of numbers. */
-export const textOfValue: (value: unknown) => string = printJson;
 
 /** Converts NaN and numbers beyond 2^53 to strings, for programs whose JSON parsers would lose them. */
 export function plainValue(value: unknown): unknown {

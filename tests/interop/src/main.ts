@@ -181,6 +181,7 @@ const suites: readonly Suite[] = [
     environment: { SAMSA_TABLE_STORE: "bucket" },
   },
   { name: "table-outage", needs: ["s3-server"], brokers: ["samsa"], environment: { SAMSA_TABLE_STORE: "bucket" } },
+  { name: "table-types", needs: ["tables", "postgres-server"], brokers: ["samsa"] },
   { name: "table-selects", needs: ["tables"], brokers: ["samsa"] },
   { name: "table-spark", needs: ["tables", "spark"], brokers: ["samsa"] },
   {

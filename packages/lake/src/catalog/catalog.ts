@@ -3,6 +3,7 @@
  * every record that was acknowledged before.
  */
 import { parseJson, printJson } from "@samsa/values";
+import { nestedFieldCount } from "../columns/column-growth.ts";
 import { LakeError } from "../lake-error.ts";
 import { currentSnapshot, type TableMetadata } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
@@ -129,6 +130,8 @@ function checkUpdates(metadata: TableMetadata, updates: readonly Update[], nowMs
   let changed: TableMetadata;
   try {
     changed = applyUpdates(metadata, updates, nowMs);
+    // This throws for a nested type without its members.
+    for (const { fields } of changed.schemas.slice(metadata.schemas.length)) nestedFieldCount(fields);
   } catch (error) {
     if (error instanceof LakeError) throw error;
     throw new LakeError("refused", "One of the updates is not complete.", { cause: error });

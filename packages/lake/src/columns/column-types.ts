@@ -99,6 +99,6 @@ export function widenedType(column: PrimitiveType, needed: PrimitiveType): Primi
   if (from === undefined || to === undefined || (digits === undefined && from.scale === to.scale)) return undefined;
   const scale = Math.max(from.scale, to.scale);
   const wholeDigits = Math.max(from.precision - from.scale, to.precision - to.scale);
-  const type = decimalType(Math.min(wholeDigits, precisionMax - scale), scale);
-  return scale > from.scale || wholeDigits > from.precision - from.scale ? type : undefined;
+  const precision = Math.min(wholeDigits + scale, precisionMax);
+  return scale > from.scale || precision > from.precision ? `decimal(${precision}, ${scale})` : undefined;
 }

@@ -68,10 +68,10 @@ export function grownColumns(
   return { columns, lastId: growth.lastId };
 }
 
-/** The different types of these records, each with the number of its records. */
+/** The different types of these records, each with the number of its records. Tombstones add no columns. */
 export function declaredTypes(records: readonly DecodedRecord[]): ReadonlyMap<FieldTypes, number> {
   const counts = new Map<FieldTypes, number>();
-  for (const { types } of records) if (types !== undefined) counts.set(types, (counts.get(types) ?? 0) + 1);
+  for (const { types, isTombstone } of records) if (types !== undefined && isTombstone !== true) counts.set(types, (counts.get(types) ?? 0) + 1);
   return counts;
 }
 
@@ -92,7 +92,8 @@ function newFields(
   };
   for (const [name, type] of listed) add(name, type, Number.POSITIVE_INFINITY);
   for (const [types, count] of declared) for (const [name, type] of types) add(name, type, count);
-  for (const { fields, types, expected } of records) {
+  for (const { fields, types, expected, isTombstone } of records) {
+    if (isTombstone === true) continue;
     for (const name of fields?.keys() ?? []) {
       if (known.has(name)) continue;
       const value = fields?.get(name);

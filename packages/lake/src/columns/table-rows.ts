@@ -93,6 +93,8 @@ class RowMaker {
     for (const [name, value] of record.fields ?? []) {
       if (value === null) continue;
       const target = this.#targets.get(name);
+      // The fields of a tombstone are those of its key, which is also in `kafka_key`.
+      if (target === undefined && record.isTombstone === true) continue;
       const cell = cellIn(target, record, value, record.types?.get(name));
       if (target !== undefined) cells[target.index] = cell instanceof Remainder ? cell.cell : cell;
       if (!(cell instanceof Remainder)) continue;

@@ -2,7 +2,7 @@
 import type { Random } from "@samsa/env";
 import { type DataFile, entryStatus, type ManifestEntry } from "../files/manifest.ts";
 import type { FinishedFile } from "../files/parquet-file.ts";
-import { fileId } from "./file-names.ts";
+import { dataFileSuffix, fileId } from "./file-names.ts";
 import type { Warehouse } from "./warehouse.ts";
 
 /** Rejects with `ObjectStoreError`. */
@@ -12,7 +12,7 @@ export async function storeDataFile(
   { bytes, rows, metrics }: FinishedFile,
   nowMs: number,
 ): Promise<DataFile> {
-  const path = `${location}/data/${fileId(random, nowMs)}.parquet`;
+  const path = `${location}/data/${fileId(random, nowMs)}${dataFileSuffix}`;
   await warehouse.write(path, bytes);
   return {
     content: 0,

@@ -32,6 +32,7 @@ const changes = [
     "in place",
     [[[1, null]], [[2 ** 32, 2]]],
   ],
+  ["numeric", "1", "decimal(30,0)", "2", "decimal(38, 18)", "in place", [10n ** 18n, 2n * 10n ** 18n]],
   ["int64", "1", "int32", "2", "long", "in place", [1, 2]],
   ["int64", "1", "float64", "0.5", "double", "with new files", [1, 0.5]],
   ["int32", "1", "decimal(4,2)", "0.25", "decimal(12, 2)", "with new files", [100n, 25n]],

@@ -37,17 +37,20 @@ export function keyFields(key: Buffer, header: RecordTypes, value: SchemaValue |
   else if (value !== undefined && "plain" in value)
     fields =
       value.type.kind === "struct" ? fieldsIn(value.plain, value.type) : new Map([[only?.name ?? "", value.plain]]);
-  else fields = ofJson(value?.json ?? bytes, declared.length === 1 ? only?.name : undefined);
+  else fields = ofJson(value?.json ?? bytes, declared.map(({ name }) => name));
   if (fields === undefined) throw new Error("the key is no object");
   for (const [index, name] of (header.window === undefined ? [] : windowNames[header.window]).entries())
     fields.set(name, key.readBigInt64BE(bytes.length + index * boundBytes));
   return fields;
 }
 
-/** A single field may be written without an object around it. */
-function ofJson(bytes: Buffer, only: string | undefined): Map<string, unknown> | undefined {
-  const fields = jsonFields(bytes);
-  if (only === undefined || fields?.has(only) === true) return fields;
+/** A single field may be written without an object around it, and Connect may put the fields into `payload`. */
+function ofJson(bytes: Buffer, names: readonly string[]): Map<string, unknown> | undefined {
+  const outer = jsonFields(bytes);
+  const hasPayload = outer?.size === 2 && outer.has("schema") && !names.includes("schema");
+  const fields = hasPayload ? fieldsIn(outer.get("payload"), undefined) : outer;
+  const [only, second] = names;
+  if (only === undefined || second !== undefined || fields?.has(only) === true) return fields;
   const scanner = new JsonScanner().reset(bytes);
   const value = scanner.readValue("exact");
   scanner.finish();

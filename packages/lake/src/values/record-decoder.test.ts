@@ -43,12 +43,14 @@ test("a table with the latest rows has the columns of an envelope's row, its del
 test("a table with a row for each record has before and after as structs, where a misfit takes only its field", async () => {
   const table = new MemoryTable();
   await table.send(change("u", { id: 1, price: "NaN", placed, notes: [unchanged] }), change("d", { id: 1 }));
+  await table.send({ key: '{"id":1}', value: null, headers: typesHeader({ key: "struct<id int64>" }) });
   const row = "struct<id long, price decimal(10, 2), placed timestamptz, notes list<string>>";
   assert.deepEqual(await table.columns(), { before: row, after: row, op: "string", source: "string" });
   const unfit = `{"after":{"price":"NaN","notes":["${unchanged}"]}}`;
   assert.deepEqual(await table.rows(), [
     { after: [1, null, 1e6, null], op: "u", source: '{"lsn":1}', kafka_unfit: unfit },
     { before: [1, null, null, null], op: "d", source: '{"lsn":1}' },
+    {},
   ]);
 });
 
@@ -96,6 +98,7 @@ test("the keys of SQL's results are columns, in each format and with their windo
     [{ key: "struct<K int64>", keyFormat: "kafka" }, () => long(2 ** 24), { K: 2 ** 24 }],
     [{ key: "struct<K decimal(4,2) as number>" }, () => "1.50", { K: 150n }],
     [{ key: "struct<K string,L date>" }, () => '{"K":"a","L":3}', { K: "a", L: 3 }],
+    [{ key: "struct<K string,L date>" }, () => '{"schema":{},"payload":{"K":"a","L":3}}', { K: "a", L: 3 }],
     [{ key: "struct<K int64>" }, (table) => table.encoder("AVRO", avroKey)({ K: 5 }), { K: 5 }],
     [{ key: "struct<K int64>" }, (table) => table.encoder("AVRO", '"long"')(5), { K: 5 }],
     [

@@ -53,8 +53,24 @@ export class NodeServers {
     if (this.#planned.some(({ definition, isRequired }) => isRequired && definition.actsAsNode))
       await this.#waitForBrokers(node);
     await Promise.all(servers.map((server) => server.startWithNode()));
-    for (const warning of this.#missing(node)) world.logger.warn(warning);
+    this.#warnOfMissing(node);
     this.#isReady = true;
+  }
+
+  /** Warns at the start, and when the cluster gets its first table, which can be after this node has joined. */
+  #warnOfMissing(node: Node): void {
+    const { world, config } = this.#options;
+    if (!config.list("process.roles").includes("broker")) return;
+    const warned = new Set<string>();
+    let hasTables = false;
+    node.tables.follow((tables) => {
+      if (hasTables) return;
+      hasTables = tables.length > 0;
+      for (const warning of this.#missing(node)) {
+        if (!warned.has(warning)) world.logger.warn(warning);
+        warned.add(warning);
+      }
+    });
   }
 
   async stop(): Promise<void> {
@@ -113,7 +129,7 @@ export class NodeServers {
 
   #missing(node: Node): readonly string[] {
     const { config } = this.#options;
-    if (this.#isStopping || !config.list("process.roles").includes("broker")) return [];
+    if (this.#isStopping) return [];
     return serverTable
       .filter((server) => !this.#servers.has(server.name) && !isDisabled(config, addressKeys(server).port))
       .flatMap((server) => server.missing?.(node) ?? []);

@@ -137,6 +137,9 @@ test("other engines change tables, but not which records they have", () =>
       (await ask("POST", orders, { updates: [{ action: "add-snapshot" }] })).body.error.message,
       /not complete/,
     );
+    const schema = { type: "struct", fields: [{ id: 9, name: "tags", type: { type: "list" } }] };
+    const incomplete = [{ action: "add-schema", schema, "last-column-id": 9 }];
+    assert.match((await ask("POST", orders, { updates: incomplete })).body.error.message, /not complete/);
     assert.match((await ask("DELETE", orders)).body.error.message, /Tables are made from topics/);
   }));
 

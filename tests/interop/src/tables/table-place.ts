@@ -22,6 +22,7 @@ export interface ShownTable {
   readonly unfitRows: number;
   readonly lag: number | null;
   readonly isLatest: boolean;
+  readonly columns: readonly { readonly name: string; readonly type: string }[];
 }
 
 export class TablePlace implements AsyncDisposable {
