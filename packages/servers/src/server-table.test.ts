@@ -130,3 +130,12 @@ test("a requested server whose port is in use fails the start, and the message n
     }),
   );
 });
+
+test("a node without tables warns when the cluster gets its first table", { timeout: 60_000 }, async () => {
+  const warned = Promise.withResolvers<string>();
+  const warn = (message: string) => message.includes("are tables") && warned.resolve(message);
+  await using node = await startNode({ logger: { ...silentLogger, warn } });
+  await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
+  await kafka.admin().topics.create([{ name: "orders", configs: { "samsa.table.name": "orders" } }]);
+  assert.match(await warned.promise, /^Topics such as orders are tables, but this node writes none/);
+});

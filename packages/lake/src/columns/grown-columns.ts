@@ -71,7 +71,8 @@ export function grownColumns(
 /** The different types of these records, each with the number of its records. Tombstones add no columns. */
 export function declaredTypes(records: readonly DecodedRecord[]): ReadonlyMap<FieldTypes, number> {
   const counts = new Map<FieldTypes, number>();
-  for (const { types, isTombstone } of records) if (types !== undefined && isTombstone !== true) counts.set(types, (counts.get(types) ?? 0) + 1);
+  for (const { types, isTombstone } of records)
+    if (types !== undefined && isTombstone !== true) counts.set(types, (counts.get(types) ?? 0) + 1);
   return counts;
 }
 

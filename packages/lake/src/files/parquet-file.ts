@@ -9,7 +9,7 @@ import { parquetSchema, type SchemaNode } from "./parquet-schema.ts";
 
 export const rowGroupRows = 100_000;
 /** Engines decode a row group at once. This limits its values before compression. */
-export const rowGroupBytes = 32 * 1024 * 1024;
+const rowGroupBytes = 32 * 1024 * 1024;
 /** Smaller row groups are decoded in a merge, so that they become larger ones. */
 const copiedShareMin = 1 / 5;
 /** "PAR1". */

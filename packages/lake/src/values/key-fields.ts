@@ -37,7 +37,11 @@ export function keyFields(key: Buffer, header: RecordTypes, value: SchemaValue |
   else if (value !== undefined && "plain" in value)
     fields =
       value.type.kind === "struct" ? fieldsIn(value.plain, value.type) : new Map([[only?.name ?? "", value.plain]]);
-  else fields = ofJson(value?.json ?? bytes, declared.map(({ name }) => name));
+  else
+    fields = ofJson(
+      value?.json ?? bytes,
+      declared.map(({ name }) => name),
+    );
   if (fields === undefined) throw new Error("the key is no object");
   for (const [index, name] of (header.window === undefined ? [] : windowNames[header.window]).entries())
     fields.set(name, key.readBigInt64BE(bytes.length + index * boundBytes));

@@ -131,7 +131,8 @@ export class NodeServers {
     const { config } = this.#options;
     if (this.#isStopping) return [];
     return serverTable
-      .filter((server) => !this.#servers.has(server.name) && !isDisabled(config, addressKeys(server).port))
+      .filter((server) => !this.#servers.has(server.name))
+      .filter((server) => server.runsWithoutPort === true || !isDisabled(config, addressKeys(server).port))
       .flatMap((server) => server.missing?.(node) ?? []);
   }
 }

@@ -16,7 +16,10 @@ export function cellSql(dialect: Dialect, type: Type, cell: string, depth = 0): 
   if (type.kind === "struct")
     sql = `${array}(${type.fields.map((field) => inner(field.type, `(${cell})."${field.name}"`)).join()})`;
   if (type.kind === "map")
-    sql = each(`map_entries(${cell})`, `${array}(${inner(type.keys, `${item}.key`)}, ${inner(type.values, `${item}.value`)})`);
+    sql = each(
+      `map_entries(${cell})`,
+      `${array}(${inner(type.keys, `${item}.key`)}, ${inner(type.values, `${item}.value`)})`,
+    );
   return `CASE WHEN ${cell} IS NULL THEN NULL ELSE ${sql} END`;
 }
 
@@ -24,7 +27,8 @@ function scalarSql(dialect: Dialect, { kind }: Type, cell: string): string {
   const isDuckdb = dialect === "duckdb";
   if (kind === "bytes") return isDuckdb ? `hex(${cell})` : `encode(${cell}, 'hex')`;
   if (kind === "date") return `(${cell} - DATE '1970-01-01')`;
-  if (kind.startsWith("time")) return isDuckdb ? `epoch_us(${cell})` : `(extract(epoch FROM ${cell}) * 1000000)::bigint`;
+  if (kind.startsWith("time"))
+    return isDuckdb ? `epoch_us(${cell})` : `(extract(epoch FROM ${cell}) * 1000000)::bigint`;
   return `(${cell})`;
 }
 

@@ -34,7 +34,9 @@ type Row = Record<string, Value>;
 function rowsOf(type: StructType, results: readonly unknown[]): Row[] {
   return results.map((json) => {
     const cells = cellOf(type, json) as Value[];
-    return Object.fromEntries(type.fields.flatMap(({ name }, at) => (cells[at] === null ? [] : [[name, cells[at] ?? null]])));
+    return Object.fromEntries(
+      type.fields.flatMap(({ name }, at) => (cells[at] === null ? [] : [[name, cells[at] ?? null]])),
+    );
   });
 }
 
@@ -42,7 +44,10 @@ async function read(engine: (typeof engines)[number], table: string, type: Struc
   const cells = type.fields.map((field) => cellSql("duckdb", field.type, `"${field.name}"`));
   const sql = `SELECT json_array(${cells.join()}) FROM ${engine === "duckdb" ? `samsa.kafka."${table}"` : "iceberg"} ORDER BY ${order}`;
   const results = await readers.ask({ engine, catalog: place.catalog, table, sql });
-  return rowsOf(type, results.map(([json]) => JSON.parse(String(json))));
+  return rowsOf(
+    type,
+    results.map(([json]) => JSON.parse(String(json))),
+  );
 }
 
 /** DuckDB takes the ends of the ranges of dates and timestamps for infinity, also when it gets them from pyiceberg. */
@@ -57,7 +62,11 @@ for (const format of formats)
     await place.topics("create", topic, "--table", "--partitions", "1");
     let subjects = 0;
     const all = await extremeRecords(format, topic, async ({ schemaType, schema }) => {
-      const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ schemaType, schema }) };
+      const request = {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify({ schemaType, schema }),
+      };
       const response = await fetch(`${registry}/subjects/${topic}-${subjects++}/versions`, request);
       return ((await response.json()) as { readonly id: number }).id;
     });
@@ -74,7 +83,8 @@ for (const format of formats)
         assert.deepEqual(await read(engine, topic, { kind: "struct", fields }, "kafka_offset"), expected, engine);
     };
     await check();
-    const state = async () => (await (await fetch(`${place.catalog}/samsa/topics/${topic}`)).json()) as { files: number; unfitRows: number };
+    const state = async () =>
+      (await (await fetch(`${place.catalog}/samsa/topics/${topic}`)).json()) as { files: number; unfitRows: number };
     await becomes(async () => (await state()).files, 1);
     await check();
     assert.equal((await state()).unfitRows, records.filter(({ cell }) => cell instanceof Misfit).length);
@@ -85,7 +95,10 @@ test("--columns declares the types of JSON fields, and --replace-table applies t
   await place.kafka.producer().send("visits", { value: '{"at":"1970-01-01T00:00:01Z","home":{"city":"Oslo"}}' });
   await place.commit("visits");
   const listed = "at timestamptz, home struct<city string>";
-  await assert.rejects(place.topics("alter", "visits", "--table", "--columns", "at moment"), /--columns is invalid: Expected a type/);
+  await assert.rejects(
+    place.topics("alter", "visits", "--table", "--columns", "at moment"),
+    /--columns is invalid: Expected a type/,
+  );
   await place.topics("alter", "visits", "--table", "--columns", listed);
   assert.match(await place.tables("visits"), /do not have the types of --columns: at, home/);
   await place.topics("alter", "visits", "--table", "--replace-table");
@@ -113,7 +126,13 @@ const columns: readonly (readonly [string, string, string, string, string?])[] =
   ["timestamp(3)", "1969-12-31 23:59:59.999", "10000-01-01", "timestamp"],
   ["timestamptz", "2026-12-20 10:11:12.123456+02", "1900-01-01 00:00Z", "timestamptz"],
   ["timetz", "10:11:12+00", "00:00:01+00", "string", "replace(%::text, '+00', 'Z')"],
-  ["interval", "1 day 2 hours", "-1 month", "string", `to_char(%, '"P"FMYYYY"Y"FMMM"M"FMDD"DT"FMHH24"H"FMMI"M"FMSS"S"')`],
+  [
+    "interval",
+    "1 day 2 hours",
+    "-1 month",
+    "string",
+    `to_char(%, '"P"FMYYYY"Y"FMMM"M"FMDD"DT"FMHH24"H"FMMI"M"FMSS"S"')`,
+  ],
   ["uuid", "a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11", "00000000-0000-0000-0000-000000000000", "uuid"],
   ["text", 'Åse "日本" 😀', "", "string"],
   ["varchar(20)", "12.30", "null", "string"],
@@ -161,12 +180,26 @@ test("a PostgreSQL table with all column types is equal in both engines after in
   await becomes(async () => (await place.kafka.admin().topics.list()).some(({ name }) => name === topic), true);
   await place.topics("alter", topic, "--table", "--latest");
   await becomes(async () => (await place.commit(topic).then(() => place.shown(topic))).rows, 2);
-  const types = [["id", "long"], ["large", "string"], ...columns.map((column, at) => [`c${at}`, column[3]])] as [string, string][];
+  const types = [["id", "long"], ["large", "string"], ...columns.map((column, at) => [`c${at}`, column[3]])] as [
+    string,
+    string,
+  ][];
   const shown = (await place.shown(topic)).columns.filter(({ name }) => !name.startsWith("kafka_"));
-  assert.deepEqual(shown.map(({ name, type }) => [name, type]), types);
+  assert.deepEqual(
+    shown.map(({ name, type }) => [name, type]),
+    types,
+  );
   // An int is read as a long, because one is promoted below. Of a point, the coordinates are compared.
-  const row: StructType = { kind: "struct", fields: types.map(([name, type]) => ({ name, type: parseType(type.replace(/^int$/, "long").replace(", wkb binary, srid int", "")) })) };
-  const cells = row.fields.map(({ name, type }, at) => cellSql("postgresql", type, (columns[at - 2]?.[4] ?? "%").replaceAll("%", name)));
+  const row: StructType = {
+    kind: "struct",
+    fields: types.map(([name, type]) => ({
+      name,
+      type: parseType(type.replace(/^int$/, "long").replace(", wkb binary, srid int", "")),
+    })),
+  };
+  const cells = row.fields.map(({ name, type }, at) =>
+    cellSql("postgresql", type, (columns[at - 2]?.[4] ?? "%").replaceAll("%", name)),
+  );
   for (const statement of [
     "SELECT",
     `INSERT INTO orders VALUES (3, ${large}, ${values(2)}), (4, 'small', ${values(1)}); INSERT INTO orders (id) VALUES (5)`,
@@ -176,7 +209,10 @@ test("a PostgreSQL table with all column types is equal in both engines after in
   ]) {
     await sql.unsafe(statement);
     const results = await sql.unsafe(`SELECT json_build_array(${cells.join()}) AS cells FROM orders ORDER BY id`);
-    const expected = rowsOf(row, results.map((result) => result.cells));
+    const expected = rowsOf(
+      row,
+      results.map((result) => result.cells),
+    );
     await becomes(() => read("duckdb", topic, row, "id"), expected);
     assert.deepEqual(await read("pyiceberg", topic, row, "id"), expected);
   }
