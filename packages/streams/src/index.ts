@@ -21,23 +21,24 @@ export type { ApplicationState } from "./application/application-state.ts";
 export type { BadRecordChoice, OnBadRecord } from "./application/bad-records.ts";
 export type { RunOptions } from "./application/options.ts";
 export { run } from "./application/run.ts";
+export type { DecidedTypes, OwnStore, SessionTotals, Stored, Totals, Written } from "./deprecated.ts";
 export type { Aggregate, DeciderOptions } from "./dsl/aggregate.ts";
+export type { Aggregations } from "./dsl/aggregations/aggregations.ts";
+export type { Cogrouped } from "./dsl/aggregations/cogrouped.ts";
+export type { Grouped } from "./dsl/aggregations/grouped.ts";
+export type { GroupedTable } from "./dsl/aggregations/grouped-table.ts";
+export type { SessionAggregations } from "./dsl/aggregations/session-aggregations.ts";
+export type { WindowOptions } from "./dsl/aggregations/windowed-aggregation.ts";
+export { hopping, session, sliding, tumbling, unlimited } from "./dsl/aggregations/windows.ts";
 export { Builder, type BuilderOptions, type SourceOptions } from "./dsl/builder.ts";
 export { checkTopics } from "./dsl/check-topics.ts";
+export { type CustomStore, sessionStore, windowStore } from "./dsl/custom-stores.ts";
 export type { GlobalTable } from "./dsl/global-table.ts";
 export type { Graph } from "./dsl/graph.ts";
-export type { Materialized, MaterializedSource, Named, Partitioner, Typed, Written } from "./dsl/options.ts";
-export { type OwnStore, sessionStore, windowStore } from "./dsl/own-stores.ts";
+export type { Materialized, MaterializedSource, Named, Partitioner, Produced, Typed } from "./dsl/options.ts";
 export type { Stream } from "./dsl/stream.ts";
 export type { SuppressOptions } from "./dsl/suppress.ts";
 export type { Table } from "./dsl/table.ts";
-export type { Cogrouped } from "./dsl/totals/cogrouped.ts";
-export type { Grouped } from "./dsl/totals/grouped.ts";
-export type { GroupedTable } from "./dsl/totals/grouped-table.ts";
-export type { SessionTotals } from "./dsl/totals/session-totals.ts";
-export type { Totals } from "./dsl/totals/totals.ts";
-export type { WindowOptions } from "./dsl/totals/window-totals.ts";
-export { hopping, session, sliding, tumbling, unlimited } from "./dsl/totals/windows.ts";
 export { sessionWindowed, timeWindowed } from "./dsl/windowed-types.ts";
 export {
   CommandRefused,
@@ -45,7 +46,7 @@ export {
   type CommandTarget,
   type SendOptions,
 } from "./event-sourcing/command-sender.ts";
-export type { DecidedTypes } from "./event-sourcing/decide-commands.ts";
+export type { DeciderTypes } from "./event-sourcing/decide-commands.ts";
 export { type Decider, type Given, given } from "./event-sourcing/decider.ts";
 export type { Origin } from "./operators/operator.ts";
 export type {
@@ -63,7 +64,7 @@ export type { TimeWindows } from "./operators/window-aggregate.ts";
 export type { StreamRecord } from "./records/stream-record.ts";
 export type { Reader, View } from "./runtime/queries.ts";
 export { StepError } from "./runtime/step-error.ts";
-export { type KeyValueStore, keyValueStore, type Stored } from "./stores/key-value-store.ts";
+export { type KeyValueStore, keyValueStore, type ValueAndTimestamp } from "./stores/key-value-store.ts";
 export { type VersionedStore, versionedStore } from "./stores/versioned-store.ts";
 export type { StoreChange } from "./stores/watchers.ts";
 export type { Windowed, WindowStore, WindowTimes } from "./stores/window-store.ts";

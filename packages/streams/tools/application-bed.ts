@@ -15,7 +15,7 @@ export interface ApplicationBed {
   readonly kafka: Kafka;
   readonly directory: string;
   /** Creates topics with these numbers of partitions. */
-  makeTopics(partitions: Readonly<Record<string, number>>): Promise<void>;
+  createTopics(partitions: Readonly<Record<string, number>>): Promise<void>;
 }
 
 /** `properties` are settings of the node, in addition to those that make tests fast. */
@@ -40,7 +40,7 @@ export async function startApplicationBed(properties: Readonly<Record<string, st
     node,
     kafka,
     directory,
-    async makeTopics(partitions) {
+    async createTopics(partitions) {
       const topics = Object.entries(partitions).map(([name, count]) => ({ name, partitions: count }));
       for (const { error } of await kafka.admin().topics.create(topics)) assert.equal(error, undefined);
     },

@@ -3,9 +3,9 @@
  * [RECORDS]]`. RecordGraphs.java adds the results of Kafka Streams.
  */
 import { createSimulation } from "@samsa/env/simulated";
+import { unlimited } from "../src/dsl/aggregations/windows.ts";
 import type { UntilTime } from "../src/dsl/suppress.ts";
-import { unlimited } from "../src/dsl/totals/windows.ts";
-import type { Call, MapName, TestName, Total, Windows } from "../src/testing/recorded-graph.ts";
+import type { AggregationCall, Call, MapName, TestName, Windows } from "../src/testing/recorded-graph.ts";
 
 const tests: readonly TestName[] = ["hasValue", "hasA", "short", "keyA"];
 const maps: readonly MapName[] = ["same", "twice", "first", "key", "dropA", "both"];
@@ -46,7 +46,7 @@ function oneOf<Item>(items: readonly Item[]): Item {
  * so such a topology has nothing else.
  */
 function closingGraph(): { readonly calls: readonly Call[]; readonly topics: ReadonlySet<string> } {
-  const how: Total = { op: oneOf(["count", "reduce", "aggregate"]), store: "kept" };
+  const how: AggregationCall = { op: oneOf(["count", "reduce", "aggregate"]), store: "kept" };
   const calls: readonly Call[] = [
     { op: "stream", topic: "in0" },
     { op: oneOf(["mapValues", "rekey"]), from: 0, fn: oneOf(maps) },
@@ -206,7 +206,7 @@ class RandomGraph {
     return { forMs: oneOf([0, 5, 12]), ...room, ...this.#name() };
   }
 
-  #total(): Total {
+  #total(): AggregationCall {
     return { op: oneOf(["count", "reduce", "aggregate"]), ...this.#store() };
   }
 

@@ -1,5 +1,5 @@
 /** The graph of a persistent query: from its source topics to its result topic. */
-import { Builder, type Stored, type View } from "@samsa/streams";
+import { Builder, type ValueAndTimestamp, type View } from "@samsa/streams";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { hasTypesHeader, startOf } from "../catalogue/settings.ts";
 import { hasSchema } from "../formats/format-of.ts";
@@ -23,7 +23,7 @@ export interface QueryGraph {
 export interface KeptRows extends Omit<StoredRows, "rowOf"> {
   readonly view: View<Key, Row>;
   /** Returns null if there is no such row. */
-  readonly rowOf: (key: Key, stored: Stored<Row>) => Row | null;
+  readonly rowOf: (key: Key, stored: ValueAndTimestamp<Row>) => Row | null;
   /**
    * Serializes the values of the key columns; returns null if no row can have that key. Undefined if rows cannot be
    * looked up by key.

@@ -6,7 +6,7 @@
  */
 export type ApplicationState = "starting" | "rebalancing" | "running" | "paused" | "closing" | "closed" | "failed";
 
-export class States {
+export class ApplicationStateTracker {
   #now: ApplicationState = "starting";
   #changed = Promise.withResolvers<void>();
 

@@ -6,10 +6,10 @@ import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/me
 import { CommandSender, type CommandTarget, type SendOptions } from "../event-sourcing/command-sender.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { AssignedTask } from "../group/assigned-task.ts";
-import { adoptGraph } from "../group/changed-graph.ts";
+import { adoptTopology } from "../group/changed-topology.ts";
 import { targetTasks } from "../group/describe-group.ts";
 import { GroupStatuses } from "../group/group-statuses.ts";
-import { RowPlaces } from "../group/row-places.ts";
+import { KeyLocator } from "../group/key-locator.ts";
 import { streamsMembership } from "../group/streams-membership.ts";
 import type { OutgoingRecord } from "../records/topic-record.ts";
 import { GlobalTables } from "../runtime/global-tables.ts";
@@ -17,17 +17,17 @@ import { Queries, type Reader, type View } from "../runtime/queries.ts";
 import type { StepError } from "../runtime/step-error.ts";
 import { MemoryRows } from "../stores/memory/memory-rows.ts";
 import type { StateStorage } from "../stores/task-state.ts";
-import { type ApplicationState, States } from "./application-state.ts";
+import { type ApplicationState, ApplicationStateTracker } from "./application-state.ts";
+import { AssignmentCheck } from "./assignment-check.ts";
 import { handleBadRecord } from "./bad-records.ts";
 import { followGlobalTables } from "./follow-global-tables.ts";
 import { Instance } from "./instance.ts";
 import { endpointOf, type RunSettings } from "./options.ts";
 import { atLeastOnceOutput, exactlyOnceOutput, type Output } from "./output/output.ts";
 import { RefusedResults } from "./output/refused-results.ts";
-import { type DoneOffset, RepartitionPurge } from "./repartition-purge.ts";
-import { Settlement } from "./settlement.ts";
-import { StartingPoints } from "./starting-points.ts";
-import { Followers } from "./tasks/followers.ts";
+import { type ProcessedOffset, RepartitionPurge } from "./repartition-purge.ts";
+import { StartOffsets } from "./start-offsets.ts";
+import { PartitionFollowers } from "./tasks/followers.ts";
 import { TaskOpener } from "./tasks/open-tasks.ts";
 
 export interface ApplicationParts {
@@ -55,21 +55,21 @@ const taskCloseMsMax = 5000;
 /** A running instance of an application. `run` starts it. */
 export class Application implements AsyncDisposable {
   readonly #parts: ApplicationParts;
-  readonly #states = new States();
+  readonly #states = new ApplicationStateTracker();
   readonly #output: Output;
   readonly #reader: PartitionReader;
-  readonly #followers: Followers;
+  readonly #followers: PartitionFollowers;
   readonly #globalTables: GlobalTables;
   readonly #instance: Instance;
   readonly #group: EpochMembership<AssignedTask>;
   readonly #purge: RepartitionPurge;
   readonly #queries: Queries;
-  readonly #places: RowPlaces;
+  readonly #keyLocator: KeyLocator;
   /** The command senders, by the name of their decider. */
   readonly #senders = new Map<string, CommandSender<unknown, unknown, unknown>>();
   readonly #ended = Promise.withResolvers<void>();
   readonly #statuses: GroupStatuses;
-  readonly #settlement: Settlement;
+  readonly #assignmentCheck: AssignmentCheck;
   #mustStopAll = false;
   #closing: Promise<void> | undefined;
   /** Rejects the call of `start`; undefined when the application has started. */
@@ -88,11 +88,11 @@ export class Application implements AsyncDisposable {
     this.#output = isExactlyOnce
       ? exactlyOnceOutput(kafka, { transactionalId, transactionTimeoutMs })
       : atLeastOnceOutput(kafka);
-    const startingPoints = new StartingPoints(kafka, logger, topology, applicationId);
+    const startOffsets = new StartOffsets(kafka, logger, topology, applicationId);
     const outOfRange = (input: PartitionState): void =>
-      void startingPoints.skipGap(input).then(() => this.#reader.wake(), failed);
+      void startOffsets.skipGap(input).then(() => this.#reader.wake(), failed);
     this.#reader = kafka.partitionReader({ isolation: "read_committed" }, { arrived: wake, outOfRange, failed });
-    this.#followers = new Followers(kafka, logger, failed);
+    this.#followers = new PartitionFollowers(kafka, logger, failed);
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new MemoryRows(groupBytes));
     const refused = new RefusedResults();
     const handleFailure = (error: StepError): void => handleBadRecord(error, settings.onBadRecord, { logger, send });
@@ -104,7 +104,7 @@ export class Application implements AsyncDisposable {
       storage,
       output: this.#output,
       reader: this.#reader,
-      startingPoints,
+      startOffsets,
       followers: this.#followers,
       globalTables: this.#globalTables,
       wake,
@@ -121,7 +121,7 @@ export class Application implements AsyncDisposable {
       commitIntervalMs,
       openActive: (task, signal, kept) => opener.openActive(task, signal, kept),
       openStandby: (task, signal) => opener.openStandby(task, signal),
-      keepDone: (work) => startingPoints.keep(work),
+      keepDone: (work) => startOffsets.keep(work),
       refused: settings.onBadRecord === "stop" ? undefined : refused,
       handleFailure,
       changed: () => {
@@ -135,9 +135,9 @@ export class Application implements AsyncDisposable {
       isOpening: (store) => this.#instance.opening.some((task) => opener.hasStore(task, store)),
       turn: () => new Promise((resolve) => kafka.cluster.world.clock.defer(resolve)),
     });
-    this.#places = new RowPlaces(topology, applicationId, kafka.cluster);
+    this.#keyLocator = new KeyLocator(topology, applicationId, kafka.cluster);
     const repartitionTopics = new Set(graph.flatMap((each) => each.repartitionSourceTopics.map(({ name }) => name)));
-    const committed = (): DoneOffset[] => this.#instance.tasks.flatMap((task) => task.committedOffsets);
+    const committed = (): ProcessedOffset[] => this.#instance.tasks.flatMap((task) => task.committedOffsets);
     this.#purge = new RepartitionPurge({
       kafka,
       logger,
@@ -150,7 +150,7 @@ export class Application implements AsyncDisposable {
       mustStop: () => void this.close().catch(failed),
       failed,
     });
-    this.#settlement = new Settlement({
+    this.#assignmentCheck = new AssignmentCheck({
       target: () => targetTasks(kafka, this.#group.identity, new Deadline(kafka.cluster.world.clock, targetTimeoutMs)),
       areAtWork: (tasks) => this.#instance.isComplete && tasks.every((task) => this.#instance.has(task)),
       settled: () => this.#showState(),
@@ -163,14 +163,14 @@ export class Application implements AsyncDisposable {
       processId,
       rebalanceTimeoutMs,
       graph,
-      answered: (statuses, heartbeatIntervalMs) => {
-        this.#statuses.heard(statuses, heartbeatIntervalMs);
+      heartbeatReceived: (statuses, heartbeatIntervalMs) => {
+        this.#statuses.update(statuses, heartbeatIntervalMs);
         this.#update();
       },
       endpoint: settings.endpoint === undefined ? undefined : endpointOf(settings.endpoint),
-      placed: (endpoints) => this.#places.heard(endpoints),
+      endpointsChanged: (endpoints) => this.#keyLocator.update(endpoints),
       graphRefused: (deadline) =>
-        adoptGraph(kafka, applicationId, graph, {
+        adoptTopology(kafka, applicationId, graph, {
           logger,
           deadline,
           movedStores: settings.movedStores,
@@ -212,7 +212,7 @@ export class Application implements AsyncDisposable {
    * instance has no endpoint, or during a rebalance.
    */
   locate<Key>(view: View<Key, unknown>, key: Key): string | null {
-    return this.#places.addressOf(view, key);
+    return this.#keyLocator.addressOf(view, key);
   }
 
   /**
@@ -222,7 +222,7 @@ export class Application implements AsyncDisposable {
   hasRows<Key>(view: View<Key, unknown>, key?: Key): boolean {
     const owners = this.#instance.tasks.filter(({ task }) => task.store(view.store) !== undefined);
     const here = new Set(owners.map(({ partition }) => partition));
-    const needed = this.#places.partitionsOf(view, key);
+    const needed = this.#keyLocator.partitionsOf(view, key);
     return needed.length > 0 && needed.every((partition) => here.has(partition));
   }
 
@@ -244,7 +244,7 @@ export class Application implements AsyncDisposable {
   resume(): void {
     if (this.#closing !== undefined) return;
     this.#instance.pause(false);
-    this.#states.set(this.#settlement.isSettled ? "running" : "rebalancing");
+    this.#states.set(this.#assignmentCheck.isSettled ? "running" : "rebalancing");
   }
 
   /** Resolves when all tasks of this instance are running. Rejects if the application ends first. */
@@ -256,7 +256,7 @@ export class Application implements AsyncDisposable {
 
   /**
    * Sends a command to a decider of this or another application, and returns the resulting events. Rejects with
-   * CommandRefused if the decider refuses it, and with KafkaError if there is no answer.
+   * CommandRefused if the decider refuses it, and with KafkaError if there is no response.
    */
   send<Id, Command, Event>(
     to: CommandTarget<Id, Command, Event>,
@@ -310,14 +310,14 @@ export class Application implements AsyncDisposable {
     if (this.#closing !== undefined) return;
     // If there are more instances than tasks, some have none.
     const isReady = this.#instance.isComplete && (this.#instance.hasTasks || this.#statuses.isQuiet);
-    if (!isReady) this.#settlement.unsettle();
-    else if (!this.#settlement.isSettled) void this.#settlement.check();
+    if (!isReady) this.#assignmentCheck.unsettle();
+    else if (!this.#assignmentCheck.isSettled) void this.#assignmentCheck.check();
     this.#showState();
   }
 
   #showState(): void {
     if (this.#closing !== undefined || this.state === "paused") return;
-    this.#states.set(this.#settlement.isSettled ? "running" : "rebalancing");
+    this.#states.set(this.#assignmentCheck.isSettled ? "running" : "rebalancing");
   }
 
   #fail(error: unknown): void {

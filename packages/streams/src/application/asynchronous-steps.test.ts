@@ -7,15 +7,15 @@ import { silentLogger } from "@samsa/env";
 import { startApplicationBed } from "../../tools/application-bed.ts";
 import { type Application, Builder, run } from "../index.ts";
 
-const { node, kafka, directory, makeTopics } = await startApplicationBed();
+const { node, kafka, directory, createTopics } = await startApplicationBed();
 
 const recordCount = 300;
 const keyCount = 10;
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`each record comes through, whoever stops while it waits (${guarantee})`, async () => {
+  test(`no record is lost when an instance stops during an asynchronous step (${guarantee})`, async () => {
     const [input, output] = [`in-${guarantee}`, `out-${guarantee}`];
-    await makeTopics({ [input]: 2, [output]: 2 });
+    await createTopics({ [input]: 2, [output]: 2 });
     let calls = 0;
     const wait = async (value: number): Promise<number> => {
       calls++;
@@ -36,15 +36,15 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
     while (calls < recordCount / 3) await setImmediate();
     await first.close();
     await using _second = await start();
-    const told = new Map<string, number[]>();
+    const emitted = new Map<string, number[]>();
     await using consumer = kafka.consumer({ topics: output, from: "earliest", key: text, value: int64 });
     const seen = new Set<number>();
     for await (const { key, value } of consumer) {
-      told.set(key, [...(told.get(key) ?? []), value]);
+      emitted.set(key, [...(emitted.get(key) ?? []), value]);
       if (seen.add(value).size === recordCount) break;
     }
     if (guarantee === "at-least-once") return;
-    for (const [key, values] of told)
+    for (const [key, values] of emitted)
       assert.deepEqual(
         values,
         Array.from({ length: recordCount / keyCount }, (_, place) => place * keyCount + Number(key)),
@@ -55,7 +55,7 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
   test(`a record is committed only after its asynchronous forEach has ended (${guarantee})`, async () => {
     const name = `each-${guarantee}`;
-    await makeTopics({ [name]: 1 });
+    await createTopics({ [name]: 1 });
     await kafka.producer().send(name, [{ value: "a" }, { value: "b" }, { value: "c" }]);
     const seen: string[] = [];
     const start = (failing: string | undefined): Promise<Application> => {
@@ -82,7 +82,7 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
 }
 
 test("a header that a processor adds to one record is not on the next", async () => {
-  await makeTopics({ marked: 1 });
+  await createTopics({ marked: 1 });
   await kafka.producer().send("marked", [{ value: "a" }, { value: "b" }]);
   const counts: number[] = [];
   const builder = new Builder({ key: text, value: text });

@@ -15,14 +15,14 @@ export type BadRecordChoice = "stop" | "skip" | { readonly deadLetterTopic: stri
 
 export type OnBadRecord = BadRecordChoice | ((error: StepError) => BadRecordChoice);
 
-export interface BadRecordWays {
+export interface BadRecordContext {
   readonly logger: Logger;
   /** Undefined for global tables: every instance reads the same record, and none of them writes it anywhere. */
   readonly send: ((record: OutgoingRecord) => unknown) | undefined;
 }
 
 /** Throws the error if the application must end: on `stop`, and whenever the disk has failed and not the record. */
-export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, { logger, send }: BadRecordWays): void {
+export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, { logger, send }: BadRecordContext): void {
   if (KafkaError.is(error.cause) && error.cause.code === "KAFKA_STORAGE_ERROR") throw error;
   const choice = typeof onBadRecord === "function" ? synchronous(onBadRecord(error)) : onBadRecord;
   if (choice === "stop") throw error;

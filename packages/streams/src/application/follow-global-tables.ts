@@ -3,7 +3,7 @@ import type { Kafka } from "@samsa/client";
 import { Deadline, offsetsAt, type RawRecord, specialTimestamp } from "@samsa/client/internals";
 import type { GlobalTables } from "../runtime/global-tables.ts";
 import { StepError } from "../runtime/step-error.ts";
-import type { Followed, Followers } from "./tasks/followers.ts";
+import type { FollowedPartition, PartitionFollowers } from "./tasks/followers.ts";
 
 const endsMsMax = 60_000;
 
@@ -13,7 +13,7 @@ const endsMsMax = 60_000;
  */
 export async function followGlobalTables(
   kafka: Kafka,
-  followers: Followers,
+  followers: PartitionFollowers,
   tables: GlobalTables,
   handleFailure: (error: StepError) => void,
 ): Promise<void> {
@@ -21,9 +21,9 @@ export async function followGlobalTables(
   const deadline = new Deadline(cluster.world.clock, endsMsMax);
   for (const topic of tables.topics) {
     const { partitions } = await cluster.topic(topic, deadline);
-    const places = partitions.map(({ partition }) => ({ topic, partition }));
+    const topicPartitions = partitions.map(({ partition }) => ({ topic, partition }));
     const how = { isReadCommitted: true, deadline };
-    const ends = await offsetsAt(cluster, places, specialTimestamp.latest, how);
+    const ends = await offsetsAt(cluster, topicPartitions, specialTimestamp.latest, how);
     await Promise.all(
       ends.map(async ({ partition, offset }) => {
         const recordOf = ({ headers, ...raw }: RawRecord) => ({
@@ -33,7 +33,7 @@ export async function followGlobalTables(
           headers: headers?.headers ?? [],
         });
         const prepare = (raw: RawRecord) => tables.prepare(recordOf(raw));
-        const apply: Followed["apply"] = (raw) => {
+        const apply: FollowedPartition["apply"] = (raw) => {
           const record = recordOf(raw);
           try {
             tables.update(record);

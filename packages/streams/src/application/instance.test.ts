@@ -56,7 +56,7 @@ function instanceWith(
   return instance;
 }
 
-test("a commit that is under way when the tasks are lost is not tried again for the next member", async () => {
+test("a commit in flight when the tasks are lost is not retried with the new membership", async () => {
   const refused = Promise.withResolvers<void>();
   const instance = instanceWith(async (now) => {
     if (now().offsets.length === 0) return;
@@ -70,7 +70,7 @@ test("a commit that is under way when the tasks are lost is not tried again for 
   assert.deepEqual(instance.tasks, []);
 });
 
-test("state that cannot be kept ends the application", async () => {
+test("a failure to write state stops the application", async () => {
   const failed = Promise.withResolvers<unknown>();
   const full = new KafkaError("KAFKA_STORAGE_ERROR", "the disk is full");
   const committed = (): Promise<void> => Promise.reject(full);
@@ -80,7 +80,7 @@ test("state that cannot be kept ends the application", async () => {
   await instance.stop();
 });
 
-test("a task whose partitions are refused for long is opened again, and ends nothing", async () => {
+test("a task whose partitions keep returning errors is reopened, and the application keeps running", async () => {
   const opened = Promise.withResolvers<void>();
   let tries = 0;
   const openActive = async (): Promise<ActiveTask> => {
@@ -93,7 +93,7 @@ test("a task whose partitions are refused for long is opened again, and ends not
   await instance.stop();
 });
 
-test("slow steps hold up no commit and no heartbeat, and each task has its turn", async () => {
+test("slow steps delay neither commits nor heartbeats, and no task starves", async () => {
   const stepMs = 100;
   let nowMs = 0;
   let lastTurnMs = 0;

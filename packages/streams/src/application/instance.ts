@@ -17,9 +17,9 @@ import type { Clock, Logger } from "@samsa/env";
 import { type AssignedTask, taskName } from "../group/assigned-task.ts";
 import { StepError } from "../runtime/step-error.ts";
 import type { TaskState } from "../stores/task-state.ts";
-import { isEndedByOthers, type Output } from "./output/output.ts";
+import { isTransactionLost, type Output } from "./output/output.ts";
 import type { RefusedResults } from "./output/refused-results.ts";
-import type { DoneWork } from "./starting-points.ts";
+import type { UncommittedProgress } from "./start-offsets.ts";
 import type { ActiveTask } from "./tasks/active-task.ts";
 import { Wakeup } from "./wakeup.ts";
 
@@ -50,7 +50,7 @@ export interface InstanceOptions {
   readonly openActive: (task: AssignedTask, signal: AbortSignal, kept: TaskState | undefined) => Promise<ActiveTask>;
   readonly openStandby: (task: AssignedTask, signal: AbortSignal) => Promise<Standby>;
   /** Keeps the results of lost tasks, in case they are assigned to this instance again. */
-  readonly keepDone: (work: readonly DoneWork[]) => void;
+  readonly keepDone: (work: readonly UncommittedProgress[]) => void;
   /** Undefined: a rejected result ends the application. */
   readonly refused: RefusedResults | undefined;
   /** Throws if the application must end. */
@@ -61,7 +61,7 @@ export interface InstanceOptions {
 }
 
 /** A task that is open or being opened. */
-interface Place {
+interface TaskSlot {
   readonly assigned: AssignedTask;
   readonly cancel: AbortController;
   task: ActiveTask | undefined;
@@ -75,7 +75,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
   readonly #clock: Clock;
   readonly #wakeup: Wakeup;
   /** The tasks of this instance, by name. */
-  readonly #places = new Map<string, Place>();
+  readonly #slots = new Map<string, TaskSlot>();
   /** Work that must run between two slices of processing. */
   #requests: (() => Promise<void>)[] = [];
   #group: EpochMembership<AssignedTask> | undefined;
@@ -102,31 +102,31 @@ export class Instance implements AssignmentOwner<AssignedTask> {
 
   /** The open active tasks. */
   get tasks(): ActiveTask[] {
-    return Array.from(this.#places.values(), ({ task }) => task).filter((task) => task !== undefined);
+    return Array.from(this.#slots.values(), ({ task }) => task).filter((task) => task !== undefined);
   }
 
   /** The active tasks whose stores are still being restored. */
   get opening(): AssignedTask[] {
-    return Array.from(this.#places.values())
+    return Array.from(this.#slots.values())
       .filter(({ assigned, task }) => assigned.role === "active" && task === undefined)
       .map(({ assigned }) => assigned);
   }
 
   get standbys(): Standby[] {
-    return Array.from(this.#places.values(), ({ standby }) => standby).filter((standby) => standby !== undefined);
+    return Array.from(this.#slots.values(), ({ standby }) => standby).filter((standby) => standby !== undefined);
   }
 
   get hasTasks(): boolean {
-    return this.#places.size > 0;
+    return this.#slots.size > 0;
   }
 
   /** Whether all assigned tasks are open. */
   get isComplete(): boolean {
-    return [...this.#places.values()].every(({ task, standby }) => task !== undefined || standby !== undefined);
+    return [...this.#slots.values()].every(({ task, standby }) => task !== undefined || standby !== undefined);
   }
 
   has(task: AssignedTask): boolean {
-    return this.#places.get(taskName(task))?.assigned.role === task.role;
+    return this.#slots.get(taskName(task))?.assigned.role === task.role;
   }
 
   start(group: EpochMembership<AssignedTask>): void {
@@ -155,7 +155,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
     this.#isOver = true;
     this.wake();
     await this.#running;
-    for (const { assigned } of [...this.#places.values()]) await this.#attempt(() => this.#close(assigned));
+    for (const { assigned } of [...this.#slots.values()]) await this.#attempt(() => this.#close(assigned));
   }
 
   assigned(tasks: readonly AssignedTask[]): void {
@@ -186,7 +186,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
       );
       // Without this, a step that takes longer than the session timeout would be repeated forever.
       if (await this.#options.output.arrived())
-        for (const task of tasks) this.#options.keepDone(this.#places.get(taskName(task))?.task?.doneWork ?? []);
+        for (const task of tasks) this.#options.keepDone(this.#slots.get(taskName(task))?.task?.doneWork ?? []);
       for (const task of tasks) await this.#close(task);
       this.#losses--;
       if (this.#options.isExactlyOnce) await this.#abort();
@@ -326,7 +326,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
       await this.#recover(error);
       return;
     }
-    for (const [place, task] of tasks.entries()) await task.committed(offsets[place] ?? []);
+    for (const [index, task] of tasks.entries()) await task.committed(offsets[index] ?? []);
     this.#hasBegun = false;
     const { refused } = this.#options;
     if (refused?.isSeeking !== true) return;
@@ -372,7 +372,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
       (refused?.seek(error) === true ||
         error.retriable ||
         passesWithRebalance(error) ||
-        isEndedByOthers(error) ||
+        isTransactionLost(error) ||
         error.code === "TIMED_OUT");
     if (!passes) throw error;
     logger.warn(`A commit failed: ${error.message}`);
@@ -385,7 +385,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
     await output.abort();
     if (refused?.isSeeking === true) output.sendAlone(true);
     this.#hasBegun = false;
-    for (const { assigned, task } of [...this.#places.values()]) {
+    for (const { assigned, task } of [...this.#slots.values()]) {
       if (task !== undefined) this.#open(assigned, await task.stop());
     }
   }
@@ -393,13 +393,13 @@ export class Instance implements AssignmentOwner<AssignedTask> {
   #open(assigned: AssignedTask, kept?: TaskState): void {
     const { openActive, openStandby, changed, failed, logger } = this.#options;
     const cancel = new AbortController();
-    const place: Place = { assigned, cancel, task: undefined, standby: undefined, opening: Promise.resolve() };
+    const slot: TaskSlot = { assigned, cancel, task: undefined, standby: undefined, opening: Promise.resolve() };
     const opened = async (): Promise<void> => {
       try {
-        if (assigned.role === "active") place.task = await openActive(assigned, cancel.signal, kept);
-        else place.standby = await openStandby(assigned, cancel.signal);
+        if (assigned.role === "active") slot.task = await openActive(assigned, cancel.signal, kept);
+        else slot.standby = await openStandby(assigned, cancel.signal);
         this.#nextTimerMs = 0;
-        if (place.task?.isAhead === true) this.requestCommit();
+        if (slot.task?.isAhead === true) this.requestCommit();
         this.wake();
         changed();
       } catch (error) {
@@ -410,22 +410,22 @@ export class Instance implements AssignmentOwner<AssignedTask> {
         }
         logger.warn(`Task ${taskName(assigned)} cannot start yet: ${error.message}`);
         void this.#between(async () => {
-          if (this.#places.get(taskName(assigned)) === place) this.#open(assigned);
+          if (this.#slots.get(taskName(assigned)) === slot) this.#open(assigned);
         });
       }
     };
-    place.opening = opened();
-    this.#places.set(taskName(assigned), place);
+    slot.opening = opened();
+    this.#slots.set(taskName(assigned), slot);
   }
 
   async #close(assigned: AssignedTask): Promise<void> {
     const name = taskName(assigned);
-    const place = this.#places.get(name);
-    if (place === undefined) return;
-    this.#places.delete(name);
-    place.cancel.abort();
-    await place.opening;
-    await place.task?.close();
-    await place.standby?.close();
+    const slot = this.#slots.get(name);
+    if (slot === undefined) return;
+    this.#slots.delete(name);
+    slot.cancel.abort();
+    await slot.opening;
+    await slot.task?.close();
+    await slot.standby?.close();
   }
 }

@@ -6,7 +6,7 @@ import { Builder } from "../dsl/builder.ts";
 import type { Application } from "./application.ts";
 import { run } from "./run.ts";
 
-const { node, kafka, directory, makeTopics } = await startApplicationBed();
+const { node, kafka, directory, createTopics } = await startApplicationBed();
 
 const texts = { key: text, value: text };
 
@@ -38,8 +38,8 @@ async function say(topic: string, records: Record<string, string>, timestamp: nu
 
 const names = Array.from({ length: 20 }, (_, number) => `name${number}`);
 
-test("a global table is whole before the first record is joined, and follows its topic", async () => {
-  await makeTopics({ people: 3, visits: 2, greetings: 1 });
+test("a global table is fully loaded before the first join, and then receives updates from its topic", async () => {
+  await createTopics({ people: 3, visits: 2, greetings: 1 });
   await send("people", Object.fromEntries(names.map((name) => [name, name.toUpperCase()])));
   await send("visits", Object.fromEntries(names.map((name, number) => [`visit${number}`, name])));
   const builder = new Builder();
@@ -56,8 +56,8 @@ test("a global table is whole before the first record is joined, and follows its
   await expectRows("greetings", { again: "name3 is somebody else" });
 });
 
-test("rows meet by a foreign key across partitions, whichever side changes, also after a restart", async () => {
-  await makeTopics({ orders: 3, customers: 2, bills: 1 });
+test("a foreign-key join works across partitions when either side changes, also after a restart", async () => {
+  await createTopics({ orders: 3, customers: 2, bills: 1 });
   const builder = new Builder();
   const orders = builder.table("orders", texts);
   const bill = (customer: string, city: string | null): string => `${customer} in ${city}`;
@@ -80,11 +80,11 @@ test("rows meet by a foreign key across partitions, whichever side changes, also
   await expectRows("bills", { order7: "name4 in city of name4" });
 });
 
-test("streams meet in time, and who met nobody is told when that is certain", async () => {
-  await makeTopics({ questions: 2, answers: 2, talks: 1 });
+test("a stream-stream join matches records in the window, and emits unmatched ones when it closes", async () => {
+  await createTopics({ questions: 2, answers: 2, talks: 1 });
   const builder = new Builder();
   const answers = builder.stream("answers", texts);
-  const talk = (question: string, answer: string | null): string => `${question} ${answer}`;
+  const talk = (question: string, response: string | null): string => `${question} ${response}`;
   const within = { withinMs: 1000, graceMs: 0 };
   builder.stream("questions", texts).leftJoin(answers, talk, within).to("talks", texts);
   const first = await start("talking", builder);

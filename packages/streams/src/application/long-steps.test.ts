@@ -6,13 +6,13 @@ import { startApplicationBed } from "../../tools/application-bed.ts";
 import { Builder, run } from "../index.ts";
 
 const sessionMs = 600;
-const { node, kafka, directory, makeTopics } = await startApplicationBed({
+const { node, kafka, directory, createTopics } = await startApplicationBed({
   "group.streams.session.timeout.ms": `${sessionMs}`,
   "group.streams.min.session.timeout.ms": `${sessionMs}`,
 });
 
-test("a record that takes longer than a session is done once, and the next ones follow", async () => {
-  await makeTopics({ in: 1, out: 1 });
+test("a record that takes longer than the session timeout is processed once, and processing continues", async () => {
+  await createTopics({ in: 1, out: 1 });
   const texts = { key: text, value: text };
   const calls: string[] = [];
   const builder = new Builder(texts);

@@ -5,7 +5,7 @@ import { decodeOffsetMetadata } from "../formats/index.ts";
 import { ObservedTime } from "../operators/observed-time.ts";
 import { offsetText } from "./offset-text.ts";
 
-test("the times of steps are committed while there is room, and those of Kafka Streams always", () => {
+test("offset metadata includes the times of steps only while they fit, and Kafka Streams' times always", () => {
   const processorTimesMs = new Map([["emitted", 5]]);
   new ObservedTime({ processorTimesMs }, "counts").observe(7);
   const few = decodeOffsetMetadata(offsetText({ partitionTimeMs: 9, processorTimesMs }));

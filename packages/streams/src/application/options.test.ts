@@ -9,7 +9,7 @@ import { run } from "./run.ts";
 
 const least = { applicationId: "a", brokers: "localhost:9092" };
 
-test("what is no option, or could never work, is refused with the cure", () => {
+test("unknown or invalid options of run are rejected with a hint", () => {
   const refused: readonly (readonly [options: object, message: RegExp])[] = [
     [{ guarantee: "exactly_once_v2" }, /"exactly_once_v2" is not one of at-least-once, exactly-once/],
     [{ onBadRecord: "continue" }, /"continue" is not one of stop, skip/],
@@ -28,7 +28,11 @@ test("run refuses ssl without tls, because the connection would not be encrypted
   await assert.rejects(run(builder, options), { code: "BAD_OPTION", message: /use tls/ });
 });
 
-test("an option that is undefined is as good as none", () => {
+test("an option set to undefined gets its default", () => {
   const options = { ...least, stateDirectory: undefined } as unknown as RunOptions;
   assert.equal(runSettings(options).stateDirectory, "samsa-streams");
+});
+
+test("the deprecated movedStores: begin-anew means reset", () => {
+  assert.equal(runSettings({ ...least, movedStores: "begin-anew" }).movedStores, "reset");
 });

@@ -38,9 +38,9 @@ export interface RunOptions extends KafkaOptions {
   /**
    * Generated names of stores contain a number that changes when steps are added before them. With `refuse` (the
    * default) the application does not start if it would lose the state of such stores; the error says which names to
-   * set. With `begin-anew` these stores start empty.
+   * set. With `reset` these stores start empty; `begin-anew` is a deprecated name for it.
    */
-  readonly movedStores?: "refuse" | "begin-anew";
+  readonly movedStores?: "refuse" | "reset" | "begin-anew";
   /** How long `run` waits for the topics that the application reads; 30 seconds by default. */
   readonly startTimeoutMs?: number;
 }
@@ -56,7 +56,8 @@ const defaults = {
   startTimeoutMs: 30_000,
 } as const;
 
-export type RunSettings = RunOptions & Required<Pick<RunOptions, keyof typeof defaults>>;
+export type RunSettings = RunOptions &
+  Required<Pick<RunOptions, keyof typeof defaults>> & { readonly movedStores: "refuse" | "reset" };
 
 /** Kafka allows these characters in topic names, and the id becomes part of some. */
 const applicationIdPattern = /^[a-zA-Z0-9._-]+$/;
@@ -64,14 +65,15 @@ const applicationIdPattern = /^[a-zA-Z0-9._-]+$/;
 /** The valid values of each option that is an enumeration. */
 const words = {
   guarantee: ["at-least-once", "exactly-once"],
-  movedStores: ["refuse", "begin-anew"],
+  movedStores: ["refuse", "reset"],
   onBadRecord: ["stop", "skip"],
 } as const;
 
 export function runSettings(options: RunOptions): RunSettings {
   // An option that is set to undefined, such as one from a missing environment variable, counts as not set.
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
-  const settings: RunSettings = { ...defaults, ...(Object.fromEntries(given) as unknown as RunOptions) };
+  const { movedStores, ...others } = { ...defaults, ...(Object.fromEntries(given) as unknown as RunOptions) };
+  const settings: RunSettings = { ...others, movedStores: movedStores === "begin-anew" ? "reset" : movedStores };
   const { applicationId, commitIntervalMs, transactionTimeoutMs, guarantee } = settings;
   if (!applicationIdPattern.test(applicationId))
     throw new KafkaError(

@@ -7,10 +7,10 @@ import { startApplicationBed } from "../../tools/application-bed.ts";
 import { Builder } from "../dsl/builder.ts";
 import { run } from "./run.ts";
 
-const { node, kafka, makeTopics } = await startApplicationBed();
+const { node, kafka, createTopics } = await startApplicationBed();
 
-test("a row that may still come back is an error that can be tried again, not null", async () => {
-  await makeTopics({ in: 2 });
+test("reading a row while its store is being restored throws a retriable error instead of returning null", async () => {
+  await createTopics({ in: 2 });
   const builder = new Builder({ key: text, value: text });
   const { view } = builder.table("in", { store: "rows", kind: "memory" });
   const options = { applicationId: "reading", brokers: node.bootstrapServers };

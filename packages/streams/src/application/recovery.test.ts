@@ -13,12 +13,12 @@ const {
   node,
   kafka,
   directory,
-  makeTopics: make,
+  createTopics: make,
 } = await startApplicationBed({ "auto.create.topics.enable": "false" });
 
 const texts = { key: text, value: text };
 
-function makeTopics(...names: string[]): Promise<void> {
+function createTopics(...names: string[]): Promise<void> {
   return make(Object.fromEntries(names.map((name) => [name, 1])));
 }
 
@@ -41,10 +41,10 @@ async function send(topic: string, ...values: string[]): Promise<void> {
 function counting(input: string, output: string, bad?: string): Builder {
   const builder = new Builder();
   const counts = builder.stream(input, texts).groupByKey().count({ store: "counts" });
-  const told = counts.toStream().peek((_count, key) => {
+  const emitted = counts.toStream().peek((_count, key) => {
     if (key === bad) throw new Error(`no ${bad} here`);
   });
-  told.to(output);
+  emitted.to(output);
   return builder;
 }
 
@@ -56,8 +56,8 @@ async function countsUntil(topic: string, word: string): Promise<Map<string, num
   return counts;
 }
 
-test("what a failed transaction had counted does not stay in the store", async () => {
-  await makeTopics("failed-in", "failed-out");
+test("the store changes of an aborted transaction are rolled back", async () => {
+  await createTopics("failed-in", "failed-out");
   await send("failed-in", "a", "a", "b");
   const failing = await start("failed", counting("failed-in", "failed-out", "b"), { guarantee: "exactly-once" });
   await assert.rejects(failing.ended, /no b here/);
@@ -65,8 +65,8 @@ test("what a failed transaction had counted does not stay in the store", async (
   assert.deepEqual(Object.fromEntries(await countsUntil("failed-out", "b")), { a: 2, b: 1 });
 });
 
-test("a store whose changelog was deleted begins anew", async () => {
-  await makeTopics("cleared-in", "cleared-out");
+test("a store whose changelog was deleted starts empty", async () => {
+  await createTopics("cleared-in", "cleared-out");
   const first = await start("cleared", counting("cleared-in", "cleared-out"));
   await send("cleared-in", "a", "a", "a", "b");
   assert.deepEqual(Object.fromEntries(await countsUntil("cleared-out", "b")), { a: 3, b: 1 });
@@ -78,16 +78,16 @@ test("a store whose changelog was deleted begins anew", async () => {
   assert.deepEqual(Object.fromEntries(await countsUntil("cleared-out", "c")), { a: 1, b: 1, c: 1 });
 });
 
-test("instances without state on the disk have nothing in common there, not even an id", async () => {
-  await makeTopics("plain-in", "plain-out");
+test("instances with only in-memory stores share neither a state directory nor a process id", async () => {
+  await createTopics("plain-in", "plain-out");
   const builder = new Builder();
   builder.stream("plain-in", texts).to("plain-out");
   await using _application = await start("plain", builder);
   assert(!(await readdir(directory)).includes("plain"));
 });
 
-test("records that were deleted before they were read are passed over", async () => {
-  await makeTopics("gone-in", "gone-out");
+test("input records that were deleted before they were read are skipped", async () => {
+  await createTopics("gone-in", "gone-out");
   const first = await start("gone", counting("gone-in", "gone-out"));
   await send("gone-in", "a");
   await countsUntil("gone-out", "a");
@@ -99,8 +99,8 @@ test("records that were deleted before they were read are passed over", async ()
   assert.deepEqual(Object.fromEntries(await countsUntil("gone-out", "c")), { a: 1, c: 1 });
 });
 
-test("markers and aborted records count as done", async () => {
-  await makeTopics("marked-in", "marked-out");
+test("transaction markers and aborted records count as processed", async () => {
+  await createTopics("marked-in", "marked-out");
   await using application = await start("marked", counting("marked-in", "marked-out"));
   const producer = kafka.producer({ transactionalId: "marks" });
   await producer.transaction((transaction) => void transaction.send("marked-in", { key: "a", value: "a" }));
@@ -119,8 +119,8 @@ test("markers and aborted records count as done", async () => {
   assert.deepEqual(application.tasks, [{ name: "0_0", lag: 0 }]);
 });
 
-test("an application that wants no older records misses none after its first start", async () => {
-  await makeTopics("late-in", "late-out");
+test("an application that starts at the latest offset misses no record produced after its first start", async () => {
+  await createTopics("late-in", "late-out");
   const builder = (): Builder => {
     const late = new Builder();
     late.stream("late-in", { ...texts, from: "latest" }).to("late-out");
@@ -139,8 +139,8 @@ test("an application that wants no older records misses none after its first sta
   }
 });
 
-test("a row of a global table that cannot be read refuses the start, or is skipped", async () => {
-  await makeTopics("broken-in", "broken-out", "broken-table");
+test("an undeserializable record of a global table fails the start, or is skipped if so configured", async () => {
+  await createTopics("broken-in", "broken-out", "broken-table");
   await send("broken-table", "no number");
   const builder = new Builder();
   const table = builder.globalTable("broken-table", { key: text, value: int64 });
@@ -151,8 +151,8 @@ test("a row of a global table that cannot be read refuses the start, or is skipp
   await application.running();
 });
 
-test("an application whose topic is deleted ends with the reason", async () => {
-  await makeTopics("deleted-in", "deleted-out");
+test("an application whose input topic is deleted fails with the reason", async () => {
+  await createTopics("deleted-in", "deleted-out");
   const application = await start("deleted", counting("deleted-in", "deleted-out"));
   await application.running();
   const [deleted] = await kafka.admin().topics.delete(["deleted-in"]);
@@ -160,7 +160,7 @@ test("an application whose topic is deleted ends with the reason", async () => {
   await assert.rejects(application.ended, /Source topics deleted-in are missing/);
 });
 
-test("what processors throw as they end keeps nothing else from being closed", async () => {
+test("an error in a processor's close does not prevent the rest from closing", async () => {
   const [made] = await kafka.admin().topics.create([{ name: "closing-in", partitions: 2 }]);
   assert.equal(made?.error, undefined);
   const builder = new Builder();
@@ -178,7 +178,7 @@ test("what processors throw as they end keeps nothing else from being closed", a
   await second.close();
 });
 
-test("an application ends in time also when its brokers are away", { timeout: 30_000 }, async () => {
+test("close returns in time when the brokers are unreachable", { timeout: 30_000 }, async () => {
   const alone = await startNode();
   await using client = new Kafka({ brokers: alone.bootstrapServers });
   for (const { error } of await client.admin().topics.create([{ name: "away-in" }, { name: "away-out" }]))
@@ -193,7 +193,7 @@ test("an application ends in time also when its brokers are away", { timeout: 30
 });
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`an application goes on when its broker has come back (${guarantee})`, { timeout: 60_000 }, async () => {
+  test(`an application resumes after its broker restarts (${guarantee})`, { timeout: 60_000 }, async () => {
     const place = join(directory, `broker of ${guarantee}`);
     const before = await startNode({ directory: place });
     const { port, bootstrapServers: brokers } = before;

@@ -5,7 +5,7 @@
 import type { Kafka } from "@samsa/client";
 import type { Logger, Timer } from "@samsa/env";
 
-export interface DoneOffset {
+export interface ProcessedOffset {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
@@ -17,7 +17,7 @@ export interface RepartitionPurgeOptions {
   readonly kafka: Kafka;
   readonly logger: Logger;
   /** The committed offsets of the application's own repartition topics on this instance. */
-  readonly committed: () => readonly DoneOffset[];
+  readonly committed: () => readonly ProcessedOffset[];
 }
 
 export class RepartitionPurge {
@@ -54,7 +54,7 @@ export class RepartitionPurge {
 
   async purge(): Promise<void> {
     const { kafka, committed } = this.#options;
-    const nameOf = ({ topic, partition }: DoneOffset): string => `${topic}-${partition}`;
+    const nameOf = ({ topic, partition }: ProcessedOffset): string => `${topic}-${partition}`;
     const done = committed().filter((each) => each.offset > (this.#purged.get(nameOf(each)) ?? 0));
     if (done.length === 0) return;
     for (const outcome of await kafka.admin().records.delete(done))

@@ -8,21 +8,21 @@ import { type Logger, silentLogger } from "@samsa/env";
 import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { startApplicationBed } from "../../tools/application-bed.ts";
+import { tumbling } from "../dsl/aggregations/windows.ts";
 import { Builder } from "../dsl/builder.ts";
-import { tumbling } from "../dsl/totals/windows.ts";
-import { groupGraph } from "../group/group-graph.ts";
+import { heartbeatTopology } from "../group/heartbeat-topology.ts";
 import type { View } from "../runtime/queries.ts";
 import type { Application } from "./application.ts";
 import type { RunOptions } from "./options.ts";
 import { RepartitionPurge } from "./repartition-purge.ts";
 import { run } from "./run.ts";
 
-const { node, kafka, directory, makeTopics: make } = await startApplicationBed();
+const { node, kafka, directory, createTopics: make } = await startApplicationBed();
 
 const texts = { key: text, value: text };
 
 /** Creates the topics `in` and `out` of this test. */
-function makeTopics(name: string, partitions: number): Promise<void> {
+function createTopics(name: string, partitions: number): Promise<void> {
   return make({ [`${name}-in`]: partitions, [`${name}-out`]: partitions });
 }
 
@@ -60,9 +60,9 @@ async function expectCounts(name: string, expected: Record<string, number>): Pro
 }
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`totals go on where the last start has stopped (${guarantee})`, async () => {
+  test(`aggregates continue from their previous values after a restart (${guarantee})`, async () => {
     const name = `counts-${guarantee}`;
-    await makeTopics(name, 2);
+    await createTopics(name, 2);
     const first = await start(name, counting(name), { guarantee });
     await send(`${name}-in`, "a", "b", "a");
     await expectCounts(name, { a: 2, b: 1 });
@@ -75,8 +75,8 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
   });
 }
 
-test("instances share the tasks, and one that goes leaves its own to the others", async () => {
-  await makeTopics("shared", 4);
+test("instances share the tasks, and the tasks of a closed instance move to the others", async () => {
+  await createTopics("shared", 4);
   const first = await start("shared", counting("shared"));
   await first.running();
   assert.equal(first.tasks.length, 8);
@@ -91,8 +91,8 @@ test("instances share the tasks, and one that goes leaves its own to the others"
   await expectCounts("shared", { a: 3, b: 1, c: 1, d: 2 });
 });
 
-test("an instance that waits for the tasks of another one is not running yet", async () => {
-  await makeTopics("waiting", 4);
+test("an instance that waits for another one to release its tasks is not in the state running", async () => {
+  await createTopics("waiting", 4);
   // The first one hears late that it has to give tasks away.
   const change = { type: "group", name: "waiting", set: { "streams.heartbeat.interval.ms": "1000" } } as const;
   for (const { error } of await kafka.admin().configs.alter([change])) assert.equal(error, undefined);
@@ -116,14 +116,14 @@ function failingOn(name: string, bad: string): Builder {
   return builder;
 }
 
-test("an instance that copies the stores of another one takes over without reading them anew", async () => {
-  await makeTopics("reserve", 1);
+test("a standby instance takes over a task without restoring its stores again", async () => {
+  await createTopics("reserve", 1);
   const change = { type: "group", name: "reserve", set: { "streams.num.standby.replicas": "1" } } as const;
   for (const { error } of await kafka.admin().configs.alter([change])) assert.equal(error, undefined);
-  const said: string[] = [];
+  const logged: string[] = [];
   const logger: Logger = {
     ...silentLogger,
-    info: (message, fields) => void said.push(`${message} ${JSON.stringify(fields)}`),
+    info: (message, fields) => void logged.push(`${message} ${JSON.stringify(fields)}`),
   };
   const first = await start("reserve", counting("reserve"));
   await first.running();
@@ -138,12 +138,12 @@ test("an instance that copies the stores of another one takes over without readi
   await (copying === second ? first : second).close();
   await send("reserve-in", "word7");
   await expectCounts("reserve", { ...Object.fromEntries(words.map((word) => [word, 1])), word7: 2 });
-  if (copying === second) assert(said.includes('Task 1_0 is ready {"restored":0}'), said.join("\n"));
+  if (copying === second) assert(logged.includes('Task 1_0 is ready {"restored":0}'), logged.join("\n"));
   await copying.close();
 });
 
-test("a global table is whole before the first record comes", async () => {
-  await makeTopics("looked-up", 2);
+test("a global table is fully loaded before the first record is processed", async () => {
+  await createTopics("looked-up", 2);
   const [made] = await kafka.admin().topics.create([{ name: "prices", partitions: 3 }]);
   assert.equal(made?.error, undefined);
   await send("prices", "a", "b", "c", "d");
@@ -159,8 +159,8 @@ test("a global table is whole before the first record comes", async () => {
   assert.equal(await application.read(prices.view).get("c"), "c");
 });
 
-test("each instance knows who has the row of a key", async () => {
-  await makeTopics("located", 4);
+test("locate returns the instance that hosts a key, on every instance", async () => {
+  await createTopics("located", 4);
   const build = () => {
     const builder = new Builder();
     const words = builder.stream("located-in", texts).groupBy((word) => word, { key: text });
@@ -193,8 +193,8 @@ test("each instance knows who has the row of a key", async () => {
   await until(() => first.hasRows(one.view));
 });
 
-test("one instance can end them all", async () => {
-  await makeTopics("ended", 1);
+test("one instance can request the shutdown of all instances", async () => {
+  await createTopics("ended", 1);
   const first = await start("ended", counting("ended"));
   const second = await start("ended", counting("ended"), { stateDirectory: join(directory, "second") });
   await Promise.all([first.running(), second.running()]);
@@ -205,7 +205,7 @@ test("one instance can end them all", async () => {
 });
 
 test("records of repartition topics are deleted when they are committed", async () => {
-  await makeTopics("purged", 1);
+  await createTopics("purged", 1);
   await send("purged-in", "a", "b", "c");
   const place = { topic: "purged-in", partition: 0 };
   const purge = new RepartitionPurge({ kafka, logger: silentLogger, committed: () => [{ ...place, offset: 2 }] });
@@ -216,8 +216,8 @@ test("records of repartition topics are deleted when they are committed", async 
   assert.equal(begin.offset, 2);
 });
 
-test("with exactly once, work goes on behind the last commit when the transaction was ended by others", async () => {
-  await makeTopics("fenced", 1);
+test("with exactly-once, processing resumes from the last commit after the transaction was aborted externally", async () => {
+  await createTopics("fenced", 1);
   await using _application = await start("fenced", counting("fenced"), { guarantee: "exactly-once" });
   await send("fenced-in", "a");
   await expectCounts("fenced", { a: 1 });
@@ -230,8 +230,8 @@ test("with exactly once, work goes on behind the last commit when the transactio
   await expectCounts("fenced", { a: 2, b: 1 });
 });
 
-test("an instance whose next records in the application's own topic are deleted goes on behind them", async () => {
-  await makeTopics("deleted", 1);
+test("an instance whose next records in an internal topic were deleted continues after them", async () => {
+  await createTopics("deleted", 1);
   const first = await start("deleted", counting("deleted"));
   await send("deleted-in", "a");
   await expectCounts("deleted", { a: 1 });
@@ -247,8 +247,8 @@ test("an instance whose next records in the application's own topic are deleted 
   await expectCounts("deleted", { a: 1, b: 1 });
 });
 
-test("a step that throws ends the application with the reason, and its record comes again", async () => {
-  await makeTopics("stopped", 1);
+test("a step that throws stops the application with the reason, and its record is processed again after a restart", async () => {
+  await createTopics("stopped", 1);
   const application = await start("stopped", failingOn("stopped", "b"));
   await send("stopped-in", "a", "b", "c");
   await assert.rejects(application.ended, /KSTREAM-MAPVALUES-0000000001 failed at offset 1 of stopped-in-0: no b here/);
@@ -258,9 +258,9 @@ test("a step that throws ends the application with the reason, and its record co
 });
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`what a topic refuses ends the application, and comes again (${guarantee})`, async () => {
+  test(`a result rejected by its topic stops the application, and its input is processed again (${guarantee})`, async () => {
     const name = `refused-${guarantee}`;
-    await makeTopics(name, 1);
+    await createTopics(name, 1);
     const allow = async (bytes: number): Promise<void> => {
       const set = { "max.message.bytes": String(bytes) };
       const [altered] = await kafka.admin().configs.alter([{ type: "topic", name: `${name}-out`, set }]);
@@ -285,9 +285,9 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
 }
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`a result that its topic refuses is a bad record, and the others go on (${guarantee})`, async () => {
+  test(`a result rejected by its topic can be handled as a bad record, and other records continue (${guarantee})`, async () => {
     const name = `large-${guarantee}`;
-    await makeTopics(name, 1);
+    await createTopics(name, 1);
     await make({ [`${name}-dead`]: 1 });
     const set = { "max.message.bytes": "1000" };
     const [altered] = await kafka.admin().configs.alter([{ type: "topic", name: `${name}-out`, set }]);
@@ -311,8 +311,8 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
   });
 }
 
-test("a bad record is skipped, or goes to the dead-letter topic as it is", async () => {
-  await makeTopics("bad", 1);
+test("a bad record is skipped, or sent unchanged to the dead letter topic", async () => {
+  await createTopics("bad", 1);
   const [made] = await kafka.admin().topics.create([{ name: "dead", partitions: 1 }]);
   assert.equal(made?.error, undefined);
   const onBadRecord = { deadLetterTopic: "dead" };
@@ -328,8 +328,8 @@ test("a bad record is skipped, or goes to the dead-letter topic as it is", async
   }
 });
 
-test("a new version with other steps goes on with the totals, once the old one has stopped", async () => {
-  await makeTopics("grown", 1);
+test("a changed topology keeps its aggregates and starts once the old version has stopped", async () => {
+  await createTopics("grown", 1);
   const first = await start("grown", counting("grown"));
   await send("grown-in", "a", "b", "a");
   await expectCounts("grown", { a: 2, b: 1 });
@@ -345,15 +345,15 @@ test("a new version with other steps goes on with the totals, once the old one h
   await expectCounts("grown", { a: 3, b: 1 });
 });
 
-test("a group that has other ideas of which topics must be alike is taken over too", async () => {
-  await makeTopics("alike", 1);
+test("a streams group with different co-partition groups is taken over", async () => {
+  await createTopics("alike", 1);
   const builder = new Builder();
   const rows = builder.table("alike-out", texts);
   builder
     .stream("alike-in", texts)
     .join(rows, (value) => value)
     .to("alike-told", texts);
-  const graph = groupGraph(builder.topology, "alike");
+  const graph = heartbeatTopology(builder.topology, "alike");
   assert(graph[0]?.copartitionGroups.length === 1);
   const deadline = new Deadline(kafka.cluster.world.clock, 10_000);
   const heartbeat = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };
@@ -369,8 +369,8 @@ test("a group that has other ideas of which topics must be alike is taken over t
   await application.running();
 });
 
-test("stores without a name keep their totals when steps come before them, or the start is refused", async () => {
-  await makeTopics("moved", 1);
+test("adding steps before an unnamed store keeps its aggregates, or fails the start", async () => {
+  await createTopics("moved", 1);
   const build = (store?: string): Builder => {
     const builder = new Builder();
     let words = builder.stream("moved-in", texts);
@@ -386,13 +386,13 @@ test("stores without a name keep their totals when steps come before them, or th
   await send("moved-in", "a");
   await expectCounts("moved", { a: 1 });
   await first.close();
-  await assert.rejects(start("moved", build()), /say \{ store: "KSTREAM-AGGREGATE-STATE-STORE-0000000001" \} there/);
+  await assert.rejects(start("moved", build()), /set \{ store: "KSTREAM-AGGREGATE-STATE-STORE-0000000001" \} there/);
   await using _second = await start("moved", build("KSTREAM-AGGREGATE-STATE-STORE-0000000001"));
   await send("moved-in", "a", "b");
   await expectCounts("moved", { a: 2 });
 });
 
-test("totals never go on from those of other topics", async () => {
+test("an aggregation never continues from the state of another topic's aggregation", async () => {
   await make({ "old-in": 1, "new-in": 1, "taken-out": 1 });
   const countAll = (...topics: string[]): Builder => {
     const builder = new Builder({ key: text, value: text });
@@ -406,14 +406,14 @@ test("totals never go on from those of other topics", async () => {
   const both = countAll("new-in", "old-in");
   await assert.rejects(start("taken", both), /use the data of other steps.*STORE-0000000001 belonged to another/);
   await send("new-in", "b", "a");
-  await using _second = await start("taken", both, { movedStores: "begin-anew" });
+  await using _second = await start("taken", both, { movedStores: "reset" });
   await using consumer = kafka.consumer({ topics: "taken-out", from: "earliest", key: text, value: int64 });
   const counts: string[] = [];
   for await (const { key, value } of consumer) if (counts.push(`${key} ${value}`) === 5) break;
   assert.deepEqual(counts, ["a 1", "a 2", "a 3", "b 1", "a 1"]);
 });
 
-test("what could never work is refused at the start", async () => {
+test("an invalid configuration is rejected at the start", async () => {
   await assert.rejects(
     start("nothing", counting("nothing"), { startTimeoutMs: 1000 }),
     /reads a topic that is missing: nothing-in/,
@@ -431,8 +431,8 @@ test("what could never work is refused at the start", async () => {
   await assert.rejects(start("no id", counting("a")), /"no id" is not valid in a topic name/);
 });
 
-test("a first start can skip the records that are there already", async () => {
-  await makeTopics("late", 1);
+test("a first start can skip the existing records", async () => {
+  await createTopics("late", 1);
   await send("late-in", "old");
   const builder = new Builder();
   builder.stream("late-in", { ...texts, from: "latest" }).to("late-out");

@@ -9,8 +9,8 @@ import { missingTopics } from "../graph/missing-topics.ts";
 import { checkMovedStores } from "../graph/moved-stores.ts";
 import { subTopologiesOf } from "../graph/sub-topologies.ts";
 import type { Topology } from "../graph/topology.ts";
-import { adoptGraph } from "../group/changed-graph.ts";
-import { groupGraph } from "../group/group-graph.ts";
+import { adoptTopology } from "../group/changed-topology.ts";
+import { heartbeatTopology } from "../group/heartbeat-topology.ts";
 import { diskStorage } from "../state/disk-storage.ts";
 import { memoryStorage } from "../stores/memory/memory-storage.ts";
 import type { StateStorage } from "../stores/task-state.ts";
@@ -43,10 +43,10 @@ export async function runOn(builder: Builder, options: RunOptions, kept?: StateS
   try {
     const { world } = kafka.cluster;
     const deadline = new Deadline(world.clock, startTimeoutMs);
-    await makeTopics(kafka, topology);
+    await createTopics(kafka, topology);
     await checkTopics(kafka, topology, settings, deadline);
-    const graph = groupGraph(topology, applicationId);
-    await adoptGraph(kafka, applicationId, graph, { logger, deadline, movedStores: settings.movedStores });
+    const graph = heartbeatTopology(topology, applicationId);
+    await adoptTopology(kafka, applicationId, graph, { logger, deadline, movedStores: settings.movedStores });
     const hasDirectory = kept === undefined && hasDiskStores(topology);
     const processId = hasDirectory ? await processIdIn(directory, world) : newProcessId(world.random);
     const storesWithoutChangelog = (task: string): string[] => storesWithoutChangelogOf(topology, task);
@@ -68,9 +68,9 @@ export async function runOn(builder: Builder, options: RunOptions, kept?: StateS
   }
 }
 
-async function makeTopics(kafka: Kafka, { topicsToMake }: Topology): Promise<void> {
-  if (topicsToMake.length === 0) return;
-  for (const { error } of await kafka.admin().topics.create(topicsToMake))
+async function createTopics(kafka: Kafka, { topicsToCreate }: Topology): Promise<void> {
+  if (topicsToCreate.length === 0) return;
+  for (const { error } of await kafka.admin().topics.create(topicsToCreate))
     if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") throw error;
 }
 

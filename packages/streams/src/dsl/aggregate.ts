@@ -1,14 +1,14 @@
 /** Event-sourced aggregates. Each has an id, a history of events and a state, and only commands change it. */
 import { bytes, text } from "@samsa/client";
 import type { CommandTarget } from "../event-sourcing/command-sender.ts";
-import { type DecidedTypes, decideCommands } from "../event-sourcing/decide-commands.ts";
+import { type DeciderTypes, decideCommands } from "../event-sourcing/decide-commands.ts";
 import type { Decider } from "../event-sourcing/decider.ts";
-import { topicsOf, topicsToMake } from "../event-sourcing/topics.ts";
+import { topicsOf, topicsToCreate } from "../event-sourcing/topics.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
-import { passOn } from "../operators/stateless.ts";
-import { keptRows } from "../operators/tables/table-rows.ts";
+import { passThrough } from "../operators/stateless.ts";
+import { materializedRows } from "../operators/tables/table-rows.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
-import { windowStore } from "./own-stores.ts";
+import { windowStore } from "./custom-stores.ts";
 import type { Stream } from "./stream.ts";
 import { Table } from "./table.ts";
 
@@ -22,7 +22,7 @@ export interface Aggregate<Id, Command, Event, State> extends CommandTarget<Id, 
 export interface DeciderOptions {
   /** How long a repeated command is recognized as a duplicate; one day by default. */
   readonly repeatableMs?: number;
-  /** The number of partitions of the topics for commands, events and answers, if these topics have to be created. */
+  /** The number of partitions of the topics for commands, events and responses, if these topics have to be created. */
   readonly partitions?: number;
 }
 
@@ -33,30 +33,33 @@ export function addDecider<Id, Command, Event, State>(
   topology: TopologyBuilder,
   name: string,
   decider: Decider<Command, Event, State>,
-  types: DecidedTypes<Id, Command, Event, State>,
+  types: DeciderTypes<Id, Command, Event, State>,
   { repeatableMs = repeatableMsByDefault, partitions }: DeciderOptions,
 ): Table<Id, State> {
   const { id, command, event, state } = types;
   const topics = topicsOf(name);
   const names = {
     events: `${name}-events-sink`,
-    answers: `${name}-answers-sink`,
+    responses: `${name}-answers-sink`,
     states: `${name}-states`,
     stateStore: `${name}-states`,
-    answerStore: `${name}-answers`,
+    responseStore: `${name}-answers`,
   };
   // Without exactly-once, a crash could lose the events of a command that the store already has as decided.
   topology.exactlyOnceSteps.push(name);
-  topology.topicsToMake.push(...topicsToMake(name, partitions));
+  topology.topicsToCreate.push(...topicsToCreate(name, partitions));
   topology.addSource(topics.commands, [topics.commands], { key: id, value: command });
   topology.addStore(names.stateStore, keyValueStore({ key: id, value: state }));
-  topology.addStore(names.answerStore, windowStore({ key: bytes, value: bytes, sizeMs: 1, retentionMs: repeatableMs }));
+  topology.addStore(
+    names.responseStore,
+    windowStore({ key: bytes, value: bytes, sizeMs: 1, retentionMs: repeatableMs }),
+  );
   const operator = decideCommands(decider, types, names);
-  topology.addProcessor(name, [topics.commands], operator, names.stateStore, names.answerStore);
+  topology.addProcessor(name, [topics.commands], operator, names.stateStore, names.responseStore);
   topology.addSink(names.events, name, topics.events, { key: id, value: event });
-  topology.addSink(names.answers, name, topics.answers, { key: text, value: bytes });
-  topology.addProcessor(names.states, [name], passOn());
-  const rows = keptRows<Id, State>(names.stateStore);
+  topology.addSink(names.responses, name, topics.responses, { key: text, value: bytes });
+  topology.addProcessor(names.states, [name], passThrough());
+  const rows = materializedRows<Id, State>(names.stateStore);
   return new Table(topology, {
     name: names.states,
     key: id,

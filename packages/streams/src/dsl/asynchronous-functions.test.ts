@@ -79,7 +79,7 @@ for (const [name, build] of Object.entries(steps))
     }, /use mapAsync/);
   });
 
-test("an asynchronous extractor of times is refused, and an asynchronous type of a source", () => {
+test("an asynchronous timestamp extractor or source deserializer is rejected", () => {
   for (const options of [{ timestamp: later }, { value: laterType }]) {
     const builder = new Builder(texts);
     builder.stream<string, string>("in", options).to("out");
@@ -88,7 +88,7 @@ test("an asynchronous extractor of times is refused, and an asynchronous type of
   }
 });
 
-test("a decider that is asynchronous refuses no command, but is an error", () => {
+test("an asynchronous decider causes an error instead of a refusal of the command", () => {
   const good = { initial: first, decide: (command: string) => [command], evolve: concat };
   for (const part of ["initial", "decide", "evolve"]) {
     const builder = new Builder();
@@ -98,7 +98,7 @@ test("a decider that is asynchronous refuses no command, but is an error", () =>
   }
 });
 
-test("a result without a key is refused after its record is done", () => {
+test("forwarding a result without a key fails once its record has been processed", () => {
   const builder = new Builder(texts);
   const late: (() => void)[] = [];
   const stream = builder.stream<string, string>("in");

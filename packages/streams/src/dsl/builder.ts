@@ -1,21 +1,21 @@
 /** Defines an application: the streams and tables that it reads from topics, and what it makes of them. */
 import type { ValueType } from "@samsa/client";
 import { checkCall } from "@samsa/client/internals";
-import type { DecidedTypes } from "../event-sourcing/decide-commands.ts";
+import type { DeciderTypes } from "../event-sourcing/decide-commands.ts";
 import type { Decider } from "../event-sourcing/decider.ts";
 import { topicsOf } from "../event-sourcing/topics.ts";
 import { functions } from "../generated/calls.ts";
 import { describe } from "../graph/describe.ts";
 import { mergeRepartitions } from "../graph/merge-repartitions.ts";
-import type { TimeOf, Topology } from "../graph/topology.ts";
+import type { TimestampExtractor, Topology } from "../graph/topology.ts";
 import { type StoreSettings, TopologyBuilder } from "../graph/topology-builder.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 import { type Aggregate, addDecider, type DeciderOptions } from "./aggregate.ts";
+import type { CustomStore } from "./custom-stores.ts";
 import { GlobalTable } from "./global-table.ts";
 import { Graph } from "./graph.ts";
 import { completeTypes, type MaterializedSource, type Typed } from "./options.ts";
-import type { OwnStore } from "./own-stores.ts";
 import { Stream } from "./stream.ts";
 import { Table } from "./table.ts";
 import { addTableSource } from "./table-source.ts";
@@ -31,7 +31,7 @@ export interface SourceOptions<Key, Value> extends Typed<Key, Value> {
    * Extracts the timestamp of a record. The record is dropped if the result is negative. The second argument is the
    * highest timestamp so far in the partition, or -1.
    */
-  readonly timestamp?: TimeOf<Key, Value>;
+  readonly timestamp?: TimestampExtractor<Key, Value>;
 }
 
 export interface BuilderOptions<Key = unknown, Value = unknown> {
@@ -86,7 +86,7 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
     this.#topology.addSource(name, list, { key, value });
     this.#streamSources.set(sorted, name);
     if (from !== undefined && from !== "earliest") this.#topology.starts.set(name, from);
-    if (timestamp !== undefined) this.#topology.times.set(name, timestamp as TimeOf);
+    if (timestamp !== undefined) this.#topology.times.set(name, timestamp as TimestampExtractor);
     return new Stream(this.#topology, { name, key, value, hasNewKey: false });
   }
 
@@ -144,7 +144,7 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
     name: string,
     definition: StoreDefinition<Key, Value, Store>,
     settings: StoreSettings = {},
-  ): OwnStore<Key, Value, Store> {
+  ): CustomStore<Key, Value, Store> {
     this.#topology.addStore(name, definition as StoreDefinition, settings);
     return { name, view: { store: name } };
   }
@@ -156,7 +156,7 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
   decider<Id, Command, Event, State>(
     name: string,
     decider: Decider<Command, Event, State>,
-    types: DecidedTypes<Id, Command, Event, State>,
+    types: DeciderTypes<Id, Command, Event, State>,
     options: DeciderOptions = {},
   ): Aggregate<Id, Command, Event, State> {
     const states = addDecider(this.#topology, name, decider, types, options);

@@ -1,10 +1,10 @@
 /** The type of a row's change in the repartition topic of a grouped table. */
 import type { ValueType } from "@samsa/client";
 import { decodeChange, encodeChange } from "../formats/index.ts";
-import { encoded, preparedWithin } from "../records/record-bytes.ts";
+import { encoded, prepareNestedType } from "../records/record-bytes.ts";
 import type { Change } from "../records/stream-record.ts";
 
-export function changed<Value>(type: ValueType<Value>): ValueType<Change<Value>> {
+export function changeValueType<Value>(type: ValueType<Value>): ValueType<Change<Value>> {
   const bytesOf = (value: Value | null): Buffer | null => (value === null ? null : encoded(type, value));
   const fromBytes = (bytes: Buffer | null): Value | null => (bytes === null ? null : type.decode(bytes));
   return {
@@ -13,7 +13,7 @@ export function changed<Value>(type: ValueType<Value>): ValueType<Change<Value>>
       const { newValue, oldValue } = decodeChange(bytes);
       return { value: fromBytes(newValue), old: fromBytes(oldValue) };
     },
-    ...preparedWithin(type as never, (bytes) => {
+    ...prepareNestedType(type as never, (bytes) => {
       const { newValue, oldValue } = decodeChange(bytes);
       return [newValue, oldValue];
     }),

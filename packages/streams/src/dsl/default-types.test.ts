@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { int64, json, text } from "@samsa/client";
 import { test as drive } from "../testing/test-driver.ts";
+import { tumbling } from "./aggregations/windows.ts";
 import { Builder } from "./builder.ts";
-import { tumbling } from "./totals/windows.ts";
 
 interface Order {
   readonly customer: string;
@@ -28,7 +28,7 @@ function turnoverOf(builder: Builder): void {
     .to("turnover");
 }
 
-test("the builder's types stand in where a step changes keys and values and says no others", () => {
+test("the builder's default types are used when a step changes keys and values without declaring types", () => {
   const builder = new Builder({ key: text, value: json() });
   turnoverOf(builder);
   const driver = drive(builder);
@@ -38,18 +38,18 @@ test("the builder's types stand in where a step changes keys and values and says
   order(500, 1000);
   order(300, 59_000);
   order(100, 70_000);
-  const [told] = driver.read<{ readonly key: string }, number>("turnover");
-  assert.deepEqual([told?.key, told?.value], [{ key: "Rome", startMs: 0, endMs: 60_000 }, 800]);
+  const [emitted] = driver.read<{ readonly key: string }, number>("turnover");
+  assert.deepEqual([emitted?.key, emitted?.value], [{ key: "Rome", startMs: 0, endMs: 60_000 }, 800]);
 });
 
-test("without them the build is refused, and says where a type is missing", () => {
+test("without default types, building fails and names the step that lacks a type", () => {
   assert.throws(
     () => turnoverOf(new Builder()),
     /the store turnover needs a type for its keys: set \{ key: … \} there/,
   );
 });
 
-test("the builder's types stand in where a topic is read and nothing is said", () => {
+test("the builder's default types are used for a source topic without declared types", () => {
   const builder = new Builder({ key: text, value: text });
   const names = builder.table("names");
   const places = builder.globalTable("places");

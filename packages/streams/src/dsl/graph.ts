@@ -3,8 +3,8 @@ import { KafkaError } from "@samsa/client";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
 import { type Processor, type RecordContext, runProcessor } from "../operators/process.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
+import type { WithStores } from "./custom-stores.ts";
 import { completeTypes } from "./options.ts";
-import type { WithStores } from "./own-stores.ts";
 
 interface Behind {
   /** The names of the parent steps. */

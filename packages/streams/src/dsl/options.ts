@@ -21,7 +21,7 @@ export interface Typed<Key, Value> extends Named {
 export type Partitioner<Key, Value> = (value: Value, key: Key, partitionCount: number) => number | null;
 
 /** How records are written to a topic. */
-export interface Written<Key, Value> extends Typed<Key, Value> {
+export interface Produced<Key, Value> extends Typed<Key, Value> {
   readonly partitioner?: Partitioner<Key, Value>;
 }
 

@@ -1,6 +1,6 @@
 /** A repartition topic between two steps, so that the same task processes all records of a key. */
 import { dropMissingKeys } from "../graph/missing-keys.ts";
-import type { PartitionOf } from "../graph/topology.ts";
+import type { RecordPartitioner } from "../graph/topology.ts";
 import type { Repartition, TopologyBuilder } from "../graph/topology-builder.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 
@@ -19,9 +19,9 @@ export function nameRepartition(builder: TopologyBuilder, name: string): Reparti
 }
 
 /** Partitions that the application has chosen, instead of those by keys and co-partitioned topics. */
-export interface Partitions<Key, Value> {
+export interface RepartitionOptions<Key, Value> {
   readonly partitions?: number;
-  readonly partitionOf?: PartitionOf<Key, Value> | undefined;
+  readonly partitionOf?: RecordPartitioner<Key, Value> | undefined;
 }
 
 export function addRepartition<Key, Value>(
@@ -29,7 +29,7 @@ export function addRepartition<Key, Value>(
   parent: string,
   repartition: Repartition,
   types: RecordTypes<Key, Value>,
-  how?: Partitions<Key, Value>,
+  how?: RepartitionOptions<Key, Value>,
 ): void {
   const { topic, filter: filterName, sink, source } = repartition;
   const { partitions, partitionOf } = how ?? {};

@@ -4,7 +4,7 @@ import type { Synchronous } from "../checks/synchronous.ts";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { JoinSide } from "../formats/index.ts";
 import type { StepPrefix } from "../graph/names.ts";
-import type { PartitionOf, TopicOf } from "../graph/topology.ts";
+import type { RecordPartitioner, TopicNameExtractor } from "../graph/topology.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
 import { callTimeoutMs } from "../operators/blocking-calls.ts";
 import { flatMap } from "../operators/flat-map.ts";
@@ -17,7 +17,7 @@ import {
   filter,
   mapEntries,
   mapValues,
-  passOn,
+  passThrough,
   peek,
   print,
   rekey,
@@ -25,9 +25,11 @@ import {
   withValue,
 } from "../operators/stateless.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
+import { Grouped } from "./aggregations/grouped.ts";
+import type { WithStores } from "./custom-stores.ts";
 import { GlobalTable, type LookupOptions } from "./global-table.ts";
-import { addStreamJoin, type JoinedStream, type Within } from "./joins/stream-join.ts";
-import { addWaiting, type TableJoinOptions } from "./joins/stream-table-waiting.ts";
+import { addStreamJoin, type JoinedStream, type StreamJoinOptions } from "./joins/stream-join.ts";
+import { addJoinGraceBuffer, type TableJoinOptions } from "./joins/stream-table-grace.ts";
 import type { JoinKind } from "./joins/table-join.ts";
 import {
   completeType,
@@ -36,14 +38,12 @@ import {
   type MaterializedSource,
   type Named,
   type Partitioner,
+  type Produced,
   type Typed,
-  type Written,
 } from "./options.ts";
-import type { WithStores } from "./own-stores.ts";
-import { addRepartition, nameRepartition, type Partitions } from "./repartition.ts";
+import { addRepartition, nameRepartition, type RepartitionOptions } from "./repartition.ts";
 import { Table } from "./table.ts";
 import { addTableSource } from "./table-source.ts";
-import { Grouped } from "./totals/grouped.ts";
 import { partitionWithoutWindow } from "./windowed-types.ts";
 
 /** The step that produces a stream. */
@@ -67,7 +67,7 @@ type OuterJoiner<Key, Value, Other, Result> = (
 type Joinable<Key, RowKey, Other> = Stream<Key, Other> | Table<Key, Other> | GlobalTable<RowKey, Other>;
 type JoinOptions<Key, Value, RowKey, Result> =
   | TableJoinOptions<Key, Result>
-  | Within<Key, Result>
+  | StreamJoinOptions<Key, Result>
   | LookupOptions<Key, Value, RowKey, Result>;
 
 /** A stream of records. `builder.stream()` creates it. */
@@ -197,7 +197,7 @@ export class Stream<Key, Value> {
     const name = this.#topology.names.step("KSTREAM-MERGE-", options.name);
     // Kafka Streams merges sources of the same topics last, so their edges come last in `describe()`.
     const isSwapped = this.#repeatedSource > other.#repeatedSource;
-    this.#topology.addProcessor(name, isSwapped ? [two.name, one.name] : [one.name, two.name], passOn());
+    this.#topology.addProcessor(name, isSwapped ? [two.name, one.name] : [one.name, two.name], passThrough());
     // The types are known only if both streams have the same ones.
     const key = one.key === two.key ? one.key : undefined;
     const isSame = (one.value as unknown) === two.value;
@@ -216,16 +216,16 @@ export class Stream<Key, Value> {
   ): Record<Exclude<keyof Tests, "rest"> | "rest", Stream<Key, Value>> {
     const { names } = this.#topology;
     const splitter = names.step("KSTREAM-BRANCH-", options.name);
-    const branches = Object.entries(tests).map(([name, test], place) => ({
+    const branches = Object.entries(tests).map(([name, test], index) => ({
       name,
       test,
-      step: `${splitter}${place + 1}`,
+      step: `${splitter}${index + 1}`,
     }));
     const rest = `${splitter}0`;
     this.#topology.addProcessor(splitter, [this.#step.name], branch(branches, rest));
     const streams = [...branches, { name: "rest", step: rest }].map(({ name, step }) => {
       names.number();
-      this.#topology.addProcessor(step, [splitter], passOn());
+      this.#topology.addProcessor(step, [splitter], passThrough());
       return [name, this.#next({ ...this.#step, name: step })];
     });
     return Object.fromEntries(streams);
@@ -235,7 +235,9 @@ export class Stream<Key, Value> {
    * Sends the records through a repartition topic, so that all records of a key are in the same partition. `name` names
    * the topic.
    */
-  repartition(options: Written<Key, Value> & Pick<Partitions<Key, Value>, "partitions"> = {}): Stream<Key, Value> {
+  repartition(
+    options: Produced<Key, Value> & Pick<RepartitionOptions<Key, Value>, "partitions"> = {},
+  ): Stream<Key, Value> {
     const { partitions, partitioner } = options;
     if (partitions !== undefined) checkWholeNumbers({ partitions }, 1);
     const name = options.name ?? this.#topology.names.step("KSTREAM-REPARTITION-");
@@ -251,7 +253,7 @@ export class Stream<Key, Value> {
   join<Other, Result>(
     other: Stream<Key, Other>,
     joiner: (value: Value, other: Other, key: Key) => Synchronous<Result>,
-    options: Within<Key, Result>,
+    options: StreamJoinOptions<Key, Result>,
   ): Stream<Key, Result>;
   /**
    * Joins each record with the row that the table has for its key when the record is processed. Records without a
@@ -282,7 +284,7 @@ export class Stream<Key, Value> {
   leftJoin<Other, Result>(
     other: Stream<Key, Other>,
     joiner: LeftJoiner<Key, Value, Other, Result>,
-    options: Within<Key, Result>,
+    options: StreamJoinOptions<Key, Result>,
   ): Stream<Key, Result>;
   /** Like `join`, but `joiner` gets null if there is no matching row. */
   leftJoin<Row, Result>(
@@ -307,7 +309,7 @@ export class Stream<Key, Value> {
   outerJoin<Other, Result>(
     other: Stream<Key, Other>,
     joiner: OuterJoiner<Key, Value, Other, Result>,
-    options: Within<Key, Result>,
+    options: StreamJoinOptions<Key, Result>,
   ): Stream<Key, Result> {
     return this.#join("outer", other, joiner, options);
   }
@@ -343,7 +345,7 @@ export class Stream<Key, Value> {
   /**
    * Writes the records to a topic that already exists. `topic` can be a function that returns the topic of each record.
    */
-  to(topic: string | TopicOf<Key, Value>, options: Written<Key, Value> = {}): void {
+  to(topic: string | TopicNameExtractor<Key, Value>, options: Produced<Key, Value> = {}): void {
     const what = typeof topic === "string" ? `the topic ${topic}` : `what goes to the topics of ${topic.name}`;
     const types = completeTypes(this.#typesWith(options), what, this.#topology);
     const name = this.#topology.names.step("KSTREAM-SINK-", options.name);
@@ -363,7 +365,7 @@ export class Stream<Key, Value> {
       return this.#joinTable(kind === "left" ? "KSTREAM-LEFTJOIN-" : "KSTREAM-JOIN-", other, joiner, options);
     const left = this.#joined(options, "left");
     const right = other.#joined(options, "right");
-    const name = addStreamJoin(this.#topology, kind, [left, right], joiner, options as Within<Key, Result>);
+    const name = addStreamJoin(this.#topology, kind, [left, right], joiner, options as StreamJoinOptions<Key, Result>);
     return this.#next({ name, key: left.key, value: options.value, hasNewKey: false });
   }
 
@@ -405,7 +407,7 @@ export class Stream<Key, Value> {
     const on = (_value: Value, key: Key): Key => key;
     this.#topology.meet(name, parent, table.step.name);
     const types = { key, value: this.#step.value };
-    const waiting = addWaiting(this.#topology, name, types, table.step, options);
+    const waiting = addJoinGraceBuffer(this.#topology, name, types, table.step, options);
     const operator = streamTableJoin({ rows, on, joiner, isLeft, ...(waiting !== undefined && { waiting }) });
     const stores = waiting === undefined ? rows.stores : [...rows.stores, waiting.store];
     this.#topology.addProcessor(name, [parent], operator, ...stores);
@@ -454,7 +456,7 @@ export class Stream<Key, Value> {
   }
 
   /** Returns the name of the step that reads the repartition topic. */
-  #repartitioned(name: string, types: RecordTypes<Key, Value>, how?: Partitions<Key, Value>): string {
+  #repartitioned(name: string, types: RecordTypes<Key, Value>, how?: RepartitionOptions<Key, Value>): string {
     const repartition = nameRepartition(this.#topology, name);
     addRepartition(this.#topology, this.#step.name, repartition, types, how);
     return repartition.source;
@@ -463,6 +465,6 @@ export class Stream<Key, Value> {
 
 function partitionBy<Key, Value>(
   partitioner: Partitioner<Key, Value> | undefined,
-): PartitionOf<Key, Value> | undefined {
+): RecordPartitioner<Key, Value> | undefined {
   return partitioner && (({ key, value }, partitionCount) => partitioner(value, key, partitionCount));
 }

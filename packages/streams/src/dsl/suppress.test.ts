@@ -72,12 +72,12 @@ const toOut = (counts: Table<Windowed<string>, number>): void =>
     .to("out");
 
 for (const [how, build] of Object.entries({
-  "held back": (builder: Builder) =>
+  suppressed: (builder: Builder) =>
     toOut(builder.stream("in", texts).groupByKey().window(windows).count().suppress({ untilWindowCloses: true })),
-  "told when they close": (builder: Builder) =>
+  "emitted on close": (builder: Builder) =>
     toOut(builder.stream("in", texts).groupByKey().window(windows, { emit: "close" }).count()),
 }))
-  test(`windows that are ${how} are told once, also after a restart`, () => {
+  test(`each window is emitted once if results are ${how}, also after a restart`, () => {
     const run = restarting(build);
     assert.deepEqual(run([1, 2, 14]), []);
     assert.deepEqual(run([9, 15, 16]), ["a0 3 at 9"]);
@@ -86,24 +86,25 @@ for (const [how, build] of Object.entries({
     assert.deepEqual(run([1001, 2000]), ["a1000 2 at 1001"]);
   });
 
-test("rows are told some time after their first new update, and earlier when there is no room", () => {
+test("suppress emits a row a set time after its first update, or earlier if the buffer is full", () => {
   const builder = new Builder();
   const rows = builder.table("in", texts);
   rows.suppress({ forMs: 10, maxRecords: 2, name: "calm" }).toStream().to("out");
   const driver = drive(builder);
   const send = (key: string, value: string | null, timestamp: number): void =>
     driver.topic("in").send({ key, value, timestamp });
-  const told = (): string[] => driver.read("out").map(({ key, value, timestamp }) => `${key} ${value} at ${timestamp}`);
+  const emitted = (): string[] =>
+    driver.read("out").map(({ key, value, timestamp }) => `${key} ${value} at ${timestamp}`);
   send("a", "1", 0);
   send("a", "2", 5);
-  assert.deepEqual(told(), []);
+  assert.deepEqual(emitted(), []);
   send("b", "1", 10);
-  assert.deepEqual(told(), ["a 2 at 5"]);
+  assert.deepEqual(emitted(), ["a 2 at 5"]);
   send("c", "1", 11);
   send("b", null, 12);
-  assert.deepEqual(told(), []);
+  assert.deepEqual(emitted(), []);
   send("d", "1", 13);
-  assert.deepEqual(told(), ["b null at 12"]);
+  assert.deepEqual(emitted(), ["b null at 12"]);
   const held = new Map(driver.read("app-calm-store-changelog").map(({ key, value }) => [key, value !== null]));
   assert.deepEqual([...held].sort(), [
     ["a", false],
@@ -113,7 +114,7 @@ test("rows are told some time after their first new update, and earlier when the
   ]);
 });
 
-test("an application stops when there is no room and nothing may be told earlier", () => {
+test("the application stops when the suppress buffer is full and may not emit early", () => {
   const builder = new Builder();
   builder.table("in", texts).suppress({ forMs: 10, maxRecords: 1, whenFull: "stop", name: "calm" });
   const input = drive(builder).topic("in");
@@ -121,7 +122,7 @@ test("an application stops when there is no room and nothing may be told earlier
   assert.throws(() => input.send({ key: "b", value: "x" }), /calm-store buffers 2 changes .* increase the limit/);
 });
 
-test("what could never be told or written is refused while the graph is built", () => {
+test("a suppress that could never emit or serialize its rows is rejected when the topology is built", () => {
   const refusedBy = (message: RegExp) => (error: unknown) =>
     KafkaError.is(error) && error.code === "BAD_OPTION" && message.test(error.message);
   const stream = new Builder().stream("in", texts);
@@ -132,7 +133,7 @@ test("what could never be told or written is refused while the graph is built", 
   assert.throws(() => rows.suppress({ forMs: -1 }), refusedBy(/forMs is -1/));
 });
 
-test("a changelog of releases before 2.5.1 is refused", () => {
+test("a suppress changelog written by Kafka Streams before 2.5.1 is rejected", () => {
   const builder = new Builder();
   builder.table("in", texts).suppress({ forMs: 1, name: "calm" });
   const definition = builder.topology.stores.get("calm-store");

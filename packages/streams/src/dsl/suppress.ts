@@ -4,7 +4,7 @@ import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
 import { windowGraceMs } from "../graph/window-grace.ts";
 import { emittedRows, type Suppression, suppress } from "../operators/suppress.ts";
-import { heldChanges } from "../stores/held-changes.ts";
+import { suppressBuffer } from "../stores/suppress-buffer.ts";
 import type { Windowed } from "../stores/window-store.ts";
 import { completeTypes, type Materialized, type Named } from "./options.ts";
 import type { TableStep } from "./table.ts";
@@ -50,7 +50,7 @@ export function addSuppression<Key, Value>(
   const when = "forMs" in options ? afterTime(options) : afterWindow(topology, table.name);
   const types = completeTypes(table, `the store ${store}`, topology);
   table.enableSendingOldValues(true);
-  topology.addStore(store, heldChanges(types), options);
+  topology.addStore(store, suppressBuffer(types), options);
   topology.addProcessor(name, [table.name], suppress({ ...when, store, maxRecords, maxBytes }), store);
   return {
     ...types,

@@ -5,7 +5,7 @@
 
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { StoreSettings, TopologyBuilder } from "../graph/topology-builder.ts";
-import { keptRows, versionedRows } from "../operators/tables/table-rows.ts";
+import { materializedRows, versionedRows } from "../operators/tables/table-rows.ts";
 import { tableSource, versionedTableSource } from "../operators/tables/table-source.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import { versionedStore } from "../stores/versioned-store.ts";
@@ -50,7 +50,7 @@ export function addTableSource<Key, Value>(
     },
     rows() {
       keep();
-      return isVersioned ? versionedRows(store) : keptRows(store);
+      return isVersioned ? versionedRows(store) : materializedRows(store);
     },
   };
 }

@@ -4,18 +4,18 @@ import { type Synchronous, synchronous } from "../checks/synchronous.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
 import { type TableMapping, tableMap } from "../operators/tables/table-map.ts";
 import { tableRegroup } from "../operators/tables/table-regroup.ts";
-import { keptRows, mappedRows, type TableRows } from "../operators/tables/table-rows.ts";
+import { mappedRows, materializedRows, type TableRows } from "../operators/tables/table-rows.ts";
 import { tableToStream } from "../operators/tables/table-to-stream.ts";
 import { encoded } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { View } from "../runtime/queries.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
+import { GroupedTable } from "./aggregations/grouped-table.ts";
 import { addForeignKeyJoin, type ForeignKeyOptions } from "./joins/foreign-key-join.ts";
 import { addTableJoin, type JoinKind } from "./joins/table-join.ts";
 import { completeTypes, type KnownTypes, type Materialized, type Named } from "./options.ts";
 import { Stream } from "./stream.ts";
 import { addSuppression, type SuppressOptions } from "./suppress.ts";
-import { GroupedTable } from "./totals/grouped-table.ts";
 
 /** The step that produces a table. */
 export interface TableStep<Key, Value> extends KnownTypes<Key, Value> {
@@ -200,7 +200,7 @@ export class Table<Key, Value> {
       return mapping.old.isSent;
     };
     const rows = (): TableRows<Key, Result> =>
-      store === undefined ? mappedRows(this.#step.rows(), mapping.map) : keptRows(store);
+      store === undefined ? mappedRows(this.#step.rows(), mapping.map) : materializedRows(store);
     const isVersioned = store === undefined && this.#step.isVersioned === true;
     return new Table(this.#topology, { ...types, name, isVersioned, enableSendingOldValues, rows });
   }

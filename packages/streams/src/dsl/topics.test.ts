@@ -48,7 +48,7 @@ test("all windows of a key go to the partition of the key", () => {
   assert.deepEqual(placesOf(builder.topology, "some key", "x"), { times: place, sessions: place });
 });
 
-test("applications can choose partitions and topics", () => {
+test("a sink can use a custom partitioner and choose the topic for each record", () => {
   const builder = new Builder();
   const stream = builder.stream("in", texts);
   stream.to(({ value }) => `of-${value}`, { partitioner: (value, key, count) => count - key.length - value.length });
@@ -64,7 +64,7 @@ test("applications can choose partitions and topics", () => {
   assert.throws(() => stream.repartition({ partitions: 0 }), /partitions is 0/);
 });
 
-test("the last steps of a stream show its records, or tell them in the log", () => {
+test("terminal steps print a stream's records or write them to the logger", () => {
   const builder = new Builder();
   const stream = builder.stream("in", texts);
   const seen: string[] = [];
@@ -78,7 +78,7 @@ test("the last steps of a stream show its records, or tell them in the log", () 
   assert.deepEqual(lines, ["[all]: a, x", "[KSTREAM-PRINTER-0000000003]: a, x"]);
 });
 
-test("an application can give records their times, and drop some by that", () => {
+test("a timestamp extractor sets record timestamps and can drop records", () => {
   const builder = new Builder();
   const partitionTimes: number[] = [];
   const timestamp = ({ value }: { value: string }, partitionTimeMs: number): number => {
@@ -104,7 +104,7 @@ test("an application can give records their times, and drop some by that", () =>
   );
 });
 
-test("steps behind new keys can share one topic", () => {
+test("steps after a key change can share one repartition topic", () => {
   const topicsWith = (options: BuilderOptions): string[] => {
     const builder = new Builder(options);
     const byValue = builder.stream("in", texts).rekey((value) => value, { key: text });
@@ -125,7 +125,7 @@ test("steps behind new keys can share one topic", () => {
   assert.throws(() => new Builder({ optimize: ["reuse-source-topics"] }), /optimize\[0\] is "reuse-source-topics"/);
 });
 
-test("a pattern in place of topics is refused", () => {
+test("a pattern instead of topic names is rejected", () => {
   const isRefusal = (error: unknown): boolean =>
     KafkaError.is(error) &&
     error.code === "BAD_OPTION" &&
@@ -134,7 +134,7 @@ test("a pattern in place of topics is refused", () => {
   assert.throws(() => new Builder().stream(/orders-.*/, texts), isRefusal);
 });
 
-test("a record whose function gives no topic is a bad record", () => {
+test("a record for which the topic function returns no topic is a bad record", () => {
   const builder = new Builder(texts);
   builder.stream("in").to(({ value }) => JSON.parse(value).topic);
   const driver = drive(builder);

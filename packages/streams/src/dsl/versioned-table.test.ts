@@ -11,7 +11,7 @@ const input =
   "s k s1 10; t k a1 5; s k s2 11; t k b2 20; q k q1 21; s k s3 7; t k a0 12; s k s4 13; t k - 30; t k a3 25; s k s5 26; t k a9 90; " +
   "t k b1 30; t k b4 60; s k s6 61; s k s7 35; t j a1 50; t j b2 45; s j s8 47; t m a1 20; s m s9 95";
 
-const answers = {
+const outputs = {
   all: "k=a1@5 k=b2@20 k=a0@12 k=null@30 k=a3@25 k=a9@90 k=b4@60 j=a1@50 j=b2@45",
   filtered: "k=a1@5 k=null@20 k=a0@12 k=null@30 k=a3@25 k=a9@90 k=null@60 j=a1@50 j=null@45",
   mapped: "k=a1!@5 k=b2!@20 k=a0!@12 k=null@30 k=a3!@25 k=a9!@90 k=b4!@60 j=a1!@50 j=b2!@45",
@@ -32,14 +32,14 @@ function sendAll(driver: TestDriver, lines: string): void {
   }
 }
 
-function told(driver: TestDriver, topic: string): string {
+function emitted(driver: TestDriver, topic: string): string {
   return driver
     .read(topic)
     .map(({ key, value, timestamp }) => `${key}=${value}@${timestamp}`)
     .join(" ");
 }
 
-test("records meet the row of their own time, and late updates replace no newer ones", () => {
+test("a join with a versioned table uses the row at the record's timestamp; late updates replace no newer rows", () => {
   const builder = new Builder();
   const rows = builder.table("t", { ...texts, store: "v", historyMs: 50 });
   const others = builder.table("q", texts);
@@ -64,11 +64,11 @@ test("records meet the row of their own time, and late updates replace no newer 
   records.leftJoin(filtered, both).to("met-filtered", texts);
   const driver = drive(builder);
   sendAll(driver, input);
-  for (const [topic, expected] of Object.entries(answers)) assert.equal(told(driver, topic), expected, topic);
+  for (const [topic, expected] of Object.entries(outputs)) assert.equal(emitted(driver, topic), expected, topic);
 });
 
 /** The keys and values of the buffer's changelog. */
-const heldRecords = `
+const graceBuffer = `
 00000000000000000a6b00000001 000000000000000a000000000000000000000001730000000000000000ffffffffffffffff0000000273310000000000000000
 0000000000000000086b00000002 0000000000000008000000000000000100000001730000000000000000ffffffffffffffff0000000273320000000000000000
 00000000000000000c6b00000003 000000000000000c000000000000000200000001730000000000000000ffffffffffffffff0000000273330000000000000000
@@ -85,7 +85,7 @@ const heldRecords = `
 00000000000000005a6d00000008 000000000000005a000000000000000800000001730000000000000000ffffffffffffffff0000000273390000000000000000
 00000000000000002d6b00000007 -`;
 
-test("records wait for late updates of the table, and are held with the bytes of Kafka Streams", () => {
+test("a stream-table join with a grace period buffers records, in the format of Kafka Streams", () => {
   const builder = new Builder();
   const rows = builder.table("t", { ...texts, store: "v", historyMs: 50 });
   const records = builder.stream("s", texts);
@@ -102,15 +102,15 @@ test("records wait for late updates of the table, and are held with the bytes of
   );
   const changelog = driver.read("app-KSTREAM-LEFTJOIN-0000000003-Buffer-changelog", { key: bytes, value: bytes });
   const hex = (value: Uint8Array | null): string => (value === null ? "-" : Buffer.from(value).toString("hex"));
-  assert.equal(changelog.map(({ key, value }) => `\n${hex(key)} ${hex(value)}`).join(""), heldRecords);
+  assert.equal(changelog.map(({ key, value }) => `\n${hex(key)} ${hex(value)}`).join(""), graceBuffer);
   assert.equal(
-    told(driver, "met"),
+    emitted(driver, "met"),
     "k=s2+a1@8 k=s1+a2@10 k=s3+b3@12 k=s7+a1@5 k=s4+a4@22 k=s5+a4@22 j=s6+null@30 k=s8+a4@45",
   );
-  assert.equal(told(driver, "met-filtered"), "k=s2+a1@8 k=s1+a2@10 k=s7+a1@5 k=s4+a4@22 k=s5+a4@22 k=s8+a4@45");
+  assert.equal(emitted(driver, "met-filtered"), "k=s2+a1@8 k=s1+a2@10 k=s7+a1@5 k=s4+a4@22 k=s5+a4@22 k=s8+a4@45");
 });
 
-test("records cannot wait for a table that keeps no versions", () => {
+test("a stream-table join with a grace period is rejected if the table is not versioned", () => {
   const builder = new Builder();
   const rows = builder.table("t", texts);
   assert.throws(
@@ -119,7 +119,7 @@ test("records cannot wait for a table that keeps no versions", () => {
   );
 });
 
-test("updates of a table that keeps versions cannot be held back", () => {
+test("suppress on a versioned table is rejected", () => {
   const rows = new Builder().table("t", { ...texts, historyMs: 50 });
   assert.throws(
     () => rows.suppress({ forMs: 10 }),

@@ -11,8 +11,8 @@ import {
   encodeWindowStoreKey,
 } from "../formats/index.ts";
 import { functions } from "../generated/calls.ts";
-import type { PartitionOf } from "../graph/topology.ts";
-import { encoded, preparedWithin } from "../records/record-bytes.ts";
+import type { RecordPartitioner } from "../graph/topology.ts";
+import { encoded, prepareNestedType } from "../records/record-bytes.ts";
 import type { Windowed } from "../stores/window-store.ts";
 
 interface WindowedType<Key> extends ValueType<Windowed<Key>> {
@@ -30,7 +30,7 @@ export function timeWindowed<Key>(type: ValueType<Key>, sizeMs: number): Windowe
       const { key, startMs } = decodeWindowedKey(bytes);
       return { key: type.decode(key), startMs, endMs: startMs + sizeMs };
     },
-    ...preparedWithin(type as never, (bytes) => [decodeWindowedKey(bytes).key]),
+    ...prepareNestedType(type as never, (bytes) => [decodeWindowedKey(bytes).key]),
   };
 }
 
@@ -44,7 +44,7 @@ export function sessionWindowed<Key>(type: ValueType<Key>): WindowedType<Key> {
       const { key, startMs, endMs } = decodeSessionKey(bytes);
       return { key: type.decode(key), startMs, endMs };
     },
-    ...preparedWithin(type as never, (bytes) => [decodeSessionKey(bytes).key]),
+    ...prepareNestedType(type as never, (bytes) => [decodeSessionKey(bytes).key]),
   };
 }
 
@@ -59,7 +59,7 @@ export function timeWindowedInStore<Key>(type: ValueType<Key>, sizeMs: number): 
 }
 
 /** Sends all windows of a key to the same partition. Returns undefined if the keys have no windows. */
-export function partitionWithoutWindow<Key, Value>(type: ValueType<Key>): PartitionOf<Key, Value> | undefined {
+export function partitionWithoutWindow<Key, Value>(type: ValueType<Key>): RecordPartitioner<Key, Value> | undefined {
   if (!("keyType" in type)) return undefined;
   const { keyType } = type as unknown as WindowedType<unknown>;
   return ({ key }, partitionCount) =>

@@ -1,4 +1,4 @@
-/** Commands on a node: sent by the application and by others, refused, repeated, and without an answer. */
+/** Commands on a node: sent by the application and by others, refused, repeated, and without a response. */
 import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -54,7 +54,7 @@ after(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-test("whoever sends a command gets the events, or the reason why there are none", async () => {
+test("sending a command returns its events, or throws the reason for the refusal", async () => {
   assert.deepEqual(await application.send(target, "a", 3), [3]);
   const elsewhere = new CommandSender(kafka, target);
   const ids = Array.from({ length: 50 }, (_, place) => `id${place}`);
@@ -66,7 +66,7 @@ test("whoever sends a command gets the events, or the reason why there are none"
   await assert.rejects(elsewhere.send("a", 0), new CommandRefused("nothing to count"));
 });
 
-test("a command that is sent again counts once", async () => {
+test("a command that is sent twice with the same id is executed once", async () => {
   const elsewhere = new CommandSender(kafka, target);
   for (const sender of [application.send.bind(application, target), elsewhere.send.bind(elsewhere)])
     assert.deepEqual(await sender("again", 5, { commandId: "the same" }), [5]);
@@ -80,7 +80,7 @@ test("a command that is sent again counts once", async () => {
   assert.deepEqual(counts, [5, 6]);
 });
 
-test("where nobody answers, the sender is told", async () => {
+test("sending a command fails if no application responds", async () => {
   const nobody = new CommandSender(kafka, { name: "nobody", types });
   await assert.rejects(nobody.send("a", 1), {
     code: "UNKNOWN_TOPIC_OR_PARTITION",
@@ -90,7 +90,7 @@ test("where nobody answers, the sender is told", async () => {
   await assert.rejects(application.send(target, "a", 1, { signal }), { code: "ABORTED" });
 });
 
-test("who closes the client waits for no answer any more", async () => {
+test("closing the client rejects the commands that await a response", async () => {
   const topics = ["silent-commands", "silent-answers"].map((name) => ({ name, partitions: 1 }));
   for (const { error } of await kafka.admin().topics.create(topics)) assert.equal(error, undefined);
   const other = new Kafka({ brokers: node.bootstrapServers });

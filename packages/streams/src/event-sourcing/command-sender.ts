@@ -1,21 +1,21 @@
 /**
- * Sends commands and receives their answers. It needs a client, but not the application: any service can send.
+ * Sends commands and receives their responses. It needs a client, but not the application: any service can send.
  *
- * Answers arrive through a topic. Each sender reads one of its partitions, and sends a key with each command that leads
- * the answer there.
+ * Responses arrive through a topic. Each sender reads one of its partitions, and sends a key with each command that leads
+ * the response there.
  */
 
 import { type Consumer, type Kafka, KafkaError, type Producer, type ValueType } from "@samsa/client";
 import { checkCall, Deadline, offsetsAt, partitionOfKey, specialTimestamp } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
-import { type Answer, decodeAnswer } from "./answer.ts";
-import { answerToHeader, commandIdHeader, type DecidedTypes } from "./decide-commands.ts";
+import { type CommandResponse, decodeCommandResponse } from "./command-response.ts";
+import { commandIdHeader, type DeciderTypes, replyToHeader } from "./decide-commands.ts";
 import { topicsOf } from "./topics.ts";
 
 /** What is needed to send commands. A program that does not run the application must provide it itself. */
 export interface CommandTarget<Id, Command, Event> {
   readonly name: string;
-  readonly types: Pick<DecidedTypes<Id, Command, Event, never>, "id" | "command" | "event">;
+  readonly types: Pick<DeciderTypes<Id, Command, Event, never>, "id" | "command" | "event">;
 }
 
 /** The decider has refused the command. Nothing has changed. */
@@ -29,7 +29,7 @@ export interface SendOptions {
    * once.
    */
   readonly commandId?: string;
-  /** How long to wait for the answer; 30 seconds by default. After a timeout the command may still be executed. */
+  /** How long to wait for the response; 30 seconds by default. After a timeout the command may still be executed. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
@@ -37,20 +37,20 @@ export interface SendOptions {
 const timeoutMsByDefault = 30_000;
 const idBytes = 16;
 
-const answerType: ValueType<Answer> = {
+const responseType: ValueType<CommandResponse> = {
   encode() {
-    throw new Error("a sender writes no answers");
+    throw new Error("a CommandSender cannot encode responses");
   },
-  decode: decodeAnswer,
+  decode: decodeCommandResponse,
 };
 
 export class CommandSender<Id, Command, Event> {
   readonly #kafka: Kafka;
   readonly #target: CommandTarget<Id, Command, Event>;
   readonly #producer: Producer<Id, Command>;
-  /** The callers that wait for an answer, by the id of their command. */
-  readonly #waiting = new Map<string, PromiseWithResolvers<Answer>>();
-  /** Resolves with the key that leads answers to this sender. */
+  /** The callers that wait for a response, by the id of their command. */
+  readonly #waiting = new Map<string, PromiseWithResolvers<CommandResponse>>();
+  /** Resolves with the key that leads responses to this sender. */
   #listening: Promise<string> | undefined;
 
   constructor(kafka: Kafka, target: CommandTarget<Id, Command, Event>) {
@@ -62,7 +62,7 @@ export class CommandSender<Id, Command, Event> {
 
   /**
    * Returns the events that result from the command. Rejects with CommandRefused if the decider refuses it, and with
-   * KafkaError if there is no answer.
+   * KafkaError if there is no response.
    */
   async send(id: Id, command: Command, options: SendOptions = {}): Promise<readonly Event[]> {
     const { timeoutMs = timeoutMsByDefault, signal, commandId = this.#newId() } = options;
@@ -70,11 +70,14 @@ export class CommandSender<Id, Command, Event> {
       throw new KafkaError("BAD_OPTION", `the command ${commandId} is already in progress`);
     const deadline = new Deadline(this.#kafka.cluster.world.clock, timeoutMs, signal);
     deadline.check();
-    const answer = Promise.withResolvers<Answer>();
-    this.#waiting.set(commandId, answer);
+    const response = Promise.withResolvers<CommandResponse>();
+    this.#waiting.set(commandId, response);
     try {
-      const answering = Promise.all([answer.promise, this.#sent(id, command, commandId)]);
-      const [reply] = await deadline.within(answering, `${this.#target.name} did not answer the command ${commandId}`);
+      const responding = Promise.all([response.promise, this.#sent(id, command, commandId)]);
+      const [reply] = await deadline.within(
+        responding,
+        `${this.#target.name} did not respond to the command ${commandId}`,
+      );
       if ("refusal" in reply) throw new CommandRefused(reply.refusal);
       return reply.events.map((event) => this.#target.types.event.decode(event));
     } finally {
@@ -84,7 +87,7 @@ export class CommandSender<Id, Command, Event> {
 
   async #sent(id: Id, command: Command, commandId: string): Promise<void> {
     this.#listening ??= this.#listen();
-    const headers = { [commandIdHeader]: commandId, [answerToHeader]: await this.#listening };
+    const headers = { [commandIdHeader]: commandId, [replyToHeader]: await this.#listening };
     await this.#producer.send(topicsOf(this.#target.name).commands, { key: id, value: command, headers });
   }
 
@@ -92,18 +95,18 @@ export class CommandSender<Id, Command, Event> {
     try {
       const { cluster } = this.#kafka;
       const deadline = new Deadline(cluster.world.clock, timeoutMsByDefault);
-      const topic = topicsOf(this.#target.name).answers;
+      const topic = topicsOf(this.#target.name).responses;
       const found = (await cluster.allTopics(deadline)).topics.get(topic);
       if (found === undefined)
         throw new KafkaError(
           "UNKNOWN_TOPIC_OR_PARTITION",
-          `no application answers, because the topic ${topic} does not exist`,
+          `no application processes the commands, because the topic ${topic} does not exist`,
         );
       const key = this.#newId();
       const partition = partitionOfKey(Buffer.from(key), found.partitions.length);
       const how = { isReadCommitted: true, deadline };
       const partitions = await offsetsAt(cluster, [{ topic, partition }], specialTimestamp.latest, how);
-      void this.#hear(this.#kafka.consumer({ partitions, value: answerType, onBadRecord: "skip" }));
+      void this.#receiveResponses(this.#kafka.consumer({ partitions, value: responseType, onBadRecord: "skip" }));
       return key;
     } catch (error) {
       this.#listening = undefined;
@@ -111,11 +114,11 @@ export class CommandSender<Id, Command, Event> {
     }
   }
 
-  /** Receives answers until the client is closed. */
-  async #hear(answers: Consumer<Buffer | null, Answer>): Promise<void> {
+  /** Receives responses until the client is closed. */
+  async #receiveResponses(responses: Consumer<Buffer | null, CommandResponse>): Promise<void> {
     let failure: unknown = new KafkaError("CLOSED", "the client is closed");
     try {
-      for await (const { headers, value } of answers)
+      for await (const { headers, value } of responses)
         this.#waiting.get(String(headers[commandIdHeader]))?.resolve(value);
     } catch (error) {
       failure = error;
@@ -123,7 +126,7 @@ export class CommandSender<Id, Command, Event> {
     this.#listening = undefined;
     for (const { reject } of this.#waiting.values()) reject(failure);
     // The consumer has no group, so nothing is lost if closing it fails.
-    await answers.close().catch(() => {});
+    await responses.close().catch(() => {});
   }
 
   #newId(): string {

@@ -1,8 +1,8 @@
 /**
  * The step that decides commands. A header has the id of each command: if the sender repeats one because it has not
- * received the answer, it is not executed again and gets the same answer.
+ * received the response, it is not executed again and gets the same response.
  *
- * Invariant: a refused command writes nothing but its answer.
+ * Invariant: a refused command writes nothing but its response.
  */
 import type { ValueType } from "@samsa/client";
 import { synchronous } from "../checks/synchronous.ts";
@@ -11,10 +11,10 @@ import { encoded } from "../records/record-bytes.ts";
 import type { Change, StreamRecord } from "../records/stream-record.ts";
 import type { KeyValueStore } from "../stores/key-value-store.ts";
 import type { WindowStore } from "../stores/window-store.ts";
-import { type Answer, encodeAnswer } from "./answer.ts";
+import { type CommandResponse, encodeCommandResponse } from "./command-response.ts";
 import { type Decider, outcomeOf } from "./decider.ts";
 
-export interface DecidedTypes<Id, Command, Event, State> {
+export interface DeciderTypes<Id, Command, Event, State> {
   readonly id: ValueType<Id>;
   readonly command: ValueType<Command>;
   readonly event: ValueType<Event>;
@@ -23,68 +23,68 @@ export interface DecidedTypes<Id, Command, Event, State> {
 
 /** The header with the id of a command, on the command and on its events. */
 export const commandIdHeader = "command-id";
-/** The header with the key of the answer, which leads it to the sender's partition. */
-export const answerToHeader = "answer-to";
+/** The header with the key of the response, which leads it to the sender's partition. */
+export const replyToHeader = "answer-to";
 
 /** The child steps and the stores of this step. */
-export interface DecidedNames {
+export interface DeciderStepNames {
   readonly events: string;
-  readonly answers: string;
+  readonly responses: string;
   readonly states: string;
   readonly stateStore: string;
-  readonly answerStore: string;
+  readonly responseStore: string;
 }
 
 export function decideCommands<Id, Command, Event, State>(
   decider: Decider<Command, Event, State>,
-  types: DecidedTypes<Id, Command, Event, State>,
-  names: DecidedNames,
+  types: DeciderTypes<Id, Command, Event, State>,
+  names: DeciderStepNames,
 ): CreateOperator<Id | null, Command | null> {
   return ({ forwardTo, skip, store, requestCommit }) => {
     const states = store<KeyValueStore<Id, State>>(names.stateStore);
-    const answers = store<WindowStore<Uint8Array, Uint8Array>>(names.answerStore);
+    const responses = store<WindowStore<Uint8Array, Uint8Array>>(names.responseStore);
 
     return {
       process(record) {
         const { key: id, value: command, timestamp } = record;
         if (id === null || command === null) return skip("a command needs a key and a value");
         const commandId = headerOf(record, commandIdHeader);
-        const answerKey = commandId === undefined ? undefined : commandKey(encoded(types.id, id), commandId);
-        let answer = answerKey === undefined ? undefined : earlierAnswer(answerKey);
-        if (answer === undefined) {
-          answer = encodeAnswer(execute({ ...record, key: id, value: command }));
-          if (answerKey !== undefined)
-            answers.put({ key: answerKey, startMs: timestamp, endMs: timestamp + 1 }, answer, timestamp);
+        const responseKey = commandId === undefined ? undefined : commandKey(encoded(types.id, id), commandId);
+        let response = responseKey === undefined ? undefined : earlierResponse(responseKey);
+        if (response === undefined) {
+          response = encodeCommandResponse(execute({ ...record, key: id, value: command }));
+          if (responseKey !== undefined)
+            responses.put({ key: responseKey, startMs: timestamp, endMs: timestamp + 1 }, response, timestamp);
         }
-        const answerTo = headerOf(record, answerToHeader);
-        if (answerTo === undefined) return;
-        forwardTo(names.answers, { ...record, key: answerTo, value: answer });
+        const replyTo = headerOf(record, replyToHeader);
+        if (replyTo === undefined) return;
+        forwardTo(names.responses, { ...record, key: replyTo, value: response });
         // The sender is waiting.
         requestCommit();
       },
     };
 
     /** Returns undefined if the command is new. */
-    function earlierAnswer(key: Buffer): Uint8Array | undefined {
-      const [time] = answers.endingBetween(0, Number.MAX_SAFE_INTEGER, key);
-      return time === undefined ? undefined : answers.get(time)?.value;
+    function earlierResponse(key: Buffer): Uint8Array | undefined {
+      const [time] = responses.endingBetween(0, Number.MAX_SAFE_INTEGER, key);
+      return time === undefined ? undefined : responses.get(time)?.value;
     }
 
-    function execute(record: StreamRecord<Id, Command>): Answer {
+    function execute(record: StreamRecord<Id, Command>): CommandResponse {
       const { key: id, value: command } = record;
       const row = states.get(id);
       const outcome = outcomeOf(decider, command, row === null ? synchronous(decider.initial()) : row.value);
       if ("refusal" in outcome) return outcome;
       const { events, state } = outcome;
-      const answer: Answer = { events: events.map((event) => encoded(types.event, event)) };
-      if (events.length === 0) return answer;
+      const response: CommandResponse = { events: events.map((event) => encoded(types.event, event)) };
+      if (events.length === 0) return response;
       // Read the state again, because `evolve` may have changed it in place.
       const change: Change<State> = { value: state, old: states.get(id)?.value ?? null };
       const timestamp = row === null ? record.timestamp : Math.max(record.timestamp, row.timestamp);
       states.put(id, state, timestamp);
       for (const event of events) forwardTo(names.events, { ...record, value: event });
       forwardTo(names.states, { ...record, value: change, timestamp });
-      return answer;
+      return response;
     }
   };
 }

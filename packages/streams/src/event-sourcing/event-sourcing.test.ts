@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { int64, json, text } from "@samsa/client";
 import { type Aggregate, Builder, type Decider, test as drive, given, type TestDriver } from "../index.ts";
-import { decodeAnswer } from "./answer.ts";
+import { decodeCommandResponse } from "./command-response.ts";
 
 type Command = { readonly do: "open" } | { readonly do: "withdraw" | "deposit"; readonly cents: number };
 type Event = { readonly was: "opened" } | { readonly was: "withdrawn" | "deposited"; readonly cents: number };
@@ -31,7 +31,7 @@ const account: Decider<Command, Event, Account> = {
 
 const types = { id: text, command: json<Command>(), event: json<Event>(), state: json<Account>() };
 
-test("a decider is tested by what was, what is asked, and what follows", () => {
+test("given() tests a decider with past events, a command and the expected outcome", () => {
   const deposited: Event = { was: "deposited", cents: 5 };
   const rich = given(account, [{ was: "opened" }, deposited]);
   assert.deepEqual(rich.state, { isOpen: true, cents: 5 });
@@ -43,7 +43,7 @@ test("a decider is tested by what was, what is asked, and what follows", () => {
 interface Bank {
   readonly driver: TestDriver;
   readonly accounts: Aggregate<string, Command, Event, Account>;
-  /** Sends a command and returns the answer that its sender gets. */
+  /** Sends a command and returns the response that its sender gets. */
   readonly ask: (id: string, command: Command, commandId: string) => unknown;
 }
 
@@ -68,10 +68,10 @@ function openBank(): Bank {
       { key: "answer-to", value: "me" },
     ];
     driver.topic("accounts-commands").send({ key: id, value: command, headers });
-    const [answer, ...more] = driver.read<string, Buffer>("accounts-answers");
-    assert.deepEqual([answer?.key, more], ["me", []]);
-    const told = decodeAnswer(answer?.value ?? Buffer.alloc(0));
-    return "refusal" in told ? told.refusal : told.events.map((event) => types.event.decode(event));
+    const [response, ...more] = driver.read<string, Buffer>("accounts-answers");
+    assert.deepEqual([response?.key, more], ["me", []]);
+    const emitted = decodeCommandResponse(response?.value ?? Buffer.alloc(0));
+    return "refusal" in emitted ? emitted.refusal : emitted.events.map((event) => types.event.decode(event));
   };
   return { driver, accounts, ask };
 }
@@ -108,7 +108,7 @@ test("a refused command changes nothing, and its sender gets the reason", () => 
   assert.deepEqual(driver.topics, ["app-accounts-answers-changelog"]);
 });
 
-test("a command that comes again has no second effect, and gets the same answer", () => {
+test("a duplicate command has no second effect, and gets the same response", () => {
   const { driver, ask } = openBank();
   ask("alice", { do: "open" }, "1");
   const deposit: Command = { do: "deposit", cents: 7 };

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert";
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
-import { checkEnd, readAllBut } from "./reading.ts";
+import { checkNoTrailingBytes, readAllButLast } from "./reading.ts";
 
 /** At least one of the two is set. */
 export interface Change {
@@ -30,7 +30,7 @@ export function encodeChange({ oldValue, newValue }: Change): Buffer {
     writer.int8(flags.both);
   } else {
     const only = newValue ?? oldValue;
-    assert(only !== null, "a change has an old or a new value");
+    assert(only !== null, "a change must have an old or a new value");
     writer.raw(only);
     writer.int8(newValue === null ? flags.oldOnly : flags.newOnly);
   }
@@ -47,15 +47,15 @@ export function decodeChange(bytes: Buffer): Change {
   // Only the steps before the repartition topic use this byte.
   if (flag >= withLatest && (reader.int8("latest") & ~1) !== 0) throw new ProtocolError("latest", "is neither 0 nor 1");
   reader.skip(flagBytes, "flag");
-  checkEnd(reader);
+  checkNoTrailingBytes(reader);
   return change;
 }
 
 function readValues(reader: Reader, flag: number, bytesBehind: number): Change {
-  if (flag === flags.oldOnly) return { oldValue: readAllBut(bytesBehind, reader, "oldValue"), newValue: null };
-  if (flag === flags.newOnly) return { oldValue: null, newValue: readAllBut(bytesBehind, reader, "newValue") };
+  if (flag === flags.oldOnly) return { oldValue: readAllButLast(bytesBehind, reader, "oldValue"), newValue: null };
+  if (flag === flags.newOnly) return { oldValue: null, newValue: readAllButLast(bytesBehind, reader, "newValue") };
   const newValue = reader.view(fromZigzag(reader.uvarint("newValue")), "newValue");
-  return { oldValue: readAllBut(bytesBehind, reader, "oldValue"), newValue };
+  return { oldValue: readAllButLast(bytesBehind, reader, "oldValue"), newValue };
 }
 
 /** Kafka writes the length as a signed number in zigzag encoding. */

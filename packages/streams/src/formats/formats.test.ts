@@ -158,7 +158,7 @@ function damaged(good: Buffer, at: number, byte: number, cut: number): Buffer {
 }
 
 for (const [name, { encode, decode, values }] of Object.entries(table) as [string, Format<unknown>][]) {
-  test(`${name}: Kafka Streams' bytes are read and written alike`, () => {
+  test(`${name}: decoding and encoding match the bytes of Kafka Streams`, () => {
     const recorded = recordedBytes().filter((row) => row.format === name);
     assert(recorded.length > 0);
     for (const row of recorded) {
@@ -169,14 +169,14 @@ for (const [name, { encode, decode, values }] of Object.entries(table) as [strin
     }
   });
 
-  test(`${name}: what is written is read back`, () => {
+  test(`${name}: encoded values decode to the same values`, () => {
     fc.assert(
       fc.property(values, (value) => assert.deepEqual(readable(decode(encode(value))), readable(value))),
       { seed },
     );
   });
 
-  test(`${name}: damaged bytes are read or refused with a ProtocolError`, () => {
+  test(`${name}: corrupt bytes either decode or throw a ProtocolError`, () => {
     const anyBytes = fc.oneof(
       bytes,
       fc.tuple(values, fc.nat(), fc.nat(255), fc.integer({ min: -3, max: 20 })).map(([value, at, byte, cut]) => {
@@ -200,7 +200,7 @@ for (const [name, { encode, decode, values }] of Object.entries(table) as [strin
   });
 }
 
-test("the changelog of suppress says version 3", () => {
+test("the changelog header of suppress has version 3", () => {
   assert.deepEqual(formats.suppressBufferHeader, { key: "v", value: Buffer.of(3) });
 });
 
@@ -214,7 +214,7 @@ test("all subscriptions to a foreign key begin with its prefix, those to a longe
   assert.deepEqual([begins("f"), begins("f1")], [true, false]);
 });
 
-test("what Kafka Streams reads but writes no more is read as it reads it", () => {
+test("legacy formats that Kafka Streams still reads are decoded the same way", () => {
   const change = (hex: string): unknown => readable(formats.decodeChange(Buffer.from(hex, "hex")));
   assert.deepEqual(change("61620103"), { oldValue: "6162", newValue: null });
   assert.deepEqual(change("61620004"), { oldValue: null, newValue: "6162" });
@@ -228,13 +228,13 @@ test("what Kafka Streams reads but writes no more is read as it reads it", () =>
   assert.deepEqual(formats.decodeBufferedChange(Buffer.from(withoutHeaders, "hex")).context.headers, []);
 });
 
-test("an offset without metadata has no time yet, and other texts are refused", () => {
+test("empty offset metadata decodes to an unknown stream time, and invalid metadata is rejected", () => {
   const none = formats.decodeOffsetMetadata("");
   assert.deepEqual(none, { partitionTimeMs: formats.unknownTimeMs, processorTimesMs: new Map() });
   assert.throws(() => formats.decodeOffsetMetadata("written by hand"), ProtocolError);
 });
 
-test("a time that is not an exact number is refused", () => {
+test("a timestamp that is not a safe integer is rejected", () => {
   const key = Buffer.from(`61${"7f".repeat(8)}`, "hex");
   assert.throws(() => formats.decodeWindowedKey(key), /startMs: \d+ is not an exact number/);
 });

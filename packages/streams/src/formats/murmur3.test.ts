@@ -21,7 +21,7 @@ const kafkas = {
   100: "182369ca8d87eca2975a3b566481b767",
 };
 
-test("bytes of each length have Kafka's hash", () => {
+test("murmur3 returns Kafka's hash for inputs of each length", () => {
   for (const [length, hash] of Object.entries(kafkas)) {
     const bytes = Buffer.from(Array.from({ length: Number(length) }, (_, i) => (255 - i * 37) & 0xff));
     assert.equal(murmur3(bytes).toString("hex"), hash, `${length} bytes`);
@@ -32,7 +32,7 @@ function unsigned(word: Word64): bigint {
   return BigInt.asUintN(64, (BigInt(word.high) << 32n) | BigInt(word.low >>> 0));
 }
 
-test("a word is added to, multiplied and rotated as 64 bits are", () => {
+test("Word64 adds, multiplies and rotates like a 64-bit integer", () => {
   const word = fc.record({ high: fc.integer(), low: fc.integer() });
   fc.assert(
     fc.property(word, word, fc.integer({ min: 1, max: 31 }), (a, b, bits) => {

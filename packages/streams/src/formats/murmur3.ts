@@ -1,6 +1,6 @@
 /**
  * MurmurHash3 with 128 bits, the 64-bit variant (Kafka's `Murmur3.hash128`). A foreign-key join identifies left values
- * by this hash, so that it can ignore answers for an earlier value.
+ * by this hash, so that it can ignore responses for an earlier value.
  */
 import { Word64 } from "./word64.ts";
 

@@ -5,7 +5,7 @@
  * Anybody can commit an offset with other metadata. A task then continues without the times and logs a warning.
  */
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
-import { checkEnd, readInt64 } from "./reading.ts";
+import { checkNoTrailingBytes, readInt64 } from "./reading.ts";
 
 export interface OffsetMetadata {
   /** `unknownTimeMs` before the first record. */
@@ -51,6 +51,6 @@ export function decodeOffsetMetadata(text: string): OffsetMetadata {
       processorTimesMs.set(key, readInt64(reader, "processor"));
     }
   }
-  checkEnd(reader);
+  checkNoTrailingBytes(reader);
   return { partitionTimeMs, processorTimesMs };
 }

@@ -9,13 +9,13 @@ export function readInt64(reader: Reader, field: string): number {
 }
 
 /** Reads a part without a length. It ends `bytesBehind` bytes before the end. */
-export function readAllBut(bytesBehind: number, reader: Reader, field: string): Buffer {
+export function readAllButLast(bytesBehind: number, reader: Reader, field: string): Buffer {
   const length = reader.remaining - bytesBehind;
   if (length < 0)
     throw new ProtocolError(field, `${bytesBehind} bytes must follow, but only ${reader.remaining} remain`);
   return reader.view(length, field);
 }
 
-export function checkEnd(reader: Reader): void {
+export function checkNoTrailingBytes(reader: Reader): void {
   if (reader.remaining > 0) throw new ProtocolError("", `${reader.remaining} trailing bytes`);
 }

@@ -1,11 +1,11 @@
 /**
- * The answer of the right side of a foreign-key join to a subscription (Kafka's `SubscriptionResponseWrapper`), keyed
+ * The response of the right side of a foreign-key join to a subscription (Kafka's `SubscriptionResponseWrapper`), keyed
  * by the left row's key. The left side ignores it if the hash of its row has changed.
  */
 import assert from "node:assert";
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
 import { hashBytes } from "./murmur3.ts";
-import { readAllBut } from "./reading.ts";
+import { readAllButLast } from "./reading.ts";
 import { withoutHash } from "./subscription.ts";
 
 export interface SubscriptionResponse {
@@ -29,5 +29,5 @@ export function decodeSubscriptionResponse(bytes: Buffer): SubscriptionResponse 
   const first = reader.int8("version") & 0xff;
   if ((first & ~withoutHash) !== 0) throw new ProtocolError("version", `${first & ~withoutHash} is unknown`);
   const hash = first === 0 ? reader.view(hashBytes, "hash") : null;
-  return { hash, foreignValue: reader.remaining === 0 ? null : readAllBut(0, reader, "foreignValue") };
+  return { hash, foreignValue: reader.remaining === 0 ? null : readAllButLast(0, reader, "foreignValue") };
 }

@@ -6,7 +6,7 @@
 import assert from "node:assert";
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
 import { hashBytes } from "./murmur3.ts";
-import { readAllBut } from "./reading.ts";
+import { readAllButLast } from "./reading.ts";
 
 /** Kafka's names, in the order of their codes. */
 const instructions = [
@@ -24,7 +24,7 @@ export interface Subscription {
   readonly hash: Buffer | null;
   readonly primaryKey: Buffer;
   /**
-   * The partition for the answer. It is null in version 0, from Kafka Streams before 3.4, where the key determines the
+   * The partition for the response. It is null in version 0, from Kafka Streams before 3.4, where the key determines the
    * partition.
    */
   readonly primaryPartition: number | null;
@@ -53,7 +53,7 @@ export function decodeSubscription(bytes: Buffer): Subscription {
   const instruction = instructions[number];
   if (instruction === undefined) throw new ProtocolError("instruction", `${number} is unknown`);
   const hash = (first & withoutHash) === 0 ? reader.view(hashBytes, "hash") : null;
-  const primaryKey = readAllBut(version === 0 ? 0 : partitionBytes, reader, "primaryKey");
+  const primaryKey = readAllButLast(version === 0 ? 0 : partitionBytes, reader, "primaryKey");
   const primaryPartition = version === 0 ? null : reader.int32("primaryPartition");
   return { instruction, hash, primaryKey, primaryPartition };
 }

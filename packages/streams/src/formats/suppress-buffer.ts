@@ -5,7 +5,7 @@
  */
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
 import type { RecordHeader } from "@samsa/protocol/records";
-import { checkEnd, readInt64 } from "./reading.ts";
+import { checkNoTrailingBytes, readInt64 } from "./reading.ts";
 
 /** The record that made the change (Kafka's `ProcessorRecordContext`). */
 export interface BufferedRecordContext {
@@ -57,7 +57,7 @@ export function decodeBufferedChange(bytes: Buffer): BufferedChange {
   const oldValue = oldLength === sameAsPrior ? priorValue : readValue(reader, oldLength, "oldValue");
   const newValue = readValue(reader, reader.int32("newValue"), "newValue");
   const bufferTimeMs = readInt64(reader, "bufferTimeMs");
-  checkEnd(reader);
+  checkNoTrailingBytes(reader);
   return { context, priorValue, oldValue, newValue, bufferTimeMs };
 }
 

@@ -12,7 +12,7 @@ import { subTopologiesOf } from "./sub-topologies.ts";
 const texts = { key: text, value: text };
 const join = (value: string, row: string): string => value + row;
 
-test("each sub-topology has the groups of its own topics", () => {
+test("each sub-topology has the co-partition groups of its own topics", () => {
   const builder = new Builder();
   const orders = builder.stream("orders", texts).join(builder.table("customers", texts), join, texts);
   const byValue = orders.rekey((value) => value, texts);
@@ -23,7 +23,7 @@ test("each sub-topology has the groups of its own topics", () => {
   assert.deepEqual(groups, [[["orders", "customers"]], [["KSTREAM-KEY-SELECT-0000000005-repartition", "prices"]], []]);
 });
 
-test("topics that do not fit are refused with step, counts and cure", () => {
+test("topics that are not co-partitioned are rejected with the step, the partition counts and a hint", () => {
   const builder = new Builder();
   builder.stream("orders", texts);
   const again = builder.stream("orders", texts);
@@ -38,7 +38,7 @@ test("topics that do not fit are refused with step, counts and cure", () => {
   check(3);
 });
 
-test("topics that meet by way of a third one must fit too", () => {
+test("topics that are joined through a third topic must be co-partitioned too", () => {
   const builder = new Builder();
   const middle = builder.stream("in", texts).repartition({ name: "middle" });
   middle.join(builder.table("one", texts), join).to("out", texts);
@@ -47,7 +47,7 @@ test("topics that meet by way of a third one must fit too", () => {
   assert.throws(() => checkCoPartitioning(builder.topology, (topic) => partitions[topic] ?? 0), /one has 3, two has 4/);
 });
 
-test("behind suppress and cogroup, all topics that meet are told", () => {
+test("the co-partitioning check finds all joined topics through suppress and cogroup", () => {
   const builder = new Builder();
   const held = builder.table("rows", texts).suppress({ forMs: 5 });
   const stream = builder.stream("in", texts).rekey((value) => value, texts);

@@ -21,7 +21,7 @@ export function coPartitionGroups(topology: Topology, steps: readonly Step[], ap
   const names = new Map<string, string>();
   /** The last group that each topic was added to. */
   const groups = new Map<string, Set<string>>();
-  for (const { sources } of topology.meetings) {
+  for (const { sources } of topology.coPartitionedJoins) {
     const topics = inHashOrder(sources, 0).flatMap((source) => topicsOf(topology, source));
     for (const topic of topics) names.set(nameOnBroker(topic), topic);
     const ordered = inHashOrder([...new Set(topics.map(nameOnBroker))], 0);
@@ -43,7 +43,7 @@ export function coPartitionGroups(topology: Topology, steps: readonly Step[], ap
 export function checkCoPartitioning(topology: Topology, partitionsOf: (topic: string) => number): void {
   /** For each topic, all topics that must have the same number of partitions, as far as is known yet. */
   const groups = new Map<string, ReadonlySet<string>>();
-  for (const { step, sources } of topology.meetings) {
+  for (const { step, sources } of topology.coPartitionedJoins) {
     const topics = sources.flatMap((source) => topicsOf(topology, topology.sharedSources.get(source) ?? source));
     const group = new Set(topics.flatMap((topic) => [topic, ...(groups.get(topic) ?? [])]));
     for (const topic of group) groups.set(topic, group);

@@ -12,7 +12,7 @@ const recorded = readFileSync(join(import.meta.dirname, "../testdata/description
 
 for (const line of recorded.slice(1)) {
   const { name, description } = JSON.parse(line) as { name: string; description: string };
-  test(`described as in Kafka Streams: ${name}`, () => {
+  test(`the topology description equals that of Kafka Streams: ${name}`, () => {
     assert.equal(describe(inBuildingOrder(stepsIn(description))), description);
   });
 }

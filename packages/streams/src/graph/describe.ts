@@ -1,8 +1,8 @@
 /** Returns exactly the text of `Topology.describe()` in Kafka Streams, because people compare it and tools draw it. */
 import { inHashOrder } from "../java-order/hash-order.ts";
 import { TreeSet } from "../java-order/tree-set.ts";
-import { makesTasks, subTopologiesOf } from "./sub-topologies.ts";
-import { parentsOf, type Step, type TopicOf } from "./topology.ts";
+import { generatesTasks, subTopologiesOf } from "./sub-topologies.ts";
+import { parentsOf, type Step, type TopicNameExtractor } from "./topology.ts";
 
 interface Node {
   readonly step: Step;
@@ -15,7 +15,7 @@ interface Node {
 export function describe(steps: readonly Step[]): string {
   const parts = subTopologiesOf(steps).map((group, number) => {
     const lines = nodesOf(group).map((node) => `    ${describeNode(node)}\n`);
-    return makesTasks(group)
+    return generatesTasks(group)
       ? `  Sub-topology: ${number}\n${lines.join("")}\n`
       : `  Sub-topology: ${number} for global store (will not generate tasks)\n${lines.join("")}`;
   });
@@ -74,7 +74,7 @@ function describeNode({ step, before, after }: Node): string {
 }
 
 /** Kafka Streams calls the function that chooses a topic an extractor. */
-function describeTopic(topic: string | TopicOf): string {
+function describeTopic(topic: string | TopicNameExtractor): string {
   return typeof topic === "string" ? `topic: ${topic}` : `extractor class: ${topic.name}`;
 }
 

@@ -12,7 +12,7 @@ import { subTopologiesOf } from "./sub-topologies.ts";
 const texts = { key: text, value: text };
 const timestamps = { "message.timestamp.type": "CreateTime" };
 
-test("each sub-topology has its own topics, with settings sorted by name", () => {
+test("each sub-topology has its own internal topics, with configs sorted by name", () => {
   const builder = new Builder();
   const byValue = builder.stream("in", texts).groupBy((value) => value, { key: text });
   byValue.count({ store: "counts", changelog: { "segment.ms": "1000", "cleanup.policy": "delete" } });
@@ -43,7 +43,7 @@ test("each sub-topology has its own topics, with settings sorted by name", () =>
   assert.deepEqual(Object.keys(topics[1]!.changelogs[0]!.settings), Object.keys(counts));
 });
 
-test("a store without a changelog writes to none", () => {
+test("a store with its changelog disabled has no changelog topic", () => {
   const builder = new Builder();
   builder.stream("in", texts).groupByKey().count({ store: "counts", changelog: false }).toStream().to("out");
   const driver = drive(builder);

@@ -41,13 +41,16 @@ class Merging {
   result(): Topology {
     for (const [step, repartitions] of this.#repartitionsByStep()) this.#merge(step, repartitions);
     const present = (source: string): string => this.#replaced.get(source) ?? source;
-    const { steps, meetings, sharedSources } = this.#builder;
+    const { steps, coPartitionedJoins, sharedSources } = this.#builder;
     return Object.assign(this.#topology, {
       steps: steps.flatMap((step) => [
         ...(this.#removed.has(step.name) ? [] : [this.#withParents(step)]),
         ...(this.#added.get(step.name) ?? []),
       ]),
-      meetings: meetings.map((meeting) => ({ ...meeting, sources: [...new Set(meeting.sources.map(present))] })),
+      coPartitionedJoins: coPartitionedJoins.map((meeting) => ({
+        ...meeting,
+        sources: [...new Set(meeting.sources.map(present))],
+      })),
       sharedSources: new Map(Array.from(sharedSources, ([name, source]) => [name, present(source)])),
     });
   }

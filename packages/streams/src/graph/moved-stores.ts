@@ -17,10 +17,10 @@ export function checkMovedStores(topology: Topology, applicationId: string, topi
     return old === undefined ? [] : [{ store, old }];
   });
   if (moved.length === 0) return;
-  const cures = moved.map(({ store, old }) => `${store} was ${old} before: say { store: "${old}" } there`);
+  const hints = moved.map(({ store, old }) => `${store} was ${old} before: set { store: "${old}" } there`);
   throw new KafkaError(
     "BAD_OPTION",
-    `the topology has changed, and stores with generated names would lose their content. ${cures.join(". ")}. Or allow it with movedStores: "begin-anew"`,
+    `the topology has changed, and stores with generated names would lose their content. ${hints.join(". ")}. Or allow it with movedStores: "reset"`,
   );
 }
 

@@ -6,7 +6,16 @@ import type { RecordTypes } from "../records/stream-record.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 import { Names } from "./names.ts";
-import type { GlobalSource, Meeting, PartitionOf, Step, TimeOf, TopicOf, TopicToMake, Topology } from "./topology.ts";
+import type {
+  CoPartitionedJoin,
+  GlobalSource,
+  RecordPartitioner,
+  Step,
+  TimestampExtractor,
+  TopicNameExtractor,
+  TopicToCreate,
+  Topology,
+} from "./topology.ts";
 
 /** The default types of keys and values. */
 export interface DefaultTypes {
@@ -39,16 +48,16 @@ export class TopologyBuilder implements Topology {
   readonly steps: Step[] = [];
   readonly operators: Map<string, CreateOperator> = new Map();
   readonly types: Map<string, RecordTypes> = new Map();
-  readonly times: Map<string, TimeOf> = new Map();
+  readonly times: Map<string, TimestampExtractor> = new Map();
   readonly starts: Map<string, "latest" | readonly number[]> = new Map();
-  readonly partitioners: Map<string, PartitionOf> = new Map();
+  readonly partitioners: Map<string, RecordPartitioner> = new Map();
   readonly stores: Map<string, StoreDefinition> = new Map();
   readonly globalStores: Map<string, StoreDefinition> = new Map();
   readonly repartitionTopics: Set<string> = new Set();
   readonly repartitionPartitions: Map<string, number> = new Map();
-  readonly topicsToMake: TopicToMake[] = [];
+  readonly topicsToCreate: TopicToCreate[] = [];
   readonly exactlyOnceSteps: string[] = [];
-  readonly meetings: Meeting[] = [];
+  readonly coPartitionedJoins: CoPartitionedJoin[] = [];
   readonly sharedSources: Map<string, string> = new Map();
   /** The repartitions that the application has not requested explicitly. */
   readonly mergeableRepartitions: Repartition[] = [];
@@ -100,7 +109,7 @@ export class TopologyBuilder implements Topology {
    */
   meet(step: string, ...steps: readonly string[]): void {
     const sources = this.#sourcesOf(steps);
-    this.meetings.push({ step, sources });
+    this.coPartitionedJoins.push({ step, sources });
     this.#sources.set(step, sources);
   }
 
@@ -118,23 +127,23 @@ export class TopologyBuilder implements Topology {
     for (const store of own)
       if (!this.stores.has(store))
         throw new KafkaError("BAD_OPTION", `${name} cannot use the store ${store}, which does not exist`);
-    const place = this.steps.findIndex((step) => step.name === name);
-    const step = this.steps[place];
+    const index = this.steps.findIndex((step) => step.name === name);
+    const step = this.steps[index];
     assert(step?.kind === "processor", `${name} does not support stores`);
-    this.steps[place] = { ...step, stores: [...new Set([...step.stores, ...own])] };
+    this.steps[index] = { ...step, stores: [...new Set([...step.stores, ...own])] };
   }
 
   addSink<Key, Value>(
     name: string,
     parents: string | readonly string[],
-    topic: string | TopicOf<Key, Value>,
+    topic: string | TopicNameExtractor<Key, Value>,
     types: RecordTypes<Key, Value>,
-    partitionOf?: PartitionOf<Key, Value>,
+    partitionOf?: RecordPartitioner<Key, Value>,
   ): void {
     const steps = [parents].flat().map((parent) => this.sharedSources.get(parent) ?? parent);
-    this.#add({ kind: "sink", name, parents: steps, topic: topic as string | TopicOf });
+    this.#add({ kind: "sink", name, parents: steps, topic: topic as string | TopicNameExtractor });
     this.types.set(name, types);
-    if (partitionOf !== undefined) this.partitioners.set(name, partitionOf as PartitionOf);
+    if (partitionOf !== undefined) this.partitioners.set(name, partitionOf as RecordPartitioner);
   }
 
   /** `settings` are the application's settings of the changelog. False: there is no changelog. */

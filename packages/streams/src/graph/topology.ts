@@ -22,11 +22,11 @@ export interface Sink {
   readonly kind: "sink";
   readonly name: string;
   readonly parents: readonly string[];
-  readonly topic: string | TopicOf;
+  readonly topic: string | TopicNameExtractor;
 }
 
 /** Returns the topic for a record. Brokers are not told about these topics in advance, so they must exist. */
-export type TopicOf<Key = unknown, Value = unknown> = (record: StreamRecord<Key, Value>) => string;
+export type TopicNameExtractor<Key = unknown, Value = unknown> = (record: StreamRecord<Key, Value>) => string;
 
 /**
  * The topic of a global table. Every instance reads all of its partitions, completely before the first task starts, and
@@ -45,14 +45,14 @@ export interface GlobalSource {
 export type Step = Source | Processor | Sink | GlobalSource;
 
 /** A step that joins records of several sources by key. */
-export interface Meeting {
+export interface CoPartitionedJoin {
   readonly step: string;
   /** The sources whose topics must have the same number of partitions. */
   readonly sources: readonly string[];
 }
 
 /** Returns the partition of a record, or null to choose it by the key. */
-export type PartitionOf<Key = unknown, Value = unknown> = (
+export type RecordPartitioner<Key = unknown, Value = unknown> = (
   record: StreamRecord<Key, Value>,
   partitionCount: number,
 ) => number | null;
@@ -61,13 +61,13 @@ export type PartitionOf<Key = unknown, Value = unknown> = (
  * Returns the timestamp of a record. The record is dropped if it is negative. `partitionTimeMs` is the highest
  * timestamp so far in the partition, or -1.
  */
-export type TimeOf<Key = unknown, Value = unknown> = (
+export type TimestampExtractor<Key = unknown, Value = unknown> = (
   record: StreamRecord<Key, Value>,
   partitionTimeMs: number,
 ) => number;
 
 /** A topic in the form that the client's administration takes. */
-export interface TopicToMake {
+export interface TopicToCreate {
   readonly name: string;
   readonly partitions?: number;
   readonly configs: Readonly<Record<string, string>>;
@@ -81,11 +81,11 @@ export interface Topology {
   /** The types with which each source reads and each sink writes, by its name. */
   readonly types: ReadonlyMap<string, RecordTypes>;
   /** The timestamp extractors, by the name of the source. */
-  readonly times: ReadonlyMap<string, TimeOf>;
+  readonly times: ReadonlyMap<string, TimestampExtractor>;
   /** Where sources start if the group has no committed offset. Without an entry they start at the first record. */
   readonly starts: ReadonlyMap<string, "latest" | readonly number[]>;
   /** The partitioners of sinks, by name. Without an entry the key decides. */
-  readonly partitioners: ReadonlyMap<string, PartitionOf>;
+  readonly partitioners: ReadonlyMap<string, RecordPartitioner>;
   /** The stores, by name. */
   readonly stores: ReadonlyMap<string, StoreDefinition>;
   /** Stores of global tables, by name. All tasks of an instance share them. */
@@ -95,11 +95,11 @@ export interface Topology {
   /** The numbers of partitions that the application has set for repartition topics. */
   readonly repartitionPartitions: ReadonlyMap<string, number>;
   /** External topics that the application creates if they are missing. */
-  readonly topicsToMake: readonly TopicToMake[];
+  readonly topicsToCreate: readonly TopicToCreate[];
   /** Steps that can lose data without exactly-once. */
   readonly exactlyOnceSteps: readonly string[];
   /** In building order. */
-  readonly meetings: readonly Meeting[];
+  readonly coPartitionedJoins: readonly CoPartitionedJoin[];
   /**
    * A source with the same topics as an earlier source shares that one. Keys are the names that Kafka Streams gives the
    * later sources, values are the names of the earlier ones.

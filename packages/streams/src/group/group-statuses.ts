@@ -46,7 +46,7 @@ export class GroupStatuses {
     this.#options = options;
   }
 
-  heard(statuses: readonly GroupStatus[], heartbeatIntervalMs: number): void {
+  update(statuses: readonly GroupStatus[], heartbeatIntervalMs: number): void {
     this.isQuiet = statuses.length === 0;
     this.#checkTopics(statuses, heartbeatIntervalMs);
     const saying = JSON.stringify(statuses);

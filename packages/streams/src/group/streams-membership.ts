@@ -28,7 +28,7 @@ const hurriedMs = 200;
 /**
  * After this many fast heartbeats the member uses the broker's interval, because there may be more members than tasks.
  */
-const hurriedAnswersMax = 50;
+const hurriedResponsesMax = 50;
 
 const api = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };
 
@@ -41,11 +41,11 @@ export interface StreamsMembershipOptions {
   readonly rebalanceTimeoutMs: number;
   readonly graph: readonly StreamsGroupHeartbeatRequestSubtopology[];
   /** Called for each response, with the current statuses of the group and the broker's heartbeat interval. */
-  readonly answered: (statuses: readonly GroupStatus[], heartbeatIntervalMs: number) => void;
+  readonly heartbeatReceived: (statuses: readonly GroupStatus[], heartbeatIntervalMs: number) => void;
   /** The endpoint for queries of this instance's rows. */
   readonly endpoint: { readonly host: string; readonly port: number } | undefined;
   /** Called with the partitions of each instance's endpoint. */
-  readonly placed: (endpoints: readonly StreamsGroupHeartbeatResponseEndpointToPartitions[]) => void;
+  readonly endpointsChanged: (endpoints: readonly StreamsGroupHeartbeatResponseEndpointToPartitions[]) => void;
   /**
    * Called when the group has another topology. Resolves when the group has dropped it, and rejects if that is
    * impossible.
@@ -56,11 +56,11 @@ export interface StreamsMembershipOptions {
 }
 
 export function streamsMembership(options: StreamsMembershipOptions): EpochMembership<AssignedTask> {
-  const { cluster, logger, applicationId: groupId, answered } = options;
+  const { cluster, logger, applicationId: groupId, heartbeatReceived } = options;
   let statuses: readonly GroupStatus[] = [];
   let hasTasks = false;
-  let placesEpoch = -1;
-  let hurriedAnswers = 0;
+  let endpointsEpoch = -1;
+  let hurriedResponses = 0;
   let isWaitingForClassicMembers = false;
   let wasGraphRefused = false;
   return new EpochMembership({
@@ -78,27 +78,27 @@ export function streamsMembership(options: StreamsMembershipOptions): EpochMembe
       return true;
     },
     async ask(member, deadline) {
-      const answer = await cluster.ask({ group: groupId }, api, () => message(options, member, placesEpoch), {
+      const response = await cluster.ask({ group: groupId }, api, () => message(options, member, endpointsEpoch), {
         deadline,
       });
-      if (answer.errorCode === errorCode.INVALID_REQUEST && member.isJoining && !wasGraphRefused) {
+      if (response.errorCode === errorCode.INVALID_REQUEST && member.isJoining && !wasGraphRefused) {
         wasGraphRefused = true;
         await options.graphRefused(deadline);
         throw new KafkaError("INVALID_REQUEST", `the group ${groupId} has another topology`, { retriable: true });
       }
-      if (answer.errorCode !== errorCode.NONE)
-        throw KafkaError.ofCode(answer.errorCode, `heartbeat to group ${groupId}`, answer.errorMessage);
-      statuses = answer.status ?? statuses;
-      answered(statuses, answer.heartbeatIntervalMs);
-      if (answer.partitionsByUserEndpoint !== null) {
-        placesEpoch = answer.endpointInformationEpoch;
-        options.placed(answer.partitionsByUserEndpoint);
+      if (response.errorCode !== errorCode.NONE)
+        throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);
+      statuses = response.status ?? statuses;
+      heartbeatReceived(statuses, response.heartbeatIntervalMs);
+      if (response.partitionsByUserEndpoint !== null) {
+        endpointsEpoch = response.endpointInformationEpoch;
+        options.endpointsChanged(response.partitionsByUserEndpoint);
       }
-      const assignment = assignmentOf(answer);
+      const assignment = assignmentOf(response);
       if (assignment !== null) hasTasks = assignment.length > 0;
-      const isHurried = (statuses.length > 0 || !hasTasks) && hurriedAnswers++ < hurriedAnswersMax;
-      if (!isHurried && hasTasks) hurriedAnswers = 0;
-      const { memberEpoch, heartbeatIntervalMs } = answer;
+      const isHurried = (statuses.length > 0 || !hasTasks) && hurriedResponses++ < hurriedResponsesMax;
+      if (!isHurried && hasTasks) hurriedResponses = 0;
+      const { memberEpoch, heartbeatIntervalMs } = response;
       return {
         memberEpoch,
         heartbeatIntervalMs: isHurried ? Math.min(hurriedMs, heartbeatIntervalMs) : heartbeatIntervalMs,
@@ -111,7 +111,7 @@ export function streamsMembership(options: StreamsMembershipOptions): EpochMembe
 function message(
   { applicationId, processId, rebalanceTimeoutMs, graph, endpoint, mustStopAll }: StreamsMembershipOptions,
   { memberId, epoch, isJoining, owned }: MemberState<AssignedTask>,
-  placesEpoch: number,
+  endpointsEpoch: number,
 ) {
   const ownedAs = (role: TaskRole): StreamsGroupHeartbeatRequestTaskIds[] | null => {
     if (isJoining) return [];
@@ -121,7 +121,7 @@ function message(
     groupId: applicationId,
     memberId,
     memberEpoch: epoch,
-    endpointInformationEpoch: placesEpoch,
+    endpointInformationEpoch: endpointsEpoch,
     ...(isJoining
       ? {
           topology: { epoch: 0, subtopologies: [...graph] },

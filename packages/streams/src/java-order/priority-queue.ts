@@ -17,15 +17,15 @@ export class PriorityQueue<Item> {
 
   add(item: Item): void {
     const heap = this.#heap;
-    let place = heap.length;
-    while (place > 0) {
-      const above = (place - 1) >>> 1;
+    let index = heap.length;
+    while (index > 0) {
+      const above = (index - 1) >>> 1;
       const other = heap[above] as Item;
       if (!this.#isBefore(item, other)) break;
-      heap[place] = other;
-      place = above;
+      heap[index] = other;
+      index = above;
     }
-    heap[place] = item;
+    heap[index] = item;
   }
 
   takeFirst(): Item | undefined {
@@ -33,16 +33,16 @@ export class PriorityQueue<Item> {
     const first = heap[0];
     const last = heap.pop();
     if (last === undefined || heap.length === 0) return first;
-    let place = 0;
-    for (let below = 1; below < heap.length; below = 2 * place + 1) {
+    let index = 0;
+    for (let below = 1; below < heap.length; below = 2 * index + 1) {
       const right = below + 1;
       if (right < heap.length && this.#isBefore(heap[right] as Item, heap[below] as Item)) below = right;
       const other = heap[below] as Item;
       if (!this.#isBefore(other, last)) break;
-      heap[place] = other;
-      place = below;
+      heap[index] = other;
+      index = below;
     }
-    heap[place] = last;
+    heap[index] = last;
     return first;
   }
 }

@@ -12,22 +12,22 @@ export interface Aggregation<Key, Value, Total> {
 }
 
 /** An aggregation whose store is chosen later. */
-export type Adding<Key, Value, Total> = Omit<Aggregation<Key, Value, Total>, "store">;
+export type Aggregator<Key, Value, Total> = Omit<Aggregation<Key, Value, Total>, "store">;
 
-export const counting: Adding<unknown, unknown, number> = {
+export const counting: Aggregator<unknown, unknown, number> = {
   initial: () => 0,
   add: (count) => (count ?? 0) + 1,
 };
 
 /** The first value is the initial total. */
-export function reducing<Value>(combine: (total: Value, value: Value) => Value): Adding<unknown, Value, Value> {
+export function reducing<Value>(combine: (total: Value, value: Value) => Value): Aggregator<unknown, Value, Value> {
   return { initial: () => null, add: (total, next) => (total === null ? next : synchronous(combine(total, next))) };
 }
 
 export function adding<Key, Value, Total>(
   initial: () => Total,
   add: (total: Total, value: Value, key: Key) => Total,
-): Adding<Key, Value, Total> {
+): Aggregator<Key, Value, Total> {
   const first = (): Total => synchronous(initial());
   return { initial: first, add: (total, value, key) => synchronous(add(total ?? first(), value, key)) };
 }

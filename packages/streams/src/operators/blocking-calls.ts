@@ -32,19 +32,19 @@ export class BlockingCalls {
       work(input);
       return;
     }
-    const goOn = this.#context.hold();
-    this.#queued.push(() => goOn(() => this.#resume(() => work(input))));
+    const resume = this.#context.hold();
+    this.#queued.push(() => resume(() => this.#resume(() => work(input))));
   }
 
   /** Blocks the step until the promise settles, and continues with `next`. A rejection is an error of the record. */
   wait(promise: Promise<unknown>, next: () => void): void {
     this.#isBlocked = true;
     this.#isWaiting = true;
-    const goOn = this.#context.hold();
+    const resume = this.#context.hold();
     promise.then(
-      () => goOn(() => this.#resume(next)),
+      () => resume(() => this.#resume(next)),
       (error: unknown) =>
-        goOn(() =>
+        resume(() =>
           this.#resume(() => {
             throw error;
           }),

@@ -34,8 +34,8 @@ export class KeyedCalls {
 
   #startNext(): void {
     if (this.#running.size >= this.#concurrency) return;
-    const place = this.#waiting.findIndex(({ key }) => key === null || !this.#busyKeys.has(key));
-    const [next] = place < 0 ? [] : this.#waiting.splice(place, 1);
+    const index = this.#waiting.findIndex(({ key }) => key === null || !this.#busyKeys.has(key));
+    const [next] = index < 0 ? [] : this.#waiting.splice(index, 1);
     if (next !== undefined) void this.#run(next);
   }
 

@@ -19,7 +19,7 @@ const recordsPerSeed = 50;
 
 interface Call {
   readonly key: string;
-  readonly answer: () => void;
+  readonly respond: () => void;
 }
 
 const timeoutMs = 1000;
@@ -45,8 +45,8 @@ class Service {
     const open = [...this.#calls, ...this.#hanging];
     assert(!open.some((each) => each.key === key), "calls of one key run one after the other");
     const { promise, resolve, reject } = Promise.withResolvers<string>();
-    const answer = (): void => (value.includes(this.#mark) ? reject(new Error("no answer")) : resolve(`${value}+`));
-    const call = { key, answer };
+    const respond = (): void => (value.includes(this.#mark) ? reject(new Error("no answer")) : resolve(`${value}+`));
+    const call = { key, respond };
     if (value.includes(hangingMark)) this.#hanging.add(call);
     else this.#calls.push(call);
     signal.addEventListener("abort", () => this.#hanging.delete(call));
@@ -58,14 +58,14 @@ class Service {
     return this.#calls.length > 0;
   }
 
-  answerOne(): void {
+  respondToOne(): void {
     if (this.#calls.length === 0) return;
     const [call] = this.#calls.splice(this.#random.integer(this.#calls.length), 1);
-    call?.answer();
+    call?.respond();
   }
 }
 
-test("no record is lost or doubled, each key keeps its order, and nothing unfinished counts as done", async () => {
+test("mapAsync loses and duplicates no record, keeps the order per key, and commits no unfinished record", async () => {
   for (let seed = 1; seed <= seeds; seed++) await runSeed(seed);
 });
 
@@ -82,9 +82,9 @@ async function runSeed(seed: number): Promise<void> {
     .to("out");
   const sent: string[] = [];
   const clock = new TestClock();
-  const answerSome = (): void => {
+  const respondToSome = (): void => {
     if (services.some(({ hasCalls }) => hasCalls)) {
-      for (const service of services) if (random.integer(2) === 0) service.answerOne();
+      for (const service of services) if (random.integer(2) === 0) service.respondToOne();
       return;
     }
     clock.advance(timeoutMs);
@@ -112,13 +112,13 @@ async function runSeed(seed: number): Promise<void> {
     skipped.add(error.record.offset);
     task.skip();
   };
-  const answerAll = async (until: Promise<void>): Promise<void> => {
+  const respondToAll = async (until: Promise<void>): Promise<void> => {
     let isOver = false;
     const over = until.catch(skipFailed).finally(() => {
       isOver = true;
     });
     while (!isOver) {
-      answerSome();
+      respondToSome();
       await setImmediate();
     }
     await over;
@@ -135,9 +135,9 @@ async function runSeed(seed: number): Promise<void> {
     } catch (error) {
       skipFailed(error);
     }
-    answerSome();
+    respondToSome();
     await setImmediate();
-    if (random.integer(20) === 0) await answerAll(task.drained());
+    if (random.integer(20) === 0) await respondToAll(task.drained());
     const done = task.done.get("in")?.offset ?? 0;
     for (let offset = 0; offset < done; offset++) assert(isDone(offset), `seed ${seed}: ${offset} is before ${done}`);
   }
@@ -147,7 +147,7 @@ async function runSeed(seed: number): Promise<void> {
     const expected = records.flatMap((record, offset) =>
       record.key === key && !skipped.has(offset) ? [offset, offset] : [],
     );
-    const told = sent.filter((one) => one.startsWith(key)).map((one) => Number.parseInt(one.slice(1), 10));
-    assert.deepEqual(told, expected, `seed ${seed}, key ${key}`);
+    const emitted = sent.filter((one) => one.startsWith(key)).map((one) => Number.parseInt(one.slice(1), 10));
+    assert.deepEqual(emitted, expected, `seed ${seed}, key ${key}`);
   }
 }

@@ -34,17 +34,17 @@ export function mapAsync<Key, Value, Result>({
       process(record) {
         const { key, value } = record;
         const id = key === null ? null : encoded(keyType, key).toString("latin1");
-        const goOn = hold();
+        const resume = hold();
         calls.add(id, async (controller) => {
           const { signal } = controller;
           try {
             const deadline = new Deadline(clock, Math.min(timeoutMs, callMsMax), signal);
             const call = Promise.resolve(map(value, key, { signal }));
             const result = await deadline.within(call, `${limit}: the call did not end`);
-            goOn(() => forward({ ...record, value: result }));
+            resume(() => forward({ ...record, value: result }));
           } catch (error) {
             controller.abort(error);
-            goOn(() => {
+            resume(() => {
               throw error;
             });
           }

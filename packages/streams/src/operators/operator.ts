@@ -14,7 +14,7 @@ export interface Operator<Key = unknown, Value = unknown> {
   close?(): void | Promise<void>;
 }
 
-export interface TimerToSet {
+export interface TimerOptions {
   readonly everyMs: number;
   /** Stream time advances only with the records, the clock always. */
   readonly by: "stream-time" | "clock";
@@ -57,12 +57,12 @@ export interface OperatorContext {
   print(text: string, label?: string): void;
   /** Logs that a record is dropped. */
   skip(reason: string): void;
-  every(timer: TimerToSet): Timer;
+  every(timer: TimerOptions): Timer;
   /**
    * For asynchronous work: the current record is not done until the returned function has been called. The task calls
-   * `goOn` later, with the same current record.
+   * `resume` later, with the same current record.
    */
-  hold(): (goOn: () => void) => void;
+  hold(): (resume: () => void) => void;
   /** Like `hold`, for work that belongs to no record. */
   defer(work: () => void): void;
   /**

@@ -17,7 +17,7 @@ import {
 
 const texts = { key: text, value: text };
 
-test("a processor knows where its record lies, and in a timer that there is none", async () => {
+test("a processor gets its record's topic, partition and offset, and none in a timer", async () => {
   const seen: (Origin | undefined)[] = [];
   const ends: string[] = [];
   const builder = new Builder();
@@ -45,7 +45,7 @@ test("a processor knows where its record lies, and in a timer that there is none
   assert.deepEqual(ends, ["closed"]);
 });
 
-test("what a processor passes on has time and headers of its record", () => {
+test("a forwarded record inherits the timestamp and headers of the input record", () => {
   const builder = new Builder();
   const stream = builder.stream("in", texts).process<string, string>(
     () => ({
@@ -71,7 +71,7 @@ test("what a processor passes on has time and headers of its record", () => {
   ]);
 });
 
-test("a store of the application's own is read from outside", async () => {
+test("a custom store can be read with interactive queries", async () => {
   const builder = new Builder();
   const seen = builder.store("seen", keyValueStore(texts));
   const keep = (): Processor<string, string, RecordContext<unknown, unknown>> => ({
@@ -85,7 +85,7 @@ test("a store of the application's own is read from outside", async () => {
   assert.equal(await driver.view(seen.view).get("a"), "x");
 });
 
-test("what a processor cannot do is refused with the cure", () => {
+test("invalid use of the processor context is rejected with a hint", () => {
   const builder = new Builder();
   const stream = builder.stream("in", texts);
   const one = { process: (_record: StreamRecord) => {} };
@@ -125,7 +125,7 @@ test("what a processor cannot do is refused with the cure", () => {
     assert.throws(() => driver.topic(topic).send({ key: "a", value: "x" }), message);
 });
 
-test("a timer that fails says so and runs again, and a processor that cannot start ends all", () => {
+test("a failing timer is reported and runs again, and a failing init stops the application", () => {
   const builder = new Builder();
   let runs = 0;
   builder.stream("in", texts).process(() => ({

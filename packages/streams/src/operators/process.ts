@@ -5,8 +5,8 @@ import type { HeaderToWrite } from "@samsa/protocol/records";
 import { synchronous } from "../checks/synchronous.ts";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
-import { type CreateOperator, type OperatorContext, type Origin, StartFailure, type TimerToSet } from "./operator.ts";
-import { type Forwarded, ProcessorCalls } from "./processor-calls.ts";
+import { type CreateOperator, type OperatorContext, type Origin, StartFailure, type TimerOptions } from "./operator.ts";
+import { type ForwardedRecord, ProcessorCalls } from "./processor-calls.ts";
 
 /**
  * Processes the records of one task. Each task has its own processor, so it may keep state in its fields. If `init`,
@@ -54,7 +54,7 @@ export interface ProcessorContext<Out> {
    * Calls `run` periodically. By `stream-time`, timers advance only with the records, and the first call follows the
    * next record. By `clock`, the first call is after one interval. `firstMs` sets another time for the first call.
    */
-  every(everyMs: number, by: TimerToSet["by"], run: (timeMs: number) => unknown, firstMs?: number): Timer;
+  every(everyMs: number, by: TimerOptions["by"], run: (timeMs: number) => unknown, firstMs?: number): Timer;
   /** Returns one of the stores in the step's `stores` option. Throws KafkaError BAD_OPTION for any other. */
   store<Store>(store: StoreHandle<Store>): Store;
   /** Requests a commit soon, instead of after the commit interval. */
@@ -64,7 +64,7 @@ export interface ProcessorContext<Out> {
 export type RecordContext<Key, Value> = ProcessorContext<RecordToForward<Key, Value>>;
 export type ValueContext<Value> = ProcessorContext<ValueToForward<Value>>;
 
-export function runProcessor<Key, Value, Out extends Forwarded>(
+export function runProcessor<Key, Value, Out extends ForwardedRecord>(
   create: () => Processor<Key, Value, ProcessorContext<Out>>,
   stores: readonly StoreHandle<unknown>[] = [],
 ): CreateOperator<Key, Value> {
@@ -100,7 +100,7 @@ function failStart(cause: unknown): never {
   throw new StartFailure("init failed", { cause });
 }
 
-function processorContext<Out extends Forwarded>(
+function processorContext<Out extends ForwardedRecord>(
   context: OperatorContext,
   stores: readonly StoreHandle<unknown>[],
   calls: ProcessorCalls,
@@ -118,7 +118,7 @@ function processorContext<Out extends Forwarded>(
     every(everyMs, by, run, firstMs) {
       checkWholeNumbers({ everyMs }, 1);
       let isQueued = false;
-      const timer: TimerToSet = {
+      const timer: TimerOptions = {
         everyMs,
         by,
         run(timeMs) {

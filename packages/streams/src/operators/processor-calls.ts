@@ -8,7 +8,7 @@ import type { OperatorContext, Origin } from "./operator.ts";
 
 /** The defaults for the fields of a forwarded record. */
 type Given = Pick<StreamRecord, "timestamp" | "headers"> & { readonly key?: unknown };
-export type Forwarded = Partial<Given> & { readonly value: unknown };
+export type ForwardedRecord = Partial<Given> & { readonly value: unknown };
 
 export class ProcessorCalls {
   readonly #context: OperatorContext;
@@ -54,7 +54,7 @@ export class ProcessorCalls {
     this.#calls.wait(ended.catch(failure), () => {});
   }
 
-  forward(result: Forwarded, to: string | undefined): void {
+  forward(result: ForwardedRecord, to: string | undefined): void {
     const context = this.#context;
     const given = this.#given ?? {
       timestamp: context.streamTimeMs < 0 ? context.nowMs : context.streamTimeMs,

@@ -5,7 +5,7 @@
  */
 
 import type { Change, StreamRecord } from "../records/stream-record.ts";
-import type { Stored } from "../stores/key-value-store.ts";
+import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { Aggregation } from "./aggregate.ts";
 import { ObservedTime } from "./observed-time.ts";
@@ -36,7 +36,7 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
   readonly #windows: SlidingWindows;
   readonly #aggregation: Aggregation<Key, Value, Total>;
   readonly #context: OperatorContext;
-  readonly #totals: WindowStore<Key, Total>;
+  readonly #aggregates: WindowStore<Key, Total>;
   readonly #output: WindowOutput<Key, Total>;
   readonly #observed: ObservedTime;
 
@@ -49,7 +49,7 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
     this.#windows = windows;
     this.#aggregation = aggregation;
     this.#context = context;
-    this.#totals = context.store(aggregation.store);
+    this.#aggregates = context.store(aggregation.store);
     this.#output = output;
     this.#observed = new ObservedTime(context, aggregation.store);
   }
@@ -70,7 +70,7 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
       this.#context.skip("it is too late for all of its windows");
       return;
     }
-    const near = this.#totals.endingBetween(time - differenceMs, time + 1 + differenceMs, key);
+    const near = this.#aggregates.endingBetween(time - differenceMs, time + 1 + differenceMs, key);
     const complete = { ...record, key, value };
     if (time < differenceMs) this.#addEarly(complete, near);
     else this.#add(complete, near);
@@ -81,15 +81,15 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
     const { timestamp: time } = record;
     const leftStart = time - this.#windows.differenceMs;
     const starts = new Set(near.map(({ startMs }) => startMs));
-    let later: Stored<Total> | null = null;
+    let later: ValueAndTimestamp<Total> | null = null;
     let earlier: Windowed<Key> | null = null;
     let earlierTime = -1;
     for (const window of near.toReversed()) {
       if (window.startMs > time) continue;
-      if (window.endMs > time) later ??= this.#totals.get(window);
+      if (window.endMs > time) later ??= this.#aggregates.get(window);
       else {
         earlier = window;
-        earlierTime = this.#totals.get(window)?.timestamp ?? -1;
+        earlierTime = this.#aggregates.get(window)?.timestamp ?? -1;
       }
       if (window.endMs < time) break;
       this.#addTo(window.startMs, window, record);
@@ -106,11 +106,11 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
     const { key, timestamp: time } = record;
     const starts = new Set(near.map(({ startMs }) => startMs));
     const first: Windowed<Key> = { key, startMs: 0, endMs: this.#windows.differenceMs };
-    const firstTotal = this.#totals.get(first);
-    let later: Stored<Total> | null = null;
+    const firstTotal = this.#aggregates.get(first);
+    let later: ValueAndTimestamp<Total> | null = null;
     for (const window of near) {
       if (window.startMs === 0 || window.startMs > time) continue;
-      later = this.#totals.get(window);
+      later = this.#aggregates.get(window);
       this.#addTo(window.startMs, window, record);
     }
     this.#openRight(later ?? firstTotal, starts, record);
@@ -124,7 +124,11 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
   }
 
   /** A late record creates its right window with the total of the records after it. */
-  #openRight(later: Stored<Total> | null, starts: ReadonlySet<number>, record: StreamRecord<Key, Value>): void {
+  #openRight(
+    later: ValueAndTimestamp<Total> | null,
+    starts: ReadonlySet<number>,
+    record: StreamRecord<Key, Value>,
+  ): void {
     const startMs = record.timestamp + 1;
     if (later === null || later.timestamp < startMs || starts.has(startMs)) return;
     this.#setTotal(startMs, { value: later.value, old: null }, later.timestamp, record, true);
@@ -138,11 +142,11 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
       this.#context.skip(`it is too late for its window from ${startMs} to ${endMs}`);
       return;
     }
-    const old = from === null ? null : this.#totals.get(from);
+    const old = from === null ? null : this.#aggregates.get(from);
     const total = this.#aggregation.add(old === null ? this.#aggregation.initial() : old.value, value, key);
     const timestamp = old === null ? time : Math.max(time, old.timestamp);
     // Read the total again, because `add` may have changed it in place.
-    const previous = (from === null ? null : this.#totals.get(from)?.value) ?? this.#aggregation.initial();
+    const previous = (from === null ? null : this.#aggregates.get(from)?.value) ?? this.#aggregation.initial();
     const isNew = old === null || from?.startMs !== startMs;
     this.#setTotal(startMs, { value: total, old: previous }, timestamp, record, isNew);
   }
@@ -155,7 +159,7 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
     isNew: boolean,
   ): void {
     const window: Windowed<Key> = { key: record.key, startMs, endMs: startMs + this.#windows.differenceMs };
-    this.#totals.put(window, change.value, change.value === null ? record.timestamp : timestamp);
+    this.#aggregates.put(window, change.value, change.value === null ? record.timestamp : timestamp);
     this.#output.update({ ...record, key: window, value: change, timestamp }, isNew);
   }
 

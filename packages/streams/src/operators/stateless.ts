@@ -77,7 +77,7 @@ function textOf(value: unknown): string {
   return typeof value === "object" ? JSON.stringify(value) : String(value);
 }
 
-export function passOn(): CreateOperator {
+export function passThrough(): CreateOperator {
   return ({ forward }) => ({ process: forward });
 }
 

@@ -1,7 +1,7 @@
 /** Buffers the changes of a table, so that later steps see fewer of them: only the last one of a window or a period. */
 import { KafkaError } from "@samsa/client";
 import type { Change, StreamRecord } from "../records/stream-record.ts";
-import type { HeldChange, HeldChanges } from "../stores/held-changes.ts";
+import type { SuppressBuffer, SuppressedChange } from "../stores/suppress-buffer.ts";
 import { ObservedTime } from "./observed-time.ts";
 import type { CreateOperator, Origin } from "./operator.ts";
 import type { FindRow, TableRows } from "./tables/table-rows.ts";
@@ -24,10 +24,10 @@ const nowhere: Origin = { topic: "", partition: -1, offset: -1 };
 export function suppress<Key, Value>(suppression: Suppression<Key>): CreateOperator<Key, Change<Value>> {
   const { timeOf, delayMs, emitsDeletions, maxRecords, maxBytes, whenFull } = suppression;
   return (context) => {
-    const held = context.store<HeldChanges<Key, Value>>(suppression.store);
+    const held = context.store<SuppressBuffer<Key, Value>>(suppression.store);
     const observed = new ObservedTime(context, suppression.store);
     const isOver = (): boolean => held.count > maxRecords || held.bytes > maxBytes;
-    const emit = ({ key, change, context: { timestamp, headers, ...origin } }: HeldChange<Key, Value>): void => {
+    const emit = ({ key, change, context: { timestamp, headers, ...origin } }: SuppressedChange<Key, Value>): void => {
       if (change.value === null && !emitsDeletions) return;
       context.forwardFrom(origin, { key, value: change, timestamp, headers });
     };
@@ -60,7 +60,7 @@ export function emittedRows<Key, Value>(storeName: string, rows: TableRows<Key, 
   return {
     stores: [storeName, ...rows.stores],
     open(context): FindRow<Key, Value> {
-      const held = context.store<HeldChanges<Key, Value>>(storeName);
+      const held = context.store<SuppressBuffer<Key, Value>>(storeName);
       const find = rows.open(context);
       return (key) => {
         const emitted = held.lastEmitted(key);

@@ -17,7 +17,7 @@ export interface WindowOutput<Key, Total> {
   update(record: StreamRecord<Windowed<Key>, Change<Total>>, isNew: boolean): void;
 }
 
-export interface KeptWindows<Key, Total> {
+export interface StoredWindows<Key, Total> {
   readonly store: string;
   readonly rows: TableRows<Windowed<Key>, Total>;
   /** Whether the end of a window belongs to it. */
@@ -27,7 +27,7 @@ export interface KeptWindows<Key, Total> {
 export function windowOutput<Key, Total>(
   emit: Emit,
   context: OperatorContext,
-  windows: KeptWindows<Key, Total>,
+  windows: StoredWindows<Key, Total>,
 ): WindowOutput<Key, Total> {
   if (emit === "close") return new ClosingWindows(context, windows);
   return { start() {}, close() {}, update: (record) => context.forward(record) };
@@ -44,12 +44,12 @@ interface OpenWindow<Key> extends TimedKey {
  */
 class ClosingWindows<Key, Total> implements WindowOutput<Key, Total> {
   readonly #context: OperatorContext;
-  readonly #windows: KeptWindows<Key, Total>;
+  readonly #windows: StoredWindows<Key, Total>;
   readonly #store: WindowStore<Key, Total>;
   readonly #find: FindRow<Windowed<Key>, Total>;
   readonly #open = new PriorityQueue<OpenWindow<Key>>(isEarlier);
 
-  constructor(context: OperatorContext, windows: KeptWindows<Key, Total>) {
+  constructor(context: OperatorContext, windows: StoredWindows<Key, Total>) {
     this.#context = context;
     this.#windows = windows;
     this.#store = context.store(windows.store);

@@ -42,7 +42,7 @@ export function fromBytes<Value>(
  * For a type whose bytes contain those of another one: obtains what the other one needs. `within` returns its bytes.
  * Returns nothing if the other type never needs anything.
  */
-export function preparedWithin(
+export function prepareNestedType(
   { prepare }: Pick<ValueType<never>, "prepare">,
   within: (bytes: Buffer) => readonly (Buffer | null)[],
 ): Pick<ValueType<never>, "prepare"> {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PartitionQueues } from "./partition-queues.ts";
 
-test("the earliest record comes next, and each partition keeps its order", () => {
+test("partition queues return the record with the lowest timestamp next, and keep each partition's order", () => {
   const queues = new PartitionQueues();
   const add = (topic: string, timestamp: number) =>
     queues.add({ topic, partition: 0, offset: 0, timestamp, key: null, value: null, headers: [] });
@@ -19,7 +19,7 @@ test("the earliest record comes next, and each partition keeps its order", () =>
   assert.deepEqual([take(), take(), take()], ["a1", "b2", undefined]);
 });
 
-test("a queue that never gets empty keeps its order", () => {
+test("a partition queue that never becomes empty keeps its order", () => {
   const queues = new PartitionQueues();
   let added = 0;
   const add = () =>

@@ -6,7 +6,7 @@
 import { unknownTimeMs } from "../formats/index.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
 
-export interface Done {
+export interface TopicProgress {
   /** The offset after the last record that is completely processed. */
   readonly offset: number;
   /**
@@ -16,7 +16,7 @@ export interface Done {
   readonly timeMs: number;
 }
 
-interface Held extends Done {
+interface Held extends TopicProgress {
   /** How often the record is held. */
   times: number;
 }
@@ -83,8 +83,8 @@ export class Progress {
     return count;
   }
 
-  get done(): ReadonlyMap<string, Done> {
-    const done = new Map<string, Done>();
+  get done(): ReadonlyMap<string, TopicProgress> {
+    const done = new Map<string, TopicProgress>();
     for (const [topic, { held, nextOffset, timeMs }] of this.#partitions) {
       const [first] = held.values();
       if (first !== undefined) done.set(topic, { offset: first.offset, timeMs: first.timeMs });

@@ -62,7 +62,7 @@ test("windows and sessions of a key are read by their times", async () => {
   ]);
 });
 
-test("a store that keeps versions is read as it was", async () => {
+test("a versioned store can be queried as of a timestamp", async () => {
   const builder = new Builder();
   const versions = builder.store("versions", versionedStore(texts, 100));
   builder.stream("in", texts).process(
@@ -83,7 +83,7 @@ test("a store that keeps versions is read as it was", async () => {
   assert.deepEqual(await all(rows.range()), [["a", "30"]]);
 });
 
-test("changes are told one by one, and whoever is too slow hears so", async () => {
+test("store changes are delivered one by one, and a slow subscriber gets an error", async () => {
   const builder = new Builder();
   const { view } = builder.table("in", texts);
   const driver = drive(builder);
@@ -108,7 +108,7 @@ test("changes are told one by one, and whoever is too slow hears so", async () =
   assert.deepEqual(await driver.view(view).changes().next(), { value: undefined, done: true }, "who comes too late");
 });
 
-test("a table that keeps no rows has no view", () => {
+test("a table without a store has no view", () => {
   const mapped = new Builder().table("in", texts).mapValues((value) => value.length);
   assert.throws(() => mapped.view, isRefused(/stores no rows that could be read: set a store/));
 });

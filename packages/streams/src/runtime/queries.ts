@@ -2,7 +2,7 @@
  * Reads the stores of all open tasks of an instance. The results may include uncommitted changes, as in Kafka Streams.
  */
 import { KafkaError } from "@samsa/client";
-import type { KeyValueStore, Stored, StoreRange } from "../stores/key-value-store.ts";
+import type { KeyValueStore, StoreRange, ValueAndTimestamp } from "../stores/key-value-store.ts";
 import { VersionedStore } from "../stores/versioned-store.ts";
 import type { StoreChange } from "../stores/watchers.ts";
 import { type Windowed, WindowStore, type WindowTimes } from "../stores/window-store.ts";
@@ -33,7 +33,7 @@ type ReadableStore<Key, Value> = Pick<KeyValueStore<Key, Value>, "get" | "range"
 /** The key inside a windowed key. */
 type InWindow<Key> = Key extends Windowed<infer Inner> ? Inner : never;
 
-type Row = Stored<unknown>;
+type Row = ValueAndTimestamp<unknown>;
 
 /** After this many rows, other work on the event loop may run. */
 const rowsPerTurn = 500;
@@ -96,8 +96,8 @@ export class Reader<Key, Value> {
   }
 
   /** Reads the same rows, each with the timestamp of the record that its value comes from. */
-  withTimes(): Pick<Reader<Key, Stored<Value>>, "get" | "range" | "windows"> {
-    const view: View<Key, Stored<Value>> = { store: this.#view.store };
+  withTimes(): Pick<Reader<Key, ValueAndTimestamp<Value>>, "get" | "range" | "windows"> {
+    const view: View<Key, ValueAndTimestamp<Value>> = { store: this.#view.store };
     const none = (): never => {
       throw this.#refusal("has changes without timestamps");
     };

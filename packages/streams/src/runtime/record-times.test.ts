@@ -6,7 +6,7 @@ import { Builder, test as testDriver } from "../index.ts";
 
 const texts = { key: text, value: text };
 
-test("a fraction of an extracted or forwarded timestamp is rounded down, and an endless one is a bad record", () => {
+test("a fractional extracted or forwarded timestamp is rounded down, and an infinite one is a bad record", () => {
   const builder = new Builder(texts);
   builder
     .stream<string, string>("in", { timestamp: ({ value }) => Number(value) })

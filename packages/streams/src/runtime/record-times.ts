@@ -6,19 +6,19 @@
 import { originOf } from "@samsa/client/internals";
 import { synchronous } from "../checks/synchronous.ts";
 import { wholeTimestamp } from "../checks/timestamps.ts";
-import type { TimeOf } from "../graph/topology.ts";
+import type { TimestampExtractor } from "../graph/topology.ts";
 import { fromBytes } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
 
 export class RecordTimes {
-  readonly #timeOf: TimeOf;
+  readonly #timeOf: TimestampExtractor;
   readonly #types: RecordTypes;
   readonly #failures = new WeakMap<TopicRecord, unknown>();
   /** The highest timestamp so far. */
   #partitionTimeMs = -1;
 
-  constructor(timeOf: TimeOf, types: RecordTypes) {
+  constructor(timeOf: TimestampExtractor, types: RecordTypes) {
     this.#timeOf = timeOf;
     this.#types = types;
   }

@@ -4,7 +4,7 @@ import { Deadline, headerCompletion, originOf } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { synchronous } from "../checks/synchronous.ts";
 import { topicFor } from "../graph/internal-topics.ts";
-import { parentsOf, type Step, type TopicOf, type Topology } from "../graph/topology.ts";
+import { parentsOf, type Step, type TopicNameExtractor, type Topology } from "../graph/topology.ts";
 import { type Operator, type OperatorContext, type Origin, StartFailure } from "../operators/operator.ts";
 import { fromBytes, toBytes } from "../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
@@ -219,7 +219,7 @@ export class TaskSteps {
     }
   }
 
-  #sinkProcess(name: string, to: string | TopicOf): Process {
+  #sinkProcess(name: string, to: string | TopicNameExtractor): Process {
     const types = this.typesOf(name);
     const fixedTopic = typeof to === "string" ? topicFor(this.#topology, this.#context.applicationId, to) : undefined;
     const partitionOf = this.#topology.partitioners.get(name);
@@ -227,7 +227,7 @@ export class TaskSteps {
     return (record) => {
       const { key, value, timestamp, headers } = record;
       try {
-        const topic = fixedTopic ?? topicOf(to as TopicOf, record);
+        const topic = fixedTopic ?? topicOf(to as TopicNameExtractor, record);
         const result = {
           topic,
           partition:
@@ -260,7 +260,7 @@ export class TaskSteps {
   }
 }
 
-function topicOf(to: TopicOf, record: StreamRecord): string {
+function topicOf(to: TopicNameExtractor, record: StreamRecord): string {
   const topic: unknown = synchronous(to(record));
   if (typeof topic === "string" && topic !== "") return topic;
   throw new KafkaError("BAD_VALUE", `invalid topic name for the record: ${JSON.stringify(topic)}`);

@@ -11,12 +11,12 @@ import { prepareRecord } from "@samsa/client/internals";
 import type { Timer } from "@samsa/env";
 import { topicFor } from "../graph/internal-topics.ts";
 import type { Step, Topology } from "../graph/topology.ts";
-import type { TimerToSet } from "../operators/operator.ts";
+import type { TimerOptions } from "../operators/operator.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
-import { HeldWork } from "./held-work.ts";
 import { PartitionQueues } from "./partition-queues.ts";
-import { type Done, Progress } from "./progress.ts";
+import { PendingWork } from "./pending-work.ts";
+import { Progress, type TopicProgress } from "./progress.ts";
 import { RecordTimes } from "./record-times.ts";
 import { StepError } from "./step-error.ts";
 import { type StepsContext, TaskSteps } from "./task-steps.ts";
@@ -44,7 +44,7 @@ export class Task {
   readonly #progress: Progress;
   readonly #streamTimers = new Timers();
   readonly #clockTimers = new Timers();
-  readonly #heldWork = new HeldWork();
+  readonly #pendingWork = new PendingWork();
   /** The current record. */
   #record: TopicRecord | undefined;
   #streamTimeMs = -1;
@@ -120,7 +120,7 @@ export class Task {
 
   /** Whether an asynchronous step has ended and its result can be processed. */
   get hasEnded(): boolean {
-    return this.#heldWork.hasEnded;
+    return this.#pendingWork.hasEnded;
   }
 
   /** False while asynchronous steps have reached their limit. */
@@ -177,7 +177,7 @@ export class Task {
   }
 
   /** The progress in each topic: up to the first record whose asynchronous steps have not ended. */
-  get done(): ReadonlyMap<string, Done> {
+  get done(): ReadonlyMap<string, TopicProgress> {
     return this.#progress.done;
   }
 
@@ -199,8 +199,8 @@ export class Task {
     this.#draining++;
     try {
       if (this.#failure !== undefined) throw this.#failure;
-      while (!this.#heldWork.isEmpty) {
-        await this.#heldWork.ended();
+      while (!this.#pendingWork.isEmpty) {
+        await this.#pendingWork.ended();
         if (this.#failure !== undefined) throw this.#failure;
         this.#continueHeldWork();
         await pause?.();
@@ -214,7 +214,7 @@ export class Task {
   async close(): Promise<void> {
     const wasRunning = this.#state === "running";
     this.#state = "closed";
-    this.#heldWork.drop();
+    this.#pendingWork.drop();
     if (wasRunning) await this.#steps.close();
   }
 
@@ -249,11 +249,11 @@ export class Task {
   }
 
   #continueHeldWork(): boolean {
-    const ended = this.#heldWork.take();
+    const ended = this.#pendingWork.take();
     if (ended === undefined) return false;
     this.#record = ended.record;
     try {
-      this.#steps.inStep(ended.step, ended.goOn);
+      this.#steps.inStep(ended.step, ended.resume);
       this.#steps.flush();
     } catch (error) {
       throw this.#failed(error);
@@ -276,18 +276,18 @@ export class Task {
     };
   }
 
-  #hold(step: string, record: TopicRecord | undefined): (goOn: () => void) => void {
+  #hold(step: string, record: TopicRecord | undefined): (resume: () => void) => void {
     if (this.#state === "closed") return () => {};
     if (record !== undefined) this.#progress.hold(record);
-    this.#heldWork.begin();
-    return (goOn) => {
+    this.#pendingWork.begin();
+    return (resume) => {
       if (this.#state === "closed") return;
-      this.#heldWork.end({ step, record, goOn });
+      this.#pendingWork.end({ step, record, resume });
       this.#context.wake();
     };
   }
 
-  #setTimer(timer: TimerToSet): Timer {
+  #setTimer(timer: TimerOptions): Timer {
     return timer.by === "clock"
       ? this.#clockTimers.set(timer, this.#context.clock.nowMs())
       : this.#streamTimers.set(timer, this.#streamTimeMs);

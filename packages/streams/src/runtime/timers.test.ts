@@ -1,35 +1,35 @@
 /** The times at which timers run, according to the rules of Kafka Streams. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { TimerToSet } from "../operators/operator.ts";
+import type { TimerOptions } from "../operators/operator.ts";
 import { Timers } from "./timers.ts";
 
-function recorded(): { told: string[]; timer: (name: string, more: Omit<TimerToSet, "run">) => TimerToSet } {
-  const told: string[] = [];
-  return { told, timer: (name, more) => ({ ...more, run: (timeMs) => told.push(`${name}${timeMs}`) }) };
+function recorded(): { emitted: string[]; timer: (name: string, more: Omit<TimerOptions, "run">) => TimerOptions } {
+  const emitted: string[] = [];
+  return { emitted, timer: (name, more) => ({ ...more, run: (timeMs) => emitted.push(`${name}${timeMs}`) }) };
 }
 
-test("a timer by stream time is due at once, and what it missed it does once", () => {
-  const { told, timer } = recorded();
+test("a stream-time timer fires at once, and only once for several missed intervals", () => {
+  const { emitted, timer } = recorded();
   const timers = new Timers();
   timers.set(timer("a", { everyMs: 10, by: "stream-time" }), -1);
   for (const nowMs of [3, 9, 10, 19, 47, 49, 50]) timers.run(nowMs);
-  assert.deepEqual(told, ["a3", "a10", "a47", "a50"]);
+  assert.deepEqual(emitted, ["a3", "a10", "a47", "a50"]);
   assert.equal(timers.nextMs, 60);
 });
 
-test("a timer by the clock waits for its interval, or for the first time that it was given", () => {
-  const { told, timer } = recorded();
+test("a wall-clock timer first fires after its interval, or at the given start time", () => {
+  const { emitted, timer } = recorded();
   const timers = new Timers();
   timers.set(timer("a", { everyMs: 10, by: "clock" }), 5);
   timers.set(timer("b", { everyMs: 10, by: "clock", firstMs: 2 }), 5);
   timers.set(timer("c", { everyMs: 10, by: "clock", firstMs: 14 }), 5);
   for (const nowMs of [11, 12, 14, 15]) timers.run(nowMs);
-  assert.deepEqual(told, ["b12", "c14", "a15"]);
+  assert.deepEqual(emitted, ["b12", "c14", "a15"]);
 });
 
-test("a cancelled timer does not run again, and one that throws does", () => {
-  const { told, timer } = recorded();
+test("a cancelled timer does not fire again, but one that throws does", () => {
+  const { emitted, timer } = recorded();
   const timers = new Timers();
   timers.set(timer("a", { everyMs: 1, by: "clock" }), 0).cancel();
   const itself = timers.set({ everyMs: 2, by: "clock", run: () => itself.cancel() }, 0);
@@ -41,5 +41,5 @@ test("a cancelled timer does not run again, and one that throws does", () => {
   assert.throws(() => timers.run(4), /refused/);
   timers.run(5);
   assert.throws(() => timers.run(6), /refused/);
-  assert.deepEqual(told, ["b5"]);
+  assert.deepEqual(emitted, ["b5"]);
 });

@@ -7,7 +7,7 @@
  */
 import type { Timer } from "@samsa/env";
 import { PriorityQueue } from "../java-order/priority-queue.ts";
-import type { TimerToSet } from "../operators/operator.ts";
+import type { TimerOptions } from "../operators/operator.ts";
 
 interface Schedule {
   readonly everyMs: number;
@@ -19,7 +19,7 @@ interface Schedule {
 export class Timers {
   readonly #schedules = new PriorityQueue<Schedule>((one, other) => one.dueMs < other.dueMs);
 
-  set({ everyMs, by, firstMs, run }: TimerToSet, nowMs: number): Timer {
+  set({ everyMs, by, firstMs, run }: TimerOptions, nowMs: number): Timer {
     const dueMs = firstMs ?? (by === "clock" ? nowMs + everyMs : 0);
     const schedule: Schedule = { everyMs, run, dueMs, isCancelled: false };
     if (firstMs !== undefined && firstMs < nowMs) schedule.dueMs = nextDueMs(schedule, nowMs);

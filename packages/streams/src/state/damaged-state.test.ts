@@ -52,7 +52,7 @@ function compare(rows: Rows, model: ReadonlyMap<string, string>): void {
   for (const [key, value] of model) assert.equal(rows.get(Buffer.from(key))?.value.toString(), value);
 }
 
-test("whatever is damaged, rows are those that were written, or the state is set aside", async (t) => {
+test("after any file corruption, the store returns the written rows or its state is moved aside", async (t) => {
   const original = newDirectory(t);
   const written = new Map<string, string>();
   for (let position = 1; position <= 3; position++) {
@@ -90,7 +90,7 @@ test("whatever is damaged, rows are those that were written, or the state is set
   assert(setAside > rounds / 4 && setAside < rounds, `${setAside} of ${rounds} were set aside`);
 });
 
-test("a row that is damaged while its state is open is an error, and the next start begins anew", async (t) => {
+test("a row that is corrupted while the store is open causes an error, and the next start resets the state", async (t) => {
   const directory = newDirectory(t);
   const first = await open(directory);
   write(first, new Map(), 100, 1);
@@ -109,7 +109,7 @@ test("a row that is damaged while its state is open is an error, and the next st
   assert(readdirSync(directory).includes("0_0-damaged"));
 });
 
-test("state of format 1 opens whole, and goes on", async (t) => {
+test("state in format 1 opens with all rows and accepts new writes", async (t) => {
   const directory = newDirectory(t);
   cpSync(join(import.meta.dirname, "..", "testdata", "state-format-1"), directory, { recursive: true });
   const model = new Map(Array.from({ length: 300 }, (_, row) => [`key ${row}`, `total ${row}`]));

@@ -22,12 +22,12 @@ export function diskKey(key: Buffer): Buffer {
   return bytes;
 }
 
-export function isLong(key: Buffer): boolean {
+export function isLongKey(key: Buffer): boolean {
   return key.length === longKeyBytes;
 }
 
 /** Whether two long keys have the same beginning. The order of such keys on disk is not that of their bytes. */
-export function startAlike(one: Buffer, other: Buffer): boolean {
+export function haveSamePrefix(one: Buffer, other: Buffer): boolean {
   const end = 1 + wholeKeyBytesMax;
   return one.compare(other, 0, end, 0, end) === 0;
 }
@@ -41,7 +41,7 @@ export function lowestKey(key: Buffer | undefined): Buffer {
 export function highestKey(key: Buffer | undefined): Buffer {
   if (key === undefined) return behindAll;
   const highest = diskKey(key);
-  return isLong(highest) ? highest.fill(0xff, 1 + wholeKeyBytesMax) : highest;
+  return isLongKey(highest) ? highest.fill(0xff, 1 + wholeKeyBytesMax) : highest;
 }
 
 /** Appends the key to `timeAndValue`. */

@@ -2,7 +2,7 @@
  * Rows on disk with their changes in memory. Only committed rows are written to disk. A commit seals the changes, and
  * they are written together, so that a row that has changed many times is written once.
  */
-import type { Stored } from "../stores/key-value-store.ts";
+import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { GroupBytes, KeyRange, Row, Rows } from "../stores/rows.ts";
 import type { DiskTable } from "./disk-table.ts";
 import type { KeyHash } from "./key-hash.ts";
@@ -69,12 +69,12 @@ export class DiskRows implements Rows {
     return this.#changes.count + (this.#isDiskVoid ? 0 : this.disk.count);
   }
 
-  get(key: Buffer): Stored<Buffer> | undefined {
+  get(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
     const row = this.#changes.get(key);
     return row === undefined ? this.#below(key) : (row ?? undefined);
   }
 
-  set(key: Buffer, row: Stored<Buffer> | null): void {
+  set(key: Buffer, row: ValueAndTimestamp<Buffer> | null): void {
     this.#changes.set(key, row);
     this.#pace.changedBytes += key.length + (row === null ? 0 : row.value.length);
   }
@@ -141,7 +141,7 @@ export class DiskRows implements Rows {
     return this.#clears !== this.#clearsOnDisk;
   }
 
-  #below(key: Buffer): Stored<Buffer> | undefined {
+  #below(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
     const sealed = this.#sealed.get(key);
     if (sealed !== undefined) return sealed ?? undefined;
     if (this.#isDiskVoid) return undefined;

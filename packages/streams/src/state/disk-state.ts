@@ -14,7 +14,7 @@ import type { TaskState } from "../stores/task-state.ts";
 import { DiskRows, type SealedRows } from "./disk-rows.ts";
 import { DiskTable } from "./disk-table.ts";
 import type { KeyHash } from "./key-hash.ts";
-import type { MergePace } from "./merge-pace.ts";
+import type { MergeScheduler } from "./merge-scheduler.ts";
 
 export interface DiskStateOptions {
   readonly directory: string;
@@ -23,7 +23,7 @@ export interface DiskStateOptions {
   readonly files: FileSystem;
   readonly logger: Logger;
   readonly hash: KeyHash;
-  readonly pace: MergePace;
+  readonly pace: MergeScheduler;
   readonly mergeIntervalMs: number;
   /** When changes in memory take more than this, they are merged at the next commit. */
   readonly changedBytesMax: () => number;

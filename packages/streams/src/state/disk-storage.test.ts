@@ -17,7 +17,7 @@ import { setImmediate } from "node:timers/promises";
 import { bytes, KafkaError, text } from "@samsa/client";
 import { createRealWorld, type Logger, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { windowStore } from "../dsl/own-stores.ts";
+import { windowStore } from "../dsl/custom-stores.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import type { Row, Rows } from "../stores/rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
@@ -52,7 +52,7 @@ for (const [kind, seed] of [
   ["disk", 3],
   ["memory", 4],
 ] as const) {
-  test(`whatever happens, rows are those of a plain map (${kind}, seed ${seed})`, async (t) => {
+  test(`random operations on a disk store give the same rows as a Map (${kind}, seed ${seed})`, async (t) => {
     const { random } = createSimulation({ seed }).world("state");
     const directories = [newDirectory(t)];
     /** Some keys are empty, and some are too long for LMDB and have the same prefix. */
@@ -134,7 +134,7 @@ for (const [kind, seed] of [
   });
 }
 
-test("two processes cannot have one directory, nor can a version that does not know its format", async (t) => {
+test("a state directory is refused if another process uses it or its format is unknown", async (t) => {
   const directory = newDirectory(t);
   const storage = await open(directory);
   const isRefused = (what: RegExp) => (error: unknown) => KafkaError.is(error) && what.test(error.message);
@@ -144,7 +144,7 @@ test("two processes cannot have one directory, nor can a version that does not k
   await assert.rejects(open(directory), isRefused(/has format 3, but this version supports 2/));
 });
 
-test("state that nobody has used for a day is deleted, at the start and when its task comes back", async (t) => {
+test("state that was unused for a day is deleted at the start and when its task is reassigned", async (t) => {
   const directory = newDirectory(t);
   const longAgo = new Date(Date.now() - 25 * 60 * 60 * 1000);
   const age = (task: string): void => utimesSync(join(directory, task, "data.mdb"), longAgo, longAgo);
@@ -186,7 +186,7 @@ test("a store without a changelog survives a day without use, and the task's oth
   }
 });
 
-test("whoever writes faster than the disk takes it waits for room", async (t) => {
+test("writing faster than the disk causes backpressure", async (t) => {
   const directory = newDirectory(t);
   const changedBytesMax = 1024 * 1024;
   const storage = await open(directory, { changedBytesMax });
@@ -206,7 +206,7 @@ test("whoever writes faster than the disk takes it waits for room", async (t) =>
   await storage.close();
 });
 
-test("a store that goes from the disk into memory is read from its start", async (t) => {
+test("a store that changes from disk to memory is restored from the start of its changelog", async (t) => {
   const directory = newDirectory(t);
   await stateWithRows(directory, 1);
   const storage = await open(directory);
@@ -216,7 +216,7 @@ test("a store that goes from the disk into memory is read from its start", async
   await storage.close();
 });
 
-test("windows that are over leave the disk", async (t) => {
+test("expired windows are deleted from disk", async (t) => {
   const directory = newDirectory(t);
   const store = windowStore({ key: text, value: text, sizeMs: 10, retentionMs: 100 });
   const storage = await open(directory, { mergeIntervalMs: 0 });
@@ -258,7 +258,7 @@ const damages: Record<string, (file: string) => void> = {
 };
 
 for (const [damage, apply] of Object.entries(damages)) {
-  test(`state with ${damage} is set aside and begun anew`, async (t) => {
+  test(`state with ${damage} is moved aside, and the store starts empty`, async (t) => {
     const directory = newDirectory(t);
     await stateWithRows(directory, 1000);
     apply(join(directory, "0_0", "data.mdb"));

@@ -10,8 +10,8 @@ import type { RootDatabase } from "lmdb";
 import type { StateStorage } from "../stores/task-state.ts";
 import { closedMark, DiskState, type DiskStateOptions, damageMark, fileMark } from "./disk-state.ts";
 import { keyHash } from "./key-hash.ts";
-import { MergePace } from "./merge-pace.ts";
-import { isSound } from "./state-file.ts";
+import { MergeScheduler } from "./merge-scheduler.ts";
+import { isStateFileValid } from "./state-file.ts";
 
 export interface DiskStorageOptions {
   readonly directory: string;
@@ -129,7 +129,7 @@ class DiskStorage implements StateStorage {
   readonly #options: DiskStorageOptions;
   readonly #lock: FileLock;
   readonly #openAt: (path: string) => RootDatabase<Buffer, Buffer>;
-  readonly #pace: MergePace;
+  readonly #pace: MergeScheduler;
   /** The open states, by the path of the task's directory. */
   readonly #open = new Map<string, DiskState>();
 
@@ -137,7 +137,7 @@ class DiskStorage implements StateStorage {
     this.#options = options;
     this.#lock = lock;
     this.#openAt = openAt;
-    this.#pace = new MergePace(options.clock);
+    this.#pace = new MergeScheduler(options.clock);
   }
 
   async openTask(name: string): Promise<DiskState> {
@@ -173,7 +173,7 @@ class DiskStorage implements StateStorage {
       await files.remove(closed);
       if (isUntouched) return undefined;
     }
-    const isRight = await isSound(`${path}/data.mdb`, { files, turn: this.#pace.startTurns() });
+    const isRight = await isStateFileValid(`${path}/data.mdb`, { files, turn: this.#pace.startTurns() });
     return isRight ? undefined : "the file is corrupt";
   }
 

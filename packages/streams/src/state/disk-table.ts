@@ -1,15 +1,15 @@
 /** The rows of one store on disk: a database of its own in the task's LMDB environment. */
 import { KafkaError } from "@samsa/client";
 import type { Database, RootDatabase } from "lmdb";
-import type { Stored } from "../stores/key-value-store.ts";
+import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { KeyRange, Row } from "../stores/rows.ts";
 import {
   diskKey,
+  haveSamePrefix,
   highestKey,
-  isLong,
+  isLongKey,
   lowestKey,
   splitLongKey,
-  startAlike,
   wholeKeyBytesMax,
   withLongKey,
 } from "./disk-key.ts";
@@ -41,7 +41,7 @@ export class DiskTable {
     return (this.#database.getStats() as { entryCount: number }).entryCount;
   }
 
-  get(key: Buffer): Stored<Buffer> | undefined {
+  get(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
     const onDisk = diskKey(key);
     const found = this.#read(() => this.#database.getBinary(onDisk));
     if (found === undefined) return undefined;
@@ -58,13 +58,13 @@ export class DiskTable {
     /** Long keys with the same beginning. All of them must be read before they can be sorted. */
     let alike: { readonly first: Buffer; readonly rows: Row[] } | undefined;
     for (const { key, value } of this.#entries(range)) {
-      if (alike !== undefined && !(isLong(key) && startAlike(key, alike.first))) {
+      if (alike !== undefined && !(isLongKey(key) && haveSamePrefix(key, alike.first))) {
         yield* sorted(alike.rows, isReversed);
         alike = undefined;
       }
       const row = entryRow(key, this.#checked(key, value));
       if (!isWithin(row)) continue;
-      if (!isLong(key)) yield row;
+      if (!isLongKey(key)) yield row;
       else if (alike === undefined) alike = { first: key, rows: [row] };
       else alike.rows.push(row);
     }
@@ -121,12 +121,12 @@ function isDamage(error: unknown): boolean {
 }
 
 function entryRow(key: Buffer, value: Buffer): Row {
-  if (!isLong(key)) return [key.subarray(1), rowOf(value)];
+  if (!isLongKey(key)) return [key.subarray(1), rowOf(value)];
   const long = splitLongKey(value);
   return [long.key, rowOf(long.timeAndValue)];
 }
 
-function rowOf(bytes: Buffer): Stored<Buffer> {
+function rowOf(bytes: Buffer): ValueAndTimestamp<Buffer> {
   return { value: bytes.subarray(timeBytes), timestamp: bytes.readDoubleLE(0) };
 }
 

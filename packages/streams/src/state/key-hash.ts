@@ -20,9 +20,9 @@ export function keyHash(random: Random): KeyHash {
     let b = high;
     let c = 0x6c79_6765 ^ low;
     let d = 0x7465_6462 ^ high;
-    for (let place = 0; ; place += 4) {
-      const isLast = place === wholeWords;
-      const word = isLast ? lastWord(key, place) : wordAt(key, place);
+    for (let position = 0; ; position += 4) {
+      const isLast = position === wholeWords;
+      const word = isLast ? lastWord(key, position) : wordAt(key, position);
       d ^= word;
       a = (a + b) | 0;
       b = ((b << 5) | (b >>> 27)) ^ a;
@@ -54,18 +54,19 @@ export function keyHash(random: Random): KeyHash {
   };
 }
 
-function wordAt(key: Buffer, place: number): number {
+function wordAt(key: Buffer, position: number): number {
   return (
-    (key[place] as number) |
-    ((key[place + 1] as number) << 8) |
-    ((key[place + 2] as number) << 16) |
-    ((key[place + 3] as number) << 24)
+    (key[position] as number) |
+    ((key[position + 1] as number) << 8) |
+    ((key[position + 2] as number) << 16) |
+    ((key[position + 3] as number) << 24)
   );
 }
 
 /** Returns the remaining bytes after the last whole word, together with the length. */
 function lastWord(key: Buffer, from: number): number {
   let word = key.length << 24;
-  for (let place = from; place < key.length; place++) word |= (key[place] as number) << (8 * (place - from));
+  for (let position = from; position < key.length; position++)
+    word |= (key[position] as number) << (8 * (position - from));
   return word;
 }

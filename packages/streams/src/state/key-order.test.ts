@@ -15,7 +15,7 @@ class WatchedTable extends RowTable {
   }
 }
 
-test("whoever asks for a few keys waits for new ones only, however many there are", () => {
+test("a short range scan sorts only the new keys, regardless of the total number of keys", () => {
   const rows = 5000;
   const { random } = createSimulation({ seed: 1 }).world("state");
   const table = new WatchedTable(keyHash(random));

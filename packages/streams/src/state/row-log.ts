@@ -4,7 +4,7 @@
  * The rows are copied into the log's own memory. A key or value is often a view that would keep a much larger buffer
  * alive.
  */
-import type { Stored } from "../stores/key-value-store.ts";
+import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 
 /** Each page is twice as large as the previous one, up to a maximum. A larger row has its own page. */
 const pageBytesMin = 1 << 12;
@@ -31,7 +31,7 @@ export class RowLog {
   bytes = 0;
 
   /** Appends a row and returns its position, which is higher than those of earlier rows. Null is a deletion. */
-  append(key: Buffer, row: Stored<Buffer> | null): number {
+  append(key: Buffer, row: ValueAndTimestamp<Buffer> | null): number {
     const rowBytes = headerBytes + key.length + (row === null ? 0 : timeBytes + row.value.length);
     if (this.#pageEnd + rowBytes > this.#page.bytes.length) this.#addPage(rowBytes);
     const { bytes, numbers } = this.#page;
@@ -50,25 +50,25 @@ export class RowLog {
     return (this.#pages.length - 1) * pageBytesMax + this.#pageEnd;
   }
 
-  hasKeyAt(place: number, key: Buffer): boolean {
-    const { bytes, numbers } = this.#pageOf(place);
-    const start = place % pageBytesMax;
+  hasKeyAt(position: number, key: Buffer): boolean {
+    const { bytes, numbers } = this.#pageOf(position);
+    const start = position % pageBytesMax;
     if (numbers[start / 4] !== key.length) return false;
     const keyStart = start + headerBytes;
     for (let at = 0; at < key.length; at++) if (bytes[keyStart + at] !== key[at]) return false;
     return true;
   }
 
-  keyAt(place: number): Buffer {
-    const { bytes, numbers } = this.#pageOf(place);
-    const start = place % pageBytesMax;
+  keyAt(position: number): Buffer {
+    const { bytes, numbers } = this.#pageOf(position);
+    const start = position % pageBytesMax;
     const keyStart = start + headerBytes;
     return bytes.subarray(keyStart, keyStart + (numbers[start / 4] as number));
   }
 
-  rowAt(place: number): Stored<Buffer> | null {
-    const { bytes, numbers } = this.#pageOf(place);
-    const start = place % pageBytesMax;
+  rowAt(position: number): ValueAndTimestamp<Buffer> | null {
+    const { bytes, numbers } = this.#pageOf(position);
+    const start = position % pageBytesMax;
     const valueBytes = numbers[start / 4 + 1] as number;
     if (valueBytes === deleted) return null;
     const keyEnd = start + headerBytes + (numbers[start / 4] as number);
@@ -77,17 +77,17 @@ export class RowLog {
   }
 
   /** Returns the timestamp followed by the value; null for a deletion. */
-  timeAndValueAt(place: number): Buffer | null {
-    const { bytes, numbers } = this.#pageOf(place);
-    const start = place % pageBytesMax;
+  timeAndValueAt(position: number): Buffer | null {
+    const { bytes, numbers } = this.#pageOf(position);
+    const start = position % pageBytesMax;
     const valueBytes = numbers[start / 4 + 1] as number;
     if (valueBytes === deleted) return null;
     const keyEnd = start + headerBytes + (numbers[start / 4] as number);
     return bytes.subarray(keyEnd, keyEnd + timeBytes + valueBytes);
   }
 
-  #pageOf(place: number): Page {
-    return this.#pages[Math.trunc(place / pageBytesMax)] as Page;
+  #pageOf(position: number): Page {
+    return this.#pages[Math.trunc(position / pageBytesMax)] as Page;
   }
 
   #addPage(rowBytes: number): void {

@@ -4,7 +4,7 @@
  *
  * Entries are numbered in the order in which their keys were added. Only `revert` removes keys.
  */
-import type { Stored } from "../stores/key-value-store.ts";
+import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { KeyHash } from "./key-hash.ts";
 import { RowLog } from "./row-log.ts";
 
@@ -20,7 +20,7 @@ export class RowTable {
   #slots = new Int32Array(2 * entriesMin);
   #hashes = new Int32Array(entriesMin);
   /** The position in the log of each entry's latest row. */
-  #places = new Float64Array(entriesMin);
+  #positions = new Float64Array(entriesMin);
   #count = 0;
   #committedCount = 0;
   #committedEnd = 0;
@@ -41,32 +41,32 @@ export class RowTable {
   }
 
   /** Returns null if the row was deleted, and undefined if the table has no entry for the key. */
-  get(key: Buffer): Stored<Buffer> | null | undefined {
+  get(key: Buffer): ValueAndTimestamp<Buffer> | null | undefined {
     const entry = this.#find(key, this.#hash(key));
-    return entry < 0 ? undefined : this.#log.rowAt(this.#places[entry] as number);
+    return entry < 0 ? undefined : this.#log.rowAt(this.#positions[entry] as number);
   }
 
   /** Sets the row of the key. Null deletes it. */
-  set(key: Buffer, row: Stored<Buffer> | null): void {
+  set(key: Buffer, row: ValueAndTimestamp<Buffer> | null): void {
     const hash = this.#hash(key);
     const found = this.#find(key, hash);
-    const place = this.#log.append(key, row);
+    const position = this.#log.append(key, row);
     if (found < 0) {
-      this.#add(~found, hash, place);
+      this.#add(~found, hash, position);
       return;
     }
-    const before = this.#places[found] as number;
+    const before = this.#positions[found] as number;
     if (found < this.#committedCount && before < this.#committedEnd) this.#before.push(found, before);
-    this.#places[found] = place;
+    this.#positions[found] = position;
   }
 
   keyOf(entry: number): Buffer {
-    return this.#log.keyAt(this.#places[entry] as number);
+    return this.#log.keyAt(this.#positions[entry] as number);
   }
 
   /** Returns the timestamp followed by the value; null for a deletion. */
   timeAndValueOf(entry: number): Buffer | null {
-    return this.#log.timeAndValueAt(this.#places[entry] as number);
+    return this.#log.timeAndValueAt(this.#positions[entry] as number);
   }
 
   commit(): void {
@@ -77,7 +77,7 @@ export class RowTable {
 
   revert(): void {
     const before = this.#before;
-    for (let at = 0; at < before.length; at += 2) this.#places[before[at] as number] = before[at + 1] as number;
+    for (let at = 0; at < before.length; at += 2) this.#positions[before[at] as number] = before[at + 1] as number;
     this.#before = [];
     this.#count = this.#committedCount;
     this.#fillSlots(this.#slots.length);
@@ -89,14 +89,14 @@ export class RowTable {
     for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
       const entry = (this.#slots[slot] as number) - 1;
       if (entry < 0) return ~slot;
-      if (this.#hashes[entry] === hash && this.#log.hasKeyAt(this.#places[entry] as number, key)) return entry;
+      if (this.#hashes[entry] === hash && this.#log.hasKeyAt(this.#positions[entry] as number, key)) return entry;
     }
   }
 
-  #add(slot: number, hash: number, place: number): void {
+  #add(slot: number, hash: number, position: number): void {
     const entry = this.#count++;
     this.#hashes[entry] = hash;
-    this.#places[entry] = place;
+    this.#positions[entry] = position;
     this.#slots[slot] = entry + 1;
     if (this.#count === this.#hashes.length) this.#grow();
   }
@@ -104,11 +104,11 @@ export class RowTable {
   #grow(): void {
     const length = 2 * this.#hashes.length;
     const hashes = new Int32Array(length);
-    const places = new Float64Array(length);
+    const positions = new Float64Array(length);
     hashes.set(this.#hashes);
-    places.set(this.#places);
+    positions.set(this.#positions);
     this.#hashes = hashes;
-    this.#places = places;
+    this.#positions = positions;
     this.#fillSlots(2 * length);
   }
 

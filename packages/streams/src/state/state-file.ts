@@ -29,7 +29,7 @@ interface Tree {
   readonly isInOrder: boolean;
 }
 
-interface PagePlace {
+interface PageRange {
   readonly page: number;
   /** All keys on the page are at or after `first` and before `end`. */
   readonly first: Buffer;
@@ -43,12 +43,12 @@ export interface StateFileOptions {
 }
 
 /** Returns true if the file is not corrupted, or does not exist. */
-export async function isSound(path: string, { files, turn }: StateFileOptions): Promise<boolean> {
+export async function isStateFileValid(path: string, { files, turn }: StateFileOptions): Promise<boolean> {
   if ((await files.status(path)) === undefined) return true;
   const file = await files.open(path, "read");
   try {
     const pages = Pages.of(file, await file.size());
-    return pages !== undefined && (await pages.areSound(turn));
+    return pages !== undefined && (await pages.areValid(turn));
   } catch (error) {
     // A corrupted length or position points outside of its page.
     if (Error.isError(error) && error.name === "RangeError") return false;
@@ -86,13 +86,13 @@ class Pages {
     return one.#transaction > other.#transaction ? one : other;
   }
 
-  async areSound(turn: StateFileOptions["turn"]): Promise<boolean> {
+  async areValid(turn: StateFileOptions["turn"]): Promise<boolean> {
     // The list grows during the iteration, because a leaf can refer to other trees.
     for (const tree of this.#trees) {
       const leaves = this.#leavesOf(tree, { page: tree.root, first: noKey, end: undefined }, 1);
       for (let some = upTo(leavesMax, leaves); some.length > 0; some = upTo(leavesMax, leaves)) {
-        for (const place of some.sort((one, other) => one.page - other.page)) {
-          if (!this.#isLeafSound(tree, place)) return false;
+        for (const location of some.sort((one, other) => one.page - other.page)) {
+          if (!this.#isLeafValid(tree, location)) return false;
           const pause = turn(this.#pageBytes);
           if (pause !== undefined) await pause;
         }
@@ -101,26 +101,26 @@ class Pages {
     return true;
   }
 
-  *#leavesOf(tree: Tree, place: PagePlace, depth: number): Generator<PagePlace, void, undefined> {
+  *#leavesOf(tree: Tree, location: PageRange, depth: number): Generator<PageRange, void, undefined> {
     if (depth === tree.depth) {
-      yield place;
+      yield location;
       return;
     }
-    const page = this.#read(place.page, kinds.branch);
+    const page = this.#read(location.page, kinds.branch);
     const entries = Array.from(entriesOf(page), (at) => ({
       // The first key of a branch page is empty.
       key: page.subarray(at + nodeHeaderBytes, keyEnd(page, at)),
       page: page.readUInt32LE(at) + page.readUInt16LE(at + 4) * 2 ** 32,
     }));
     for (const [number, entry] of entries.entries()) {
-      const first = number === 0 ? place.first : entry.key;
-      const end = entries[number + 1]?.key ?? place.end;
+      const first = number === 0 ? location.first : entry.key;
+      const end = entries[number + 1]?.key ?? location.end;
       if (tree.isInOrder && end !== undefined && first.compare(end) >= 0) throw new RangeError("keys are not sorted");
       yield* this.#leavesOf(tree, { page: entry.page, first, end }, depth + 1);
     }
   }
 
-  #isLeafSound(tree: Tree, { page: number, first, end }: PagePlace): boolean {
+  #isLeafValid(tree: Tree, { page: number, first, end }: PageRange): boolean {
     const page = this.#read(number, kinds.leaf);
     let before: Buffer | undefined;
     for (const at of entriesOf(page)) {
@@ -175,10 +175,10 @@ function isOfRows(name: Buffer): boolean {
 
 /** Yields the positions of a page's entries, in the order of their keys. */
 function* entriesOf(page: Buffer): Generator<number, void, undefined> {
-  const [placesEnd, entriesStart] = [page.readUInt16LE(20), page.readUInt16LE(22)];
-  if (placesEnd > entriesStart) throw new RangeError("a page has an invalid end");
-  for (let place = 0; place < placesEnd; place += 2) {
-    const start = page.readUInt16LE(headerBytes + place);
+  const [pointersEnd, entriesStart] = [page.readUInt16LE(20), page.readUInt16LE(22)];
+  if (pointersEnd > entriesStart) throw new RangeError("a page has an invalid end");
+  for (let location = 0; location < pointersEnd; location += 2) {
+    const start = page.readUInt16LE(headerBytes + location);
     if (start < entriesStart) throw new RangeError("an entry is in free space");
     yield headerBytes + start;
   }

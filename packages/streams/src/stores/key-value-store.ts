@@ -7,7 +7,7 @@ import { StoreBytes } from "./store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "./store-definition.ts";
 import { Watchers } from "./watchers.ts";
 
-export interface Stored<Value> {
+export interface ValueAndTimestamp<Value> {
   readonly value: Value;
   /** The timestamp of the record that the value comes from. */
   readonly timestamp: number;
@@ -35,7 +35,7 @@ export class KeyValueStore<Key, Value> {
     this.#context = context;
   }
 
-  get(key: Key): Stored<Value> | null {
+  get(key: Key): ValueAndTimestamp<Value> | null {
     const stored = this.#context.rows.get(this.#keyBytes(key));
     if (stored === undefined) return null;
     return this.#bytes.toStored(stored);
@@ -46,7 +46,7 @@ export class KeyValueStore<Key, Value> {
     from,
     to,
     isReversed = false,
-  }: StoreRange<Key> = {}): Generator<readonly [Key, Stored<Value>], void, undefined> {
+  }: StoreRange<Key> = {}): Generator<readonly [Key, ValueAndTimestamp<Value>], void, undefined> {
     const range: KeyRange = {
       isReversed,
       ...(from !== undefined && { from: this.#keyBytes(from) }),

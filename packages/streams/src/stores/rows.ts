@@ -5,9 +5,9 @@
  * The first part of a key is its group: for example, all windows of one record's key are a group. Rows of a group can
  * be read quickly in order.
  */
-import type { Stored } from "./key-value-store.ts";
+import type { ValueAndTimestamp } from "./key-value-store.ts";
 
-export type Row = readonly [key: Buffer, row: Stored<Buffer>];
+export type Row = readonly [key: Buffer, row: ValueAndTimestamp<Buffer>];
 
 export interface KeyRange {
   readonly from?: Buffer;
@@ -19,9 +19,9 @@ export interface KeyRange {
 export interface Rows {
   /** An estimate: recently changed rows may be counted twice, and deleted rows may still be counted. */
   readonly approximateCount: number;
-  get(key: Buffer): Stored<Buffer> | undefined;
+  get(key: Buffer): ValueAndTimestamp<Buffer> | undefined;
   /** Sets the row of the key. Null deletes it. */
-  set(key: Buffer, row: Stored<Buffer> | null): void;
+  set(key: Buffer, row: ValueAndTimestamp<Buffer> | null): void;
   /** Returns the rows of one group between two keys, both included, at most `countMax`. */
   between(first: Buffer, last: Buffer, countMax?: number): Row[];
   /** Returns the last row of that range. */

@@ -2,7 +2,7 @@
 
 import { fromBytes, toBytes } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
-import type { Stored } from "./key-value-store.ts";
+import type { ValueAndTimestamp } from "./key-value-store.ts";
 
 export class StoreBytes<Key, Value> {
   readonly #types: RecordTypes<Key, Value>;
@@ -29,7 +29,7 @@ export class StoreBytes<Key, Value> {
     return fromBytes(this.#types.value, bytes, this.#valueName);
   }
 
-  toStored({ value, timestamp }: Stored<Buffer>): Stored<Value> {
+  toStored({ value, timestamp }: ValueAndTimestamp<Buffer>): ValueAndTimestamp<Value> {
     return { value: this.toValue(value), timestamp };
   }
 

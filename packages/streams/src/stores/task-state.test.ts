@@ -16,7 +16,7 @@ function write(rows: Rows, key: string, value: string | null): void {
   rows.set(Buffer.from(key), value === null ? null : { value: Buffer.from(value), timestamp: 0 });
 }
 
-test("an abort leaves what was committed, and the position that belongs to it", async () => {
+test("an abort reverts the state to the last committed rows and position", async () => {
   const state = await memoryStorage().openTask("0_0");
   const rows = state.openRows("s", definition);
   assert.equal(state.positionOf("s"), undefined);

@@ -5,7 +5,7 @@
  * Invariants: if a key has no latest row, the last entry of its history is a deletion. Versions that were replaced
  * before the history begins are ignored.
  */
-import type { Stored } from "./key-value-store.ts";
+import type { ValueAndTimestamp } from "./key-value-store.ts";
 import type { Row, Rows } from "./rows.ts";
 
 /**
@@ -64,12 +64,12 @@ export class VersionedRows {
     return "latest";
   }
 
-  latest(key: Buffer): Stored<Buffer> | undefined {
+  latest(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
     return this.#rows.get(latestKey(key));
   }
 
   /** Returns the row as of this time. The latest version is found however old it is. */
-  asOf(key: Buffer, timeMs: number): Stored<Buffer> | undefined {
+  asOf(key: Buffer, timeMs: number): ValueAndTimestamp<Buffer> | undefined {
     const latest = this.latest(key);
     if (latest !== undefined && latest.timestamp <= timeMs) return latest;
     if (timeMs < Math.max(0, this.#historyStartMs)) return undefined;
@@ -131,8 +131,8 @@ function earlierKey(key: Buffer, timestamp: number, isDeleted: boolean): Buffer 
 }
 
 function timeOf(rowKey: Buffer): number {
-  const place = rowKey.length - changeBytes;
-  return rowKey.readUInt32BE(place) * 2 ** 32 + rowKey.readUInt32BE(place + 4);
+  const position = rowKey.length - changeBytes;
+  return rowKey.readUInt32BE(position) * 2 ** 32 + rowKey.readUInt32BE(position + 4);
 }
 
 function isDeletion(rowKey: Buffer): boolean {

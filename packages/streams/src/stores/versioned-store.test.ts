@@ -14,7 +14,7 @@ interface Change {
   readonly timestamp: number;
 }
 
-test("each key is known as of each time in the history, whatever comes late or is deleted", () => {
+test("a versioned store returns each key's value as of any timestamp, despite late updates and deletes", () => {
   const { random } = createSimulation({ seed: 3 }).world("versions");
   const rows = new MemoryRows(definition.groupBytes);
   const changelog: ChangelogRecord[] = [];

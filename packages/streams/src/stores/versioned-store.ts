@@ -5,7 +5,7 @@
 import { checkCall } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
-import type { Stored, StoreRange } from "./key-value-store.ts";
+import type { StoreRange, ValueAndTimestamp } from "./key-value-store.ts";
 import { StoreBytes } from "./store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "./store-definition.ts";
 import { latestKey, latestKeys, type Placement, VersionedRows, versionedGroupBytes } from "./versioned-rows.ts";
@@ -32,7 +32,7 @@ export class VersionedStore<Key, Value> {
    * Returns the latest version, or the one as of `asOfMs`. Returns null if there was no such row, or if its version has
    * expired.
    */
-  get(key: Key, asOfMs?: number): Stored<Value> | null {
+  get(key: Key, asOfMs?: number): ValueAndTimestamp<Value> | null {
     const bytes = this.#keyBytes(key);
     const stored = asOfMs === undefined ? this.#rows.latest(bytes) : this.#rows.asOf(bytes, asOfMs);
     if (stored === undefined) return null;
@@ -44,7 +44,7 @@ export class VersionedStore<Key, Value> {
     from,
     to,
     isReversed = false,
-  }: StoreRange<Key> = {}): Generator<readonly [Key, Stored<Value>], void, undefined> {
+  }: StoreRange<Key> = {}): Generator<readonly [Key, ValueAndTimestamp<Value>], void, undefined> {
     const range = {
       from: from === undefined ? latestKeys.from : latestKey(this.#keyBytes(from)),
       to: to === undefined ? latestKeys.to : latestKey(this.#keyBytes(to)),

@@ -1,5 +1,5 @@
 /** The callers that watch the changes of a store. Without them, a write costs nothing extra. */
-import type { Stored } from "./key-value-store.ts";
+import type { ValueAndTimestamp } from "./key-value-store.ts";
 
 export interface StoreChange<Key, Value> {
   readonly key: Key;
@@ -23,7 +23,7 @@ export class Watchers<Key, Value> {
   }
 
   /** Must be called before a write. The returned function must be called after it. */
-  beforeWrite(key: Key, store: { get(key: Key): Stored<Value> | null }): (() => void) | undefined {
+  beforeWrite(key: Key, store: { get(key: Key): ValueAndTimestamp<Value> | null }): (() => void) | undefined {
     if (this.#all.size === 0) return undefined;
     const old = store.get(key)?.value ?? null;
     return () => {

@@ -8,13 +8,13 @@ import { type Windowed, windowStore } from "./window-store.ts";
 
 const window = (key: string, startMs: number): Windowed<string> => ({ key, startMs, endMs: startMs + 10 });
 
-test("a window is kept until one ends a whole retention later, and each write is told", () => {
+test("a window is retained until another ends a full retention period later, and each write is reported", () => {
   const definition = windowStore({ key: timeWindowedInStore(text, 10), value: text, sizeMs: 10, retentionMs: 30 });
-  const told: (string | null)[] = [];
+  const emitted: (string | null)[] = [];
   const store = definition.open({
     name: "w",
     rows: new MemoryRows(definition.groupBytes),
-    writeChange: (_key, value) => told.push(value?.toString() ?? null),
+    writeChange: (_key, value) => emitted.push(value?.toString() ?? null),
   });
   for (const startMs of [20, 0, 10]) store.put(window("a", startMs), `a${startMs}`, startMs);
   store.put(window("b", 29), "b29", 29);
@@ -26,5 +26,5 @@ test("a window is kept until one ends a whole retention later, and each write is
   assert.equal(store.get(window("a", 10)), null);
   store.put(window("a", 0), "late", 0);
   assert.equal(store.get(window("a", 0)), null);
-  assert.deepEqual(told, ["a20", "a0", "a10", "b29", "b30", null, "late"]);
+  assert.deepEqual(emitted, ["a20", "a0", "a10", "b29", "b30", null, "late"]);
 });

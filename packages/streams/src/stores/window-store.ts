@@ -5,7 +5,7 @@
  */
 import type { ValueType } from "@samsa/client";
 import type { RecordTypes } from "../records/stream-record.ts";
-import type { Stored, StoreRange } from "./key-value-store.ts";
+import type { StoreRange, ValueAndTimestamp } from "./key-value-store.ts";
 import type { KeyRange } from "./rows.ts";
 import { StoreBytes } from "./store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "./store-definition.ts";
@@ -72,7 +72,7 @@ export class WindowStore<Key, Value> {
   *windowsOf(
     key: Key,
     { fromMs = 0, toMs = Number.MAX_SAFE_INTEGER }: WindowTimes = {},
-  ): Generator<readonly [Windowed<Key>, Stored<Value>], void, undefined> {
+  ): Generator<readonly [Windowed<Key>, ValueAndTimestamp<Value>], void, undefined> {
     for (const window of this.endingBetween(fromMs, Number.MAX_SAFE_INTEGER, key)) {
       const row = window.startMs >= fromMs && window.startMs <= toMs ? this.get(window) : null;
       if (row !== null) yield [window, row];
@@ -84,7 +84,7 @@ export class WindowStore<Key, Value> {
     from,
     to,
     isReversed = false,
-  }: StoreRange<Windowed<Key>> = {}): Generator<readonly [Windowed<Key>, Stored<Value>], void, undefined> {
+  }: StoreRange<Windowed<Key>> = {}): Generator<readonly [Windowed<Key>, ValueAndTimestamp<Value>], void, undefined> {
     const range: KeyRange = {
       isReversed,
       ...(from !== undefined && { from: this.keyBytes(from) }),
@@ -97,7 +97,7 @@ export class WindowStore<Key, Value> {
     }
   }
 
-  get(window: Windowed<Key>): Stored<Value> | null {
+  get(window: Windowed<Key>): ValueAndTimestamp<Value> | null {
     if (this.#isExpired(window.endMs)) return null;
     const row = this.#context.rows.get(this.keyBytes(window));
     if (row === undefined) return null;

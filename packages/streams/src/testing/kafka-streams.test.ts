@@ -7,13 +7,13 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { nullable, text } from "@samsa/client";
+import { hopping, session, sliding, tumbling } from "../dsl/aggregations/windows.ts";
 import type { Builder } from "../dsl/builder.ts";
-import { hopping, session, sliding, tumbling } from "../dsl/totals/windows.ts";
-import { type Answers, answersTo, buildGraph, type RecordedGraph, windowName } from "./recorded-graph.ts";
+import { buildGraph, outputsFor, type RecordedGraph, type RecordedOutputs, windowName } from "./recorded-graph.ts";
 
-interface Recorded extends Answers {
+interface Recorded extends RecordedOutputs {
   readonly name: string;
-  readonly input: Parameters<typeof answersTo>[0];
+  readonly input: Parameters<typeof outputsFor>[0];
 }
 
 const texts = { key: text, value: text };
@@ -152,7 +152,7 @@ const graphs: Record<string, (builder: Builder) => void> = {
       .to("out", texts);
   },
   "split and merged"(builder) {
-    const isKey = (wanted: string) => (_value: string, key: string) => key === wanted;
+    const isKey = (requested: string) => (_value: string, key: string) => key === requested;
     const { a, b, rest } = builder.stream("in", texts).split({ a: isKey("a"), b: isKey("b") }, { name: "part-" });
     a.mapValues((value) => `${value}a`)
       .merge(rest)
@@ -282,41 +282,41 @@ function linesOf<Line>(file: string): Line[] {
 
 const recorded = linesOf<Recorded>("kafka-streams.jsonl");
 
-test("each recorded graph is built here, and no other", () => {
+test("the topologies under test are exactly those recorded from Kafka Streams", () => {
   assert.deepEqual(recorded.map(({ name }) => name).sort(), Object.keys(graphs).sort());
 });
 
 for (const { name, input, ...answers } of recorded) {
-  test(`as in Kafka Streams: ${name}`, () => {
-    assertSame(answersTo(input, graphs[name]!), answers, name);
+  test(`the topology gives the same results as in Kafka Streams: ${name}`, () => {
+    assertSame(outputsFor(input, graphs[name]!), answers, name);
   });
 }
 
-test("graphs that are data have the descriptions and the bytes of Kafka Streams", () => {
+test("generated topologies have the same descriptions and output bytes as in Kafka Streams", () => {
   const files = ["random", "totals", "joins", "joins-without-grace"];
   const all = files.flatMap((file) => linesOf<RecordedGraph>(`${file}-graphs.jsonl`));
   assert(all.length > 0);
   for (const { graph, input, optimize, ...answers } of all) {
-    const ours = answersTo(input, (builder) => buildGraph(builder, graph), optimize);
+    const ours = outputsFor(input, (builder) => buildGraph(builder, graph), optimize);
     assertSame(ours, answers, JSON.stringify(graph));
   }
 });
 
-test("they answer the same when they start again behind each record", () => {
+test("generated topologies give the same output when they restart after each record", () => {
   const files = ["random", "totals", "joins", "joins-without-grace"];
   for (const { graph, input, optimize, topics } of files.flatMap((file) =>
     linesOf<RecordedGraph>(`${file}-graphs.jsonl`),
   )) {
-    const ours = answersTo(input, (builder) => buildGraph(builder, graph), optimize, { restarts: true });
+    const ours = outputsFor(input, (builder) => buildGraph(builder, graph), optimize, { restarts: true });
     // The records in changelogs of joins are numbered, and the numbers start again.
-    const outputs = (all: Answers["topics"]) =>
+    const outputs = (all: RecordedOutputs["topics"]) =>
       Object.fromEntries(Object.entries(all).filter(([topic]) => !topic.endsWith("-changelog")));
     assert.deepEqual(outputs(ours.topics), outputs(topics), JSON.stringify(graph));
   }
 });
 
 /** Older records say nothing of topics for brokers. */
-function assertSame(ours: Answers, theirs: Answers, graph: string): void {
+function assertSame(ours: RecordedOutputs, theirs: RecordedOutputs, graph: string): void {
   const { internalTopics, coPartitionGroups } = ours;
   assert.deepEqual(ours, { internalTopics, coPartitionGroups, ...theirs }, graph);
 }

@@ -9,7 +9,7 @@ import { test } from "node:test";
 import type { Builder } from "../dsl/builder.ts";
 import type { CreateOperator } from "../operators/operator.ts";
 import type { Change } from "../records/stream-record.ts";
-import { answersTo, buildGraph, type Call, type RecordedGraph, type Windows } from "./recorded-graph.ts";
+import { buildGraph, type Call, outputsFor, type RecordedGraph, type Windows } from "./recorded-graph.ts";
 
 const file = join(import.meta.dirname, "../testdata/random-graphs.jsonl");
 /** The first line says how the file was made. */
@@ -54,7 +54,7 @@ const faults: Record<string, Plant> = {
 function isNoticed(plant: Plant): boolean {
   return recorded.some((line) => {
     const { graph, input, topics } = JSON.parse(line) as RecordedGraph;
-    const ours = answersTo(input, (builder) => {
+    const ours = outputsFor(input, (builder) => {
       buildGraph(builder, graph);
       plant(builder, graph);
     });
@@ -63,8 +63,8 @@ function isNoticed(plant: Plant): boolean {
 }
 
 for (const [fault, plant] of Object.entries(faults))
-  test(`it is noticed when ${fault}`, () => assert(isNoticed(plant)));
+  test(`the comparison with Kafka Streams fails when ${fault}`, () => assert(isNoticed(plant)));
 
-test("nothing is noticed where the same steps are put in again", () => {
+test("the comparison with Kafka Streams passes when steps are replaced by identical ones", () => {
   assert(!isNoticed(withWindows((windows) => windows)));
 });

@@ -80,7 +80,7 @@ function manyTimers(): Texts {
 }
 
 /** The value of a record sets a timer ("a,clock,10", optionally followed by the first time) or cancels one ("a"). */
-function askedTimers(): Texts {
+function requestedTimers(): Texts {
   const timers = new Map<string, Timer>();
   return {
     process({ value }, { every, forward }) {
@@ -128,7 +128,7 @@ const graphs: Record<string, (builder: Builder) => void> = {
     builder.stream("in", maybeTexts).process(manyTimers, maybeTexts).to("out");
   },
   "timers that records ask for"(builder) {
-    builder.stream("in", maybeTexts).process(askedTimers, maybeTexts).to("out");
+    builder.stream("in", maybeTexts).process(requestedTimers, maybeTexts).to("out");
   },
   "totals behind processors"(builder) {
     const stream = builder.stream("in", maybeTexts);
@@ -184,7 +184,7 @@ const [, ...lines] = readFileSync(join(import.meta.dirname, "../testdata/process
 
 for (const line of lines) {
   const { name, input, description, topics } = JSON.parse(line) as Recorded;
-  test(`processors as in Kafka Streams: ${name}`, () => {
+  test(`processors give the same results as in Kafka Streams: ${name}`, () => {
     const builder = new Builder();
     graphs[name]?.(builder);
     assert.equal(builder.describe(), description);

@@ -3,18 +3,18 @@
  * results can be compared.
  */
 import { bytes, nullable, text } from "@samsa/client";
+import type { Aggregations } from "../dsl/aggregations/aggregations.ts";
+import type { Cogrouped } from "../dsl/aggregations/cogrouped.ts";
+import type { GroupedTable } from "../dsl/aggregations/grouped-table.ts";
+import type { SessionAggregations } from "../dsl/aggregations/session-aggregations.ts";
 import { Builder, type BuilderOptions } from "../dsl/builder.ts";
 import type { GlobalTable } from "../dsl/global-table.ts";
 import type { Stream } from "../dsl/stream.ts";
 import type { SuppressOptions } from "../dsl/suppress.ts";
 import type { Table } from "../dsl/table.ts";
-import type { Cogrouped } from "../dsl/totals/cogrouped.ts";
-import type { GroupedTable } from "../dsl/totals/grouped-table.ts";
-import type { SessionTotals } from "../dsl/totals/session-totals.ts";
-import type { Totals } from "../dsl/totals/totals.ts";
 import { coPartitionGroups } from "../graph/co-partitioning.ts";
 import { internalTopicsOf, topicFor } from "../graph/internal-topics.ts";
-import { makesTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
+import { generatesTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { SessionWindows } from "../operators/session-aggregate.ts";
 import type { SlidingWindows } from "../operators/sliding-aggregate.ts";
@@ -30,7 +30,7 @@ type Lookup = GlobalTable<Text, Text>;
 export type TestName = "hasValue" | "hasA" | "short" | "keyA";
 export type MapName = "same" | "twice" | "first" | "key" | "dropA" | "both";
 
-export interface Total {
+export interface AggregationCall {
   readonly op: "count" | "reduce" | "aggregate";
   readonly store?: string;
 }
@@ -78,7 +78,7 @@ export type Call =
       readonly op: "window";
       readonly from: number;
       readonly windows: Windows;
-      readonly how: Total;
+      readonly how: AggregationCall;
       readonly emit?: "close";
       readonly retentionMs?: number;
       readonly suppress?: SuppressOptions<Windowed<Text>>;
@@ -118,14 +118,14 @@ export type Call =
       readonly from: number;
       readonly fn: MapName;
       readonly name?: string;
-      readonly how: readonly Total[];
+      readonly how: readonly AggregationCall[];
     }
   | {
       readonly op: "group";
       readonly from: number;
       readonly fn?: MapName;
       readonly name?: string;
-      readonly how: readonly Total[];
+      readonly how: readonly AggregationCall[];
     };
 
 const tests: Record<TestName, (value: Text, key: Text) => boolean> = {
@@ -160,7 +160,7 @@ const types = { key: nullable(text), value: nullable(text) };
 type InputRow = readonly [topic: string, key: Text, value: Text, timestamp: number, header?: string];
 
 /** The results of a topology, from Kafka Streams or this package. */
-export interface Answers {
+export interface RecordedOutputs {
   readonly description: string;
   /** The records of each topic. Keys and values are in hex, headers have their name and value. */
   readonly topics: Record<string, [key: Text, value: Text, timestamp: number | null, ...headers: string[]][]>;
@@ -169,19 +169,19 @@ export interface Answers {
   readonly coPartitionGroups?: readonly (readonly string[])[];
 }
 
-export interface RecordedGraph extends Answers {
+export interface RecordedGraph extends RecordedOutputs {
   readonly graph: readonly Call[];
   readonly input: readonly InputRow[];
   readonly optimize?: BuilderOptions["optimize"];
 }
 
 /** With `restarts`, the application restarts after each record. */
-export function answersTo(
+export function outputsFor(
   input: readonly InputRow[],
   build: (builder: Builder) => void,
   optimize: BuilderOptions["optimize"] = [],
   { restarts = false }: { readonly restarts?: boolean } = {},
-): Answers {
+): RecordedOutputs {
   const builder = new Builder({ optimize });
   build(builder);
   let driver = test(builder);
@@ -201,7 +201,7 @@ export function answersTo(
   }
   takeWritten();
   const hex = (part: Uint8Array | string | null): Text => (part === null ? null : Buffer.from(part).toString("hex"));
-  const topics: Answers["topics"] = {};
+  const topics: RecordedOutputs["topics"] = {};
   for (const [topic, records] of [...written].sort()) {
     // The buffered changes of `suppress` have no defined order between keys.
     if (/-(SUPPRESS-STATE-STORE-\d+|name\d+x-store)-changelog$/.test(topic))
@@ -225,7 +225,7 @@ export function answersTo(
 }
 
 function internalTopics(topology: Topology): string[] {
-  const parts = subTopologiesOf(topology.steps).filter(makesTasks);
+  const parts = subTopologiesOf(topology.steps).filter(generatesTasks);
   return parts.flatMap((steps, part) => {
     const { repartition, changelogs } = internalTopicsOf(topology, "app", steps);
     return [...repartition, ...changelogs]
@@ -378,7 +378,10 @@ const add = (sum: Text, value: Text): Text => (sum !== null && sum.length > 5 ? 
 const subtract = (sum: Text, value: Text): Text => (sum !== null && sum.length > 9 ? null : `${sum}-${value}`);
 const merge = (one: Text, other: Text): Text => `${one}&${other}`;
 
-function totalOf<RowKey>(totals: Totals<Text, Text, RowKey>, { op, ...options }: Total): Table<RowKey, Text> {
+function totalOf<RowKey>(
+  totals: Aggregations<Text, Text, RowKey>,
+  { op, ...options }: AggregationCall,
+): Table<RowKey, Text> {
   switch (op) {
     case "count":
       return totals.count(options).mapValues((count): Text => String(count), { value: types.value });
@@ -398,7 +401,10 @@ function cogroupOf(one: Texts, other: Texts, { group }: Cogroup): Cogrouped<Text
     .cogroup(others, (sum, value) => add(sum, `/${value}`));
 }
 
-function sessionTotalOf(totals: SessionTotals<Text, Text>, { op, ...options }: Total): Table<Windowed<Text>, Text> {
+function sessionTotalOf(
+  totals: SessionAggregations<Text, Text>,
+  { op, ...options }: AggregationCall,
+): Table<Windowed<Text>, Text> {
   switch (op) {
     case "count":
       return totals.count(options).mapValues((count): Text => String(count), { value: types.value });
@@ -409,7 +415,7 @@ function sessionTotalOf(totals: SessionTotals<Text, Text>, { op, ...options }: T
   }
 }
 
-function regroupedTotalOf(grouped: GroupedTable<Text, Text>, { op, ...options }: Total): Rows {
+function regroupedTotalOf(grouped: GroupedTable<Text, Text>, { op, ...options }: AggregationCall): Rows {
   switch (op) {
     case "count":
       return grouped.count(options).mapValues((count): Text => String(count), types);

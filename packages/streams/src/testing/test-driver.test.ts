@@ -7,7 +7,7 @@ import { Builder, test as drive } from "../index.ts";
 
 const texts = { key: text, value: text };
 
-test("keys and values are written and read as the application does it", () => {
+test("the test driver serializes keys and values with the application's types", () => {
   const builder = new Builder();
   const orders = builder.stream("orders", { key: text, value: json<{ customer: string }>() });
   orders
@@ -25,7 +25,7 @@ test("keys and values are written and read as the application does it", () => {
   assert.deepEqual(driver.read("counts"), [], "what was read is not given again");
 });
 
-test("a record without a time has that of the driver's clock, and headers stay with it", () => {
+test("a test record without a timestamp gets the driver's time, and keeps its headers", () => {
   const builder = new Builder();
   builder.stream("in", texts).to("out");
   const driver = drive(builder, { startMs: 1000 });
@@ -40,7 +40,7 @@ test("a record without a time has that of the driver's clock, and headers stay w
   ]);
 });
 
-test("a total that is changed in place changes nothing that was told before", () => {
+test("mutating an aggregate does not change results that were emitted earlier", () => {
   const builder = new Builder();
   const lists = builder.stream("in", texts).groupByKey();
   const add = (list: string[], value: string): string[] => {
@@ -59,7 +59,7 @@ test("a total that is changed in place changes nothing that was told before", ()
   );
 });
 
-test("a total that is changed in place moves from its old group to its new one", () => {
+test("a mutated aggregate is subtracted from its old group and added to its new one", () => {
   const builder = new Builder();
   const add = (list: string[], value: string): string[] => {
     list.push(value);
@@ -87,7 +87,7 @@ test("a total that is changed in place moves from its old group to its new one",
   );
 });
 
-test("a total of a table's rows that is changed in place is told as it was before", () => {
+test("a mutated aggregate of a grouped table is emitted with the correct old value", () => {
   const builder = new Builder();
   const lists = builder
     .table("in", texts)
@@ -121,7 +121,7 @@ test("a total of a table's rows that is changed in place is told as it was befor
   );
 });
 
-test("a record that goes no further is told in the log", () => {
+test("a dropped record is logged", () => {
   const warnings: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (message) => warnings.push(message) };
   const builder = new Builder();
@@ -131,7 +131,7 @@ test("a record that goes no further is told in the log", () => {
   assert.match(warnings[0]!, /^KSTREAM-AGGREGATE-0000000002 skips a record: .*without a key/);
 });
 
-test("a value that is not of its type is refused with the topic's name", () => {
+test("a value of the wrong type is rejected with the topic's name", () => {
   const builder = new Builder();
   builder.stream("in", { key: text, value: int32 }).to("out");
   const driver = drive(builder);
@@ -144,7 +144,7 @@ test("a value that is not of its type is refused with the topic's name", () => {
   assert.equal(driver.read("out").length, 1);
 });
 
-test("topics that the application does not have are refused", () => {
+test("the test driver rejects topics that are not in the topology", () => {
   const builder = new Builder();
   builder.stream("in", texts).to("out");
   const driver = drive(builder);
@@ -152,7 +152,7 @@ test("topics that the application does not have are refused", () => {
   assert.throws(() => driver.read("elsewhere"), isError("BAD_OPTION", /does not write the topic elsewhere/));
 });
 
-test("a missing type is refused while the graph is built, with the cure", () => {
+test("a missing type is rejected with a hint when the topology is built", () => {
   const mapped = new Builder().stream("in", texts).mapValues((value) => value.length);
   assert.throws(() => mapped.to("out"), isError("BAD_OPTION", /topic out needs a type for its values: set \{ value/));
   const rekeyed = new Builder().stream("in", texts).rekey((value) => value.length);
@@ -164,7 +164,7 @@ test("a missing type is refused while the graph is built, with the cure", () => 
   );
 });
 
-test("names and topics that are taken are refused", () => {
+test("duplicate names and source topics are rejected", () => {
   const builder = new Builder();
   const stream = builder.stream("in", { ...texts, name: "input" });
   assert.throws(

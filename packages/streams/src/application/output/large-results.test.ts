@@ -7,7 +7,7 @@ import { silentLogger } from "@samsa/env";
 import { startApplicationBed } from "../../../tools/application-bed.ts";
 import { Builder, run } from "../../index.ts";
 
-const { node, kafka, directory, makeTopics } = await startApplicationBed();
+const { node, kafka, directory, createTopics } = await startApplicationBed();
 
 const value = Buffer.alloc(500_000);
 const count = 220;
@@ -18,7 +18,7 @@ async function runUntilDone(
   name: string,
   guarantee: "at-least-once" | "exactly-once",
 ): Promise<string[]> {
-  await makeTopics({ [`${name}-in`]: 1, [`${name}-out`]: 1 });
+  await createTopics({ [`${name}-in`]: 1, [`${name}-out`]: 1 });
   await kafka.producer().send(`${name}-in`, { key: "a", value: "a" });
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };

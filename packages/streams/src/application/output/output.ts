@@ -56,7 +56,7 @@ const endedCodes: ReadonlySet<string> = new Set([
   "INVALID_TXN_STATE",
 ]);
 
-export function isEndedByOthers({ code }: KafkaError): boolean {
+export function isTransactionLost({ code }: KafkaError): boolean {
   return endedCodes.has(code);
 }
 

@@ -54,7 +54,7 @@ export class RefusedResults {
       // In a transaction all other records fail with the same error.
       if (this.#seen.has(error)) return;
       this.#seen.add(error);
-      this.#errors.set(placeOf(result, source), error);
+      this.#errors.set(resultIdOf(result, source), error);
       this.#hasFound = true;
     });
   }
@@ -62,15 +62,15 @@ export class RefusedResults {
   /** Returns the error with which this result was rejected before. */
   errorOf(result: OutgoingRecord, source: TopicRecord | undefined): unknown {
     if (this.#errors.size === 0) return undefined;
-    const place = placeOf(result, source);
-    const error = this.#errors.get(place);
-    if (error !== undefined) this.#met.add(place);
+    const resultId = resultIdOf(result, source);
+    const error = this.#errors.get(resultId);
+    if (error !== undefined) this.#met.add(resultId);
     return error;
   }
 
   /** Rejected results that were met before this commit will not come again, so they are dropped. */
   committed(): void {
-    for (const place of this.#met) this.#errors.delete(place);
+    for (const resultId of this.#met) this.#errors.delete(resultId);
     const isOver = this.#met.size > 0 && this.#errors.size === 0;
     this.#met.clear();
     if (!isOver && ++this.#commits < commitsMax) return;
@@ -80,7 +80,7 @@ export class RefusedResults {
   }
 }
 
-function placeOf({ topic, key }: OutgoingRecord, source: TopicRecord | undefined): string {
+function resultIdOf({ topic, key }: OutgoingRecord, source: TopicRecord | undefined): string {
   const from = source === undefined ? "a timer" : `${source.topic}-${source.partition}@${source.offset}`;
   return `${from} ${topic} ${key?.toString("latin1")}`;
 }

@@ -5,7 +5,7 @@ import type { Output } from "./output.ts";
 import { RefusedResults } from "./refused-results.ts";
 import { TaskOutput } from "./task-output.ts";
 
-test("a task that has written much asks for a commit before its time", async () => {
+test("a task with much uncommitted output requests a commit before the commit interval ends", async () => {
   const sent = { topic: "out", partition: 0, offset: 0, timestamp: 0 };
   let commits = 0;
   const output = new TaskOutput({ send: async () => sent } as Partial<Output> as Output, [], {

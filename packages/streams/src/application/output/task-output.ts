@@ -2,7 +2,7 @@
 import type { SentRecord } from "@samsa/client";
 import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
 import { StepError } from "../../runtime/step-error.ts";
-import type { CopiedStore } from "../tasks/store-copy.ts";
+import type { RestoredStore } from "../tasks/store-restorer.ts";
 import type { Output } from "./output.ts";
 import type { RefusedResults } from "./refused-results.ts";
 
@@ -22,7 +22,7 @@ export interface TaskOutputOptions {
 
 export class TaskOutput {
   readonly #output: Output;
-  readonly #stores: readonly CopiedStore[];
+  readonly #stores: readonly RestoredStore[];
   readonly #changelogs: ReadonlySet<string>;
   /** The last record sent to each changelog since the last commit, by topic. */
   readonly #last = new Map<string, Promise<SentRecord>>();
@@ -31,7 +31,7 @@ export class TaskOutput {
   #unflushedBytes = 0;
   #flushing: Promise<void> | undefined;
 
-  constructor(output: Output, stores: readonly CopiedStore[], options: TaskOutputOptions) {
+  constructor(output: Output, stores: readonly RestoredStore[], options: TaskOutputOptions) {
     this.#output = output;
     this.#options = options;
     this.#stores = stores;

@@ -11,8 +11,8 @@ import type { Task } from "../../runtime/task.ts";
 import type { TaskState } from "../../stores/task-state.ts";
 import { offsetText } from "../offset-text.ts";
 import type { TaskOutput } from "../output/task-output.ts";
-import type { DoneOffset } from "../repartition-purge.ts";
-import type { DoneWork, StartingPoint } from "../starting-points.ts";
+import type { ProcessedOffset } from "../repartition-purge.ts";
+import type { StartOffset, UncommittedProgress } from "../start-offsets.ts";
 
 /** The maximum number of unprocessed records of one partition in the task, and their approximate size in bytes. */
 const queuedMax = 1000;
@@ -44,7 +44,7 @@ export class ActiveTask {
   isAhead: boolean;
 
   /** `from` has the starting point of each of the task's topics. */
-  constructor(parts: ActiveTaskParts, from: readonly StartingPoint[]) {
+  constructor(parts: ActiveTaskParts, from: readonly StartOffset[]) {
     this.#parts = parts;
     this.isAhead = from.some(({ mustBeCommitted }) => mustBeCommitted);
     this.#inputs = from.map((committed) => {
@@ -70,7 +70,7 @@ export class ActiveTask {
     return this.#parts.task;
   }
 
-  /** The number of records that are not processed yet, according to the last answers of the brokers. */
+  /** The number of records that are not processed yet, according to the last responses of the brokers. */
   get lag(): number {
     const { done } = this.#passHidden();
     let lag = 0;
@@ -80,7 +80,7 @@ export class ActiveTask {
   }
 
   /** The committed offset of each of the task's topics. */
-  get committedOffsets(): DoneOffset[] {
+  get committedOffsets(): ProcessedOffset[] {
     const { partition } = this.#parts;
     return Array.from(this.#committed, ([topic, offset]) => ({ topic, partition, offset }));
   }
@@ -123,7 +123,7 @@ export class ActiveTask {
     while (count < queuedMax && bytes < queuedBytesMax && input.hasReady && !this.#preparing.has(input)) {
       const raw = input.take();
       if (raw === undefined) {
-        // All fetched records were taken, so there is room for the next answer.
+        // All fetched records were taken, so there is room for the next response.
         reader.wake();
         continue;
       }
@@ -185,7 +185,7 @@ export class ActiveTask {
   /**
    * The processed but uncommitted records, for the next owner of the task. Their results must have been acknowledged.
    */
-  get doneWork(): DoneWork[] {
+  get doneWork(): UncommittedProgress[] {
     return this.offsetsToCommit().map((done) => ({ done, from: this.#committed.get(done.topic) }));
   }
 
@@ -220,7 +220,7 @@ export class ActiveTask {
   }
 }
 
-/** An undefined end means that the broker has not answered yet. */
+/** An undefined end means that the broker has not responded yet. */
 function isAtEnd({ fetchOffset, lastStableOffset, hasReady }: PartitionState): boolean {
   return !hasReady && lastStableOffset >= 0 && (fetchOffset ?? 0) >= lastStableOffset;
 }

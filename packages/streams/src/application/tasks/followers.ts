@@ -15,7 +15,7 @@ import {
 } from "@samsa/client/internals";
 import type { Clock, Logger } from "@samsa/env";
 
-export interface Followed {
+export interface FollowedPartition {
   readonly topic: string;
   readonly partition: number;
   /** Undefined: start at the first record. */
@@ -32,10 +32,10 @@ export interface Followed {
   readonly truncated: () => void;
 }
 
-export interface Follower {
+export interface PartitionFollower {
   /** The offset of the next record to apply. */
   readonly position: number;
-  /** The number of records that are not applied yet, according to the broker's last answer. */
+  /** The number of records that are not applied yet, according to the broker's last response. */
   readonly lag: number;
   /** Resolves when everything before the offset was applied, or when the follower is closed. */
   reached(end: number): Promise<void>;
@@ -51,7 +51,7 @@ const recordsBetweenLooks = 100;
 export const offsetsMsMax = 300_000;
 const bufferBytes = 8 * 1024 * 1024;
 
-export class Followers {
+export class PartitionFollowers {
   readonly #kafka: Kafka;
   readonly #logger: Logger;
   readonly #clock: Clock;
@@ -65,22 +65,22 @@ export class Followers {
     this.#logger = logger;
     this.#clock = kafka.cluster.world.clock;
     this.#failed = failed;
-    const beginAnew = (state: PartitionState): void => this.#followers.get(state)?.beginAnew();
+    const restart = (state: PartitionState): void => this.#followers.get(state)?.restart();
     this.#reader = kafka.partitionReader(
       { isolation: "read_committed", bufferBytes },
       // The copy may have records that were truncated from the changelog.
-      { arrived: () => this.#schedule(), outOfRange: beginAnew, truncated: beginAnew, failed },
+      { arrived: () => this.#schedule(), outOfRange: restart, truncated: restart, failed },
     );
   }
 
   /** Rejects when the signal aborts. */
-  async follow(followed: Followed, signal?: AbortSignal): Promise<Follower> {
+  async follow(followed: FollowedPartition, signal?: AbortSignal): Promise<PartitionFollower> {
     const { topic, partition } = followed;
     const offset = followed.offset ?? (await this.#startOf(followed, signal));
     const state = this.#reader.add({ topic, partition, offset });
     const follower = new OneFollower(followed, state, {
-      beginAnew: () => void this.#beginAnew(follower, state),
-      goOn: () => this.#schedule(),
+      restart: () => void this.#restart(follower, state),
+      resume: () => this.#schedule(),
       failed: this.#failed,
       remove: () => {
         this.#followers.delete(state);
@@ -96,7 +96,7 @@ export class Followers {
     this.#reader.close();
   }
 
-  async #startOf({ topic, partition }: Followed, signal?: AbortSignal): Promise<number> {
+  async #startOf({ topic, partition }: FollowedPartition, signal?: AbortSignal): Promise<number> {
     const deadline = new Deadline(this.#clock, offsetsMsMax, signal);
     const { cluster } = this.#kafka;
     const how = { isReadCommitted: false, deadline };
@@ -104,7 +104,7 @@ export class Followers {
     return found?.offset ?? 0;
   }
 
-  async #beginAnew(follower: OneFollower, state: PartitionState): Promise<void> {
+  async #restart(follower: OneFollower, state: PartitionState): Promise<void> {
     this.#logger.warn("A changelog no longer has the records after the copy's position: restarting the copy", {
       partition: state.name,
     });
@@ -146,27 +146,27 @@ export class Followers {
   }
 }
 
-/** Lets a follower ask `Followers` to restart or remove it. */
+/** Lets a follower ask `PartitionFollowers` to restart or remove it. */
 interface FollowerHooks {
-  readonly beginAnew: () => void;
+  readonly restart: () => void;
   readonly remove: () => void;
   /** There is more to apply. */
-  readonly goOn: () => void;
+  readonly resume: () => void;
   readonly failed: (error: unknown) => void;
 }
 
-class OneFollower implements Follower {
-  readonly followed: Followed;
+class OneFollower implements PartitionFollower {
+  readonly followed: FollowedPartition;
   readonly #state: PartitionState;
   readonly #hooks: FollowerHooks;
   #position: number;
   /** True while the applied records are invalid and the first offset is being looked up. */
-  #isBeginningAnew = false;
+  #isRestarting = false;
   /** The next record, if it waits for something that its types need. */
   #preparing: RawRecord | undefined;
   #waiting: { readonly offset: number; readonly resolve: () => void }[] = [];
 
-  constructor(followed: Followed, state: PartitionState, hooks: FollowerHooks) {
+  constructor(followed: FollowedPartition, state: PartitionState, hooks: FollowerHooks) {
     this.followed = followed;
     this.#state = state;
     this.#hooks = hooks;
@@ -183,7 +183,7 @@ class OneFollower implements Follower {
 
   async reached(end: number): Promise<void> {
     // The topic was deleted and created again.
-    if (this.#position > end) this.beginAnew();
+    if (this.#position > end) this.restart();
     if (this.#isBehind(end)) await new Promise<void>((resolve) => this.#waiting.push({ offset: end, resolve }));
   }
 
@@ -192,16 +192,16 @@ class OneFollower implements Follower {
     for (const { resolve } of this.#waiting.splice(0)) resolve();
   }
 
-  beginAnew(): void {
-    if (this.#isBeginningAnew) return;
-    this.#isBeginningAnew = true;
+  restart(): void {
+    if (this.#isRestarting) return;
+    this.#isRestarting = true;
     this.#state.fetchOffset = undefined;
-    this.#hooks.beginAnew();
+    this.#hooks.restart();
   }
 
   /** Clears everything and continues at the offset. */
   beginAt(offset: number): void {
-    this.#isBeginningAnew = false;
+    this.#isRestarting = false;
     this.followed.truncated();
     this.#preparing = undefined;
     this.#state.seek(offset);
@@ -219,7 +219,7 @@ class OneFollower implements Follower {
         break;
       }
       if (record !== undefined) this.followed.apply(record);
-      // At the end of an answer the position is after hidden records, such as transaction markers.
+      // At the end of a response the position is after hidden records, such as transaction markers.
       this.#position = record === undefined ? this.#state.progress.doneOffset : record.offset + 1;
     }
     if (this.#waiting.length > 0) this.#resolveReached();
@@ -236,13 +236,13 @@ class OneFollower implements Follower {
         this.followed.apply(record);
         this.#position = record.offset + 1;
         this.#resolveReached();
-        this.#hooks.goOn();
+        this.#hooks.resume();
       })
       .catch(this.#hooks.failed);
   }
 
   #isBehind(offset: number): boolean {
-    return this.#isBeginningAnew || this.#position < offset;
+    return this.#isRestarting || this.#position < offset;
   }
 
   #resolveReached(): void {

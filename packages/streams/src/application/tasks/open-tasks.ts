@@ -13,10 +13,10 @@ import type { StateStorage, TaskState } from "../../stores/task-state.ts";
 import type { Standby } from "../instance.ts";
 import type { Output } from "../output/output.ts";
 import { TaskOutput, type TaskOutputOptions } from "../output/task-output.ts";
-import type { StartingPoints } from "../starting-points.ts";
+import type { StartOffsets } from "../start-offsets.ts";
 import { ActiveTask } from "./active-task.ts";
-import type { Followers } from "./followers.ts";
-import { type CopiedStore, StoreCopy } from "./store-copy.ts";
+import type { PartitionFollowers } from "./followers.ts";
+import { type RestoredStore, StoreRestorer } from "./store-restorer.ts";
 
 /** A smaller difference may come from the senders' clocks. */
 const aheadMsMax = 60 * 60 * 1000;
@@ -29,8 +29,8 @@ export interface TaskOpenerOptions extends TaskOutputOptions {
   readonly storage: StateStorage;
   readonly output: Output;
   readonly reader: PartitionReader;
-  readonly startingPoints: StartingPoints;
-  readonly followers: Followers;
+  readonly startOffsets: StartOffsets;
+  readonly followers: PartitionFollowers;
   readonly globalTables: GlobalTables;
   readonly wake: () => void;
   /** The upper limit for asynchronous calls, because a transaction cannot last longer. */
@@ -49,7 +49,7 @@ export class TaskOpener {
 
   /** Resolves when the task can continue where its last owner stopped. `kept` has its stores if they are still open. */
   async openActive(assigned: AssignedTask, signal: AbortSignal, kept?: TaskState): Promise<ActiveTask> {
-    const { kafka, logger, storage, reader, followers, startingPoints, wake } = this.#options;
+    const { kafka, logger, storage, reader, followers, startOffsets, wake } = this.#options;
     const { partition } = assigned;
     const name = taskName(assigned);
     const steps = this.#stepsOf(assigned);
@@ -60,8 +60,8 @@ export class TaskOpener {
       const task = this.#newTask(assigned, steps, state, output);
       // Read the offsets first: that waits for a transaction of the last owner, and only then are the ends of the
       // changelogs final.
-      const from = await startingPoints.of(task.topics, partition, signal);
-      const copy = await StoreCopy.begin(followers, state, stores, partition, signal);
+      const from = await startOffsets.of(task.topics, partition, signal);
+      const copy = await StoreRestorer.begin(followers, state, stores, partition, signal);
       await copy.finish(kafka, partition, signal);
       logger.info(`Task ${name} is ready`, { restored: copy.applied });
       return new ActiveTask({ name, partition, task, state, output, reader, logger, wake }, from);
@@ -77,7 +77,7 @@ export class TaskOpener {
     const stores = this.#storesOf(steps);
     const state = await openState(storage, taskName(assigned), steps);
     try {
-      const copy = await StoreCopy.begin(followers, state, stores, assigned.partition, signal);
+      const copy = await StoreRestorer.begin(followers, state, stores, assigned.partition, signal);
       logger.info(`Task ${taskName(assigned)} is a standby`);
       return {
         name: taskName(assigned),
@@ -110,7 +110,7 @@ export class TaskOpener {
     return steps;
   }
 
-  #storesOf(steps: readonly Step[]): CopiedStore[] {
+  #storesOf(steps: readonly Step[]): RestoredStore[] {
     const { topology, applicationId } = this.#options;
     const names = new Set(steps.flatMap((step) => (step.kind === "processor" ? step.stores : [])));
     return [...names].flatMap((name) => {

@@ -4,11 +4,11 @@ import { decodeSubscriptionResponse, encodeSubscriptionResponse } from "../../fo
 import type { StepPrefix } from "../../graph/names.ts";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import {
-  type Answer,
-  answerSubscriptions,
-  keepSubscriptions,
+  type ForeignKeyResponse,
+  joinResponses,
   notifySubscribers,
-  resolveAnswers,
+  respondToSubscriptions,
+  storeSubscriptions,
   subscribe,
 } from "../../operators/joins/foreign-key-join.ts";
 import { encoded } from "../../records/record-bytes.ts";
@@ -56,33 +56,33 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
 
   const subscriptionRows = named("KTABLE-FK-JOIN-SUBSCRIPTION-STATE-STORE-", "-subscription-store");
   const keeper = named("KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-", "-subscription-receive");
-  const answerer = named("KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-", "-subscription-join-foreign");
+  const responder = named("KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-", "-subscription-join-foreign");
   const notifier = named("KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-", "-foreign-join-subscription");
   const rightRows = right.rows();
   topology.addStore(subscriptionRows, subscriptionStore(foreign.key, own.key));
-  topology.addProcessor(keeper, [subscriptionSource], keepSubscriptions(subscriptionRows), subscriptionRows);
-  topology.meet(answerer, right.name, subscriptionSource);
-  topology.addProcessor(answerer, [keeper], answerSubscriptions(rightRows), ...rightRows.stores);
+  topology.addProcessor(keeper, [subscriptionSource], storeSubscriptions(subscriptionRows), subscriptionRows);
+  topology.meet(responder, right.name, subscriptionSource);
+  topology.addProcessor(responder, [keeper], respondToSubscriptions(rightRows), ...rightRows.stores);
   topology.addProcessor(notifier, [right.name], notifySubscribers(subscriptionRows), subscriptionRows);
 
-  const answers = `${named("KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-", "-subscription-response")}-topic`;
-  const answerSink = named("KTABLE-SINK-", "-subscription-response-sink");
-  const answerSource = named("KTABLE-SOURCE-", "-subscription-response-source");
+  const responseTopic = `${named("KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-", "-subscription-response")}-topic`;
+  const responseSink = named("KTABLE-SINK-", "-subscription-response-sink");
+  const responseSource = named("KTABLE-SOURCE-", "-subscription-response-source");
   const resolver = named("KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-RESOLVER-PROCESSOR-", "-subscription-response-resolver");
-  const answerTypes = { key: own.key, value: answerType(foreign.value) };
-  topology.repartitionTopics.add(answers);
+  const responseTypes = { key: own.key, value: responseType(foreign.value) };
+  topology.repartitionTopics.add(responseTopic);
   topology.addSink(
-    answerSink,
-    [answerer, notifier],
-    answers,
-    answerTypes,
-    ({ value: answer }) => answer.primaryPartition,
+    responseSink,
+    [responder, notifier],
+    responseTopic,
+    responseTypes,
+    ({ value: response }) => response.primaryPartition,
   );
-  topology.addSource(answerSource, [answers], answerTypes);
+  topology.addSource(responseSource, [responseTopic], responseTypes);
   const leftRows = left.rows();
-  topology.meet(resolver, left.name, answerSource);
+  topology.meet(resolver, left.name, responseSource);
   const resolving = { rows: leftRows, joiner, valueBytes, isLeft };
-  topology.addProcessor(resolver, [answerSource], resolveAnswers(resolving), ...leftRows.stores);
+  topology.addProcessor(resolver, [responseSource], joinResponses(resolving), ...leftRows.stores);
 
   const name = named("KTABLE-FK-JOIN-OUTPUT-", "-result");
   const store = givenStore ?? names.store("KTABLE-FK-JOIN-OUTPUT-");
@@ -98,7 +98,7 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   });
 }
 
-function answerType<Other>(type: ValueType<Other>): ValueType<Answer<Other>> {
+function responseType<Other>(type: ValueType<Other>): ValueType<ForeignKeyResponse<Other>> {
   return {
     encode: ({ hash, foreignValue }) =>
       encodeSubscriptionResponse({ hash, foreignValue: foreignValue === null ? null : encoded(type, foreignValue) }),

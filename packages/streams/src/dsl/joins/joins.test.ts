@@ -41,7 +41,7 @@ function driven(build: (builder: Builder) => Stream<string, string>): {
   return { send, warnings };
 }
 
-test("a record that was told alone can still meet one that comes late", () => {
+test("a record that was emitted as unmatched can still be joined with a late record", () => {
   const { send } = driven((builder) => {
     const right = builder.stream("right", texts);
     return builder.stream("left", texts).leftJoin(right, pair, { withinMs: 10, graceMs: 5 });
@@ -52,7 +52,7 @@ test("a record that was told alone can still meet one that comes late", () => {
   assert.deepEqual(send("right", "a", "late", 105), ["a 1+late"]);
 });
 
-test("a record without key is told alone at once, one without value never", () => {
+test("a stream join emits a record without a key as unmatched at once, and drops one without a value", () => {
   const { send, warnings } = driven((builder) => {
     const right = builder.stream("right", texts);
     return builder.stream("left", texts).leftJoin(right, pair, { withinMs: 10, graceMs: 0 });
@@ -66,7 +66,7 @@ test("a record without key is told alone at once, one without value never", () =
   ]);
 });
 
-test("a record of a stream that is joined with itself meets itself once, and others both ways", () => {
+test("a self-join pairs a record with itself once, and with other records in both directions", () => {
   const { send } = driven((builder) => {
     const stream = builder.stream("in", texts);
     return stream.join(stream, pair, { withinMs: 10, graceMs: 0 });
@@ -75,7 +75,7 @@ test("a record of a stream that is joined with itself meets itself once, and oth
   assert.deepEqual(send("in", "a", "2", 1), ["a 2+1", "a 1+2", "a 2+2"]);
 });
 
-test("a stream that is joined with itself can keep its records once, with the same results", () => {
+test("a self-join with a single store gives the same results as with two", () => {
   const drivenWith = (options: BuilderOptions) => {
     const builder = new Builder(options);
     const stream = builder.stream("in", texts);
@@ -97,7 +97,7 @@ test("a stream that is joined with itself can keep its records once, with the sa
   assert.deepEqual(sorted(once.results), sorted(twice.results));
 });
 
-test("how much earlier and later the other record may be can differ", () => {
+test("a join window can have different beforeMs and afterMs", () => {
   const { send } = driven((builder) => {
     const paid = builder.stream("paid", texts);
     return builder.stream("ordered", texts).join(paid, pair, { withinMs: { beforeMs: 0, afterMs: 10 }, graceMs: 20 });
@@ -109,7 +109,7 @@ test("how much earlier and later the other record may be can differ", () => {
   assert.deepEqual(send("paid", "a", "late", 111), []);
 });
 
-test("without a grace, who is alone is told at once, and still meets others for a day", () => {
+test("without graceMs, an unmatched record is emitted at once and can still be joined for a day", () => {
   const { send } = driven((builder) => {
     const right = builder.stream("right", texts);
     return builder.stream("left", texts).leftJoin(right, pair, { withinMs: 10 });
@@ -123,7 +123,7 @@ test("without a grace, who is alone is told at once, and still meets others for 
   assert.deepEqual(send("right", "a", "too late", 105), []);
 });
 
-test("without a grace, each record has the results that those before it give, in whatever order they come", () => {
+test("without graceMs, each record is joined with the records processed before it, in any timestamp order", () => {
   const { random } = createSimulation({ seed: 7 }).world("joins");
   const { send } = driven((builder) => {
     const right = builder.stream("right", texts);
@@ -146,7 +146,7 @@ test("without a grace, each record has the results that those before it give, in
   }
 });
 
-test("times that could join nothing are refused", () => {
+test("a join window that cannot match any record is rejected", () => {
   const stream = new Builder().stream("in", texts);
   const join = (options: object) => () => stream.join(stream, pair, { withinMs: 1, graceMs: 0, ...options });
   assert.throws(join({ graceMs: -1 }), /graceMs is -1: it must be a whole number of at least 0/);
@@ -156,7 +156,7 @@ test("times that could join nothing are refused", () => {
   assert.throws(join({ withinMs: { beforeMs: 5, afterMs: -6 } }), /no records can match/);
 });
 
-test("after a restart, who waited alone is still told, and equal records stay apart", () => {
+test("after a restart, pending unmatched records are still emitted, and duplicates stay distinct", () => {
   const builder = new Builder();
   const right = builder.stream("right", texts);
   const left = builder.stream("left", texts);
@@ -191,7 +191,7 @@ test("after a restart, who waited alone is still told, and equal records stay ap
   assert.deepEqual(start()("left", "c", "3", 200), ["a alone+null"]);
 });
 
-test("a row that changes before its answer comes has one result", () => {
+test("a row that changes before its subscription response arrives gives one foreign-key join result", () => {
   const builder = new Builder();
   const options = { ...texts, on: (customer: string) => customer };
   const orders = builder.table("orders", texts);
@@ -199,19 +199,19 @@ test("a row that changes before its answer comes has one result", () => {
   const driver = drive(builder);
   driver.topic("customers").send({ key: "alice", value: "Berlin" });
   driver.topic("orders").send({ key: "1", value: "alice" });
-  const [answer] = driver.read("app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic");
+  const [response] = driver.read("app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic");
   driver.topic("orders").send({ key: "1", value: "bob" });
   assert.deepEqual(
     driver.read("out").map(({ value }) => value),
     ["alice+Berlin", "bob+null"],
   );
-  // The first answer arrives only now, as if it had been on its way until here.
-  assert(answer !== undefined);
-  driver.topic("app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic").send(answer);
+  // The first response arrives only now, as if it had been on its way until here.
+  assert(response !== undefined);
+  driver.topic("app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic").send(response);
   assert.deepEqual(driver.read("out"), []);
 });
 
-test("when a left row is deleted, a left join asks without a foreign key, and the result goes", () => {
+test("deleting a left row in a foreign-key left join subscribes without a foreign key and deletes the result", () => {
   const builder = new Builder();
   const options = { ...texts, on: (customer: string) => customer };
   const orders = builder.table("orders", texts);
@@ -236,7 +236,7 @@ test("when a left row is deleted, a left join asks without a foreign key, and th
   );
 });
 
-test("a step of one's own can look into a global table, without being joined to other steps by it", () => {
+test("a custom processor can read a global table without merging sub-topologies", () => {
   const builder = new Builder();
   builder.globalTable("people", { ...texts, store: "people" });
   const people: StoreHandle<KeyValueStore<string, string>> = { name: "people" };
@@ -262,7 +262,7 @@ test("a step of one's own can look into a global table, without being joined to 
   assert.match(builder.describe(), /Sub-topology: 0 for global store.*Sub-topology: 2\n/s);
 });
 
-test("a subscription to a window goes where all windows of its key are", () => {
+test("a foreign-key subscription to a windowed key goes to the partition of the key without its window", () => {
   const builder = new Builder();
   const visits = builder.stream("visits", texts).groupByKey();
   const counts = visits.window(tumbling({ sizeMs: 10, graceMs: 0 })).count();

@@ -7,11 +7,11 @@ import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import { streamSelfJoin } from "../../operators/joins/stream-self-join.ts";
 import {
   type JoinWindows,
-  keepForJoin,
   type StreamJoinSide,
+  storeForJoin,
   streamStreamJoin,
 } from "../../operators/joins/stream-stream-join.ts";
-import { passOn } from "../../operators/stateless.ts";
+import { passThrough } from "../../operators/stateless.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import { joinWindowStore } from "../../stores/joins/join-window-store.ts";
 import { unmatchedStore } from "../../stores/joins/unmatched-store.ts";
@@ -25,7 +25,7 @@ import type { JoinKind } from "./table-join.ts";
 const keptWithoutGraceMs = 24 * 60 * 60 * 1000;
 
 /** `store` is the prefix of the names of its stores. The types are those of the results. */
-export interface Within<Key, Result> extends Materialized<Key, Result> {
+export interface StreamJoinOptions<Key, Result> extends Materialized<Key, Result> {
   /**
    * The maximum time between the two records; or how much earlier and how much later than this stream's record the
    * other one may be.
@@ -48,7 +48,7 @@ export function addStreamJoin<Key, Left, Right, Result>(
   kind: JoinKind,
   [left, right]: readonly [JoinedStream<Key, Left>, JoinedStream<Key, Right>],
   join: (left: Left | null, right: Right | null, key: Key) => Result,
-  options: Within<Key, Result>,
+  options: StreamJoinOptions<Key, Result>,
 ): string {
   const joiner = (one: Left | null, other: Right | null, key: Key): Result => synchronous(join(one, other, key));
   const windows = windowsOf(options);
@@ -57,7 +57,7 @@ export function addStreamJoin<Key, Left, Right, Result>(
   const retentionMs = windows.beforeMs + windows.afterMs + windows.graceMs;
   topology.meet(merge, left.name, right.name);
   topology.addStore(leftStore, joinWindowStore({ ...left, retentionMs }), options);
-  topology.addProcessor(leftKeeper, [left.name], keepForJoin(leftStore), leftStore);
+  topology.addProcessor(leftKeeper, [left.name], storeForJoin(leftStore), leftStore);
   if (topology.hasSingleStoreSelfJoins && topology.isSameStep(left.name, right.name)) {
     // Both sides of a self-join have the same type.
     const own = joiner as unknown as (one: Left, other: Left, key: Key) => Result;
@@ -68,7 +68,7 @@ export function addStreamJoin<Key, Left, Right, Result>(
     return merge;
   }
   topology.addStore(rightStore, joinWindowStore({ ...right, retentionMs }), options);
-  topology.addProcessor(rightKeeper, [right.name], keepForJoin(rightStore), rightStore);
+  topology.addProcessor(rightKeeper, [right.name], storeForJoin(rightStore), rightStore);
   const unmatched = kind === "inner" || options.graceMs === undefined ? [] : [names.unmatched];
   for (const store of unmatched)
     topology.addStore(store, unmatchedStore(left.key, { left: left.value, right: right.value }), options);
@@ -89,7 +89,7 @@ export function addStreamJoin<Key, Left, Right, Result>(
   };
   topology.addProcessor(leftJoin, [leftKeeper], streamStreamJoin(leftSide), rightStore, ...unmatched);
   topology.addProcessor(rightJoin, [rightKeeper], streamStreamJoin(rightSide), leftStore, ...unmatched);
-  topology.addProcessor(merge, [leftJoin, rightJoin], passOn());
+  topology.addProcessor(merge, [leftJoin, rightJoin], passThrough());
   if (kind !== "inner") for (const join of [leftJoin, rightJoin]) topology.leftJoins.add(join);
   return merge;
 }
@@ -134,7 +134,7 @@ function joinNames(
   };
 }
 
-function windowsOf<Key, Result>({ withinMs, graceMs }: Within<Key, Result>): JoinWindows {
+function windowsOf<Key, Result>({ withinMs, graceMs }: StreamJoinOptions<Key, Result>): JoinWindows {
   if (graceMs !== undefined) checkWholeNumbers({ graceMs }, 0);
   if (typeof withinMs !== "object") checkWholeNumbers({ withinMs }, 0);
   const { beforeMs, afterMs } = typeof withinMs === "object" ? withinMs : { beforeMs: withinMs, afterMs: withinMs };

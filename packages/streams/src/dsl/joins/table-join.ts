@@ -1,7 +1,7 @@
 /** The three steps of a join between two tables. */
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import { type JoinSide, joinedRows, mergeJoined, tableTableJoin } from "../../operators/joins/table-table-join.ts";
-import { keptRows } from "../../operators/tables/table-rows.ts";
+import { materializedRows } from "../../operators/tables/table-rows.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
 import { completeTypes, type Materialized } from "../options.ts";
 import type { TableStep } from "../table.ts";
@@ -48,6 +48,6 @@ export function addTableJoin<Key, Left, Right, Result>(
       old.isSent = true;
       return true;
     },
-    rows: () => (store === undefined ? joinedRows(leftSide, leftRows, rightRows) : keptRows(store)),
+    rows: () => (store === undefined ? joinedRows(leftSide, leftRows, rightRows) : materializedRows(store)),
   };
 }

@@ -1,6 +1,6 @@
 /**
  * Joins two tables by a foreign key in the left rows. The matching right row is usually in another partition, so the
- * left side subscribes to it through one topic and receives answers through another.
+ * left side subscribes to it through one topic and receives responses through another.
  */
 
 import { synchronous } from "../../checks/synchronous.ts";
@@ -10,7 +10,7 @@ import type { RowSubscription, SubscriptionStore } from "../../stores/joins/subs
 import type { CreateOperator } from "../operator.ts";
 import type { TableRows } from "../tables/table-rows.ts";
 
-export interface Subscribing<Key, Value, ForeignKey> {
+export interface SubscriptionSendOptions<Key, Value, ForeignKey> {
   /** Returns the key of the right row; null or undefined if there is none. */
   readonly on: (value: Value, key: Key) => ForeignKey | null | undefined;
   readonly isSameKey: (one: ForeignKey, other: ForeignKey) => boolean;
@@ -19,8 +19,8 @@ export interface Subscribing<Key, Value, ForeignKey> {
   readonly isLeft: boolean;
 }
 
-/** The answer of the right side to a subscription. */
-export interface Answer<Other> {
+/** The response of the right side to a subscription. */
+export interface ForeignKeyResponse<Other> {
   /** The hash of the left row at the time of the subscription. */
   readonly hash: Buffer | null;
   readonly foreignValue: Other | null;
@@ -30,7 +30,7 @@ export interface Answer<Other> {
 
 /** Left side: updates the subscription when a row changes. */
 export function subscribe<Key, Value, ForeignKey>(
-  subscribing: Subscribing<Key, Value, ForeignKey>,
+  subscribing: SubscriptionSendOptions<Key, Value, ForeignKey>,
 ): CreateOperator<Key, Change<Value>> {
   const { on, isLeft, valueBytes } = subscribing;
   return ({ partition, forward, skip }) => ({
@@ -51,7 +51,7 @@ export function subscribe<Key, Value, ForeignKey>(
 }
 
 function instructions<Key, Value, ForeignKey>(
-  { isSameKey, isLeft }: Subscribing<Key, Value, ForeignKey>,
+  { isSameKey, isLeft }: SubscriptionSendOptions<Key, Value, ForeignKey>,
   before: ForeignKey | null,
   now: ForeignKey | null,
 ): (readonly [ForeignKey | null, SubscriptionInstruction])[] {
@@ -59,13 +59,13 @@ function instructions<Key, Value, ForeignKey>(
   if (isMoved && now === null && !isLeft) return [[before, "DELETE_KEY_AND_PROPAGATE"]];
   // The new row has the result, so the old subscription is only removed.
   const gone = isMoved ? [[before, "DELETE_KEY_NO_PROPAGATE"] as const] : [];
-  // A left join always needs an answer, even if the row has no foreign key or is deleted.
+  // A left join always needs a response, even if the row has no foreign key or is deleted.
   if (isLeft || isMoved) return [...gone, [now, "PROPAGATE_NULL_IF_NO_FK_VAL_AVAILABLE"]];
   return now === null ? [] : [[now, "PROPAGATE_ONLY_IF_FK_VAL_AVAILABLE"]];
 }
 
 /** Right side: stores the subscriptions. */
-export function keepSubscriptions<ForeignKey, Key>(
+export function storeSubscriptions<ForeignKey, Key>(
   storeName: string,
 ): CreateOperator<ForeignKey | null, RowSubscription<Key>> {
   return ({ forward, skip, store }) => {
@@ -87,8 +87,8 @@ export function keepSubscriptions<ForeignKey, Key>(
   };
 }
 
-/** Right side: answers each new subscription. */
-export function answerSubscriptions<ForeignKey, Key, Other>(
+/** Right side: responds to each new subscription. */
+export function respondToSubscriptions<ForeignKey, Key, Other>(
   others: TableRows<ForeignKey, Other>,
 ): CreateOperator<ForeignKey | null, RowSubscription<Key>> {
   return (context) => {
@@ -102,7 +102,7 @@ export function answerSubscriptions<ForeignKey, Key, Other>(
         if (other === null && instruction === "PROPAGATE_ONLY_IF_FK_VAL_AVAILABLE") return;
         const foreignValue = other === null || instruction === "DELETE_KEY_AND_PROPAGATE" ? null : other.value;
         const timestamp = Math.max(record.timestamp, other?.timestamp ?? 0);
-        context.forward(answer({ ...record, timestamp }, subscription, foreignValue));
+        context.forward(response({ ...record, timestamp }, subscription, foreignValue));
       },
     };
   };
@@ -116,21 +116,21 @@ export function notifySubscribers<ForeignKey, Other>(storeName: string): CreateO
       process(record) {
         if (record.value.isLate === true) return;
         for (const subscription of subscriptions.to(record.key))
-          forward(answer(record, subscription, record.value.value));
+          forward(response(record, subscription, record.value.value));
       },
     };
   };
 }
 
-function answer<Key, Other>(
+function response<Key, Other>(
   record: StreamRecord,
   { hash, primaryKey, primaryPartition }: RowSubscription<Key>,
   foreignValue: Other | null,
-): StreamRecord<Key, Answer<Other>> {
+): StreamRecord<Key, ForeignKeyResponse<Other>> {
   return { ...record, key: primaryKey, value: { hash, foreignValue, primaryPartition } };
 }
 
-export interface Resolving<Key, Value, Other, Result> {
+export interface ResponseJoinOptions<Key, Value, Other, Result> {
   readonly rows: TableRows<Key, Value>;
   readonly joiner: (value: Value | null, other: Other | null) => Result;
   readonly valueBytes: (value: Value) => Buffer;
@@ -138,15 +138,15 @@ export interface Resolving<Key, Value, Other, Result> {
 }
 
 /**
- * Left side: computes the result. An answer for an earlier version of the row is ignored, because another one is on its
+ * Left side: computes the result. A response for an earlier version of the row is ignored, because another one is on its
  * way.
  */
-export function resolveAnswers<Key, Value, Other, Result>({
+export function joinResponses<Key, Value, Other, Result>({
   rows,
   joiner,
   valueBytes,
   isLeft,
-}: Resolving<Key, Value, Other, Result>): CreateOperator<Key, Answer<Other>> {
+}: ResponseJoinOptions<Key, Value, Other, Result>): CreateOperator<Key, ForeignKeyResponse<Other>> {
   return (context) => {
     const find = rows.open(context);
     return {

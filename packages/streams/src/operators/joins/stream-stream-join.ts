@@ -30,7 +30,7 @@ export interface StreamJoinSide<Key, Own, Other, Result> {
 }
 
 /** Forwards each record before storing it, so that in a self-join a record is joined with itself only once. */
-export function keepForJoin<Key, Value>(storeName: string): CreateOperator<Key | null, Value | null> {
+export function storeForJoin<Key, Value>(storeName: string): CreateOperator<Key | null, Value | null> {
   return (context) => {
     const { forward, store } = context;
     const records = store<JoinWindowStore<Key, Value>>(storeName);

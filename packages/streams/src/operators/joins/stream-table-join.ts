@@ -4,13 +4,13 @@
  */
 import { synchronous } from "../../checks/synchronous.ts";
 import type { StreamRecord } from "../../records/stream-record.ts";
-import type { HeldRecord, HeldRecords } from "../../stores/joins/held-records.ts";
+import type { GraceBuffer, GraceBufferRecord } from "../../stores/joins/grace-buffer.ts";
 import { ObservedTime } from "../observed-time.ts";
 import type { CreateOperator, Origin } from "../operator.ts";
 import type { TableRows } from "../tables/table-rows.ts";
 
 /** How long records wait, in stream time, for late updates of the table. */
-export interface Waiting {
+export interface JoinGracePeriod {
   readonly store: string;
   readonly graceMs: number;
 }
@@ -22,7 +22,7 @@ export interface StreamTableJoin<Key, Value, RowKey, Row, Result> {
   readonly joiner: (value: Value, row: Row | null, key: Key) => Result;
   /** Whether records without a row have a result too, even those without a key. */
   readonly isLeft: boolean;
-  readonly waiting?: Waiting;
+  readonly waiting?: JoinGracePeriod;
 }
 
 const nowhere: Origin = { topic: "", partition: -1, offset: -1 };
@@ -36,7 +36,7 @@ export function streamTableJoin<Key, Value, RowKey, Row, Result>({
 }: StreamTableJoin<Key, Value, RowKey, Row, Result>): CreateOperator<Key, Value | null> {
   return (context) => {
     const find = rows.open(context);
-    const held = waiting && context.store<HeldRecords<Key, Value>>(waiting.store);
+    const held = waiting && context.store<GraceBuffer<Key, Value>>(waiting.store);
     const observed = waiting && new ObservedTime(context, waiting.store);
 
     /** Returns null if there is no result. */
@@ -46,7 +46,7 @@ export function streamTableJoin<Key, Value, RowKey, Row, Result>({
       return { ...record, value: synchronous(joiner(record.value, row === null ? null : row.value, record.key)) };
     }
 
-    function emit({ key, value, context: { timestamp, headers, ...origin } }: HeldRecord<Key, Value>): void {
+    function emit({ key, value, context: { timestamp, headers, ...origin } }: GraceBufferRecord<Key, Value>): void {
       const result = joined({ key, value, timestamp, headers }, on(value, key) ?? null);
       if (result !== null) context.forwardFrom(origin, result);
     }

@@ -1,11 +1,11 @@
 /** Lets other steps look up the rows of a table, either from its store or computed from the rows of another one. */
-import type { KeyValueStore, Stored } from "../../stores/key-value-store.ts";
+import type { KeyValueStore, ValueAndTimestamp } from "../../stores/key-value-store.ts";
 import type { VersionedStore } from "../../stores/versioned-store.ts";
 import type { Windowed, WindowStore } from "../../stores/window-store.ts";
 import type { OperatorContext } from "../operator.ts";
 
 /** `asOfMs` selects the version at that time, if the table keeps versions. */
-export type FindRow<Key, Value> = (key: Key, asOfMs?: number) => Stored<Value> | null;
+export type FindRow<Key, Value> = (key: Key, asOfMs?: number) => ValueAndTimestamp<Value> | null;
 
 export interface TableRows<Key, Value> {
   /** The stores that a step needs for the lookup. */
@@ -15,7 +15,7 @@ export interface TableRows<Key, Value> {
   readonly open: (context: OperatorContext) => FindRow<Key, Value>;
 }
 
-export function keptRows<Key, Value>(storeName: string): TableRows<Key, Value> {
+export function materializedRows<Key, Value>(storeName: string): TableRows<Key, Value> {
   return {
     stores: [storeName],
     view: storeName,

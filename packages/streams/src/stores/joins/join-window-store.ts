@@ -8,7 +8,7 @@ import type { ValueType } from "@samsa/client";
 import { decodeWindowStoreKey, encodeWindowStoreKey } from "../../formats/index.ts";
 import { encoded } from "../../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../../records/stream-record.ts";
-import type { Stored } from "../key-value-store.ts";
+import type { ValueAndTimestamp } from "../key-value-store.ts";
 import { StoreBytes } from "../store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
 
@@ -57,7 +57,7 @@ export class JoinWindowStore<Key, Value> {
   }
 
   /** Returns the records of a key between two timestamps, both included, the earliest first. */
-  between(key: Key, fromMs: number, toMs: number): Stored<Value>[] {
+  between(key: Key, fromMs: number, toMs: number): ValueAndTimestamp<Value>[] {
     const firstMs = Math.max(fromMs, this.#firstKeptMs);
     if (toMs < firstMs) return [];
     const keyBytes = this.#bytes.ofKey(key);

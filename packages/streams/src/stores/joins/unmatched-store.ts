@@ -26,7 +26,7 @@ export interface UnmatchedValue<Value> {
   readonly value: Value;
 }
 
-export interface Waiting<Key, Value> extends Omit<UnmatchedKey<Key>, "key"> {
+export interface UnmatchedRecord<Key, Value> extends Omit<UnmatchedKey<Key>, "key"> {
   /** Several records can have the same key, timestamp and side. */
   readonly read: () => { readonly key: Key; readonly values: readonly Value[] };
 }
@@ -49,7 +49,7 @@ export class UnmatchedStore<Key, Value> {
   }
 
   /** Yields the records, the oldest first. They are read in growing chunks, because most callers stop early. */
-  *all(): Generator<Waiting<Key, Value>, void, undefined> {
+  *all(): Generator<UnmatchedRecord<Key, Value>, void, undefined> {
     let first = encodeJoinBufferKey({ timestamp: 0, side: "right", key: Buffer.alloc(0) });
     const last = encodeJoinBufferKey({ timestamp: Number.MAX_SAFE_INTEGER, side: "right", key: Buffer.alloc(0) });
     for (let countMax = firstPartRows; ; countMax *= 2) {
@@ -82,7 +82,7 @@ export class UnmatchedStore<Key, Value> {
     this.#context.writeChange(key, null, timestamp);
   }
 
-  #read(key: Buffer, value: Buffer): ReturnType<Waiting<Key, Value>["read"]> {
+  #read(key: Buffer, value: Buffer): ReturnType<UnmatchedRecord<Key, Value>["read"]> {
     return {
       key: this.#bytes.toKey(key).key,
       values: this.#bytes.toValue(value).map((each) => each.value),

@@ -10,7 +10,7 @@ const keyOf = (group: number, order: number): Buffer => Buffer.from([group, orde
 const namesOf = (rows: Iterable<Row>): string[] =>
   Array.from(rows, ([key, { value }]) => `${key.toString("hex")}=${value}`);
 
-test("whatever comes and goes, rows lie in the order of their bytes, in their group and all together", () => {
+test("after random puts and deletes, in-memory rows are sorted by key bytes, within and across groups", () => {
   const { random } = createSimulation({ seed: 5 }).world("rows");
   const rows = new MemoryRows(() => 1);
   const expected = new Map<string, string>();

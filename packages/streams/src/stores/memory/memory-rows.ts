@@ -1,9 +1,9 @@
 /** Rows in memory. After the first commit, uncommitted changes can be reverted. */
-import type { Stored } from "../key-value-store.ts";
+import type { ValueAndTimestamp } from "../key-value-store.ts";
 import type { GroupBytes, KeyRange, Row, Rows } from "../rows.ts";
 import { SortedKeys } from "./sorted-keys.ts";
 
-interface MemoryRow extends Stored<string> {
+interface MemoryRow extends ValueAndTimestamp<string> {
   /** The number of commits before the row was written. */
   readonly commits: number;
 }
@@ -34,11 +34,11 @@ export class MemoryRows implements Rows {
     return this.#rows.size;
   }
 
-  get(key: Buffer): Stored<Buffer> | undefined {
+  get(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
     return withBytes(this.#rows.get(key.toString("latin1")));
   }
 
-  set(key: Buffer, row: Stored<Buffer> | null): void {
+  set(key: Buffer, row: ValueAndTimestamp<Buffer> | null): void {
     const id = key.toString("latin1");
     if (this.#commits > 0) {
       const before = this.#rows.get(id);
@@ -111,7 +111,7 @@ export class MemoryRows implements Rows {
   }
 
   #row(id: string): Row {
-    return [Buffer.from(id, "latin1"), withBytes(this.#rows.get(id)) as Stored<Buffer>];
+    return [Buffer.from(id, "latin1"), withBytes(this.#rows.get(id)) as ValueAndTimestamp<Buffer>];
   }
 
   #added(id: string, groupBytes: number): void {
@@ -133,6 +133,6 @@ export class MemoryRows implements Rows {
   }
 }
 
-function withBytes(row: Stored<string> | undefined): Stored<Buffer> | undefined {
+function withBytes(row: ValueAndTimestamp<string> | undefined): ValueAndTimestamp<Buffer> | undefined {
   return row && { value: Buffer.from(row.value, "latin1"), timestamp: row.timestamp };
 }

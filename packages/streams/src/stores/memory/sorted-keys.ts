@@ -27,7 +27,7 @@ export class SortedKeys {
     const isLast = block.length === 0 || id > (block.at(-1) as string);
     if (block.length < blockKeysMax) {
       if (isLast) block.push(id);
-      else block.splice(placeOf(id, block), 0, id);
+      else block.splice(lowerBound(id, block), 0, id);
     } else if (isLast) {
       // Keys that are added in order leave full blocks behind.
       this.#blocks.splice(at + 1, 0, [id]);
@@ -40,9 +40,9 @@ export class SortedKeys {
   delete(id: string): void {
     const at = this.#blockOf(id);
     const block = this.#blocks[at] as string[];
-    const place = placeOf(id, block);
-    if (block[place] !== id) return;
-    block.splice(place, 1);
+    const index = lowerBound(id, block);
+    if (block[index] !== id) return;
+    block.splice(index, 1);
     if (block.length === 0 && this.#blocks.length > 1) this.#blocks.splice(at, 1);
   }
 
@@ -68,7 +68,7 @@ export class SortedKeys {
     // All keys of the block may be before `first`.
     if (((this.#blocks[at] as string[]).at(-1) ?? "") < first) at++;
     const block = this.#blocks[at] ?? [];
-    return block.slice(placeOf(first, block), end === undefined ? block.length : placeOf(end, block));
+    return block.slice(lowerBound(first, block), end === undefined ? block.length : lowerBound(end, block));
   }
 
   /** Like `#firstFrom`, but in reverse. */
@@ -76,7 +76,7 @@ export class SortedKeys {
     let at = end === undefined ? this.#blocks.length - 1 : this.#blockOf(end);
     if (end !== undefined && at > 0 && this.#blocks[at]?.[0] === end) at--;
     const block = this.#blocks[at] as string[];
-    return block.slice(placeOf(first, block), end === undefined ? block.length : placeOf(end, block)).reverse();
+    return block.slice(lowerBound(first, block), end === undefined ? block.length : lowerBound(end, block)).reverse();
   }
 
   /** Returns the index of the last block that begins at or before the key, or 0. */
@@ -98,7 +98,7 @@ function keyBehind(id: string): string {
 }
 
 /** Returns the index of the first key that is not before `id`. */
-function placeOf(id: string, keys: readonly string[]): number {
+function lowerBound(id: string, keys: readonly string[]): number {
   let from = 0;
   let to = keys.length;
   while (from < to) {

@@ -13,7 +13,7 @@ import type { Logger } from "@samsa/env";
 import type { Topology } from "../graph/topology.ts";
 import { offsetsMsMax } from "./tasks/followers.ts";
 
-export interface StartingPoint extends CommittedOffset {
+export interface StartOffset extends CommittedOffset {
   /**
    * True if the group has no committed offset and this one must be committed even if no record arrives. Otherwise the
    * next start would skip the records that have arrived in the meantime.
@@ -22,7 +22,7 @@ export interface StartingPoint extends CommittedOffset {
 }
 
 /** Processed records whose offsets could not be committed, because the group had already reassigned the task. */
-export interface DoneWork {
+export interface UncommittedProgress {
   readonly done: OffsetToCommit;
   /** The committed offset at which the work began. If the group still has it, no other instance has continued. */
   readonly from: number | undefined;
@@ -33,14 +33,14 @@ interface TopicPartition {
   readonly partition: number;
 }
 
-export class StartingPoints {
+export class StartOffsets {
   readonly #kafka: Kafka;
   readonly #logger: Logger;
   readonly #applicationId: string;
   /** The topics that the application does not read from the start when it runs for the first time. */
   readonly #late: ReadonlyMap<string, "latest" | readonly number[]>;
   /** Keyed by topic and partition. */
-  readonly #doneWork = new Map<string, DoneWork>();
+  readonly #doneWork = new Map<string, UncommittedProgress>();
 
   constructor(kafka: Kafka, logger: Logger, topology: Topology, applicationId: string) {
     this.#kafka = kafka;
@@ -54,11 +54,11 @@ export class StartingPoints {
     this.#late = late;
   }
 
-  keep(work: readonly DoneWork[]): void {
+  keep(work: readonly UncommittedProgress[]): void {
     for (const each of work) this.#doneWork.set(nameOf(each.done), each);
   }
 
-  async of(topics: readonly string[], partition: number, signal: AbortSignal): Promise<StartingPoint[]> {
+  async of(topics: readonly string[], partition: number, signal: AbortSignal): Promise<StartOffset[]> {
     const { cluster } = this.#kafka;
     const deadline = new Deadline(cluster.world.clock, offsetsMsMax, signal);
     // The request names no member, because the last owner has given up the task or was removed from the group.
@@ -72,7 +72,7 @@ export class StartingPoints {
     return starts.map((start) => this.#behindDoneWork(start));
   }
 
-  #behindDoneWork(start: StartingPoint): StartingPoint {
+  #behindDoneWork(start: StartOffset): StartOffset {
     const work = this.#doneWork.get(nameOf(start));
     this.#doneWork.delete(nameOf(start));
     const isNext = work !== undefined && work.from === (start.mustBeCommitted ? undefined : start.offset);
@@ -93,14 +93,14 @@ export class StartingPoints {
     if (!input.isGone) input.seek(offset);
   }
 
-  async #begin({ topic, partition }: TopicPartition, deadline: Deadline): Promise<StartingPoint> {
+  async #begin({ topic, partition }: TopicPartition, deadline: Deadline): Promise<StartOffset> {
     const start = this.#late.get(topic);
-    const place = [{ topic, partition }];
+    const topicPartitions = [{ topic, partition }];
     const time = start === "latest" ? specialTimestamp.latest : specialTimestamp.earliest;
-    const [begin] = await offsetsAt(this.#kafka.cluster, place, time, { isReadCommitted: true, deadline });
+    const [begin] = await offsetsAt(this.#kafka.cluster, topicPartitions, time, { isReadCommitted: true, deadline });
     // Older records have already been deleted.
-    const wanted = typeof start === "object" ? (start[partition] ?? 0) : 0;
-    const offset = Math.max(begin?.offset ?? 0, wanted);
+    const requested = typeof start === "object" ? (start[partition] ?? 0) : 0;
+    const offset = Math.max(begin?.offset ?? 0, requested);
     return { topic, partition, offset, metadata: "", mustBeCommitted: start !== undefined };
   }
 }

@@ -12,7 +12,7 @@ import type { StreamsGroupDescribeResponseSubtopology } from "@samsa/protocol/me
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 
 import { describeGroup } from "./describe-group.ts";
-import { type TakenTopic, takenTopics } from "./taken-topics.ts";
+import { type RenumberedTopic, renumberedTopics } from "./renumbered-topics.ts";
 
 /** The fields of a sub-topology that are in both the members' heartbeats and the description of a group. */
 type Subtopology = Pick<
@@ -21,7 +21,7 @@ type Subtopology = Pick<
 >;
 
 interface AdoptOptions {
-  readonly movedStores: "refuse" | "begin-anew";
+  readonly movedStores: "refuse" | "reset";
   readonly logger: Logger;
   readonly deadline: Deadline;
   /**
@@ -32,7 +32,7 @@ interface AdoptOptions {
 }
 
 /** Rejects with BAD_OPTION if instances with another topology are running. */
-export async function adoptGraph(
+export async function adoptTopology(
   kafka: Kafka,
   groupId: string,
   graph: readonly StreamsGroupHeartbeatRequestSubtopology[],
@@ -48,14 +48,14 @@ export async function adoptGraph(
       "BAD_OPTION",
       `${change}, but ${group.members.length} of its instances are running with the old topology: stop them first, or use another applicationId`,
     );
-  const taken = takenTopics(kept, graph);
+  const taken = renumberedTopics(kept, graph);
   if (taken.length > 0 && movedStores === "refuse") throw refusalOf(taken, groupId);
   await deleteOldData(kafka, taken, deadline);
   logger.info(`Since the last start, ${change}`);
   await forgetGraph(kafka, groupId, graph);
 }
 
-function refusalOf(taken: readonly TakenTopic[], groupId: string): KafkaError {
+function refusalOf(taken: readonly RenumberedTopic[], groupId: string): KafkaError {
   const nameOf = (topic: string): string => topic.slice(groupId.length + 1).replace(/-(changelog|repartition)$/, "");
   const reasons = taken.map(({ name, before }) => {
     const [option, now] = [name.endsWith("-changelog") ? "store" : "name", nameOf(name)];
@@ -63,11 +63,11 @@ function refusalOf(taken: readonly TakenTopic[], groupId: string): KafkaError {
     if (before !== undefined && now.endsWith("-store"))
       return `${now} was ${nameOf(before)} before and cannot keep that name: give the join a { store }`;
     if (before === undefined) return `${now} belonged to another step: give the new one a { ${option} }`;
-    return `${now} was ${nameOf(before)} before: say { ${option}: "${nameOf(before)}" } there`;
+    return `${now} was ${nameOf(before)} before: set { ${option}: "${nameOf(before)}" } there`;
   });
   return new KafkaError(
     "BAD_OPTION",
-    `the topology has changed, and steps with generated names would use the data of other steps. ${reasons.join(". ")}. Or allow it with movedStores: "begin-anew"`,
+    `the topology has changed, and steps with generated names would use the data of other steps. ${reasons.join(". ")}. Or allow it with movedStores: "reset"`,
   );
 }
 
@@ -76,17 +76,17 @@ function refusalOf(taken: readonly TakenTopic[], groupId: string): KafkaError {
  * created again when a member joins. Repartition topics only lose their records, because the group has committed
  * offsets for them.
  */
-async function deleteOldData(kafka: Kafka, taken: readonly TakenTopic[], deadline: Deadline): Promise<void> {
+async function deleteOldData(kafka: Kafka, taken: readonly RenumberedTopic[], deadline: Deadline): Promise<void> {
   const { topics } = await kafka.cluster.allTopics(deadline);
   const names = taken.map(({ name }) => name).filter((name) => topics.has(name));
   const changelogs = names.filter((name) => name.endsWith("-changelog"));
   const between = names.filter((name) => !changelogs.includes(name));
-  const places = between.flatMap((topic) =>
+  const topicPartitions = between.flatMap((topic) =>
     Array.from(topics.get(topic)?.partitions ?? [], (_, partition) => ({ topic, partition })),
   );
   const { topics: ownTopics, records } = kafka.admin();
   const outcomes = changelogs.length > 0 ? await ownTopics.delete(changelogs) : [];
-  const ends = places.length > 0 ? await records.offsets(places, "latest") : [];
+  const ends = topicPartitions.length > 0 ? await records.offsets(topicPartitions, "latest") : [];
   const found = ends.flatMap((end) => (end.error === undefined ? [end] : []));
   const deleted = found.length > 0 ? await records.delete(found) : [];
   for (const { error } of [...outcomes, ...ends, ...deleted]) if (error !== undefined) throw error;

@@ -10,7 +10,7 @@ import { Builder, test as drive, hopping, session, sliding, tumbling, unlimited 
 
 const texts = { key: text, value: text };
 
-test("a total comes with its key and window, and the log says which record came too late", () => {
+test("a windowed aggregate is emitted with its key and window, and late records are logged", () => {
   const builder = new Builder();
   const windows = tumbling({ sizeMs: 10, graceMs: 0 });
   builder.stream("in", texts).groupByKey().window(windows).count({ store: "counts" }).toStream().to("out");
@@ -29,7 +29,7 @@ test("a total comes with its key and window, and the log says which record came 
   ]);
 });
 
-test("a session that grows is told anew, without the headers of its records", () => {
+test("an extended session window is emitted again, without the headers of its records", () => {
   const builder = new Builder();
   const sessions = builder
     .stream("in", texts)
@@ -57,22 +57,22 @@ test("a session that grows is told anew, without the headers of its records", ()
     ["y", 14],
   ] as const)
     driver.topic("in").send({ key: "a", value, timestamp, headers });
-  const told = (startMs: number, endMs: number, value: string[] | null) => ({
+  const emitted = (startMs: number, endMs: number, value: string[] | null) => ({
     key: { key: "a", startMs, endMs },
     value,
     timestamp: endMs,
     headers: [],
   });
   assert.deepEqual(driver.read("out"), [
-    told(10, 10, ["x"]),
-    told(18, 18, ["z"]),
-    told(10, 10, null),
-    told(18, 18, null),
-    told(10, 18, ["x", "z", "y"]),
+    emitted(10, 10, ["x"]),
+    emitted(18, 18, ["z"]),
+    emitted(10, 10, null),
+    emitted(18, 18, null),
+    emitted(10, 18, ["x", "z", "y"]),
   ]);
 });
 
-test("totals that are changed in place tell what those tell that are made anew", () => {
+test("an aggregator that mutates its aggregate emits the same results as one that returns a copy", () => {
   const changing = (list: string[], value: string): string[] => {
     list.push(value);
     return list;
@@ -97,7 +97,7 @@ test("totals that are changed in place tell what those tell that are made anew",
   }
 });
 
-test("windows that could hold no record, or never tell a total, are refused", () => {
+test("windows that could contain no record, or never emit a result, are rejected", () => {
   const byKey = new Builder().stream("in", texts).groupByKey();
   const refused: readonly (readonly [() => unknown, RegExp])[] = [
     [() => tumbling({ sizeMs: 0, graceMs: 0 }), /sizeMs is 0: it must be a whole number of at least 1/],

@@ -5,7 +5,7 @@
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { coPartitionGroups } from "../graph/co-partitioning.ts";
 import { type InternalTopic, internalTopicsOf, topicFor } from "../graph/internal-topics.ts";
-import { makesTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
+import { generatesTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
 import type { Step, Topology } from "../graph/topology.ts";
 
 /** Stands for the default of the group or the broker. */
@@ -15,10 +15,13 @@ const defaultReplication = -1;
  * Every list is sorted, because the broker compares the topologies of all members field by field, including members in
  * Java.
  */
-export function groupGraph(topology: Topology, applicationId: string): StreamsGroupHeartbeatRequestSubtopology[] {
+export function heartbeatTopology(
+  topology: Topology,
+  applicationId: string,
+): StreamsGroupHeartbeatRequestSubtopology[] {
   return subTopologiesOf(topology.steps)
     .flatMap((steps, number) =>
-      makesTasks(steps) ? [subtopology(topology, applicationId, steps, String(number))] : [],
+      generatesTasks(steps) ? [subtopology(topology, applicationId, steps, String(number))] : [],
     )
     .sort((one, other) => (one.subtopologyId < other.subtopologyId ? -1 : 1));
 }
@@ -35,8 +38,8 @@ function subtopology(
   const written = steps.flatMap((step) => (step.kind === "sink" && typeof step.topic === "string" ? [step.topic] : []));
   const { repartition, changelogs } = internalTopicsOf(topology, applicationId, steps);
   const sourceTopics = read.filter((topic) => !isInternal(topic)).sort();
-  const placesOf = (topics: readonly string[], all: readonly string[]): number[] =>
-    topics.map((topic) => all.indexOf(topic)).filter((place) => place >= 0);
+  const indexesOf = (topics: readonly string[], all: readonly string[]): number[] =>
+    topics.map((topic) => all.indexOf(topic)).filter((index) => index >= 0);
   return {
     subtopologyId,
     sourceTopics,
@@ -45,9 +48,9 @@ function subtopology(
     repartitionSinkTopics: [...new Set(written.filter(isInternal).map(nameOf))].sort(),
     repartitionSourceTopics: repartition.map(topicInfo),
     copartitionGroups: coPartitionGroups(topology, steps, applicationId).map((topics) => ({
-      sourceTopics: placesOf(topics, sourceTopics),
+      sourceTopics: indexesOf(topics, sourceTopics),
       sourceTopicRegex: [],
-      repartitionSourceTopics: placesOf(
+      repartitionSourceTopics: indexesOf(
         topics.map(nameOf),
         repartition.map(({ name }) => name),
       ),

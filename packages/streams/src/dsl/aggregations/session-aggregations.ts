@@ -8,15 +8,15 @@ import type { SessionAggregation } from "../../operators/session-aggregate.ts";
 import type { Windowed } from "../../stores/window-store.ts";
 import type { Materialized } from "../options.ts";
 import type { Table } from "../table.ts";
-import type { Group } from "./group.ts";
-import type { SessionTotalsBy } from "./window-totals.ts";
+import type { StreamGrouping } from "./group.ts";
+import type { SessionAggregationStrategy } from "./windowed-aggregation.ts";
 
-export class SessionTotals<Key, Value> {
-  readonly #group: Group<Key, Value>;
-  readonly #by: SessionTotalsBy<Key, Value>;
+export class SessionAggregations<Key, Value> {
+  readonly #group: StreamGrouping<Key, Value>;
+  readonly #by: SessionAggregationStrategy<Key, Value>;
 
   /** @internal */
-  constructor(group: Group<Key, Value>, by: SessionTotalsBy<Key, Value>) {
+  constructor(group: StreamGrouping<Key, Value>, by: SessionAggregationStrategy<Key, Value>) {
     this.#group = group;
     this.#by = by;
   }

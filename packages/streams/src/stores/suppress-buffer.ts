@@ -17,14 +17,14 @@ import type { ChangelogRecord, StoreContext, StoreDefinition } from "./store-def
 import { restoreRow } from "./store-definition.ts";
 import { isEarlier, type TimedKey } from "./timed-key.ts";
 
-export interface HeldChange<Key, Value> {
+export interface SuppressedChange<Key, Value> {
   readonly key: Key;
   readonly change: Change<Value>;
   /** The record that has made the change. */
   readonly context: BufferedRecordContext;
 }
 
-export class HeldChanges<Key, Value> {
+export class SuppressBuffer<Key, Value> {
   readonly #types: StoreBytes<Key, Value>;
   readonly #context: StoreContext;
   readonly #order = new PriorityQueue<TimedKey>(isEarlier);
@@ -58,7 +58,7 @@ export class HeldChanges<Key, Value> {
   }
 
   /** `timeMs` decides the order, unless a change of the key is already buffered. */
-  hold({ key, change, context }: HeldChange<Key, Value>, timeMs: number): void {
+  hold({ key, change, context }: SuppressedChange<Key, Value>, timeMs: number): void {
     const keyBytes = this.#types.ofKey(key);
     const held = this.#held(keyBytes);
     const oldValue = this.#valueBytes(change.old);
@@ -76,7 +76,7 @@ export class HeldChanges<Key, Value> {
   }
 
   /** Emits the next change, and removes it when `emit` has returned. */
-  release(emit: (held: HeldChange<Key, Value>) => void): void {
+  release(emit: (held: SuppressedChange<Key, Value>) => void): void {
     const key = this.#order.first?.key;
     const held = key === undefined ? undefined : this.#held(key);
     if (key === undefined || held === undefined) return;
@@ -146,15 +146,15 @@ function sizeOf(key: Buffer, { context, priorValue, oldValue, newValue }: Buffer
 
 const changeType: ValueType<BufferedChange> = { encode: encodeBufferedChange, decode: decodeBufferedChange };
 
-export function heldChanges<Key, Value>(
+export function suppressBuffer<Key, Value>(
   types: RecordTypes<Key, Value>,
-): StoreDefinition<Key, BufferedChange, HeldChanges<Key, Value>> {
+): StoreDefinition<Key, BufferedChange, SuppressBuffer<Key, Value>> {
   return {
     key: types.key,
     value: changeType,
     changelog: { cleanup: "compact" },
     groupBytes: (key) => key.length,
-    open: (context) => new HeldChanges(types, context),
+    open: (context) => new SuppressBuffer(types, context),
     restore(rows, record) {
       if (record.value !== null) checkVersion(record);
       restoreRow(rows, record);

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { int32, int64, text } from "@samsa/client";
 import { Builder, test as drive } from "../../index.ts";
 
-test("streams with values of different types add to one total, each in its way", () => {
+test("cogroup aggregates streams of different value types into one table, each with its own aggregator", () => {
   const builder = new Builder();
   const clicks = builder.stream("clicks", { key: text, value: int32 }).groupByKey();
   const orders = builder.stream("orders", { key: text, value: text }).groupBy((customer) => customer, { key: text });
@@ -30,7 +30,7 @@ test("streams with values of different types add to one total, each in its way",
   );
 });
 
-test("a stream that would be there twice, and topics without names of their own, are refused", () => {
+test("cogroup rejects the same stream twice, and repartition topics without distinct names", () => {
   const stream = new Builder().stream("in", { key: text, value: text });
   const byKey = stream.groupByKey();
   const add = (all: string, value: string): string => all + value;

@@ -17,7 +17,7 @@ export interface GroupedStep<Key, Value> extends KnownTypes<Key, Value> {
 }
 
 /** The aggregating step, and how its totals are stored. */
-export interface TotalStep<RowKey, Total> {
+export interface AggregationStep<RowKey, Total> {
   readonly operator: CreateOperator;
   readonly storeDefinition: StoreDefinition;
   readonly rowKey: RecordTypes<RowKey, Total>["key"];
@@ -27,7 +27,7 @@ export interface TotalStep<RowKey, Total> {
   readonly graceMs?: number;
 }
 
-export class Group<Key, Value> {
+export class StreamGrouping<Key, Value> {
   readonly #topology: TopologyBuilder;
   readonly step: GroupedStep<Key, Value>;
   /** The source of the repartition topic, if that has a given name. All aggregations of this group share it. */
@@ -43,7 +43,7 @@ export class Group<Key, Value> {
     prefix: "KSTREAM-AGGREGATE-" | "KSTREAM-REDUCE-",
     options: Materialized<Key, Total>,
     valueType: ValueType<Total> | undefined,
-    stepOf: (store: string, types: RecordTypes<Key, Total>) => TotalStep<RowKey, Total>,
+    stepOf: (store: string, types: RecordTypes<Key, Total>) => AggregationStep<RowKey, Total>,
   ): Table<RowKey, Total> {
     const store = options.store ?? this.#topology.names.store(prefix);
     const name = this.#topology.names.step(prefix, options.name);

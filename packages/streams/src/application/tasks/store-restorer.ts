@@ -6,9 +6,9 @@ import { Deadline, offsetsAt, specialTimestamp } from "@samsa/client/internals";
 import type { StoreDefinition } from "../../stores/store-definition.ts";
 import { restoreRow } from "../../stores/store-definition.ts";
 import type { TaskState } from "../../stores/task-state.ts";
-import { type Followed, type Follower, type Followers, offsetsMsMax } from "./followers.ts";
+import { type FollowedPartition, offsetsMsMax, type PartitionFollower, type PartitionFollowers } from "./followers.ts";
 
-export interface CopiedStore {
+export interface RestoredStore {
   readonly name: string;
   readonly definition: StoreDefinition;
   readonly changelog: string;
@@ -21,9 +21,9 @@ export interface CopiedStore {
 const recordsPerCommit = 10_000;
 const bytesPerCommit = 8 * 1024 * 1024;
 
-export class StoreCopy {
+export class StoreRestorer {
   readonly #state: TaskState;
-  readonly #followers = new Map<CopiedStore, Follower>();
+  readonly #followers = new Map<RestoredStore, PartitionFollower>();
   #isClosed = false;
   #recordsToCommit = 0;
   #bytesToCommit = 0;
@@ -35,13 +35,13 @@ export class StoreCopy {
   }
 
   static async begin(
-    followers: Followers,
+    followers: PartitionFollowers,
     state: TaskState,
-    stores: readonly CopiedStore[],
+    stores: readonly RestoredStore[],
     partition: number,
     signal: AbortSignal,
-  ): Promise<StoreCopy> {
-    const copy = new StoreCopy(state);
+  ): Promise<StoreRestorer> {
+    const copy = new StoreRestorer(state);
     try {
       for (const store of stores) copy.#followers.set(store, await copy.#follow(followers, store, partition, signal));
       signal.throwIfAborted();
@@ -99,14 +99,14 @@ export class StoreCopy {
   }
 
   #follow(
-    followers: Followers,
-    { name, definition, changelog }: CopiedStore,
+    followers: PartitionFollowers,
+    { name, definition, changelog }: RestoredStore,
     partition: number,
     signal: AbortSignal,
-  ): Promise<Follower> {
+  ): Promise<PartitionFollower> {
     const rows = this.#state.openRows(name, definition);
     const restore = definition.restore ?? restoreRow;
-    const followed: Followed = {
+    const followed: FollowedPartition = {
       topic: changelog,
       partition,
       offset: this.#state.positionOf(name),

@@ -1,10 +1,10 @@
 /**
- * Finds out whether an instance has all of its tasks. The answer to a heartbeat leaves out tasks that other instances
+ * Finds out whether an instance has all of its tasks. The response to a heartbeat leaves out tasks that other instances
  * still have to give up, and does not say so. The description of the group does.
  */
 import type { AssignedTask } from "../group/assigned-task.ts";
 
-export interface SettlementOptions {
+export interface AssignmentCheckOptions {
   /** Returns the tasks that the group has assigned to this instance; undefined if they are not known yet. */
   readonly target: () => Promise<readonly AssignedTask[] | undefined>;
   /** Whether all of these tasks run here. */
@@ -13,14 +13,14 @@ export interface SettlementOptions {
   readonly failed: (error: unknown) => void;
 }
 
-export class Settlement {
-  readonly #options: SettlementOptions;
+export class AssignmentCheck {
+  readonly #options: AssignmentCheckOptions;
   #isSettled = false;
-  #isAsking = false;
+  #isDescribing = false;
   /** True if tasks have changed while the group was being asked. */
-  #mustAskAgain = false;
+  #mustDescribeAgain = false;
 
-  constructor(options: SettlementOptions) {
+  constructor(options: AssignmentCheckOptions) {
     this.#options = options;
   }
 
@@ -35,13 +35,13 @@ export class Settlement {
 
   /** Asks the group, unless the instance is settled. A failure is not retried: the next heartbeat calls this again. */
   async check(): Promise<void> {
-    this.#mustAskAgain = true;
-    if (this.#isAsking) return;
-    this.#isAsking = true;
+    this.#mustDescribeAgain = true;
+    if (this.#isDescribing) return;
+    this.#isDescribing = true;
     const { target, areAtWork, settled, failed } = this.#options;
     try {
-      while (this.#mustAskAgain && !this.#isSettled) {
-        this.#mustAskAgain = false;
+      while (this.#mustDescribeAgain && !this.#isSettled) {
+        this.#mustDescribeAgain = false;
         const tasks = await target();
         this.#isSettled = tasks !== undefined && areAtWork(tasks);
       }
@@ -49,7 +49,7 @@ export class Settlement {
     } catch (error) {
       failed(error);
     } finally {
-      this.#isAsking = false;
+      this.#isDescribing = false;
     }
   }
 }

@@ -4,33 +4,33 @@ import type { SessionWindows } from "../../operators/session-aggregate.ts";
 import type { SlidingWindows } from "../../operators/sliding-aggregate.ts";
 import type { TimeWindows } from "../../operators/window-aggregate.ts";
 import type { Windowed } from "../../stores/window-store.ts";
+import { Aggregations, keyedAggregation } from "./aggregations.ts";
 import { Cogrouped } from "./cogrouped.ts";
-import { Group, type GroupedStep } from "./group.ts";
-import { SessionTotals } from "./session-totals.ts";
-import { byKey, Totals } from "./totals.ts";
-import { inSessions, inWindows, type WindowOptions } from "./window-totals.ts";
+import { type GroupedStep, StreamGrouping } from "./group.ts";
+import { SessionAggregations } from "./session-aggregations.ts";
+import { sessionAggregation, type WindowOptions, windowedAggregation } from "./windowed-aggregation.ts";
 
-export class Grouped<Key, Value> extends Totals<Key, Value, Key> {
+export class Grouped<Key, Value> extends Aggregations<Key, Value, Key> {
   readonly #topology: TopologyBuilder;
-  readonly #group: Group<Key, Value>;
+  readonly #group: StreamGrouping<Key, Value>;
 
   /** @internal */
   constructor(topology: TopologyBuilder, step: GroupedStep<Key, Value>) {
-    const group = new Group(topology, step);
-    super(group, byKey);
+    const group = new StreamGrouping(topology, step);
+    super(group, keyedAggregation);
     this.#topology = topology;
     this.#group = group;
   }
 
   /** Aggregates by key and window. Windows close by stream time, which is the highest timestamp so far. */
-  window(windows: TimeWindows | SlidingWindows, options?: WindowOptions): Totals<Key, Value, Windowed<Key>>;
-  window(windows: SessionWindows, options?: WindowOptions): SessionTotals<Key, Value>;
+  window(windows: TimeWindows | SlidingWindows, options?: WindowOptions): Aggregations<Key, Value, Windowed<Key>>;
+  window(windows: SessionWindows, options?: WindowOptions): SessionAggregations<Key, Value>;
   window(
     windows: TimeWindows | SlidingWindows | SessionWindows,
     options: WindowOptions = {},
-  ): Totals<Key, Value, Windowed<Key>> | SessionTotals<Key, Value> {
-    if ("gapMs" in windows) return new SessionTotals(this.#group, inSessions(windows, options));
-    return new Totals(this.#group, inWindows(windows, options));
+  ): Aggregations<Key, Value, Windowed<Key>> | SessionAggregations<Key, Value> {
+    if ("gapMs" in windows) return new SessionAggregations(this.#group, sessionAggregation(windows, options));
+    return new Aggregations(this.#group, windowedAggregation(windows, options));
   }
 
   /** Starts a total to which other grouped streams can add. */

@@ -2,8 +2,8 @@
 import { KafkaError } from "@samsa/client";
 import { checkWholeNumbers } from "../../checks/whole-numbers.ts";
 import type { StoreSettings, TopologyBuilder } from "../../graph/topology-builder.ts";
-import type { Waiting } from "../../operators/joins/stream-table-join.ts";
-import { heldRecords } from "../../stores/joins/held-records.ts";
+import type { JoinGracePeriod } from "../../operators/joins/stream-table-join.ts";
+import { graceBuffer } from "../../stores/joins/grace-buffer.ts";
 import { completeTypes, type KnownTypes, type Typed } from "../options.ts";
 import type { TableStep } from "../table.ts";
 
@@ -16,13 +16,13 @@ export interface TableJoinOptions<Key, Result> extends Typed<Key, Result>, Store
 }
 
 /** `name` is that of the joining step. Returns undefined if records do not wait. */
-export function addWaiting<Key, Value>(
+export function addJoinGraceBuffer<Key, Value>(
   topology: TopologyBuilder,
   name: string,
   types: KnownTypes<Key, Value>,
   table: Pick<TableStep<unknown, unknown>, "name" | "isVersioned">,
   options: TableJoinOptions<Key, unknown>,
-): Waiting | undefined {
+): JoinGracePeriod | undefined {
   const { graceMs } = options;
   if (graceMs === undefined) return undefined;
   checkWholeNumbers({ graceMs }, 0);
@@ -32,6 +32,6 @@ export function addWaiting<Key, Value>(
       `${name} cannot wait for late updates of ${table.name}, which keeps no versions: give it { historyMs }`,
     );
   const store = `${name}-Buffer`;
-  topology.addStore(store, heldRecords(completeTypes(types, `the store ${store}`, topology)), options);
+  topology.addStore(store, graceBuffer(completeTypes(types, `the store ${store}`, topology)), options);
   return { store, graceMs };
 }

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
 import { Builder, type Table } from "../index.ts";
-import { groupGraph } from "./group-graph.ts";
-import { takenTopics } from "./taken-topics.ts";
+import { heartbeatTopology } from "./heartbeat-topology.ts";
+import { renumberedTopics } from "./renumbered-topics.ts";
 
 type Step = (builder: Builder<string, string>, topic: string) => unknown;
 
@@ -35,26 +35,30 @@ const steps: Record<string, Step> = {
 function graphOf(step: Step, ...topics: string[]) {
   const builder = new Builder({ key: text, value: text });
   for (const topic of topics) step(builder, topic);
-  return groupGraph(builder.topology, "app");
+  return heartbeatTopology(builder.topology, "app");
 }
 
 for (const [name, step] of Object.entries(steps)) {
-  test(`a ${name} that has got another number is found`, () => {
+  test(`a ${name} whose generated name has changed its number is detected`, () => {
     const before = graphOf(step, "clicks", "orders");
-    assert.deepEqual(takenTopics(before, graphOf(step, "clicks", "orders")), []);
-    assert.deepEqual(takenTopics(before, graphOf(step, "clicks", "orders", "payments")), [], "one more behind them");
-    const taken = takenTopics(before, graphOf(step, "payments", "clicks", "orders"));
+    assert.deepEqual(renumberedTopics(before, graphOf(step, "clicks", "orders")), []);
+    assert.deepEqual(
+      renumberedTopics(before, graphOf(step, "clicks", "orders", "payments")),
+      [],
+      "one more behind them",
+    );
+    const taken = renumberedTopics(before, graphOf(step, "payments", "clicks", "orders"));
     assert(taken.some(({ before: oldName }) => oldName !== undefined));
     assert(taken.some(({ before: oldName }) => oldName === undefined));
-    assert.notDeepEqual(takenTopics(before, graphOf(step, "payments", "orders")), [], "another one in its place");
+    assert.notDeepEqual(renumberedTopics(before, graphOf(step, "payments", "orders")), [], "another one in its place");
   });
 }
 
-test("a topic more for the same step moves nothing", () => {
+test("an additional internal topic of the same step is not reported as renumbered", () => {
   const count = (...topics: string[]) => {
     const builder = new Builder({ key: text, value: text });
     builder.stream(topics).groupByKey().count();
-    return groupGraph(builder.topology, "app");
+    return heartbeatTopology(builder.topology, "app");
   };
-  assert.deepEqual(takenTopics(count("clicks"), count("clicks", "orders")), []);
+  assert.deepEqual(renumberedTopics(count("clicks"), count("clicks", "orders")), []);
 });

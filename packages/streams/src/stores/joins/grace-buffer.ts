@@ -13,11 +13,11 @@ import {
   type GraceBufferKey,
 } from "../../formats/index.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
-import type { Stored } from "../key-value-store.ts";
+import type { ValueAndTimestamp } from "../key-value-store.ts";
 import { StoreBytes } from "../store-bytes.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
 
-export interface HeldRecord<Key, Value> {
+export interface GraceBufferRecord<Key, Value> {
   readonly key: Key;
   readonly value: Value;
   /** The origin and timestamp of the record. */
@@ -34,7 +34,7 @@ interface NextRecord {
   readonly timestamp: number;
 }
 
-export class HeldRecords<Key, Value> {
+export class GraceBuffer<Key, Value> {
   readonly #bytes: StoreBytes<Key, Value>;
   readonly #context: StoreContext;
   #sequence = 0;
@@ -48,7 +48,7 @@ export class HeldRecords<Key, Value> {
     this.#context = context;
   }
 
-  hold({ key, value, context }: HeldRecord<Key, Value>, nowMs: number): void {
+  hold({ key, value, context }: GraceBufferRecord<Key, Value>, nowMs: number): void {
     const { timestamp } = context;
     const keyBytes = this.#nextKey(this.#bytes.ofKey(key), timestamp);
     const newValue = this.#bytes.ofValue(value);
@@ -59,9 +59,9 @@ export class HeldRecords<Key, Value> {
   }
 
   /** Emits the records up to this time, the earliest first. */
-  release(untilMs: number, nowMs: number, emit: (held: HeldRecord<Key, Value>) => void): void {
+  release(untilMs: number, nowMs: number, emit: (held: GraceBufferRecord<Key, Value>) => void): void {
     for (let next = this.#first(); next !== undefined && next.timestamp <= untilMs; next = this.#first()) {
-      const { value } = this.#context.rows.get(next.keyBytes) as Stored<Buffer>;
+      const { value } = this.#context.rows.get(next.keyBytes) as ValueAndTimestamp<Buffer>;
       const { context, newValue } = decodeBufferedChange(value);
       emit({
         key: this.#bytes.toKey(decodeGraceBufferKey(next.keyBytes).key),
@@ -88,9 +88,9 @@ export class HeldRecords<Key, Value> {
 
   #addNext(record: NextRecord): void {
     const next = this.#next;
-    let place = next.length;
-    while (place > 0 && record.keyBytes.compare((next[place - 1] as NextRecord).keyBytes) < 0) place--;
-    next.splice(place, 0, record);
+    let index = next.length;
+    while (index > 0 && record.keyBytes.compare((next[index - 1] as NextRecord).keyBytes) < 0) index--;
+    next.splice(index, 0, record);
     if (next.length <= 2 * nextMax) return;
     next.length = nextMax;
     this.#nextEnd = next.at(-1)?.keyBytes;
@@ -109,15 +109,15 @@ export class HeldRecords<Key, Value> {
 const keyType: ValueType<GraceBufferKey> = { encode: encodeGraceBufferKey, decode: decodeGraceBufferKey };
 const valueType: ValueType<BufferedChange> = { encode: encodeBufferedChange, decode: decodeBufferedChange };
 
-export function heldRecords<Key, Value>(
+export function graceBuffer<Key, Value>(
   types: RecordTypes<Key, Value>,
-): StoreDefinition<GraceBufferKey, BufferedChange, HeldRecords<Key, Value>> {
+): StoreDefinition<GraceBufferKey, BufferedChange, GraceBuffer<Key, Value>> {
   return {
     key: keyType,
     value: valueType,
     changelog: { cleanup: "compact" },
     // All records are one group, ordered by time.
     groupBytes: () => 0,
-    open: (context) => new HeldRecords(types, context),
+    open: (context) => new GraceBuffer(types, context),
   };
 }

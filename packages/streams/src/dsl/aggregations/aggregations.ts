@@ -1,38 +1,38 @@
 /** Aggregates the records of each key, or of each window of a key. `RowKey` is the type of the result's keys. */
 import { int64, type ValueType } from "@samsa/client";
-import { type Adding, type Aggregation, adding, aggregate, counting, reducing } from "../../operators/aggregate.ts";
-import { keptRows } from "../../operators/tables/table-rows.ts";
+import { type Aggregation, type Aggregator, adding, aggregate, counting, reducing } from "../../operators/aggregate.ts";
+import { materializedRows } from "../../operators/tables/table-rows.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
 import type { Materialized } from "../options.ts";
 import type { Table } from "../table.ts";
-import type { Group, TotalStep } from "./group.ts";
+import type { AggregationStep, StreamGrouping } from "./group.ts";
 
 /** How totals are computed and stored: by key, or by window. */
-export type TotalsBy<Key, Value, RowKey> = <Total>(
+export type AggregationStrategy<Key, Value, RowKey> = <Total>(
   aggregation: Aggregation<Key, Value, Total>,
   types: RecordTypes<Key, Total>,
-) => TotalStep<RowKey, Total>;
+) => AggregationStep<RowKey, Total>;
 
 /** One total for each key. */
-export function byKey<Key, Value, Total>(
+export function keyedAggregation<Key, Value, Total>(
   aggregation: Aggregation<Key, Value, Total>,
   types: RecordTypes<Key, Total>,
-): TotalStep<Key, Total> {
+): AggregationStep<Key, Total> {
   return {
     operator: aggregate(aggregation),
     storeDefinition: keyValueStore(types),
     rowKey: types.key,
-    rows: keptRows(aggregation.store),
+    rows: materializedRows(aggregation.store),
   };
 }
 
-export class Totals<Key, Value, RowKey> {
-  readonly #group: Group<Key, Value>;
-  readonly #by: TotalsBy<Key, Value, RowKey>;
+export class Aggregations<Key, Value, RowKey> {
+  readonly #group: StreamGrouping<Key, Value>;
+  readonly #by: AggregationStrategy<Key, Value, RowKey>;
 
   /** @internal */
-  constructor(group: Group<Key, Value>, by: TotalsBy<Key, Value, RowKey>) {
+  constructor(group: StreamGrouping<Key, Value>, by: AggregationStrategy<Key, Value, RowKey>) {
     this.#group = group;
     this.#by = by;
   }
@@ -56,7 +56,7 @@ export class Totals<Key, Value, RowKey> {
 
   #total<Total>(
     prefix: "KSTREAM-AGGREGATE-" | "KSTREAM-REDUCE-",
-    how: Adding<Key, Value, Total>,
+    how: Aggregator<Key, Value, Total>,
     options: Materialized<Key, Total>,
     valueType: ValueType<Total> | undefined,
   ): Table<RowKey, Total> {

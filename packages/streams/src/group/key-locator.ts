@@ -10,7 +10,7 @@ import { parentsOf, type Topology } from "../graph/topology.ts";
 import { toBytes } from "../records/record-bytes.ts";
 import type { View } from "../runtime/queries.ts";
 
-export class RowPlaces {
+export class KeyLocator {
   readonly #topology: Topology;
   readonly #applicationId: string;
   readonly #cluster: Cluster;
@@ -22,7 +22,7 @@ export class RowPlaces {
     this.#cluster = cluster;
   }
 
-  heard(endpoints: readonly StreamsGroupHeartbeatResponseEndpointToPartitions[]): void {
+  update(endpoints: readonly StreamsGroupHeartbeatResponseEndpointToPartitions[]): void {
     this.#endpoints = endpoints;
   }
 
@@ -31,10 +31,10 @@ export class RowPlaces {
     const { topic } = this.#origin(view);
     const [partition] = this.partitionsOf(view, key);
     if (partition === undefined) return null;
-    const place = this.#endpoints.find(({ activePartitions }) =>
+    const owner = this.#endpoints.find(({ activePartitions }) =>
       activePartitions.some((active) => active.topic === topic && active.partitions.includes(partition)),
     );
-    return place === undefined ? null : `${place.userEndpoint.host}:${place.userEndpoint.port}`;
+    return owner === undefined ? null : `${owner.userEndpoint.host}:${owner.userEndpoint.port}`;
   }
 
   /**

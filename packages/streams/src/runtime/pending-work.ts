@@ -6,18 +6,18 @@
  */
 import type { TopicRecord } from "../records/topic-record.ts";
 
-export interface EndedWork {
+export interface CompletedWork {
   readonly step: string;
   /** The record that started the work; undefined if a timer did. */
   readonly record: TopicRecord | undefined;
   /** Forwards the result, or throws the error of the work. */
-  readonly goOn: () => void;
+  readonly resume: () => void;
 }
 
-export class HeldWork {
+export class PendingWork {
   /** The number of running and ended works that were not taken. */
   #count = 0;
-  readonly #ended: EndedWork[] = [];
+  readonly #ended: CompletedWork[] = [];
   #nextEnd: PromiseWithResolvers<void> | undefined;
 
   get isEmpty(): boolean {
@@ -33,13 +33,13 @@ export class HeldWork {
     this.#count++;
   }
 
-  end(work: EndedWork): void {
+  end(work: CompletedWork): void {
     this.#ended.push(work);
     this.#notify();
   }
 
   /** Returns the work that has ended first; undefined if there is none. */
-  take(): EndedWork | undefined {
+  take(): CompletedWork | undefined {
     const work = this.#ended.shift();
     if (work !== undefined) this.#count--;
     return work;

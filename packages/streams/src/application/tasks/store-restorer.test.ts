@@ -5,21 +5,27 @@ import { text } from "@samsa/client";
 import { keyValueStore } from "../../stores/key-value-store.ts";
 import { MemoryState } from "../../stores/memory/memory-storage.ts";
 import type { TaskState } from "../../stores/task-state.ts";
-import type { Followed, Follower, Followers } from "./followers.ts";
-import { StoreCopy } from "./store-copy.ts";
+import type { FollowedPartition, PartitionFollower, PartitionFollowers } from "./followers.ts";
+import { StoreRestorer } from "./store-restorer.ts";
 
 const definition = keyValueStore({ key: text, value: text });
-const follower: Follower = { position: 0, lag: 0, reached: async () => {}, close() {} };
+const follower: PartitionFollower = { position: 0, lag: 0, reached: async () => {}, close() {} };
 
-function begin(follow: Followers["follow"], state: TaskState, signal: AbortSignal): Promise<StoreCopy> {
+function begin(follow: PartitionFollowers["follow"], state: TaskState, signal: AbortSignal): Promise<StoreRestorer> {
   const stores = ["one", "other"].map((name) => ({ name, definition, changelog: `${name}-changelog` }));
-  return StoreCopy.begin({ follow } as Pick<Followers, "follow"> as Followers, state, stores, 0, signal);
+  return StoreRestorer.begin(
+    { follow } as Pick<PartitionFollowers, "follow"> as PartitionFollowers,
+    state,
+    stores,
+    0,
+    signal,
+  );
 }
 
-test("large rows are sealed early", async () => {
+test("restoring large rows commits the store early", async () => {
   const state = new MemoryState();
-  const followed: Followed[] = [];
-  const follow = async (each: Followed): Promise<Follower> => {
+  const followed: FollowedPartition[] = [];
+  const follow = async (each: FollowedPartition): Promise<PartitionFollower> => {
     followed.push(each);
     return follower;
   };
@@ -40,10 +46,10 @@ test("large rows are sealed early", async () => {
   copy.close();
 });
 
-test("a task that is taken back while its copy begins leaves nothing that reads on", async () => {
+test("a task that is revoked while its restore starts leaves no changelog reader running", async () => {
   const taken = new AbortController();
   let open = 0;
-  const follow = async (_followed: Followed): Promise<Follower> => {
+  const follow = async (_followed: FollowedPartition): Promise<PartitionFollower> => {
     open++;
     taken.abort();
     return { ...follower, close: () => void open-- };

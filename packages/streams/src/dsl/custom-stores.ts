@@ -15,7 +15,7 @@ export interface WithStores {
   readonly stores?: readonly StoreHandle<unknown>[];
 }
 
-export interface OwnStore<Key, Value, Store> extends StoreHandle<Store> {
+export interface CustomStore<Key, Value, Store> extends StoreHandle<Store> {
   /** Identifies the store for `application.read` and for the test driver's `view`. */
   readonly view: View<Key, Value>;
 }

@@ -8,8 +8,8 @@ import type { Emit } from "../../operators/window-output.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import { type Windowed, windowStore } from "../../stores/window-store.ts";
 import { sessionWindowed, timeWindowed, timeWindowedInStore } from "../windowed-types.ts";
-import type { TotalStep } from "./group.ts";
-import type { TotalsBy } from "./totals.ts";
+import type { AggregationStrategy } from "./aggregations.ts";
+import type { AggregationStep } from "./group.ts";
 
 export interface WindowOptions {
   /**
@@ -21,10 +21,10 @@ export interface WindowOptions {
   readonly retentionMs?: number;
 }
 
-export function inWindows<Key, Value>(
+export function windowedAggregation<Key, Value>(
   windows: TimeWindows | SlidingWindows,
   { emit = "update", retentionMs }: WindowOptions,
-): TotalsBy<Key, Value, Windowed<Key>> {
+): AggregationStrategy<Key, Value, Windowed<Key>> {
   const { graceMs } = windows;
   const isUnlimited = "sizeMs" in windows && (windows.startMs ?? 0) + windows.sizeMs === endOfTimeMs;
   if (isUnlimited && emit === "close")
@@ -49,15 +49,15 @@ export function inWindows<Key, Value>(
   };
 }
 
-export type SessionTotalsBy<Key, Value> = <Total>(
+export type SessionAggregationStrategy<Key, Value> = <Total>(
   aggregation: SessionAggregation<Key, Value, Total>,
   types: RecordTypes<Key, Total>,
-) => TotalStep<Windowed<Key>, Total>;
+) => AggregationStep<Windowed<Key>, Total>;
 
-export function inSessions<Key, Value>(
+export function sessionAggregation<Key, Value>(
   windows: SessionWindows,
   { emit = "update", retentionMs }: WindowOptions,
-): SessionTotalsBy<Key, Value> {
+): SessionAggregationStrategy<Key, Value> {
   // A record can extend the session until the gap has passed.
   const graceMs = windows.gapMs + windows.graceMs;
   const keptMs = checkRetention(retentionMs, graceMs);

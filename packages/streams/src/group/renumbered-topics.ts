@@ -17,7 +17,7 @@ type Subtopology = Pick<
 };
 
 /** An internal topic whose name has a number. */
-export interface TakenTopic {
+export interface RenumberedTopic {
   readonly name: string;
   /**
    * The name that the topic of this step had before; undefined if the step is new and the topic belonged to another
@@ -36,7 +36,7 @@ interface NumberedTopic {
 
 const number = /-\d{10}(?=-)/;
 
-export function takenTopics(before: readonly Subtopology[], now: readonly Subtopology[]): TakenTopic[] {
+export function renumberedTopics(before: readonly Subtopology[], now: readonly Subtopology[]): RenumberedTopic[] {
   const old = new Map(numberedTopics(before).map((topic) => [topic.name, topic]));
   const current = numberedTopics(now);
   const isUnmoved = ({ name, kind }: NumberedTopic): boolean => old.get(name)?.kind === kind;

@@ -8,17 +8,17 @@ import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import { type Aggregation, adding } from "../../operators/aggregate.ts";
 import type { SessionWindows } from "../../operators/session-aggregate.ts";
 import type { SlidingWindows } from "../../operators/sliding-aggregate.ts";
-import { passOn } from "../../operators/stateless.ts";
+import { passThrough } from "../../operators/stateless.ts";
 import type { TimeWindows } from "../../operators/window-aggregate.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import type { Windowed } from "../../stores/window-store.ts";
 import { completeTypes, type Materialized } from "../options.ts";
 import { addRepartition, nameRepartition } from "../repartition.ts";
 import { Table } from "../table.ts";
-import type { GroupedStep, TotalStep } from "./group.ts";
+import { keyedAggregation } from "./aggregations.ts";
+import type { AggregationStep, GroupedStep } from "./group.ts";
 import type { Grouped } from "./grouped.ts";
-import { byKey } from "./totals.ts";
-import { inSessions, inWindows, type WindowOptions } from "./window-totals.ts";
+import { sessionAggregation, type WindowOptions, windowedAggregation } from "./windowed-aggregation.ts";
 
 type Add<Key, Value, Total> = (total: Total, value: Value, key: Key) => Total;
 
@@ -58,7 +58,7 @@ export class Cogrouped<Key, Total> {
   }
 
   aggregate(initial: () => Total, options: Materialized<Key, Total> = {}): Table<Key, Total> {
-    return this.#total(byKey<Key, unknown, Total>, initial, options);
+    return this.#total(keyedAggregation<Key, unknown, Total>, initial, options);
   }
 
   /** Aggregates by key and window. */
@@ -72,12 +72,12 @@ export class Cogrouped<Key, Total> {
   }
 
   #windows(windows: TimeWindows | SlidingWindows, kept: Kept): CogroupedWindows<Key, Total> {
-    const totals = inWindows<Key, unknown>(windows, kept);
+    const totals = windowedAggregation<Key, unknown>(windows, kept);
     return { aggregate: (initial, options = {}) => this.#total(totals, initial, options) };
   }
 
   #sessions(windows: SessionWindows, kept: Kept): CogroupedSessions<Key, Total> {
-    const sessions = inSessions<Key, unknown>(windows, kept);
+    const sessions = sessionAggregation<Key, unknown>(windows, kept);
     return {
       aggregate: (initial, merge, options = {}) => {
         const merging = (total: Total | null, next: Total, key: Key): Total =>
@@ -88,7 +88,7 @@ export class Cogrouped<Key, Total> {
   }
 
   #total<RowKey>(
-    totalsBy: (how: Aggregation<Key, unknown, Total>, types: RecordTypes<Key, Total>) => TotalStep<RowKey, Total>,
+    totalsBy: (how: Aggregation<Key, unknown, Total>, types: RecordTypes<Key, Total>) => AggregationStep<RowKey, Total>,
     initial: () => Total,
     options: Materialized<Key, Total>,
   ): Table<RowKey, Total> {
@@ -98,23 +98,23 @@ export class Cogrouped<Key, Total> {
     const types = completeTypes(known, `the store ${store}`, this.#topology);
     const parents = this.#parts.map(({ step }) => (step.hasNewKey ? this.#repartitioned(step, store) : step.name));
     const suffixed = (suffix: string): string | undefined => options.name && `${options.name}-cogroup-${suffix}`;
-    const steps = this.#parts.map(({ add }, place) => ({
+    const steps = this.#parts.map(({ add }, index) => ({
       ...totalsBy({ ...adding(initial, add), store }, types),
-      name: names.step("COGROUPKSTREAM-AGGREGATE-", suffixed(`agg-${place}`)),
+      name: names.step("COGROUPKSTREAM-AGGREGATE-", suffixed(`agg-${index}`)),
     }));
     const name = names.step("COGROUPKSTREAM-MERGE-", suffixed("merge"));
     const [first] = steps;
-    if (first === undefined) throw new Error("a total has a stream");
+    if (first === undefined) throw new Error("a cogroup needs at least one stream");
     this.#topology.addStore(store, first.storeDefinition, options);
     this.#topology.meet(name, ...parents);
-    for (const [place, step] of steps.entries()) {
-      this.#topology.addProcessor(step.name, [parents[place] as string], step.operator, store);
+    for (const [index, step] of steps.entries()) {
+      this.#topology.addProcessor(step.name, [parents[index] as string], step.operator, store);
       if (step.graceMs !== undefined) this.#topology.windowGraceMs.set(step.name, step.graceMs);
     }
     this.#topology.addProcessor(
       name,
       steps.map((step) => step.name),
-      passOn(),
+      passThrough(),
     );
     const { rowKey, rows } = first;
     return new Table(this.#topology, {

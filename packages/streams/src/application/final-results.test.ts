@@ -9,9 +9,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
 import { startNode } from "samsa";
+import { tumbling } from "../dsl/aggregations/windows.ts";
 import { Builder } from "../dsl/builder.ts";
 import type { Table } from "../dsl/table.ts";
-import { tumbling } from "../dsl/totals/windows.ts";
 import type { Windowed } from "../stores/window-store.ts";
 import { run } from "./run.ts";
 
@@ -31,7 +31,7 @@ function build(): Builder {
   return builder;
 }
 
-test("a window is told once, also when the application starts again before it closes", async () => {
+test("a window's final result is emitted once, even if the application restarts before the window closes", async () => {
   const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-streams-"));
   const node = await startNode({
     properties: {
@@ -45,7 +45,7 @@ test("a window is told once, also when the application starts again before it cl
   try {
     await kafka.admin().topics.create(["in", "out"].map((name) => ({ name, partitions: 1 })));
     await using consumer = kafka.consumer({ topics: "out", from: "earliest", ...texts });
-    const told = consumer[Symbol.asyncIterator]();
+    const emitted = consumer[Symbol.asyncIterator]();
     for (const [times, expected] of [
       [[1, 2, 3, 11, 24], ["3 from 0"]],
       // The window from 10 on was open when the application stopped. The one from 0 on had been emitted.
@@ -62,7 +62,7 @@ test("a window is told once, also when the application starts again before it cl
       await producer.close();
       const records: string[] = [];
       while (records.length < 2 * expected.length) {
-        const next = await told.next();
+        const next = await emitted.next();
         assert(next.done !== true);
         records.push(next.value.value);
       }
