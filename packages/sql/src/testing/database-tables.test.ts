@@ -141,6 +141,9 @@ test("a stream over the envelope has each change with __op", async (context) => 
     "CREATE STREAM changes WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON', TIMESTAMP = 'placed');",
   );
   assert.deepEqual(await rowTexts(service, "SELECT __op, id, price FROM changes;"), ['["c",1,9.00]', '["d",1,null]']);
+  write(service, { id: 2 }, { after: order(2, "1.00", { added: true }), source: {}, op: "c" });
+  await executeText(service, "CREATE OR REPLACE STREAM changes WITH (KAFKA_TOPIC = 'orders');");
+  assert.deepEqual(await rowTexts(service, "SELECT added FROM changes WHERE id = 2;"), ["[true]"]);
 });
 
 test("a truncate record deletes the rows of a table", async (context) => {

@@ -129,7 +129,8 @@ function valueColumns(
         : "The values of the topic have no fields. List the columns, or add WRAP_SINGLE_VALUE = FALSE for a single one.",
     );
   const operation = envelope === "DEBEZIUM" && kind === "STREAM" ? [{ name: operationColumn, type: varchar }] : [];
-  return [...columnsOfFields(fields, options), ...operation];
+  // It comes first, because CREATE OR REPLACE can only add columns at the end.
+  return [...operation, ...columnsOfFields(fields, options)];
 }
 
 interface InferredKey {
