@@ -1,10 +1,8 @@
 /** The exports for programs that convert values themselves. */
 export { SchemaStore, type StoredSchema } from "../client/schema-store.ts";
-export { avroDecoder, avroEncoder } from "./avro/avro-codec.ts";
-export type { Decoder, Encoder } from "./codec.ts";
-export { jsonEncoder } from "./json-codec.ts";
+export { avroDecoder } from "./avro/avro-codec.ts";
 export { protobufDecoders, protobufEncoder } from "./protobuf/protobuf-codec.ts";
 export { registryValue } from "./registry-value.ts";
 export { Slab } from "./slab.ts";
-export { decodeIndexes, encodeIndexes, prefixBytes, schemaPlaceOf } from "./wire-format.ts";
+export { decodeIndexes, schemaPlaceOf } from "./wire-format.ts";
 export { writingOf } from "./writing.ts";
