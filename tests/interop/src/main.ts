@@ -256,6 +256,7 @@ const suites: readonly Suite[] = [
   { name: "both-kinds-secured", needs: ["kafka", "python"], brokers: ["samsa"] },
   { name: "secured-by-restarts", needs: ["kafka"], brokers: ["samsa"] },
   { name: "client-metrics", needs: ["prometheus", "java-clients", "python"], brokers: ["samsa"] },
+  { name: "one-login", needs: [], brokers: ["samsa"] },
   { name: "broken-node", needs: [], brokers: ["samsa"] },
   { name: "strangers", needs: [], brokers: ["samsa"] },
   { name: "permissions", needs: ["java-clients"], brokers: ["samsa"] },

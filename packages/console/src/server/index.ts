@@ -10,5 +10,6 @@ export type {
   Surroundings,
   TablesCatalog,
 } from "./context.ts";
+export { feeds } from "./live/index.ts";
 export { offlineIntroduction } from "./offline-introduction.ts";
 export { type ConsoleServerOptions, createConsoleServer } from "./server.ts";

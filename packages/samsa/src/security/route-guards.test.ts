@@ -11,7 +11,7 @@ import { Kafka } from "@samsa/client";
 import { until } from "@samsa/connect/testing";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { openAllServers, type Route } from "@samsa/servers/all-servers";
+import { feedNames, openAllServers, type Route } from "@samsa/servers/all-servers";
 import { startNode } from "../start/start-node.ts";
 import { SecretSearch } from "./secret-search.ts";
 
@@ -42,6 +42,7 @@ const facts: Readonly<Record<string, readonly [text: string, shownTo: RegExp]>> 
 /** Requests that change something, and who may do that. These users do not send them. */
 const changes: readonly (readonly [request: RegExp, allowedTo: RegExp])[] = [
   [/^connect (?!GET|HEAD)|(add|change|check|edit)Connector|DROP CONNECTOR/, /^CLUSTER-ALTER$/],
+  [/measureDisk/, /^CLUSTER-ALTER$/],
   [/addRules|removeRule|removeUser|setPassword/, /^CLUSTER-ALTER$/],
   [/^registry (POST .*versions |DELETE|PUT .*config).*/, /^TOPIC-WRITE$/],
   [/produceRecord|inserts-stream|INSERT|DROP STREAM|terminate/, /^TOPIC-WRITE$/],
@@ -52,7 +53,7 @@ const changes: readonly (readonly [request: RegExp, allowedTo: RegExp])[] = [
   [/signIn|signOut/, /./],
 ];
 const withoutLogin =
-  /^(connect \w+ \/health|registry \w+ \/|sql \w+ \/(info|healthcheck)?|console \w+ \/(introduction|api\/(visitor|signIn|signOut))) /;
+  /^(\w+ \w+ \/healthz|connect \w+ \/health|registry \w+ \/|sql \w+ \/(info|healthcheck)?|console \w+ \/(introduction|api\/(visitor|signIn|signOut))) /;
 
 const avro = (field: string): string =>
   JSON.stringify({ type: "record", name: "R", fields: [{ name: field, type: "int", default: 0 }] });
@@ -102,6 +103,32 @@ function urlsOf({ server, path }: Route): readonly string[] {
   if (url === "/connectors") return [`${url}?expand=info&expand=status&expand=progress&expand=counts`];
   if (url === "/export") return [`${url}?input=${JSON.stringify({ topic: "pay", from: [start], format: "jsonl" })}`];
   return [server === "registry" ? `${url}?force=true` : url];
+}
+
+/** Opens each feed of the console. Returns their first messages; undefined if the WebSocket is refused. */
+async function followFeeds(address: string, cookie: string): Promise<string | undefined> {
+  const socket = new WebSocket(`${address.replace("http", "ws")}/live`, { headers: { origin: address, cookie } });
+  const isOpen = await new Promise((resolve) => {
+    socket.onopen = () => resolve(true);
+    socket.onerror = () => resolve(false);
+  });
+  if (!isOpen) return undefined;
+  const inputOf = (feed: string) => ({
+    ...{ topic: "pay", group: "readers", from: [start], key: "", text: "value" },
+    ...(feed === "copyRecords" && { to: "pay" }),
+  });
+  const waiting = new Set(feedNames.keys());
+  let text = "";
+  await new Promise<void>((resolve) => {
+    socket.onmessage = ({ data }) => {
+      text += data;
+      waiting.delete(JSON.parse(data).id);
+      if (waiting.size === 0) resolve();
+    };
+    for (const [id, feed] of feedNames.entries()) socket.send(JSON.stringify({ id, feed, input: inputOf(feed) }));
+  });
+  socket.close();
+  return text;
 }
 
 test(`no route shows or changes more than the permission of its user allows (SAMSA_SEED=${seed})`, async () => {
@@ -172,10 +199,9 @@ test(`no route shows or changes more than the permission of its user allows (SAM
   const search = new SecretSearch();
   for (const [name, [text]] of Object.entries(facts)) search.add(name, text);
   const requests = routes
-    .filter(({ method }) => method !== "HEAD")
     .flatMap((route) =>
       urlsOf(route).flatMap((url) =>
-        (route.method === "GET" ? [undefined] : bodiesOf(route)).map((body) => {
+        (route.method === "GET" || route.method === "HEAD" ? [undefined] : bodiesOf(route)).map((body) => {
           const name = `${route.server} ${route.method} ${route.path} ${route.server === "sql" ? JSON.stringify(body) : ""}`;
           return { ...route, url, body, name };
         }),
@@ -191,6 +217,11 @@ test(`no route shows or changes more than the permission of its user allows (SAM
         if (user !== undefined && changes.some(([request, to]) => request.test(name) && to.test(user))) continue;
         const { status, text } = await send(user, server, method, url, body);
         if (user === undefined && status !== 401 && !withoutLogin.test(name)) faults.push(`${name}: no login`);
+        // HEAD has no body, but its status and its length must not show more than those of GET.
+        if (method === "HEAD" && status < 400 && (await send(user, server, "GET", url)).status >= 400 && server !== "tables")
+          faults.push(`${name}: ${user} may not GET it`);
+        if (method === "HEAD" && url.endsWith(tablePath) && status < 400 !== (user === "TOPIC-READ"))
+          faults.push(`${name}: ${user} gets ${status}`);
         if (text.includes("does not take this")) faults.push(`${name}: the test needs an input for it`);
         for (const fact of search.foundIn(text)) {
           seen.add(fact);
@@ -199,6 +230,14 @@ test(`no route shows or changes more than the permission of its user allows (SAM
       }
     });
     await Promise.all(visits);
+    for (const user of [undefined, ...users]) {
+      const text = await followFeeds(urls.console ?? "", cookies.get(user) ?? "");
+      if ((user === undefined) !== (text === undefined)) faults.push(`console /live: ${user} is ${text ? "accepted" : "refused"}`);
+      if (text?.includes("cannot open the feed")) faults.push("console /live: the test needs an input for a feed");
+      if (user === "TOPIC-READ" && !search.foundIn(text ?? "").includes("record")) faults.push("console /live: no record");
+      for (const fact of search.foundIn(text ?? ""))
+        if (facts[fact]?.[1].test(user ?? "anonymous") !== true) faults.push(`console /live: ${user} gets the ${fact}`);
+    }
     assert.deepEqual(await stateNow(), before, "a user has changed something");
   }
   assert.deepEqual([...new Set(faults)], []);

@@ -1,4 +1,5 @@
 /** For tests: all servers of a node with logins in one process, with the routes that each has registered. */
+import { feeds } from "@samsa/console/server";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -27,6 +28,9 @@ import { createTablesServer } from "../tables-server/server.ts";
 import { signInAt as tablesSignIn } from "../tables-server/sign-in.ts";
 import { KnownBrokers } from "../web-gateway/known-brokers.ts";
 import { WebGateway } from "../web-gateway/web-gateway.ts";
+
+/** The feeds of the console's `/live`. */
+export const feedNames: readonly string[] = Object.keys(feeds);
 
 export interface Route {
   readonly server: string;

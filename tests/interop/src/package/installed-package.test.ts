@@ -35,6 +35,22 @@ test("a node in a test", async () => {
   await expect(startNode({ port: node.port })).rejects.toThrow("the port is in use");
   await node.stop();
 });
+
+test("its servers, with fake timers", async () => {
+  timers.useFakeTimers();
+  const node = await startNode({ registry: true, connect: true, sql: true, tables: true, web: true, console: true });
+  timers.useRealTimers();
+  for (const name of ["registry", "connect", "sql", "tables", "web", "console"]) {
+    const response = await fetch(new URL("/healthz", node[name + "Address"].replace("ws:", "http:")));
+    expect(await response.text()).toBe("ok\\n");
+  }
+  const body = JSON.stringify({ schema: '"int"' });
+  const registered = await fetch(node.registryAddress + "/subjects/a/versions", { method: "POST", body });
+  expect(registered.status).toBe(200);
+  timers.useFakeTimers();
+  await node.stop();
+  timers.useRealTimers();
+}, 120_000);
 `;
 
 /** Parts that are loaded late work without `import()`, and results are objects of the test's own realm. */
@@ -219,11 +235,11 @@ test("a file that npm run pack made", async (context) => {
     assert(stderr.length < 3000, stderr);
   });
   await context.test("in Jest", async () => {
-    writeFileSync(join(project, "jest.test.js"), `const { startNode } = require("samsa");${runnerTest}${jestRealm}`);
+    writeFileSync(join(project, "jest.test.js"), `const { startNode } = require("samsa"); const timers = jest;${runnerTest}${jestRealm}`);
     await run("npx", ["jest", "jest.test.js"], { cwd: project });
   });
   await context.test("in Vitest", async () => {
-    const imports = 'import { expect, test } from "vitest"; import { startNode } from "samsa";';
+    const imports = 'import { expect, test, vi as timers } from "vitest"; import { startNode } from "samsa";';
     writeFileSync(join(project, "vitest.test.mjs"), imports + runnerTest);
     await run("npx", ["vitest", "run", "vitest.test.mjs"], { cwd: project });
   });
