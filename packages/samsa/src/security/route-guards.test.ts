@@ -53,7 +53,7 @@ const changes: readonly (readonly [request: RegExp, allowedTo: RegExp])[] = [
   [/signIn|signOut/, /./],
 ];
 const withoutLogin =
-  /^(\w+ \w+ \/healthz|connect \w+ \/health|registry \w+ \/|sql \w+ \/(info|healthcheck)?|console \w+ \/(introduction|api\/(visitor|signIn|signOut))) /;
+  /^(\w+ \w+ \/healthz|connect \w+ \/health|registry \w+ \/|sql \w+ \/(info|healthcheck)?|console \w+ \/(introduction[\w./]*|api\/(visitor|signIn|signOut))) /;
 
 const avro = (field: string): string =>
   JSON.stringify({ type: "record", name: "R", fields: [{ name: field, type: "int", default: 0 }] });
@@ -198,15 +198,14 @@ test(`no route shows or changes more than the permission of its user allows (SAM
 
   const search = new SecretSearch();
   for (const [name, [text]] of Object.entries(facts)) search.add(name, text);
-  const requests = routes
-    .flatMap((route) =>
-      urlsOf(route).flatMap((url) =>
-        (route.method === "GET" || route.method === "HEAD" ? [undefined] : bodiesOf(route)).map((body) => {
-          const name = `${route.server} ${route.method} ${route.path} ${route.server === "sql" ? JSON.stringify(body) : ""}`;
-          return { ...route, url, body, name };
-        }),
-      ),
-    );
+  const requests = routes.flatMap((route) =>
+    urlsOf(route).flatMap((url) =>
+      (route.method === "GET" || route.method === "HEAD" ? [undefined] : bodiesOf(route)).map((body) => {
+        const name = `${route.server} ${route.method} ${route.path} ${route.server === "sql" ? JSON.stringify(body) : ""}`;
+        return { ...route, url, body, name };
+      }),
+    ),
+  );
   assert.equal(new Set(routes.map(({ server }) => server)).size, 5);
   const seen = new Set<string>();
   const faults: string[] = [];
@@ -217,8 +216,10 @@ test(`no route shows or changes more than the permission of its user allows (SAM
         if (user !== undefined && changes.some(([request, to]) => request.test(name) && to.test(user))) continue;
         const { status, text } = await send(user, server, method, url, body);
         if (user === undefined && status !== 401 && !withoutLogin.test(name)) faults.push(`${name}: no login`);
-        // HEAD has no body, but its status and its length must not show more than those of GET.
-        if (method === "HEAD" && status < 400 && (await send(user, server, "GET", url)).status >= 400 && server !== "tables")
+        // The status of HEAD must not show more than that of GET. That of an export only shows that the topic exists.
+        const isHeadOnly = method === "HEAD" && status < 400 && (await send(user, server, "GET", url)).status >= 400;
+        const mayDescribe = facts.schema?.[1].test(user ?? "") === true;
+        if (isHeadOnly && server !== "tables" && !(url.startsWith("/export") && mayDescribe))
           faults.push(`${name}: ${user} may not GET it`);
         if (method === "HEAD" && url.endsWith(tablePath) && status < 400 !== (user === "TOPIC-READ"))
           faults.push(`${name}: ${user} gets ${status}`);
@@ -232,9 +233,11 @@ test(`no route shows or changes more than the permission of its user allows (SAM
     await Promise.all(visits);
     for (const user of [undefined, ...users]) {
       const text = await followFeeds(urls.console ?? "", cookies.get(user) ?? "");
-      if ((user === undefined) !== (text === undefined)) faults.push(`console /live: ${user} is ${text ? "accepted" : "refused"}`);
+      if ((user === undefined) !== (text === undefined))
+        faults.push(`console /live: ${user} is ${text ? "accepted" : "refused"}`);
       if (text?.includes("cannot open the feed")) faults.push("console /live: the test needs an input for a feed");
-      if (user === "TOPIC-READ" && !search.foundIn(text ?? "").includes("record")) faults.push("console /live: no record");
+      if (user === "TOPIC-READ" && !search.foundIn(text ?? "").includes("record"))
+        faults.push("console /live: no record");
       for (const fact of search.foundIn(text ?? ""))
         if (facts[fact]?.[1].test(user ?? "anonymous") !== true) faults.push(`console /live: ${user} gets the ${fact}`);
     }

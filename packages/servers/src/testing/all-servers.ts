@@ -1,11 +1,12 @@
 /** For tests: all servers of a node with logins in one process, with the routes that each has registered. */
-import { feeds } from "@samsa/console/server";
+
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Kafka } from "@samsa/client";
 import { openTestWorker } from "@samsa/connect/testing";
+import { feeds } from "@samsa/console/server";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
 import { openRegistry } from "@samsa/registry/server";

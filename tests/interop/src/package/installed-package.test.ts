@@ -235,7 +235,10 @@ test("a file that npm run pack made", async (context) => {
     assert(stderr.length < 3000, stderr);
   });
   await context.test("in Jest", async () => {
-    writeFileSync(join(project, "jest.test.js"), `const { startNode } = require("samsa"); const timers = jest;${runnerTest}${jestRealm}`);
+    writeFileSync(
+      join(project, "jest.test.js"),
+      `const { startNode } = require("samsa"); const timers = jest;${runnerTest}${jestRealm}`,
+    );
     await run("npx", ["jest", "jest.test.js"], { cwd: project });
   });
   await context.test("in Vitest", async () => {

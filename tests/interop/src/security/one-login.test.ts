@@ -73,7 +73,8 @@ test("the certificate of security init is enough for every command, and its ACLs
 
   const plain = start(...settings, "--override", "samsa.console.port=-1");
   await plain.said(/Samsa is ready/);
-  for (const flag of ["--registry", "--connect", "--sql"]) assert.match(plain.output(), RegExp(`WARN.*${flag} starts it`));
+  for (const flag of ["--registry", "--connect", "--sql"])
+    assert.match(plain.output(), RegExp(`WARN.*${flag} starts it`));
   assert.match(await samsa("schemas", { exitCodes: [1] }), /runs no schema registry.*start --registry/);
   assert.equal(await plain.end("SIGTERM"), 0);
 });
@@ -95,7 +96,14 @@ test("each broker of --brokers leads to the servers of the first, and tables exi
 
 test("a server that cannot start fails the start with its cause", async (context) => {
   const { start } = project(context);
-  const node = start("--port", String(port + 16), "--secret-env", "NO_SUCH_SECRET", ...freePorts.slice(2, 4), ...freePorts.slice(-2));
+  const node = start(
+    "--port",
+    String(port + 16),
+    "--secret-env",
+    "NO_SUCH_SECRET",
+    ...freePorts.slice(2, 4),
+    ...freePorts.slice(-2),
+  );
   assert.equal(await node.ended(), 1);
   assert.match(node.output(), /The Connect worker could not start: The variable NO_SUCH_SECRET/);
   assert.doesNotMatch(node.output(), /Samsa is ready/);
