@@ -15,10 +15,12 @@ const engines = ["duckdb", "pyiceberg"] as const;
 let place: TablePlace;
 let readers: TableReaders;
 let registry: string;
+let ksql: string;
 
 before(async () => {
-  const [port = 0] = await freePorts(1);
-  place = await TablePlace.open({ "samsa.registry.port": String(port) });
+  const [port = 0, sqlPort = 0] = await freePorts(2);
+  place = await TablePlace.open({ "samsa.registry.port": String(port), "samsa.sql.port": String(sqlPort) });
+  ksql = `http://127.0.0.1:${sqlPort}/ksql`;
   registry = `http://127.0.0.1:${port}`;
   readers = openReaders();
 });
@@ -104,6 +106,29 @@ test("--columns declares the types of JSON fields, and --replace-table applies t
   await place.topics("alter", "visits", "--table", "--replace-table");
   for (const engine of engines)
     assert.deepEqual(await read(engine, "visits", parseColumns(listed), "kafka_offset"), [{ at: 1e6, home: ["Oslo"] }]);
+});
+
+test("the results of SQL queries have their keys as columns, in JSON and in Avro", async () => {
+  const statements = `CREATE STREAM sales (city VARCHAR, shop BIGINT, price DECIMAL(10,2))
+      WITH (KAFKA_TOPIC='sales', VALUE_FORMAT='JSON', PARTITIONS=1);
+    CREATE TABLE cities AS SELECT city, SUM(price) AS total FROM sales GROUP BY city;
+    CREATE TABLE shops WITH (FORMAT='AVRO') AS SELECT city, shop, SUM(price) AS total FROM sales GROUP BY city, shop;`;
+  const request = { method: "POST", headers: { "content-type": "application/json" } };
+  const response = await fetch(ksql, { ...request, body: JSON.stringify({ ksql: statements }) });
+  assert(response.ok, await response.text());
+  for (const topic of ["CITIES", "SHOPS"]) await place.topics("alter", topic, "--table", "--latest");
+  for (const price of ["12.30", "0.05"])
+    await place.kafka.producer().send("sales", { value: `{"city":"Oslo","shop":7,"price":${price}}` });
+  const rows = (table: string, listed: string) => read("duckdb", table, parseColumns(listed), "1").catch(String);
+  await becomes(() => rows("CITIES", "CITY string, TOTAL decimal(38,2)"), [{ CITY: "Oslo", TOTAL: 1235n }]);
+  await becomes(
+    () => rows("SHOPS", "CITY string, SHOP long, TOTAL decimal(38,2)"),
+    [{ CITY: "Oslo", SHOP: 7, TOTAL: 1235n }],
+  );
+  assert.deepEqual(
+    (await place.shown("SHOPS")).columns.slice(0, 3).map(({ type }) => type),
+    ["string", "long", "decimal(10, 2)"],
+  );
 });
 
 /** PostgreSQL's type, two values, the column's type, and the expression for the connector's form if that is not PostgreSQL's own. */
