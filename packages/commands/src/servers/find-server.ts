@@ -108,13 +108,21 @@ export async function findServer(
   const { kind, options } = search;
   const { bootstrapServer } = options;
   if (url !== undefined) return serverAt(url, search);
-  if (
-    bootstrapServer === undefined &&
-    ((await listens(kind.defaultUrl)) || !(await listens(`tcp://${defaultBrokers}`)))
-  )
-    return serverAt(kind.defaultUrl, search);
+  if (bootstrapServer !== undefined) return serverOfBrokers(bootstrapServer, search);
+  const [hasDefault, hasNode] = await Promise.all([listens(kind.defaultUrl), listens(`tcp://${defaultBrokers}`)]);
+  if (!hasDefault && hasNode) return serverOfBrokers(defaultBrokers, search);
+  if (hasNode && options.commandConfig !== undefined) {
+    // If the server on the default port is the node's, the node knows its scheme and can log in a certificate.
+    const found = await serverOfBrokers(defaultBrokers, search).catch(() => undefined);
+    if (found !== undefined && new URL(found.url).port === new URL(kind.defaultUrl).port) return found;
+    await found?.[Symbol.asyncDispose]();
+  }
+  return serverAt(kind.defaultUrl, search);
+}
+
+async function serverOfBrokers(bootstrapServer: string, search: Search): Promise<FoundServer> {
   await using stack = new AsyncDisposableStack();
-  const kafka = stack.use(await openKafka({ ...options, bootstrapServer: bootstrapServer ?? defaultBrokers }));
+  const kafka = stack.use(await openKafka({ ...search.options, bootstrapServer }));
   await kafka.connect();
   const found = stack.use(await serverOfCluster(kafka, search));
   const owned = stack.move();
@@ -203,7 +211,7 @@ function noServer(brokers: readonly ClusterBroker[], { kind, urlOption }: Search
   if (first !== undefined)
     return new NoServer(
       "unusable",
-      `The ${title} of broker ${first.brokerId} does not listen; its state is ${first.state}. The node's log has the reason.`,
+      `The ${title} of broker ${first.brokerId} ${first.state === "ready" ? "has no port" : `is in the state ${first.state}`}. See the node's log, and its setting samsa.${name}.port.`,
     );
   const failed = brokers.find(({ error }) => error !== undefined);
   if (failed !== undefined)

@@ -42,10 +42,13 @@ after(async () => {
   rmSync(place, { recursive: true });
 });
 
+const warnings: string[] = [];
+const logger = { ...silentLogger, warn: (line: string) => void warnings.push(line) };
+
 function joined(name: string, properties: Readonly<Record<string, string>>, overrides: [string, string][] = []) {
   const commandConfig = join(place, `${name}.properties`);
   writeFileSync(commandConfig, propertiesText(Object.entries(properties)));
-  return joinCluster(createRealWorld({ logger: silentLogger }), {
+  return joinCluster(createRealWorld({ logger }), {
     bootstrap: first.bootstrapServers,
     commandConfig,
     directories: [join(place, name)],
@@ -91,14 +94,17 @@ test("what is missing is said before anything is written", async () => {
   assert.throws(() => readFileSync(join(place, "third/server.properties")), { code: "ENOENT" });
 });
 
-test("a node without a location for tables is refused only if a topic is a table", async () => {
+test("a node without a location for tables gets a warning only if a topic is a table", async () => {
   await using kafka = new Kafka(first.clientOptions);
   await kafka.admin().topics.create([
     { name: "plain", replicationFactor: 1 },
     { name: "ended", replicationFactor: 1, configs: { "samsa.table.name": "" } },
   ]);
   await joined("without-tables", own);
+  assert.doesNotMatch(warnings.join(), /--tables/);
   await kafka.admin().topics.create([{ name: "orders", replicationFactor: 1, configs: { "samsa.table.name": "t" } }]);
-  await assert.rejects(joined("fourth", own), /^StartError: .*topic orders.*--tables/);
   await joined("fourth", own, [["samsa.tables.place", join(place, "tables")]]);
+  assert.doesNotMatch(warnings.join(), /--tables/);
+  await joined("fifth", own);
+  assert.match(warnings.join(), /topic orders.*--tables/);
 });

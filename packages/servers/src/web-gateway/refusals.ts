@@ -4,7 +4,7 @@
  */
 import type { World } from "@samsa/env";
 
-export const refusalReasons = ["origin", "address", "limit", "broker", "message"] as const;
+const refusalReasons = ["origin", "address", "limit", "broker", "message"] as const;
 /**
  * `origin`: the page is not allowed; `address`: the path or the broker is unknown; `limit`: there are too many
  * connections; `broker`: the broker cannot be reached; `message`: the page has sent invalid or too much data.
