@@ -50,7 +50,7 @@ function importTable(): Map<string, Set<string>> {
 
 const packageFolders = globSync("packages/*/package.json", { cwd: root }).map((path) => path.split("/")[1] ?? "");
 
-test("each package depends on exactly its row of the import table", () => {
+test("each package's dependencies match its row of the import table", () => {
   const table = importTable();
   assert.deepEqual([...table.keys()].sort(), [...packageFolders].sort());
   for (const packageFolder of packageFolders) {
@@ -127,7 +127,7 @@ test("exports have no wildcards, and their files exist", () => {
   }
 });
 
-test("every source file starts with its purpose", () => {
+test("every source file starts with a comment on its purpose", () => {
   const without = globSync(
     ["packages/*/src/**/*.ts", "packages/*/generator/*.ts", "tests/*/src/**/*.ts", "bench/src/**/*.ts", "tools/*.ts"],
     {

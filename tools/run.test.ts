@@ -114,7 +114,7 @@ class Start {
   }
 }
 
-test("of two first starts one installs and the other waits for it", async (context) => {
+test("of two concurrent first starts, one installs the dependencies and the other waits", async (context) => {
   const clone = new Clone(context);
   const first = clone.start();
   await clone.has("installs", first);
@@ -130,7 +130,7 @@ test("of two first starts one installs and the other waits for it", async (conte
   assert.match(clone.read("arguments"), /^ci --include=dev --include=optional /);
 });
 
-test("nobody waits for a start that was ended in the middle of installing", async (context) => {
+test("a start does not wait for another that was killed during the installation", async (context) => {
   const clone = new Clone(context);
   clone.write(".samsa-installing", String(spawnSync(process.execPath, ["--version"]).pid));
   clone.write("go", "");
@@ -139,7 +139,7 @@ test("nobody waits for a start that was ended in the middle of installing", asyn
 });
 
 for (const signal of ["SIGTERM", "SIGKILL"] as const)
-  test(`after ${signal} the next start waits until npm has ended, and installs anew`, async (context) => {
+  test(`after ${signal} the next start waits until npm has exited, and installs again`, async (context) => {
     const clone = new Clone(context);
     const first = clone.start();
     await clone.has("installs", first);
@@ -151,7 +151,7 @@ for (const signal of ["SIGTERM", "SIGKILL"] as const)
     assert.equal(clone.read("installs"), "one one ");
   });
 
-test("a failed installation is told, and the next start tries again", async (context) => {
+test("a failed installation is reported, and the next start retries it", async (context) => {
   const clone = new Clone(context);
   mkdirSync(join(clone.directory, "at-it"));
   const failing = clone.start();

@@ -15,20 +15,20 @@ async function takes(seenMs: readonly number[]) {
   return take;
 }
 
-test("a run that nothing disturbed counts", async () => {
+test("a benchmark run without host stalls counts", async () => {
   assert.deepEqual(await takes([0.4]), { result: 0, retaken: 0, longestMs: 0.4 });
 });
 
-test("a disturbed run is taken again", async () => {
+test("a benchmark run with a host stall is repeated", async () => {
   assert.deepEqual(await takes([stallMs, 40, 0.3]), { result: 2, retaken: 2, longestMs: 0.3 });
 });
 
-test("the last counts where the machine never comes to rest", async () => {
+test("the last benchmark run counts if the host stalls in every attempt", async () => {
   const seen = new Array(takesMax).fill(stallMs + 1);
   assert.deepEqual(await takes(seen), { result: takesMax - 1, retaken: takesMax - 1, longestMs: stallMs + 1 });
 });
 
-test("the witness looks while the work goes on", async () => {
+test("the stall detector samples while the benchmark runs", async () => {
   const { longestMs } = await undisturbed(() => new Promise((resolve) => setTimeout(resolve, 60)), {
     before: () => {},
   });

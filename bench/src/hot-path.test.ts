@@ -75,19 +75,19 @@ function assertWithin(what: string, cost: Cost, bounds: Cost): void {
 
 const mebibyte = 1024 * 1024;
 
-test("one small record per request", async () => {
+test("a Produce request with one small record stays within its allocation budget", async () => {
   const frame = batchesFrame("small", { records: 1, valueBytes: 100 });
   const cost = await costOfProduce(frame, { warmUp: 6000, counted: 10_000 });
   assertWithin("small", cost, { allocatedBytes: 13_000, externalGrowthBytes: 4 * mebibyte, retainedBytes: 60 });
 });
 
-test("a batch of 200 KB costs no more objects than a small one, and no fresh memory", async () => {
+test("a batch of 200 KB allocates no more objects than a small one, and no new buffers", async () => {
   const frame = batchesFrame("large", { records: 200, valueBytes: 1000 });
   const cost = await costOfProduce(frame, { warmUp: 1000, counted: 500 });
   assertWithin("large", cost, { allocatedBytes: 19_000, externalGrowthBytes: 4 * mebibyte, retainedBytes: 200 });
 });
 
-test("a compressed batch is inflated without fresh memory", async () => {
+test("a compressed batch is decompressed without allocating new buffers", async () => {
   const frame = batchesFrame("compressed", { records: 200, valueBytes: 1000, compression: 3 });
   const cost = await costOfProduce(frame, { warmUp: 1000, counted: 500 });
   // More than for plain ones: batches that decompress to over 64 KiB are processed in steps, whose objects are
@@ -118,11 +118,11 @@ async function costOfAwaited(topic: string, fetchAt: (index: number) => Buffer):
   return cost;
 }
 
-test("a record that a waiting fetch is answered with", async () => {
+test("completing a waiting Fetch with one record stays within its allocation budget", async () => {
   assertWithin("awaited", await costOfAwaited("awaited", (index) => fetchFrame("awaited", index)), awaitedBounds);
 });
 
-test("the same where the fetch is of a session of a thousand partitions: the others cost nothing", async () => {
+test("idle partitions of a fetch session with 1,000 partitions add no allocations to a waiting Fetch", async () => {
   const partitions = 1000;
   await createTopics(bootstrap, [{ name: "watched", partitions }]);
   await fillPartitions(bootstrap, ["watched"], partitions);

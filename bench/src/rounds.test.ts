@@ -17,7 +17,7 @@ async function rounds(wanted: number, letters: string) {
   return { taken, isVoid, counting: counting.join(""), told };
 }
 
-test("as many as were asked for where all are quiet", async () => {
+test("the benchmark runs the requested number of rounds if none is disturbed", async () => {
   const told = [
     [1, 0],
     [2, 1],
@@ -26,7 +26,7 @@ test("as many as were asked for where all are quiet", async () => {
   assert.deepEqual(await rounds(3, "ABCD"), { taken: 3, isVoid: false, counting: "ABC", told });
 });
 
-test("a void one is taken again and does not count", async () => {
+test("a disturbed benchmark round is repeated and does not count", async () => {
   const told = [
     [1, 0],
     [2, 1],
@@ -37,12 +37,12 @@ test("a void one is taken again and does not count", async () => {
   assert.deepEqual(await rounds(3, "AbcDE"), { taken: 5, isVoid: false, counting: "ADE", told });
 });
 
-test("after twice as many the quiet ones have to do", async () => {
+test("the benchmark stops after twice the requested rounds and uses the undisturbed ones", async () => {
   const { taken, isVoid, counting } = await rounds(2, "abCde");
   assert.deepEqual({ taken, isVoid, counting }, { taken: 4, isVoid: false, counting: "C" });
 });
 
-test("where none was quiet all are shown, and nothing is judged", async () => {
+test("if all benchmark rounds are disturbed, all are shown and the result is marked void", async () => {
   const { taken, isVoid, counting } = await rounds(2, "abcde");
   assert.deepEqual({ taken, isVoid, counting }, { taken: 4, isVoid: true, counting: "abcd" });
 });

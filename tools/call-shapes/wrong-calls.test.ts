@@ -132,7 +132,7 @@ const modules: Readonly<Record<Entry, Readonly<Record<string, unknown>>>> = {
 };
 
 for (const [entry, { functions, classes }] of declared) {
-  test(`functions of ${entry}`, async () => {
+  test(`exported functions of ${entry} reject invalid arguments with a clear error`, async () => {
     for (const [name, shape] of Object.entries(functions)) {
       if (withOwnChecks.has(name)) continue;
       const found = modules[entry][name.replace("new ", "")];
@@ -141,7 +141,7 @@ for (const [entry, { functions, classes }] of declared) {
     }
   });
 
-  test(`methods of ${entry}`, async () => {
+  test(`methods of ${entry} reject invalid arguments with a clear error`, async () => {
     for (const [name, methods] of Object.entries(classes)) {
       if (ofRecords.has(name)) continue;
       const packageFolder = `packages/${packageFolders[entry]}/src`;

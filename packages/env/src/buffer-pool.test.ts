@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { createBufferPool } from "./buffer-pool.ts";
 
-test("a buffer is exactly as long as asked for, whatever its size class", () => {
+test("a pooled buffer has exactly the requested length in every size class", () => {
   const pool = createBufferPool({ bytesMax: 1 << 20 });
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 6 << 20 }), (length) => {
@@ -17,7 +17,7 @@ test("a buffer is exactly as long as asked for, whatever its size class", () => 
   assert.equal(pool.outstanding, 0);
 });
 
-test("at most a quarter of a pooled buffer above the smallest class is wasted", () => {
+test("a pooled buffer above the smallest size class wastes at most a quarter of its memory", () => {
   for (let length = 257; length < 5 << 20; length = Math.ceil(length * 1.01)) {
     const pool = createBufferPool({ bytesMax: 0 });
     pool.take(length);
@@ -25,7 +25,7 @@ test("at most a quarter of a pooled buffer above the smallest class is wasted", 
   }
 });
 
-test("memory is used again after the last owner's release, not before", () => {
+test("a pooled buffer is reused only after its last reference is released", () => {
   const pool = createBufferPool({ bytesMax: 1 << 20 });
   const first = pool.take(100_000);
   const memory = first.bytes.buffer;
@@ -38,7 +38,7 @@ test("memory is used again after the last owner's release, not before", () => {
   assert.equal(pool.take(99_999).bytes.buffer, memory);
 });
 
-test("releasing or retaining without an owner fails, also when the memory has a new owner", () => {
+test("release and retain throw on a released buffer, also after its memory was reused", () => {
   const pool = createBufferPool({ bytesMax: 1 << 20 });
   const first = pool.take(10);
   first.release();
@@ -48,7 +48,7 @@ test("releasing or retaining without an owner fails, also when the memory has a 
   second.release();
 });
 
-test("over its bound the pool lets released buffers go", () => {
+test("the buffer pool drops released buffers when it is over its limit", () => {
   const pool = createBufferPool({ bytesMax: 100 * 1024 });
   const taken = Array.from({ length: 4 }, () => pool.take(64 * 1024));
   assert.equal(pool.bytesHeld, 4 * 64 * 1024);
@@ -56,7 +56,7 @@ test("over its bound the pool lets released buffers go", () => {
   assert.equal(pool.bytesHeld, 64 * 1024);
 });
 
-test("pooled buffers of other sizes make room", () => {
+test("the buffer pool evicts buffers of other sizes to make room", () => {
   const pool = createBufferPool({ bytesMax: 128 * 1024 });
   pool.take(128 * 1024).release();
   const small = Array.from({ length: 10 }, () => pool.take(4096));
@@ -65,7 +65,7 @@ test("pooled buffers of other sizes make room", () => {
   assert.equal(pool.bytesHeld, 40 * 1024);
 });
 
-test("a pool that poisons shows a use too late", () => {
+test("a buffer pool with poison exposes a use after release", () => {
   const pool = createBufferPool({ bytesMax: 1 << 20, poison: true });
   for (const length of [10, 5 << 20]) {
     const shared = pool.take(length);
@@ -76,7 +76,7 @@ test("a pool that poisons shows a use too late", () => {
   }
 });
 
-test("counts come out even for any sequence of takes, retains and releases", () => {
+test("the buffer pool's counters balance after any sequence of take, retain and release", () => {
   const action = fc.record({ kind: fc.constantFrom("take", "retain", "release"), number: fc.nat(200_000) });
   fc.assert(
     fc.property(fc.array(action, { maxLength: 200, size: "max" }), (actions) => {

@@ -9,7 +9,7 @@ const entries = [
   { epoch: 7, startOffset: 30 },
 ];
 
-test("an epoch ends where the next one begins, the latest at the log's end", () => {
+test("a leader epoch ends where the next one starts, and the latest at the log end offset", () => {
   const cache = new LeaderEpochCache(entries);
   assert.deepStrictEqual(cache.endOffsetFor(2, 99), { epoch: 2, endOffset: 20 });
   assert.deepStrictEqual(
@@ -23,7 +23,7 @@ test("an epoch ends where the next one begins, the latest at the log's end", () 
   assert.deepStrictEqual(cache.endOffsetFor(-1, 99), { epoch: -1, endOffset: -1 });
 });
 
-test("a new entry removes those that contradict it", () => {
+test("a new leader epoch entry removes conflicting entries", () => {
   const cache = new LeaderEpochCache(entries);
   assert.strictEqual(cache.assign(7, 35), false, "the epoch has begun already");
   assert.strictEqual(cache.assign(8, 25), true);
@@ -32,7 +32,7 @@ test("a new entry removes those that contradict it", () => {
   assert.deepStrictEqual(cache.entries, [entries[0], { epoch: 4, startOffset: 15 }]);
 });
 
-test("cutting the end and the start", () => {
+test("the leader epoch cache is truncated from the end and from the start", () => {
   const cache = new LeaderEpochCache(entries);
   assert.strictEqual(cache.truncateFromStart(5), false);
   assert.strictEqual(cache.truncateFromStart(25), true);

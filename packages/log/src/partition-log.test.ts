@@ -9,7 +9,7 @@ import { IndexCache } from "./segments/index-cache.ts";
 import { TransactionIndex } from "./segments/transaction-index.ts";
 import { batchOf, smallConfig, TestLog } from "./test-log.ts";
 
-test("appended records are read back with the offsets they were given, from memory and from disk", async () => {
+test("appended records are read back with their offsets, from memory and from disk", async () => {
   const t = await TestLog.open();
   const first = await t.append(batchOf({ values: ["a", "b"] }));
   const second = await t.append(batchOf({ values: ["c"] }));
@@ -21,7 +21,7 @@ test("appended records are read back with the offsets they were given, from memo
   assert.deepStrictEqual(await t.values(1), ["1:b", "2:c"]);
 });
 
-test("appends of one turn are answered in order, none synchronously", async () => {
+test("appends of one event loop iteration complete in order, never synchronously", async () => {
   const t = await TestLog.open();
   const order: number[] = [];
   const results = [0, 1, 2].map(async (index) => {
@@ -33,7 +33,7 @@ test("appends of one turn are answered in order, none synchronously", async () =
   assert.deepStrictEqual(order, [0, 1, 2]);
 });
 
-test("segments are described from the oldest on, also after a restart and while some go", async () => {
+test("segments are described oldest first, also after a restart and during deletions", async () => {
   const t = await TestLog.open({ isSlow: true });
   for (let index = 0; index < 10; index++) await t.append(batchOf({ values: ["x".repeat(1500)], timestamp: index }));
   const expected = [0, 2, 4, 6, 8].map((baseOffset) => ({ baseOffset, maxTimestamp: baseOffset + 1 }));
@@ -48,7 +48,7 @@ test("segments are described from the oldest on, also after a restart and while 
   assert.deepStrictEqual(await described(), expected.slice(2));
 });
 
-test("a full segment is rolled, with a producer snapshot at the new base", async () => {
+test("a full segment is rolled, with a producer snapshot at the new base offset", async () => {
   const t = await TestLog.open();
   for (let index = 0; index < 10; index++) await t.append(batchOf({ values: ["x".repeat(1000)] }));
   const files = await t.files();
@@ -60,7 +60,7 @@ test("a full segment is rolled, with a producer snapshot at the new base", async
   assert.strictEqual((await t.values()).length, 10);
 });
 
-test("rolling cuts no file to nothing: closing one that was would wait for the disk", async (context) => {
+test("rolling a segment truncates no file to zero, which would make closing it wait for the disk", async (context) => {
   const t = await TestLog.open();
   const probe = t.world.files.openNow("/data/t-0/probe", "create");
   const cuts = context.mock.method(Object.getPrototypeOf(probe), "truncateNow").mock;
@@ -71,7 +71,7 @@ test("rolling cuts no file to nothing: closing one that was would wait for the d
   assert.strictEqual(cuts.callCount(), 1);
 });
 
-test("of a longer snapshot under the same name nothing is left", async () => {
+test("a producer snapshot completely replaces a longer file with the same name", async () => {
   const t = await TestLog.open();
   const path = "/data/t-0/00000000000000000003.snapshot";
   t.world.files.openNow(path, "create").writeNow([Buffer.alloc(10_000, "?")], 0);
@@ -95,7 +95,7 @@ test("a segment is rolled when an index is full", async () => {
   assert.strictEqual((await t.values()).length, 20);
 });
 
-test("no index ever has more entries than there is room for, and no segment ends long before", async () => {
+test("no index exceeds its maximum size, and no segment is rolled long before its index is full", async () => {
   const options = fc.record({
     segmentIndexBytes: fc.integer({ min: 24, max: 120 }),
     indexIntervalBytes: fc.integer({ min: 0, max: 1000 }),
@@ -131,7 +131,7 @@ test("no index ever has more entries than there is room for, and no segment ends
   );
 });
 
-test("bytesMax cuts at batches, and the first batch comes whole only when asked for", async () => {
+test("a read limited by bytesMax ends at a batch boundary, and exceeds it for the first batch only on request", async () => {
   const t = await TestLog.open();
   const sizes: number[] = [];
   for (const value of ["a", "b", "c"]) {
@@ -161,7 +161,7 @@ async function cutShort(t: TestLog, offset: number, room: number, rest: { upTo?:
   return [result.sizeInBytes / size, result.cutShort];
 }
 
-test("a read says why it gave less than there is", async () => {
+test("a read reports which limit ended it early", async () => {
   const t = await TestLog.open();
   // Three batches per segment; the last ones are cached for readers at the end of the log.
   for (let index = 0; index < 6; index++) {
@@ -182,7 +182,7 @@ test("a read says why it gave less than there is", async () => {
   assert.deepStrictEqual(await cutShort(t, 0, 0, { minOneBatch: false }), [0, "segment"]);
 });
 
-test("nothing at or above upTo is given", async () => {
+test("a read returns no records at or above its upper offset", async () => {
   const t = await TestLog.open();
   await t.append(batchOf({ values: ["a"] }));
   await t.append(batchOf({ values: ["b", "c"] }));
@@ -197,7 +197,7 @@ test("nothing at or above upTo is given", async () => {
   }
 });
 
-test("offsets outside the log are out of range; its end is an empty read", async () => {
+test("a read outside the log is out of range, and a read at the log end offset is empty", async () => {
   const t = await TestLog.open();
   await t.append(batchOf({ values: ["a"] }));
   assert.strictEqual((await t.read({ offset: 2 })).error, errorCode.OFFSET_OUT_OF_RANGE);
@@ -205,7 +205,7 @@ test("offsets outside the log are out of range; its end is an empty read", async
   assert.deepStrictEqual([(await t.read({ offset: 1 })).error, (await t.read({ offset: 1 })).sizeInBytes], [0, 0]);
 });
 
-test("what a reader holds outlives its eviction from the tail cache", async () => {
+test("a reader's buffers stay valid after their eviction from the tail cache", async () => {
   const t = await TestLog.open({ tailCacheBytesMax: 1000 });
   await t.append(batchOf({ values: ["kept".repeat(50)] }));
   const held = await t.read({ offset: 0 });
@@ -214,7 +214,7 @@ test("what a reader holds outlives its eviction from the tail cache", async () =
   held.release();
 });
 
-test("a batch that is a small part of its frame is copied out of it", async () => {
+test("a batch that is a small part of its request frame is copied out of the frame", async () => {
   const t = await TestLog.open();
   await t.settle(t.start(batchOf({ values: ["a"] }), { frameBytes: 100_000 }));
   assert(t.pool.bytesHeld < 200_000);
@@ -223,7 +223,7 @@ test("a batch that is a small part of its frame is copied out of it", async () =
   await t.restart();
 });
 
-test("a failed write fails all that is queued, and takes the partition's appends and reads along", async () => {
+test("a failed write fails all queued appends, and the partition's later appends and reads", async () => {
   const t = await TestLog.open();
   await t.append(batchOf({ values: ["a"] }));
   t.simulation.files("disk").failNext("write");
@@ -238,7 +238,7 @@ test("a failed write fails all that is queued, and takes the partition's appends
   assert.strictEqual(acknowledged, "0:a", "what was not acknowledged may be there or not, what was is");
 });
 
-test("a full disk refuses appends until there is room, and leaves no half batch behind", async () => {
+test("a full disk rejects appends until there is space, and leaves no partial batch", async () => {
   const t = await TestLog.open();
   await t.append(batchOf({ values: ["a"] }));
   const full = t.simulation.files("disk").fail({ operations: ["write"], code: "ENOSPC" });
@@ -250,7 +250,7 @@ test("a full disk refuses appends until there is room, and leaves no half batch 
   assert.deepStrictEqual(await t.values(), ["0:a", "1:c"]);
 });
 
-test("a repeated batch of a producer is answered with its first offset, five batches back", async () => {
+test("a duplicate of any of a producer's last five batches returns its original offset", async () => {
   const t = await TestLog.open();
   const send = (baseSequence: number) =>
     t.append(batchOf({ values: ["v"], producerId: 7, producerEpoch: 0, baseSequence }));
@@ -265,7 +265,7 @@ test("a repeated batch of a producer is answered with its first offset, five bat
   assert.strictEqual((await send(6)).baseOffset, 6);
 });
 
-test("pipelined batches of one producer are checked against what is queued", async () => {
+test("a producer's pipelined batches are validated against its queued batches", async () => {
   const t = await TestLog.open();
   const send = (baseSequence: number) =>
     t.start(batchOf({ values: ["v"], producerId: 7, producerEpoch: 0, baseSequence }));
@@ -282,7 +282,7 @@ test("pipelined batches of one producer are checked against what is queued", asy
   );
 });
 
-test("after a failed write the producer's queued batches are forgotten, so it can send them again", async () => {
+test("after a failed write, the producer can retry the batches that were queued", async () => {
   const t = await TestLog.open();
   const send = (baseSequence: number) =>
     t.start(batchOf({ values: ["v"], producerId: 7, producerEpoch: 0, baseSequence }));
@@ -297,7 +297,7 @@ test("after a failed write the producer's queued batches are forgotten, so it ca
   );
 });
 
-test("an older producer epoch is fenced, a newer one begins at sequence 0", async () => {
+test("an older producer epoch is fenced, and a newer one starts at sequence 0", async () => {
   const t = await TestLog.open();
   const send = (producerEpoch: number, baseSequence: number) =>
     t.append(batchOf({ values: ["v"], producerId: 7, producerEpoch, baseSequence }));
@@ -307,7 +307,7 @@ test("an older producer epoch is fenced, a newer one begins at sequence 0", asyn
   assert.strictEqual((await send(2, 0)).error, 0);
 });
 
-test("sequences begin again at 0 after 2^31-1", async () => {
+test("producer sequences wrap to 0 after 2^31-1", async () => {
   const t = await TestLog.open();
   const send = (baseSequence: number) =>
     t.append(batchOf({ values: ["v", "w"], producerId: 7, producerEpoch: 0, baseSequence }));
@@ -317,7 +317,7 @@ test("sequences begin again at 0 after 2^31-1", async () => {
   assert.strictEqual((await send(2 ** 31 - 1)).baseOffset, 2, "found again although it wraps");
 });
 
-test("replicated batches keep their offsets and epochs, and must rise", async () => {
+test("replicated batches keep their offsets and leader epochs, which must increase", async () => {
   const t = await TestLog.open();
   const batches = Buffer.concat([
     batchOf({ values: ["a", "b"], baseOffset: 10, partitionLeaderEpoch: 3 }),
@@ -335,14 +335,14 @@ test("replicated batches keep their offsets and epochs, and must rise", async ()
   assert.deepStrictEqual(await t.values(), ["10:a", "11:b", "15:c"]);
 });
 
-test("a read in a gap of offsets gives the next batch", async () => {
+test("a read in an offset gap returns the next batch", async () => {
   const t = await TestLog.open({ tailCacheBytesMax: 0 });
   await t.appendAtOffsets(batchOf({ values: ["a"], baseOffset: 0 }));
   await t.appendAtOffsets(batchOf({ values: ["b"], baseOffset: 100 }));
   assert.deepStrictEqual(await t.values(50), ["100:b"]);
 });
 
-test("truncation drops whole batches, their index entries, epochs and producers", async () => {
+test("truncation removes whole batches with their index entries, leader epochs and producer state", async () => {
   const t = await TestLog.open();
   for (let index = 0; index < 12; index++) {
     const producer = { producerId: 7, producerEpoch: 0, baseSequence: index };
@@ -364,7 +364,7 @@ test("truncation drops whole batches, their index entries, epochs and producers"
   );
 });
 
-test("what is read while the log is cut does not lead later readers astray", async () => {
+test("a read during a truncation does not affect the results of later reads", async () => {
   const t = await TestLog.open({ tailCacheBytesMax: 0 });
   for (let index = 0; index < 6; index++) await t.append(batchOf({ values: ["old"] }));
   let isCut = false;
@@ -384,7 +384,7 @@ test("what is read while the log is cut does not lead later readers astray", asy
   assert.deepStrictEqual([error, parts[0]?.includes("newnew")], [0, true]);
 });
 
-test("a log can be started anew at any offset", async () => {
+test("a log can be fully truncated and restarted at any offset", async () => {
   const t = await TestLog.open();
   for (let index = 0; index < 8; index++) await t.append(batchOf({ values: ["x".repeat(800)] }));
   await t.settle(t.log.truncateFullyAndStartAt(1000));
@@ -394,7 +394,7 @@ test("a log can be started anew at any offset", async () => {
   assert.deepStrictEqual(await t.values(), ["1000:a"]);
 });
 
-test("whoever reads is told of a raised start, a cut, a start anew and a failure, when they have become true", async () => {
+test("readers are notified after a new log start offset, a truncation or a failure has taken effect", async () => {
   const t = await TestLog.open();
   for (let index = 0; index < 8; index++) await t.append(batchOf({ values: ["x".repeat(800)] }));
   t.log.updateHighWatermark(8);
@@ -413,7 +413,7 @@ test("whoever reads is told of a raised start, a cut, a start anew and a failure
   ]);
 });
 
-test("segments below a raised start go, after the delay for good", async () => {
+test("segments below a raised log start offset are removed, and their files are deleted after the delay", async () => {
   const t = await TestLog.open();
   for (let index = 0; index < 12; index++) await t.append(batchOf({ values: ["x".repeat(800)] }));
   t.log.updateHighWatermark(12);
@@ -429,7 +429,7 @@ test("segments below a raised start go, after the delay for good", async () => {
   );
 });
 
-test("the log start stops at the high watermark", async () => {
+test("the log start offset cannot be raised above the high watermark", async () => {
   const t = await TestLog.open();
   await t.append(batchOf({ values: ["a", "b", "c"] }));
   t.log.updateHighWatermark(2);
@@ -437,7 +437,7 @@ test("the log start stops at the high watermark", async () => {
   assert.strictEqual(t.log.logStartOffset, 2);
 });
 
-test("records are found by time: also inside compressed batches, across segments, and the first of the largest", async () => {
+test("offsets are found by timestamp and by maximum timestamp, in compressed batches and across segments", async () => {
   const t = await TestLog.open();
   for (let index = 0; index < 12; index++) {
     const values = ["x".repeat(600), "y".repeat(200)];
@@ -467,7 +467,7 @@ test("records are found by time: also inside compressed batches, across segments
   }
 });
 
-test("with LogAppendTime a batch carries the broker's time and a CRC that fits", async () => {
+test("with LogAppendTime a batch gets the broker's timestamp and a matching CRC", async () => {
   const t = await TestLog.open({ config: { ...smallConfig, messageTimestampType: "LogAppendTime" } });
   const result = await t.append(batchOf({ values: ["a"], timestamp: 5 }));
   assert.strictEqual(result.logAppendTimeMs, t.world.clock.nowMs());
@@ -479,7 +479,7 @@ test("with LogAppendTime a batch carries the broker's time and a CRC that fits",
   read.release();
 });
 
-test("the high watermark stays between log start and log end; the last stable offset waits for open transactions", async () => {
+test("the high watermark stays within the log, and the last stable offset waits for open transactions", async () => {
   const t = await TestLog.open();
   await t.append(batchOf({ values: ["a"] }));
   await t.append(batchOf({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
@@ -499,7 +499,7 @@ test("the high watermark stays between log start and log end; the last stable of
   }
 });
 
-test("a transaction index that was searched counts among the indexes in memory", async (context) => {
+test("a transaction index that was searched counts toward the index cache", async (context) => {
   const t = await TestLog.open();
   await t.append(batchOf({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
   await t.append(abortMarker(9, 0), { origin: "coordinator" });
@@ -513,7 +513,7 @@ test("a transaction index that was searched counts among the indexes in memory",
   assert.strictEqual(counted.length, 1);
 });
 
-test("a marker at the epoch of an open transaction ended another one where each has an epoch of its own", async () => {
+test("with transaction version 2, a marker with the open transaction's epoch gets INVALID_PRODUCER_EPOCH", async () => {
   const t = await TestLog.open();
   const send = (producerEpoch: number) =>
     t.append(batchOf({ values: ["t"], producerId: 9, producerEpoch, baseSequence: 0, isTransactional: true }));
@@ -526,7 +526,7 @@ test("a marker at the epoch of an open transaction ended another one where each 
   assert.deepStrictEqual([await end(6, 2), await end(6, 1)], [late, 0]);
 });
 
-test("a marker is not compressed as its topic's records are", async () => {
+test("transaction markers are not compressed with the topic's codec", async () => {
   const t = await TestLog.open({ config: { ...smallConfig, compressionType: "gzip" } });
   await t.append(batchOf({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
   await t.append(abortMarker(9, 0), { origin: "coordinator" });
@@ -547,7 +547,7 @@ function abortMarker(producerId: number, producerEpoch: number): Buffer {
 }
 
 for (const isSlow of [false, true]) {
-  test(`the append that reaches flush.messages is answered when all so far is durable${isSlow ? ", on a slow disk" : ""}`, async () => {
+  test(`the append that reaches flush.messages completes after the flush${isSlow ? ", on a slow disk" : ""}`, async () => {
     const t = await TestLog.open({ config: { ...smallConfig, flushMessages: 3 }, isSlow });
     const results = [["a"], ["b"], ["c"], ["d"]].map((values) => t.start(batchOf({ values })));
     await t.settle(Promise.all(results.slice(0, 3)));
@@ -559,7 +559,7 @@ for (const isSlow of [false, true]) {
   });
 }
 
-test("a failed sync for flush.messages is the answer of the appends that wait for it", async () => {
+test("a failed flush for flush.messages fails the appends that wait for it", async () => {
   const t = await TestLog.open({ config: { ...smallConfig, flushMessages: 1 } });
   t.simulation.files("disk").failNext("sync");
   assert.strictEqual((await t.append(batchOf({ values: ["a"] }))).error, errorCode.KAFKA_STORAGE_ERROR);

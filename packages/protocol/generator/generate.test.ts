@@ -4,11 +4,11 @@ import { test } from "node:test";
 import { differences, generate, presentFiles } from "./generate.ts";
 import { conditionByVersion, expressionByVersion, parseVersions, statementsByVersion } from "./versions.ts";
 
-test("the generated files are those of the facts", () => {
+test("the generated protocol files are up to date with the schemas", () => {
   assert.deepEqual(differences(generate(), presentFiles()), { stale: [], orphaned: [] });
 });
 
-test("a generated file that was edited, is missing or belongs to nothing is found", () => {
+test("a generated file that is edited, missing or obsolete is detected", () => {
   const wanted = generate();
   const present = new Map(wanted);
   present.set("src/messages/fetch-request.ts", "// edited\n");
@@ -20,7 +20,7 @@ test("a generated file that was edited, is missing or belongs to nothing is foun
   });
 });
 
-test("version ranges", () => {
+test("version ranges of message schemas are parsed", () => {
   const none = { lowest: 0, highest: -1 };
   assert.deepEqual(parseVersions("3", none), { lowest: 3, highest: 3 });
   assert.deepEqual(parseVersions("2-7", none), { lowest: 2, highest: 7 });
@@ -30,7 +30,7 @@ test("version ranges", () => {
   assert.throws(() => parseVersions("3-", none), /no version range/);
 });
 
-test("code that depends on the version asks no more than it must", () => {
+test("generated code compares the version only where the versions differ", () => {
   const versions = { lowest: 2, highest: 6 };
   assert.equal(
     expressionByVersion(versions, () => "a"),

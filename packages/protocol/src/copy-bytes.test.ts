@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { copyBytes } from "./copy-bytes.ts";
 
-test("as Buffer.copy does, whatever the length", () => {
+test("copyBytes gives the same result as Buffer.copy for any length", () => {
   fc.assert(
     // By default fast-check generates at most ten bytes.
     fc.property(

@@ -16,7 +16,7 @@ function written(write: (writer: Writer) => void): Buffer {
 const hex = (write: (writer: Writer) => void): string => written(write).toString("hex");
 const read = (text: string): Reader => new Reader(Buffer.from(text, "hex"));
 
-test("integers at their limits, both ways", () => {
+test("Reader and Writer round-trip integers at their limits", () => {
   assert.equal(
     hex((w) => w.int8(-128)),
     "80",
@@ -45,7 +45,7 @@ test("integers at their limits, both ways", () => {
   assert.equal(read("02").bool(), true);
 });
 
-test("64-bit integers are numbers as long as they are safe, bigints beyond", () => {
+test("Reader returns an int64 as a number if it is safe, and otherwise as a bigint", () => {
   const cases: [string, Int64][] = [
     ["0000000000000000", 0],
     ["ffffffffffffffff", -1],
@@ -73,7 +73,7 @@ test("64-bit integers are numbers as long as they are safe, bigints beyond", () 
   }
 });
 
-test("any 64-bit value survives, in the one form it has", () => {
+test("any int64 round-trips in its canonical representation", () => {
   fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (value) => {
       const bytes = Buffer.alloc(8);
@@ -90,7 +90,7 @@ test("any 64-bit value survives, in the one form it has", () => {
   );
 });
 
-test("a number that its type cannot hold is refused, not wrapped around", () => {
+test("Writer rejects an integer that is out of range for its type, instead of wrapping it", () => {
   const refused: ((writer: Writer) => void)[] = [
     (w) => w.int8(128),
     (w) => w.int16(-32769),
@@ -109,7 +109,7 @@ test("a number that its type cannot hold is refused, not wrapped around", () => 
   for (const write of refused) assert.throws(() => written(write), ProtocolError, String(write));
 });
 
-test("unsigned variable-length integers of up to 32 bits", () => {
+test("unsigned varints of up to 32 bits are written and read", () => {
   const cases: [string, number][] = [
     ["00", 0],
     ["7f", 127],
@@ -131,7 +131,7 @@ test("unsigned variable-length integers of up to 32 bits", () => {
   assert.throws(() => read("80").uvarint(), ProtocolError);
 });
 
-test("text of every length and alphabet, both ways, in both forms", () => {
+test("strings of any length and alphabet round-trip in compact and classic encoding", () => {
   const alphabets = [
     fc.string({ maxLength: 50, size: "max" }),
     fc.string({ unit: "binary", maxLength: 50, size: "max" }),
@@ -158,7 +158,7 @@ test("text of every length and alphabet, both ways, in both forms", () => {
   );
 });
 
-test("short text: every length, all ASCII, and one other character at each place", () => {
+test("short strings of every length are decoded, all ASCII or with a non-ASCII character at any index", () => {
   for (let length = 0; length <= 14; length++) {
     const ascii = "abcdefghijklmn".slice(0, length);
     for (let place = -1; place < length; place++) {
@@ -169,7 +169,7 @@ test("short text: every length, all ASCII, and one other character at each place
   }
 });
 
-test("text is at most 32,767 bytes long, both ways", () => {
+test("Reader and Writer reject a string over 32,767 bytes", () => {
   const longest = "x".repeat(32767);
   assert.equal(new Reader(written((w) => w.compactString(longest))).compactString(), longest);
   assert.throws(() => written((w) => w.compactString(`${longest}x`, "topic")), { path: "topic" });
@@ -179,7 +179,7 @@ test("text is at most 32,767 bytes long, both ways", () => {
   });
 });
 
-test("null is refused where it is not asked for, and any negative length is null, as Kafka has it", () => {
+test("null is rejected for a non-nullable field, and any negative length means null, as in Kafka", () => {
   assert.equal(read("fffb").nullableString(), null);
   assert.equal(read("80000000").nullableBytes(), null);
   assert.equal(read("fffffffe").nullableArrayLength(1), -1);
@@ -191,14 +191,14 @@ test("null is refused where it is not asked for, and any negative length is null
   assert.throws(() => read("00").compactArrayLength(1, "a"), { path: "a" });
 });
 
-test("bytes come out as views of the frame", () => {
+test("Reader returns bytes as views of the frame, without copying", () => {
   const frame = written((w) => w.bytes(Buffer.from("payload")));
   const view = new Reader(frame).bytes();
   frame[4] = "P".charCodeAt(0);
   assert.equal(view.toString(), "Payload");
 });
 
-test("a reader keeps to its part of the buffer", () => {
+test("Reader does not read outside its range of the buffer", () => {
   const reader = new Reader(Buffer.from("0011223344", "hex"), 1, 3);
   assert.equal(reader.remaining, 2);
   assert.throws(() => reader.int32("field"), { path: "field", reason: "needs 4 bytes, 2 remain" });
@@ -207,7 +207,7 @@ test("a reader keeps to its part of the buffer", () => {
   assert.throws(() => new Reader(Buffer.alloc(4), 3, 5), /AssertionError|ERR_ASSERTION/);
 });
 
-test("long bytes become parts of their own, in order, and are not copied", () => {
+test("Writer emits large byte fields as separate parts, in order and without copying", () => {
   const long = Buffer.alloc(10_000, 1);
   const writer = new Writer();
   writer.int32(7);
@@ -228,7 +228,7 @@ test("long bytes become parts of their own, in order, and are not copied", () =>
   assert.equal(reader.remaining, 0);
 });
 
-test("tagged fields of any size, nested and with long bytes in them, carry their size in front", () => {
+test("Writer prefixes tagged fields with their size, also nested ones and ones with large byte fields", () => {
   for (const size of [0, 1, 126, 127, 128, 16_382, 16_383, 16_384, 70_000]) {
     const payload = Buffer.alloc(size, 5);
     const bytes = written((writer) => {
@@ -253,7 +253,7 @@ test("tagged fields of any size, nested and with long bytes in them, carry their
   }
 });
 
-test("elements and tagged fields of all levels together are refused above the reader's bound", () => {
+test("Reader limits the total number of array elements and tagged fields across all nesting levels", () => {
   const bytes = Buffer.from("0000000200000001" + "02" + "0000" + "0100", "hex");
   const reader = (elementsMax: number) => new Reader(bytes, 0, bytes.length, elementsMax);
   const readAll = (cursor: Reader) => {
@@ -268,7 +268,7 @@ test("elements and tagged fields of all levels together are refused above the re
   assert.throws(() => readAll(reader(1)), ProtocolError);
 });
 
-test("an array's length is refused when its elements could not be there", () => {
+test("Reader rejects an array length that exceeds the remaining bytes", () => {
   assert.equal(read("000000020000").arrayLength(1), 2);
   assert.throws(() => read("000000020000").arrayLength(2, "topics"), {
     path: "topics",

@@ -100,7 +100,7 @@ function fuzzOne(frame: CorpusFrame, bytes: Buffer, twice: boolean, counts: Coun
   assert.deepEqual(decodeInside(frame, body, 0x00), outcome);
 }
 
-test(`fuzz: ${frames} mutated frames throw nothing but ProtocolError and read nothing but themselves`, async () => {
+test(`decoding ${frames} mutated frames throws only ProtocolError and never reads outside the frame`, async () => {
   const corpus = await loadCorpus();
   const numbers = new SeededNumbers(seed);
   const mutator = new FrameMutator(numbers, corpus);
@@ -125,7 +125,7 @@ test(`fuzz: ${frames} mutated frames throw nothing but ProtocolError and read no
   assert.ok(counts.decoded > frames / 20 && counts.refused > frames / 20, "both outcomes are seen often");
 });
 
-test("nothing in the decoders allocates by a number from the wire", () => {
+test("no decoder allocates memory by a length from the wire", () => {
   const folder = import.meta.dirname;
   const messages = readdirSync(join(folder, "messages")).map((name) => join(folder, "messages", name));
   for (const file of [...messages, join(folder, "reader.ts")]) {

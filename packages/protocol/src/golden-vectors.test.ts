@@ -9,7 +9,7 @@ import { decodeMessage, encodeMessage } from "./codec.ts";
 const codecs = await loadCodecs();
 const vectors = readVectors();
 
-test("there are 1,496 golden vectors, for every message of Kafka that has a version but one", () => {
+test("the 1,496 golden vectors cover every Kafka message except SubscriptionInfoData", () => {
   assert.equal(vectors.length, 1496);
   const covered = new Set(vectors.map(({ schema }) => schema.name));
   const missing = [...codecs.values()].filter(({ schema }) => !covered.has(schema.name));
@@ -21,7 +21,7 @@ test("there are 1,496 golden vectors, for every message of Kafka that has a vers
   );
 });
 
-test("every golden vector decodes to its value, fields it lacks to their defaults", () => {
+test("every golden vector decodes to its value, with defaults for absent fields", () => {
   for (const { schema, version, value, bytes } of vectors) {
     const { codec } = codecs.get(schema.name) ?? assert.fail(schema.name);
     const decoded = decodeMessage(codec, version, bytes, { refuseTrailing: true });
@@ -42,7 +42,7 @@ test("every golden vector encodes to its bytes", () => {
   }
 });
 
-test("a message of defaults decodes as the schema says", () => {
+test("a message with only default values decodes to the defaults of its schema", () => {
   for (const { schema, codec } of codecs.values()) {
     for (let version = schema.versions.lowest; version <= schema.versions.highest; version++) {
       const decoded = decodeMessage(codec, version, encodeMessage(codec, version, {}), { refuseTrailing: true });

@@ -12,7 +12,7 @@ import { fetchResponse } from "./messages/fetch-response.ts";
 import { metadataRequest } from "./messages/metadata-request.ts";
 import { metadataResponse } from "./messages/metadata-response.ts";
 
-test("a request frame: length, header 1, body", () => {
+test("a request frame consists of the length, header v1 and the body", () => {
   const parts = encodeRequestFrame(metadataRequest, 1, 7, "me", { topics: [] });
   assert.equal(
     Buffer.concat(parts).toString("hex"),
@@ -20,7 +20,7 @@ test("a request frame: length, header 1, body", () => {
   );
 });
 
-test("a request frame of a flexible version has header 2", () => {
+test("a request frame of a flexible version has header v2", () => {
   const frame = Buffer.concat(encodeRequestFrame(metadataRequest, 12, 7, null, { topics: null })).subarray(4);
   assert.equal(frame.toString("hex"), "0003" + "000c" + "00000007" + "ffff" + "00" + "00" + "01" + "00" + "00");
   const header = decodeRequestHeader(frame);
@@ -28,19 +28,19 @@ test("a request frame of a flexible version has header 2", () => {
   assert.equal(decodeMessage(metadataRequest, 12, frame.subarray(header.bodyStart)).topics, null);
 });
 
-test("of an API that nobody knows the fixed part of the header is read", () => {
+test("the fixed part of the request header is decoded for an unknown API key", () => {
   const header = decodeRequestHeader(Buffer.from("7fff000900000005ffff", "hex"));
   assert.deepEqual(header, { apiKey: 32767, apiVersion: 9, correlationId: 5, clientId: null, bodyStart: 8 });
   assert.equal(decodeRequestHeader(Buffer.from("ffff000900000005", "hex")).apiKey, -1);
 });
 
-test("a version that an API does not have yet has the header of its newest", () => {
+test("a request with an unknown API version is decoded with the header of the newest version", () => {
   const frame = Buffer.from("0012" + "0063" + "00000005" + "0001" + "61" + "00" + "01", "hex");
   const header = { apiKey: apiKey.API_VERSIONS, apiVersion: 99, correlationId: 5, clientId: "a", bodyStart: 12 };
   assert.deepEqual(decodeRequestHeader(frame), header);
 });
 
-test("half a header is refused with its field", () => {
+test("a truncated request header is rejected with the name of the field", () => {
   assert.throws(() => decodeRequestHeader(Buffer.from("0012", "hex")), {
     name: "ProtocolError",
     path: "RequestHeader.requestApiVersion",
@@ -53,7 +53,7 @@ test("half a header is refused with its field", () => {
   });
 });
 
-test("a response frame: header 0, header 1 when flexible, header 0 always for ApiVersions", () => {
+test("a response has header v0, or v1 if flexible, and always v0 for ApiVersions", () => {
   const frame = (version: number) => Buffer.concat(encodeResponseFrame(metadataResponse, version, 9, {})).subarray(4);
   assert.deepEqual(decodeResponseHeader(metadataResponse, 8, frame(8)), { correlationId: 9, bodyStart: 4 });
   assert.deepEqual(decodeResponseHeader(metadataResponse, 9, frame(9)), { correlationId: 9, bodyStart: 5 });
@@ -63,7 +63,7 @@ test("a response frame: header 0, header 1 when flexible, header 0 always for Ap
   assert.equal(decodeMessage(apiVersionsResponse, 3, answer.subarray(4)).errorCode, errorCode.UNSUPPORTED_VERSION);
 });
 
-test("records travel in a response frame as the buffers they are", () => {
+test("a response frame references record buffers without copying them", () => {
   const records = [Buffer.alloc(5000, 1), Buffer.alloc(6000, 2)];
   const parts = encodeResponseFrame(fetchResponse, 12, 9, { responses: [{ partitions: [{ records }] }] });
   assert.ok(records.every((each) => parts.includes(each)));
@@ -74,7 +74,7 @@ test("records travel in a response frame as the buffers they are", () => {
   assert.deepEqual(decoded.responses[0]?.partitions[0]?.records, Buffer.concat(records));
 });
 
-test("trailing bytes are ignored, or refused when asked to", () => {
+test("trailing bytes after a message are ignored by default and rejected on request", () => {
   const bytes = Buffer.from("0000000001", "hex");
   assert.deepEqual(decodeMessage(metadataRequest, 0, bytes).topics, []);
   assert.throws(() => decodeMessage(metadataRequest, 0, bytes, { refuseTrailing: true }), {
@@ -83,7 +83,7 @@ test("trailing bytes are ignored, or refused when asked to", () => {
   });
 });
 
-test("the tables hold the facts", () => {
+test("the generated protocol tables match their source data", () => {
   // Kafka's, and one of our own.
   assert.equal(apis.length, 95 + 1);
   assert.equal(Object.keys(errors).length, 138);

@@ -21,7 +21,7 @@ function eachVersion(visit: (codec: SchemaAndCodec, version: number) => void): v
   }
 }
 
-test("random messages of every version: encoded as the schema says, decoded to what they were", () => {
+test("random messages of every version are encoded according to their schema and round-trip", () => {
   let versions = 0;
   eachVersion(({ schema, codec }, version) => {
     versions++;
@@ -35,7 +35,7 @@ test("random messages of every version: encoded as the schema says, decoded to w
   assert.ok(versions > 700, `${versions} versions`);
 });
 
-test("tagged fields that nobody knows are skipped, in every struct of every flexible version", () => {
+test("unknown tagged fields are skipped in every struct of every flexible version", () => {
   const unknownTaggedFields = new Map([
     [1000, Buffer.alloc(0)],
     [1_000_000, Buffer.alloc(200, 1)],
@@ -50,7 +50,7 @@ test("tagged fields that nobody knows are skipped, in every struct of every flex
   });
 });
 
-test("cut off anywhere, a message is refused with a path that begins with its name", () => {
+test("a message truncated at any byte is rejected with a field path that starts with its name", () => {
   eachVersion(({ schema, codec }, version) => {
     const [message] = fc.sample(arbitraryMessage(schema, version), 1);
     const bytes = encodeMessage(codec, version, message ?? {});
@@ -64,7 +64,7 @@ test("cut off anywhere, a message is refused with a path that begins with its na
 const isProtocolErrorOf = (schema: MessageSchema) => (error: unknown) =>
   error instanceof ProtocolError && error.path.startsWith(`${schema.name}`) && error.message.startsWith(error.path);
 
-test("versions that a message does not have are refused both ways", () => {
+test("encoding and decoding reject an unsupported message version", () => {
   for (const { schema, codec } of codecs) {
     for (const version of [schema.versions.lowest - 1, schema.versions.highest + 1, -1, 32767, Number.NaN]) {
       assert.throws(() => decodeMessage(codec, version, Buffer.alloc(100)), isProtocolErrorOf(schema));
@@ -73,7 +73,7 @@ test("versions that a message does not have are refused both ways", () => {
   }
 });
 
-test("a field that the version lacks is dropped when it may be, refused with its path when it may not", () => {
+test("a field that the version lacks is dropped if it is ignorable, and otherwise rejected with its path", () => {
   const counts = { dropped: 0, refused: 0 };
   eachVersion(({ schema, codec }, version) => {
     for (const field of schema.root.fields) {
@@ -115,14 +115,14 @@ function somethingElseOf(kind: string): unknown {
   return kind === "bytes" || kind === "records" ? Buffer.from("else") : 77;
 }
 
-test("a known tag in a version that does not have it is refused, as Kafka does", () => {
+test("a known tag in a version that does not support it is rejected, as in Kafka", () => {
   const { schema, codec } = find("FetchRequest");
   const bytes = encodeMessage(codec, 12, {});
   const withReplicaState = Buffer.concat([bytes.subarray(0, -1), Buffer.from([1, 1, 0])]);
   assert.throws(() => decodeMessage(codec, 12, withReplicaState), isProtocolErrorOf(schema));
 });
 
-test("a tagged field whose value does not fill its size is refused", () => {
+test("a tagged field whose value is shorter than its declared size is rejected", () => {
   const { codec } = find("FetchRequest");
   const bytes = encodeMessage(codec, 12, {});
   const withClusterId = (size: number): Buffer =>
@@ -132,7 +132,7 @@ test("a tagged field whose value does not fill its size is refused", () => {
   assert.equal(decodeMessage(codec, 12, withClusterId(3)).clusterId, "AB");
 });
 
-test("an error names the way to its field", () => {
+test("a ProtocolError includes the path of its field", () => {
   const { codec } = find("FetchRequest");
   const partitions = [{ partition: 1 }, { partition: 2 }];
   const bytes = encodeMessage(codec, 11, {
@@ -155,7 +155,7 @@ test("an error names the way to its field", () => {
   });
 });
 
-test("an array that could not fit into the frame is refused before anything is allocated", () => {
+test("an array too long for its frame is rejected before any allocation", () => {
   const { codec } = find("FetchRequest");
   const frame = Buffer.alloc(40);
   const topics = 4 + 4 + 4 + 4 + 1 + 4 + 4;
@@ -166,14 +166,14 @@ test("an array that could not fit into the frame is refused before anything is a
   });
 });
 
-test("null is refused where the version does not allow it", () => {
+test("null is rejected in a version where the field is not nullable", () => {
   const { codec } = find("MetadataResponse");
   const message = { topics: [{}, { name: null }] };
   assert.throws(() => encodeMessage(codec, 11, message), { path: "MetadataResponse.topics[1].name" });
   assert.doesNotThrow(() => encodeMessage(codec, 12, message));
 });
 
-test("values out of their type's range are refused with their path", () => {
+test("values out of range for their type are rejected with their field path", () => {
   const { codec } = find("FetchRequest");
   const encode = (partition: object) => () => encodeMessage(codec, 17, { topics: [{ partitions: [partition] }] });
   const prefix = "FetchRequest.topics[0].partitions[0]";
@@ -193,7 +193,7 @@ function find(name: string): SchemaAndCodec {
   return codecs.find(({ schema }) => schema.name === name) ?? assert.fail(name);
 }
 
-test("the tags of random messages are written in their order", () => {
+test("tagged fields of random messages are written in tag order", () => {
   const { schema, codec } = find("PartitionChangeRecord");
   const tags = schema.root.fields.filter((field) => isTagged(field, 2)).map((field) => [field.name, []]);
   const bytes = encodeMessage(codec, 2, { ...Object.fromEntries(tags), leader: 7, leaderRecoveryState: 1 });

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { murmur2 } from "./murmur2.ts";
 
-test("keys have the hash that Java gives them", () => {
+test("murmur2 gives the same key hashes as the Java client", () => {
   const lines = readFileSync(join(import.meta.dirname, "testdata", "murmur2.txt"), "utf8")
     .trimEnd()
     .split("\n");

@@ -10,7 +10,7 @@ function textOf(text: string, before = 0): string | undefined {
   return recentText(bytes, before, bytes.length - before - 1);
 }
 
-test("text is what its bytes say, whatever was met before", () => {
+test("the string cache returns the right string regardless of earlier reads", () => {
   const few = fc.string({ unit: fc.constantFrom("a", "b", "é", "0"), maxLength: 6 });
   const any = fc.string({ unit: "grapheme", maxLength: recentCharactersMax / 8, size: "max" });
   const long = fc.string({
@@ -30,7 +30,7 @@ test("text is what its bytes say, whatever was met before", () => {
   );
 });
 
-test("of texts that meet at a place each is still told right, time and again", () => {
+test("the string cache returns the right strings when they collide in one slot", () => {
   // More than the cache can contain.
   const names = Array.from({ length: 3000 }, (_, index) => `topic-${index}`);
   const longer = names.map((name) => name.padEnd(recentCharactersMax, "-of-many-"));
@@ -39,7 +39,7 @@ test("of texts that meet at a place each is still told right, time and again", (
   }
 });
 
-test("of ids that meet at a place each is still told right, time and again", () => {
+test("the UUID cache returns the right UUIDs when they collide in one slot", () => {
   const ids = Array.from({ length: 3000 }, (_, index) => {
     const bytes = Buffer.alloc(16);
     bytes.writeUInt32BE(Math.imul(index, 0x9e3779b1) >>> 0, (index % 4) * 4);

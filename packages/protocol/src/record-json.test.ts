@@ -18,7 +18,7 @@ const change = {
   lastKnownElr: null,
 };
 
-test("a tagged field is left out at its default and printed in the order of the schema otherwise", () => {
+test("recordJson omits a tagged field at its default, and otherwise prints it in schema order", () => {
   assert.equal(recordJson("PartitionChangeRecord", 2, change), '{"partitionId":3,"topicId":"AAAAAAAAAAAAAAAAAAAAAA"}');
   assert.equal(
     recordJson("PartitionChangeRecord", 2, { ...change, isr: [1, 2], leader: 1 }),
@@ -26,7 +26,7 @@ test("a tagged field is left out at its default and printed in the order of the 
   );
 });
 
-test("a field that the version lacks is left out", () => {
+test("recordJson omits a field that the version lacks", () => {
   const voters = [{ voterId: 1, voterDirectoryId: zeroUuid }];
   const message = { version: 0, leaderId: 1, voters, grantingVoters: [] };
   assert.equal(
@@ -36,7 +36,7 @@ test("a field that the version lacks is left out", () => {
   assert.match(recordJson("LeaderChangeMessage", 1, message), /"voterDirectoryId":"A{22}"/);
 });
 
-test("doubles are printed as Java does, bytes in base64, nulls as null", () => {
+test("recordJson prints doubles as Java does, bytes as base64 and null as null", () => {
   const quota = (value: number) =>
     recordJson("ClientQuotaRecord", 0, {
       entity: [{ entityType: "user", entityName: null }],
@@ -66,6 +66,6 @@ test("doubles are printed as Java does, bytes in base64, nulls as null", () => {
   assert.match(recordJson("UserScramCredentialRecord", 0, credential), /"salt":"\+\/8=","storedKey":""/);
 });
 
-test("escapes have capital digits", () => {
+test("recordJson writes Unicode escapes with upper-case hex digits", () => {
   assert.equal(jsonText('a"\n\u001f\u0000ö'), '"a\\"\\n\\u001F\\u0000ö"');
 });

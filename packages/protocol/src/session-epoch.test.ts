@@ -3,6 +3,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { nextSessionEpoch } from "./session-epoch.ts";
 
-test("a session goes on with 1 after its largest epoch, and never opens another by 0", () => {
+test("the fetch session epoch wraps to 1 after its maximum, never to 0", () => {
   assert.deepEqual([0, 1, 2 ** 31 - 2, 2 ** 31 - 1].map(nextSessionEpoch), [1, 2, 2 ** 31 - 1, 1]);
 });

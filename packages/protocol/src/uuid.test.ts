@@ -7,7 +7,7 @@ import { randomUuid, uuidFromBytes, uuidToBytes, zeroUuid } from "./uuid.ts";
 
 const sixteen = fc.uint8Array({ minLength: 16, maxLength: 16 }).map((bytes) => Buffer.from(bytes));
 
-test("a uuid's text is its bytes in URL-safe base64 without padding", () => {
+test("a UUID is formatted as URL-safe base64 without padding", () => {
   fc.assert(
     fc.property(sixteen, fc.nat(5), (bytes, before) => {
       const text = uuidFromBytes(Buffer.concat([Buffer.alloc(before), bytes]), before);
@@ -18,7 +18,7 @@ test("a uuid's text is its bytes in URL-safe base64 without padding", () => {
   assert.equal(uuidFromBytes(Buffer.alloc(16), 0), zeroUuid);
 });
 
-test("text that is no uuid is refused", () => {
+test("an invalid UUID string is rejected", () => {
   for (const text of [
     "",
     "AAAAAAAAAAAAAAAAAAAAA",
@@ -32,7 +32,7 @@ test("text that is no uuid is refused", () => {
   assert.throws(() => uuidToBytes("AAAAAAAAAAAAAAAAAAAA!A"), ProtocolError);
 });
 
-test("a random uuid is of version 4 and does not look like an option", () => {
+test("a random UUID is version 4 and does not start with a dash", () => {
   fc.assert(
     fc.property(sixteen, (random) => {
       const before = Buffer.from(random);

@@ -108,7 +108,7 @@ function fixture(name: string): Buffer {
   return readFileSync(join(import.meta.dirname, "fixtures", name));
 }
 
-test("a first start takes epoch 1 and tells the listeners once its leader change record is durable", async () => {
+test("a first start uses epoch 1 and notifies the listeners once the LeaderChange record is durable", async () => {
   const { memory, log, client, listener } = await firstRun();
   assert.deepEqual(client.leader, { leaderId: 1, epoch: 1 });
   assert.equal(client.highWatermark, 1);
@@ -122,7 +122,7 @@ test("a first start takes epoch 1 and tells the listeners once its leader change
   assert.deepEqual(listener.lines, ["commit 0-0 epoch 1:", "leader 1 epoch 1"]);
 });
 
-test("an append gives its offset at once and is handed over after it is durable, each append a batch of its own", async () => {
+test("a Raft append returns its offset immediately, and is delivered as its own batch once it is durable", async () => {
   const { memory, log, client, listener } = await firstRun();
   listener.lines.length = 0;
   const appendsBefore = log.appends;
@@ -137,7 +137,7 @@ test("an append gives its offset at once and is handed over after it is durable,
   assert.equal(client.highWatermark, 4);
 });
 
-test("what is appended out of a commit is carried on with", async () => {
+test("records that a Raft listener appends while it handles a commit are committed too", async () => {
   const { memory, client, listener } = await firstRun();
   listener.onCommit = () => {
     if (client.logEndOffset < 5) client.append(1, words(`after ${client.logEndOffset}`));
@@ -147,7 +147,7 @@ test("what is appended out of a commit is carried on with", async () => {
   assert.deepEqual(listener.records, ["first", "after 2", "after 3", "after 4"]);
 });
 
-test("appends of another epoch, before the start and after the shutdown are refused", async () => {
+test("Raft rejects appends with another epoch, before the start and after the shutdown", async () => {
   const memory = new MemoryWorld();
   const { client } = prepare(memory, new MemoryLog(memory));
   assert.throws(() => client.append(0, words("x")), NotLeaderError);
@@ -158,7 +158,7 @@ test("appends of another epoch, before the start and after the shutdown are refu
   assert.throws(() => client.append(1, words("x")), NotLeaderError);
 });
 
-test("a batch over 8 MiB and a full queue are refused without using up offsets", async () => {
+test("Raft rejects an append over 8 MiB or to a full queue without consuming offsets", async () => {
   const { memory, client, listener } = await firstRun();
   assert.throws(() => client.append(1, [Buffer.alloc(batchBytesMax)]), RecordBatchTooLargeError);
   const big = Buffer.alloc(batchBytesMax - 1000);
@@ -172,7 +172,7 @@ test("a batch over 8 MiB and a full queue are refused without using up offsets",
 });
 
 for (const operation of ["append", "sync"] as const) {
-  test(`a failed ${operation} is a fault: nothing of it is handed over, nothing more is taken`, async () => {
+  test(`a failed ${operation} of the Raft log is fatal: its records are not delivered, and later appends fail`, async () => {
     const { memory, log, client, listener, faults } = await firstRun();
     log.failing[operation] = new Error("EIO");
     client.append(1, words("lost"));
@@ -187,14 +187,14 @@ for (const operation of ["append", "sync"] as const) {
   });
 }
 
-test("a sync that fails during the start fails the start", async () => {
+test("a failed sync during startup fails the start of the Raft client", async () => {
   const memory = new MemoryWorld();
   const log = new MemoryLog(memory);
   log.failing.sync = new Error("EIO");
   await assert.rejects(run(memory, log), /EIO/);
 });
 
-test("a listener that throws is a fault and is not called again", async () => {
+test("a Raft listener that throws causes a fatal error and is not called again", async () => {
   const { memory, client, listener, faults } = await firstRun();
   listener.onCommit = () => {
     throw new Error("cannot replay");
@@ -206,7 +206,7 @@ test("a listener that throws is a fault and is not called again", async () => {
   assert.deepEqual(listener.records, ["a"]);
 });
 
-test("a second start takes the next epoch and hands everything over before it tells of the leadership", async () => {
+test("a restart uses the next epoch and delivers all records before it announces leadership", async () => {
   const { memory, log, client } = await firstRun();
   client.append(1, words("a", "b"));
   await memory.settle();
@@ -220,7 +220,7 @@ test("a second start takes the next epoch and hands everything over before it te
   ]);
 });
 
-test("a listener that comes late is told everything", async () => {
+test("a Raft listener that registers late receives all committed records", async () => {
   const { memory, client } = await firstRun();
   client.append(1, words("a"));
   await memory.settle();
@@ -237,7 +237,7 @@ test("a listener that comes late is told everything", async () => {
   ]);
 });
 
-test("the shutdown makes appends durable, is told once, and ends all calls", async () => {
+test("a Raft shutdown makes appends durable, notifies listeners once, and ends all pending calls", async () => {
   const { memory, log, client, listener } = await firstRun();
   client.append(1, words("a"));
   const stopped = client.shutdown();
@@ -247,7 +247,7 @@ test("the shutdown makes appends durable, is told once, and ends all calls", asy
   assert.deepEqual(next.records, ["a"]);
 });
 
-test("a standalone quorum formatted here starts by its own voters", async () => {
+test("a quorum formatted as standalone starts with the voters in its snapshot", async () => {
   const memory = new MemoryWorld();
   const standalone = { nodeId: 1, directoryId, endpoints: [endpoint] };
   await memory.settled(
@@ -268,7 +268,7 @@ test("a standalone quorum formatted here starts by its own voters", async () => 
   assert.deepEqual(types, ["leaderChange", "kraftVersion", "voters"]);
 });
 
-test("Apache Kafka's standalone directory is taken over: snapshot, log, voters, next epoch", async () => {
+test("a standalone metadata directory of Apache Kafka is loaded with its snapshot, log and voters, at the next epoch", async () => {
   const memory = new MemoryWorld();
   const name = "00000000000000000489-0000000002.checkpoint";
   memory.files.set(`${directory}/${name}`, fixture(`standalone/${name}`));
@@ -308,7 +308,7 @@ test("Apache Kafka's standalone directory is taken over: snapshot, log, voters, 
   );
 });
 
-test("a snapshot is written whole, read by those who come later, and only once", async () => {
+test("a Raft snapshot is written completely and only once, and later listeners load it", async () => {
   const { memory, client } = await firstRun();
   client.append(1, words("a"));
   client.append(1, words("b"));
@@ -332,7 +332,7 @@ test("a snapshot is written whole, read by those who come later, and only once",
   await assert.rejects(client.createSnapshot({ offset: 9, epoch: 1 }, 5, []), /committed/);
 });
 
-test("old snapshots and the log below them go when over the size, the newest never", async () => {
+test("size retention deletes old snapshots and the log below them, but never the newest snapshot", async () => {
   const { memory, log, client } = await firstRun({ retention: { retentionBytes: 0, retentionMs: -1 } });
   for (const text of ["a", "b", "c"]) {
     const last = client.append(1, words(text));
@@ -358,7 +358,7 @@ test("old snapshots and the log below them go when over the size, the newest nev
   assert.deepEqual(listener.lines, ["snapshot 4-1: c", "commit 4-4 epoch 2:", "leader 1 epoch 2"]);
 });
 
-test("old snapshots go when over the time", async () => {
+test("time retention deletes old Raft snapshots", async () => {
   const { memory, log, client } = await firstRun({ retention: { retentionBytes: -1, retentionMs: 100_000 } });
   for (const text of ["a", "b"]) {
     const last = client.append(1, words(text));
@@ -372,7 +372,7 @@ test("old snapshots go when over the time", async () => {
   assert.deepEqual(client.latestSnapshot(), { offset: 3, epoch: 1 });
 });
 
-test("the shutdown waits for cleaning that is under way", async () => {
+test("a Raft shutdown waits for a cleanup in progress", async () => {
   const { memory, log, client } = await firstRun({ retention: { retentionBytes: 0, retentionMs: -1 } });
   for (const text of ["a", "b"]) {
     const last = client.append(1, words(text));
@@ -388,7 +388,7 @@ test("the shutdown waits for cleaning that is under way", async () => {
   assert.deepEqual([...memory.files.keys()].sort(), files);
 });
 
-test("a start clears away what an unclean stop left, and misses no snapshot silently", async () => {
+test("startup removes the partial snapshots of an unclean shutdown, and reports a missing snapshot", async () => {
   const { memory, log, client } = await firstRun();
   client.append(1, words("a"));
   await memory.settle();
@@ -404,7 +404,7 @@ test("a start clears away what an unclean stop left, and misses no snapshot sile
   await assert.rejects(run(memory, log), MissingSnapshotError);
 });
 
-test("a snapshot ahead of the log takes its place", async () => {
+test("a snapshot beyond the log end offset replaces the Raft log", async () => {
   const memory = new MemoryWorld();
   const name = "00000000000000000542-0000000002.checkpoint";
   memory.files.set(`${directory}/${name}`, fixture(`static/${name}`));
@@ -415,7 +415,7 @@ test("a snapshot ahead of the log takes its place", async () => {
   assert.deepEqual(listener.lines.slice(1), ["commit 542-542 epoch 3:", "leader 1 epoch 3"]);
 });
 
-test("a snapshot that cannot be used costs neither the log nor the snapshots before it, however often a start is tried", async () => {
+test("repeated starts with an unusable snapshot delete neither the log nor older snapshots", async () => {
   const { memory, log, client } = await firstRun();
   client.append(1, words("a", "b"));
   await memory.settle();
@@ -434,7 +434,7 @@ test("a snapshot that cannot be used costs neither the log nor the snapshots bef
   assert.deepEqual(listener.records, ["a", "b"]);
 });
 
-test("a log that ends before what its newest snapshot holds begins anew there, and an error says so", async () => {
+test("a Raft log that ends before its newest snapshot restarts at the snapshot, and an error is logged", async () => {
   const { memory, log, client } = await firstRun();
   client.append(1, words("a"));
   await memory.settle();
@@ -449,7 +449,7 @@ test("a log that ends before what its newest snapshot holds begins anew there, a
   assert.match(JSON.stringify(errors), /ends before its newest snapshot.*"logEndOffset":2/);
 });
 
-test("a snapshot that finds no room leaves nothing, and a later one is written", async () => {
+test("a Raft snapshot on a full disk leaves no file, and a later snapshot succeeds", async () => {
   const { memory, client, faults } = await firstRun();
   client.append(1, words("a"));
   await memory.settle();
@@ -467,7 +467,7 @@ test("a snapshot that finds no room leaves nothing, and a later one is written",
   assert.deepEqual(faults, []);
 });
 
-test("a cleaning that was cut short between the log and the snapshots is brought to its end by the next", async () => {
+test("a cleanup interrupted between the log and the snapshots is completed by the next one", async () => {
   const { memory, log, client } = await firstRun({ retention: { retentionBytes: 0, retentionMs: -1 } });
   for (const text of ["a", "b"]) {
     const last = client.append(1, words(text));
@@ -486,7 +486,7 @@ test("a cleaning that was cut short between the log and the snapshots is brought
   assert(memory.files.has(`${directory}/00000000000000000002-0000000001.checkpoint.deleted`));
 });
 
-test("a kraft.version that is not spoken here, and an epoch with none after it, are refused before anything is written", async () => {
+test("an unsupported kraft.version and the maximum epoch are rejected before anything is written", async () => {
   const version = { type: "kraftVersion" as const, kraftVersion: 2 };
   const place = { baseOffset: 0, epoch: 1, timestampMs: 1 };
   const memory = new MemoryWorld();
@@ -504,7 +504,7 @@ test("a kraft.version that is not spoken here, and an epoch with none after it, 
   assert.equal(log.appends, 0);
 });
 
-test("a file that only looks like a snapshot's is left alone: an epoch beyond 32 bits, a whole file with a word of an unfinished one", async () => {
+test("a file whose name only resembles a snapshot's, such as one with an epoch above 32 bits, is ignored", async () => {
   const memory = new MemoryWorld();
   const content = fixture("static/00000000000000000542-0000000002.checkpoint");
   const names = ["00000000000000000542-9999999999.checkpoint", "00000000000000000542-0000000003-foo.checkpoint"];
@@ -514,7 +514,7 @@ test("a file that only looks like a snapshot's is left alone: an epoch beyond 32
   for (const name of names) assert(memory.files.has(`${directory}/${name}`));
 });
 
-test("the bootstrap records that Apache Kafka formats are read, and none where there is no file", async () => {
+test("Apache Kafka's bootstrap.checkpoint is read, and a missing file gives no records", async () => {
   const memory = new MemoryWorld();
   assert.equal(await readBootstrapCheckpoint(memory.world, "/data", bytesSerde), undefined);
   memory.files.set("/data/bootstrap.checkpoint", fixture("static/bootstrap.checkpoint"));
@@ -523,7 +523,7 @@ test("the bootstrap records that Apache Kafka formats are read, and none where t
   assert.match(String(records?.[0]), /metadata\.version/);
 });
 
-test("what Apache Kafka 4.4 formats: the first records stand in the snapshot 0-0, and are no state yet", async () => {
+test("the bootstrap records that Kafka 4.4 formats into snapshot 0-0 are read, but not loaded as state", async () => {
   const memory = new MemoryWorld();
   const name = "00000000000000000000-0000000000.checkpoint";
   memory.files.set(`${directory}/${name}`, fixture(`formatted-4.4/${name}`));
@@ -534,7 +534,7 @@ test("what Apache Kafka 4.4 formats: the first records stand in the snapshot 0-0
   assert.deepEqual(listener.lines, ["snapshot 0-0:", "commit 0-0 epoch 1:", "leader 1 epoch 1"]);
 });
 
-test("a damaged bootstrap file is refused by its name, a damaged snapshot by its own", async () => {
+test("a corrupt bootstrap.checkpoint or snapshot is rejected with its file name", async () => {
   const memory = new MemoryWorld();
   const bytes = Buffer.from(fixture("static/bootstrap.checkpoint"));
   bytes[130] = (bytes[130] ?? 0) ^ 1;
@@ -548,7 +548,7 @@ test("a damaged bootstrap file is refused by its name, a damaged snapshot by its
   });
 });
 
-test("listeners see the same records through crashes, snapshots and restarts", async () => {
+test("Raft listeners see the same records through crashes, snapshots and restarts", async () => {
   const action = fc.oneof(
     {
       weight: 5,

@@ -34,7 +34,7 @@ const written = [
 ] as const;
 
 for (const { name, epoch, kraftVersion, recordCount } of written) {
-  test(`Kafka's ${name} is read, and written again byte for byte`, () => {
+  test(`Kafka's snapshot file ${name} is read and written back byte for byte`, () => {
     const bytes = fixture(name);
     const { lastContainedLogTimestampMs, controlRecords, batches } = decodeSnapshot(bytes, bytesSerde);
     assert.equal(batches.flat().length, recordCount);
@@ -55,7 +55,7 @@ for (const { name, epoch, kraftVersion, recordCount } of written) {
   });
 }
 
-test("the first batch of a dynamic quorum's log is built byte for byte as Kafka's", () => {
+test("the first batch of a dynamic quorum's log has the same bytes as Kafka's", () => {
   const log = fixture("standalone/00000000000000000000.log");
   const [first, second] = batchPositions(log);
   assert(first === 0 && second !== undefined);
@@ -69,7 +69,7 @@ test("the first batch of a dynamic quorum's log is built byte for byte as Kafka'
   assert.deepEqual(buildControlBatch(place, controlRecords), log.subarray(0, second));
 });
 
-test("what is written is read again, whatever the sizes", () => {
+test("Raft snapshots of any size decode to the records that were encoded", () => {
   const record = fc
     .oneof(fc.integer({ min: 1, max: 300 }), fc.constant(600_000))
     .map((length) => Buffer.alloc(length, length));
@@ -86,7 +86,7 @@ test("what is written is read again, whatever the sizes", () => {
   );
 });
 
-test("a damaged or cut snapshot is refused, wherever the damage is", () => {
+test("a Raft snapshot that is corrupt or truncated at any position is rejected", () => {
   const whole = fixture("standalone/00000000000000000489-0000000002.checkpoint");
   for (let length = 0; length < whole.length; length++) {
     assert.throws(() => decodeSnapshot(whole.subarray(0, length), bytesSerde), ProtocolError, `cut at ${length}`);

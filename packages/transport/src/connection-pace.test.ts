@@ -50,13 +50,13 @@ function closings(pace: ConnectionPace, openMs: number): Promise<{ accepted: num
   return simulation.settle(whole(), { eventsMax }).then(() => outcome);
 }
 
-test("the next connection waits until the door is open again", async () => {
+test("a new connection waits until the connection rate throttle has ended", async () => {
   const pace = { letIn: () => 500, refusedMs: () => 0 };
   assert.deepEqual(await closings(pace, 700), { accepted: 2, closed: 3 });
   assert.deepEqual(await closings(pace, 1200), { accepted: 3, closed: 3 });
 });
 
-test("a refused connection is closed when its time is up, or with the listener", async () => {
+test("a throttled connection is closed after its delay, or when the listener closes", async () => {
   for (const openMs of [200, 700])
     assert.deepEqual(await closings({ letIn: () => 0, refusedMs: () => 500 }, openMs), { accepted: 0, closed: 3 });
 });

@@ -95,7 +95,7 @@ function request(size: number, fill: number) {
   };
 }
 
-test("pipelined requests of any size are answered in order and every buffer returns to the pool", async () => {
+test("pipelined requests of any size get responses in order, and every buffer returns to the pool", async () => {
   const world = createRealWorld({ logger: collectLines() });
   const listener = await echo(world);
   const client = await connect(world, listener.port);
@@ -113,7 +113,7 @@ test("pipelined requests of any size are answered in order and every buffer retu
   assert.strictEqual(pool.outstanding, 0);
 });
 
-test("after the largest correlation id comes the smallest, and the connection goes on", async () => {
+test("the correlation id wraps around after its maximum, and the connection stays usable", async () => {
   const world = { ...createRealWorld({ logger: collectLines() }), countsFrom: 2 ** 31 - 2 };
   const listener = await echo(world);
   const client = await connect(world, listener.port);
@@ -131,7 +131,7 @@ test("after the largest correlation id comes the smallest, and the connection go
   await listener.close();
 });
 
-test("what is no Kafka frame closes that connection with one line; others go on", async () => {
+test("an invalid frame closes its connection with one log line, and other connections continue", async () => {
   const logger = collectLines();
   const world = createRealWorld({ logger });
   const listener = await echo(world);
@@ -157,7 +157,7 @@ test("what is no Kafka frame closes that connection with one line; others go on"
   await listener.close();
 });
 
-test("a connection over the bound of its address is closed, and a place becomes free again", async () => {
+test("a connection over max.connections.per.ip is closed, and closing another frees a slot", async () => {
   const logger = collectLines();
   const world = createRealWorld({ logger });
   const listener = await echo(world, {
@@ -183,7 +183,7 @@ async function served(client: FrameClient): Promise<void> {
   (await client.request(request(1, 1))).release();
 }
 
-test("over max.connections a connection waits until another one has gone, in the order in which they came", async () => {
+test("connections over max.connections wait in arrival order until another one closes", async () => {
   const world = createRealWorld({ logger: collectLines() });
   const counts = new ConnectionCounts();
   const listener = await echo(world, { counts, limits: { ...options.limits, connectionsMax: 1 } });
@@ -206,7 +206,7 @@ test("over max.connections a connection waits until another one has gone, in the
   await listener.close();
 });
 
-test("who may not even wait is closed, and so are those who wait when the listener closes", async () => {
+test("a connection is closed if the wait queue is full, and waiting ones are closed with the listener", async () => {
   const logger = collectLines();
   const world = createRealWorld({ logger });
   const listener = await echo(world, {
@@ -222,7 +222,7 @@ test("who may not even wait is closed, and so are those who wait when the listen
   await Promise.all(waiting.map((client) => client.over));
 });
 
-test("listeners share max.connections; for one between brokers the idlest of another goes", async () => {
+test("listeners share max.connections, and an inter-broker connection evicts the idlest of another listener", async () => {
   const world = createRealWorld({ logger: collectLines() });
   const shared = { counts: new ConnectionCounts(), limits: { ...options.limits, connectionsMax: 2 } };
   const clients = await echo(world, shared);
@@ -260,7 +260,7 @@ test("listeners share max.connections; for one between brokers the idlest of ano
   await brokers.close();
 });
 
-test("a lower max.connections closes what is over it, not those for whom others wait", async () => {
+test("lowering max.connections closes only the excess connections, not more for those that wait", async () => {
   const logger = collectLines();
   const world = createRealWorld({ logger });
   const limits = { ...options.limits, connectionsMax: 4 };
@@ -281,7 +281,7 @@ test("a lower max.connections closes what is over it, not those for whom others 
   await second.close();
 });
 
-test("a connection without traffic is closed after connections.max.idle.ms", async () => {
+test("an idle connection is closed after connections.max.idle.ms", async () => {
   const world = createRealWorld({ logger: collectLines() });
   const listener = await echo(world, { idleMsMax: 20 });
   const client = await connect(world, listener.port);
@@ -291,7 +291,7 @@ test("a connection without traffic is closed after connections.max.idle.ms", asy
   await listener.close();
 });
 
-test("a connection that ends while a frame is half read does not write into memory that has a new owner", async () => {
+test("a connection that closes in the middle of a frame does not write into a reused buffer", async () => {
   const world = createRealWorld({ logger: collectLines() });
   const connected = Promise.withResolvers<FrameConnection>();
   const listener = await listenForFrames(world, options, (connection) => {
@@ -371,7 +371,7 @@ function sleep(simulation: Simulation, delayMs: number): Promise<void> {
   return new Promise((resolve) => void simulation.world("server").clock.setTimer(delayMs, resolve));
 }
 
-test("a reader that takes nothing of its response is idle, busy or not and whatever it sends; a slow one is not", async () => {
+test("a client that reads none of its response counts as idle even while it sends, and a slow reader does not", async () => {
   const simulation = createSimulation({ seed: 1 });
   const whole = async () => {
     const standing = await slowReading(simulation);
@@ -398,7 +398,7 @@ test("a reader that takes nothing of its response is idle, busy or not and whate
   assert.ok(simulation.nowMs > 3 * idleMsMax);
 });
 
-test("a connection is closed as stalled when two looks, so long apart, have seen that nothing was taken", async () => {
+test("a connection is closed as stalled when two consecutive checks find that it has read nothing", async () => {
   const simulation = createSimulation({ seed: 1 });
   const whole = async () => {
     const first = await slowReading(simulation);

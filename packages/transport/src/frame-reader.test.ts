@@ -65,7 +65,7 @@ const bodySize = fc.oneof(
   { weight: 1, arbitrary: fc.constant(2 * frameBytesAtOnce + 1) },
 );
 
-test("any cutting of the stream into reads gives the same frames, and no buffer is left owned", () => {
+test("FrameReader gives the same frames however the stream is split, and leaks no buffer", () => {
   fc.assert(
     fc.property(
       fc.array(bodySize, { maxLength: 12, size: "max" }),
@@ -83,7 +83,7 @@ test("any cutting of the stream into reads gives the same frames, and no buffer 
   );
 });
 
-test("a length that cannot be is refused with what it looked like, after the frames before it", () => {
+test("FrameReader delivers earlier frames, then rejects an invalid length and names the likely protocol", () => {
   const before = framed([Buffer.from("one"), Buffer.from("two")]);
   const cases: [Buffer, RegExp][] = [
     [Buffer.from([0x16, 3, 1, 2, 0]), /TLS handshake/],
@@ -102,7 +102,7 @@ test("a length that cannot be is refused with what it looked like, after the fra
   }
 });
 
-test("stopping in the middle of a frame gives its buffer back", () => {
+test("stopping FrameReader in the middle of a frame releases its buffer", () => {
   const stream = framed([Buffer.alloc(50_000)]).subarray(0, 30_000);
   assert.strictEqual(readThrough(stream, [1000], 1 << 20).outstanding, 0);
 });
@@ -124,7 +124,7 @@ function fill(reader: FrameReader, stream: Buffer): void {
   }
 }
 
-test("a length alone holds little memory; it grows with what comes, step by step as far as the receiver allows", () => {
+test("FrameReader allocates little for a length prefix, and grows the buffer as data arrives", () => {
   const pool = createBufferPool({ bytesMax: 0, poison: true });
   const refusedBecause: string[] = [];
   const options = { pool, scratch: createReadScratch(), frameBytesMax: 1 << 27 };
@@ -140,7 +140,7 @@ test("a length alone holds little memory; it grows with what comes, step by step
   assert.strictEqual(pool.outstanding, 0);
 });
 
-test("under narrower limits frames come whole too, with little memory at once, and longer ones are refused", () => {
+test("with lower limits FrameReader still delivers whole frames, allocates less and rejects longer ones", () => {
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
   const options = { pool, scratch: createReadScratch(), frameBytesMax: 1 << 20 };
   const frames: SharedBuffer[] = [];
@@ -161,7 +161,7 @@ test("under narrower limits frames come whole too, with little memory at once, a
   assert.strictEqual(pool.outstanding, 0);
 });
 
-test("what was offered to the connection stays its own after `ignore`, until the connection is over", () => {
+test("after ignore, FrameReader keeps the buffer that the socket reads into until the connection closes", () => {
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
   const options = { pool, scratch: createReadScratch(), frameBytesMax: 1 << 20 };
   const frames: SharedBuffer[] = [];

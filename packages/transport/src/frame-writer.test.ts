@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Clock, Connection } from "@samsa/env";
 import { FrameWriter } from "./frame-writer.ts";
 
-test("frames of a turn leave in one write at its end, those flushed before at once and once", () => {
+test("FrameWriter sends the frames of one event loop iteration in one write, and flushed frames immediately", () => {
   const written: string[] = [];
   const deferred: (() => void)[] = [];
   const connection = { queuedBytes: 0, write: (parts: Buffer[]) => void written.push(Buffer.concat(parts).toString()) };

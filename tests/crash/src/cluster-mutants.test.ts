@@ -118,7 +118,7 @@ const mutants: readonly ClusterMutant[] = [
 ];
 
 for (const { name, changes, scenario, seeds } of mutants) {
-  test(`mutant caught: ${name}`, async () => {
+  test(`the cluster tests detect the injected bug: ${name}`, async () => {
     const [file, run] = scenario;
     const entry = join(import.meta.dirname, "..", "..", "..", file);
     const module: Record<string, (seed: number) => Promise<unknown>> = await import(

@@ -25,28 +25,28 @@ function ledgerWithTwoUnanswered(): KeyedLedger {
   return ledger;
 }
 
-test("a repeated batch may be out of order when a later batch of its producer is there, be it without records", () => {
+test("the ledger allows OUT_OF_ORDER_SEQUENCE_NUMBER for a retry if a later batch exists, even an empty one", () => {
   const ledger = ledgerWithTwoUnanswered();
   ledger.walkedHead(producerId, 480, []);
   ledger.walked([], 0);
   ledger.refusedAsRepeated(repeated);
 });
 
-test("a repeated batch that nothing shows to have been there may not be out of order", () => {
+test("the ledger rejects OUT_OF_ORDER_SEQUENCE_NUMBER for a retry without evidence that the batch was written", () => {
   const ledger = ledgerWithTwoUnanswered();
   ledger.walkedHead(otherId, 899, []);
   ledger.walked([], 0);
   assert.throws(() => ledger.refusedAsRepeated(repeated), LedgerError);
 });
 
-test("the last batch of a producer is known to the node: repeated it may not be out of order", () => {
+test("the ledger rejects OUT_OF_ORDER_SEQUENCE_NUMBER for a retry of a producer's last batch", () => {
   const ledger = ledgerWithTwoUnanswered();
   ledger.walkedHead(producerId, 478, []);
   ledger.walked([], 0);
   assert.throws(() => ledger.refusedAsRepeated(repeated), LedgerError);
 });
 
-test("a head of what was not sent, of a stranger, or that its own records deny, is found", () => {
+test("the ledger detects a batch header with an unsent sequence, an unknown producer or mismatched records", () => {
   const ledger = ledgerWithTwoUnanswered();
   assert.throws(() => ledger.walkedHead(producerId, 481, []), LedgerError);
   assert.throws(() => ledger.walkedHead(1005, 0, []), LedgerError);

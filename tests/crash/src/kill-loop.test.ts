@@ -73,7 +73,7 @@ function aimOf(random: Random, kill: number): Aim | undefined {
   return aim && { kind: aim.kind, when: aim.when, count: 1 + random.integer(aim.countMax) };
 }
 
-test("after any kill everything acknowledged is there, once, in order, and nothing else", {
+test("after any kill, the log has exactly the acknowledged records, once and in order", {
   timeout: 60_000 + kills * 15_000,
 }, async (t) => {
   const seed = chosenSeed();

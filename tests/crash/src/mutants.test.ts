@@ -18,11 +18,11 @@ before(async () => {
 });
 
 for (const [name, probe] of Object.entries(probes)) {
-  test(`Samsa: ${name}`, () => probe({ bundle: lawful, recorder }));
+  test(`the unmodified code passes the check: ${name}`, () => probe({ bundle: lawful, recorder }));
 }
 
 for (const { name, changes, caughtBy } of mutants) {
-  test(`mutant caught: ${name}`, async () => {
+  test(`the crash tests detect the injected bug: ${name}`, async () => {
     const bundle = await bundleSamsa(`mutant-${name.replaceAll(" ", "-")}`, changes);
     const startedMs = performance.now();
     const outcome = await probes[caughtBy]({ bundle, recorder }).then(

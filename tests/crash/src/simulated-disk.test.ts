@@ -31,7 +31,7 @@ function table(sums: ReadonlyMap<string, number>): string {
   return rows.map(([name, count]) => `  ${name.padEnd(36)} ${String(count).padStart(8)}`).join("\n");
 }
 
-test("whatever the disk does, the log keeps its promises", async (t) => {
+test("the log keeps its durability guarantees under random disk faults", async (t) => {
   const faults = new Map<string, number>();
   const invariants = new Map<string, number>();
   const endings = new Map<string, number>();

@@ -55,7 +55,7 @@ before(async () => {
 after(() => cluster?.close());
 
 for (const { name, guarantee, change, seenAs } of mutants) {
-  test(`mutant caught: ${name}`, async (context) => {
+  test(`the streams tests detect the injected bug: ${name}`, async (context) => {
     const file = await bundle(`streams-mutant-${name.replaceAll(" ", "-")}`, program, [change]);
     const run = await CountingRun.start(cluster, guarantee, { file, patienceMs });
     try {

@@ -74,7 +74,7 @@ async function committed(connection: RawConnection, partition: number): Promise<
   }
 }
 
-test("a transaction is in all of its partitions or in none, whenever the node is killed", {
+test("a transaction is atomic across its partitions whenever the node is killed", {
   timeout: 600_000,
 }, async (t) => {
   const seed = chosenSeed();

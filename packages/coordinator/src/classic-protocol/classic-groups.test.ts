@@ -39,7 +39,7 @@ function sync(bed: Bed, groupId: string, { memberId = "", generationId = -1 }: J
   return bed.run(syncGroup, { ...member, assignments: [{ memberId, assignment }] });
 }
 
-test("an assignment that the log does not take is refused, the group goes on, and no other one notices", async () => {
+test("a SyncGroup assignment that the log rejects fails only that request, and the group continues", async () => {
   const bed = await bedWith();
   const [first, other] = [join(bed, "g"), join(bed, "h")];
   await bed.pass();
@@ -59,7 +59,7 @@ test("an assignment that the log does not take is refused, the group goes on, an
   assert.deepEqual((await small).assignment, Buffer.from("all"));
 });
 
-test("a group that is larger than groups may be now begins anew when it is loaded", async () => {
+test("a classic group above group.max.size rebalances when it is loaded", async () => {
   const current = { ...settings, initialRebalanceDelayMs: 100 };
   const bed = await bedWith(current);
   const joins = [join(bed, "g"), join(bed, "g")];
@@ -77,7 +77,7 @@ test("a group that is larger than groups may be now begins anew when it is loade
   assert.deepEqual(errors, [errorCode.NONE, errorCode.GROUP_MAX_SIZE_REACHED]);
 });
 
-test("ids that nobody joins with are bounded, and are free again when their sessions are over", async () => {
+test("pending member ids are limited, and are released when their sessions expire", async () => {
   const bed = await bedWith();
   const ask = async () => (await join(bed, "g", { apiVersion: 9 })).errorCode;
   const first = ask();

@@ -226,7 +226,7 @@ const beats = Array.from({ length: 8 }, () => "beat" as const);
 const names = Object.keys(happenings) as (keyof typeof happenings)[];
 const step = fc.tuple(fc.constantFrom(...beats, ...names), fc.nat(4));
 
-test("no partition has two owners, and when it is quiet each has one", async () => {
+test("in a consumer group no partition has two owners, and each has one once the group is stable", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: stepsMax, size: "max" }), async (walk) => {
       const world = new World();

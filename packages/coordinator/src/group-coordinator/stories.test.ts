@@ -79,7 +79,7 @@ const settings: GroupSettings = {
 for (const path of globSync(
   join(import.meta.dirname, "../{group-coordinator,offsets,classic-protocol}/testdata/*.txt"),
 ).sort()) {
-  test(`story ${basename(path, ".txt").replaceAll("-", " ")}`, async () => {
+  test(`the group coordinator matches the transcript: ${basename(path, ".txt").replaceAll("-", " ")}`, async () => {
     const recorded = readFileSync(path, "utf8");
     const createState = (services: GroupState["services"]) => new GroupState(services, () => settings);
     const played = await new CoordinatorBed({ serde: groupRecordSerde, createState, operations }).play(recorded);

@@ -58,7 +58,7 @@ function imageOfTopics(): MetadataImage {
   return delta.apply({ lastContainedOffset: 0, lastContainedEpoch: 0, lastContainedLogTimestampMs: 0 });
 }
 
-test("a group's topics have the hash that Apache Kafka gives them", () => {
+test("a group's metadata hash equals Apache Kafka's", () => {
   const image = imageOfTopics();
   const names: string[] = [];
   for (const [name, , , hash] of topics) {
@@ -67,7 +67,7 @@ test("a group's topics have the hash that Apache Kafka gives them", () => {
   }
 });
 
-test("topics that do not exist are not in the hash", () => {
+test("a group's metadata hash ignores topics that do not exist", () => {
   const image = imageOfTopics();
   assert.equal(metadataHash(["gone"], image), 0);
   assert.equal(metadataHash(["gone", "a"], image), topics[0][3]);

@@ -54,7 +54,7 @@ function bed(options: { readonly needsCommittedLog?: boolean } = {}): Coordinato
   return new CoordinatorBed({ serde, createState: (services) => new Texts(services), operations: {}, ...options });
 }
 
-test("requests are refused while the partition is loaded, and see all of it afterwards", async () => {
+test("a coordinator rejects requests while it loads its partition, and then serves the loaded state", async () => {
   const coordinator = bed();
   assert.strictEqual(await coordinator.run(read, undefined), errorCode.COORDINATOR_LOAD_IN_PROGRESS);
   await coordinator.pass();
@@ -66,7 +66,7 @@ test("requests are refused while the partition is loaded, and see all of it afte
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["a", "b"]);
 });
 
-test("an answer leaves when what it tells of is committed, also where it only reads", async () => {
+test("a coordinator's response waits until the state that it reflects is committed, also for a read", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const answers: Answer[] = [];
@@ -78,7 +78,7 @@ test("an answer leaves when what it tells of is committed, also where it only re
   assert.deepStrictEqual(answers, [["a"], ["a"]]);
 });
 
-test("an answer that waits too long for other replicas says so", async () => {
+test("a coordinator request fails if its records are not replicated within the commit timeout", async () => {
   const coordinator = bed();
   await coordinator.pass();
   coordinator.log.isAlone = true;
@@ -94,7 +94,7 @@ test("an answer that waits too long for other replicas says so", async () => {
   assert.deepStrictEqual(answers, [errorCode.COORDINATOR_NOT_AVAILABLE, errorCode.COORDINATOR_NOT_AVAILABLE]);
 });
 
-test("what too few replicas have is read after a change of the leader, and does not hold up the coordinator", async () => {
+test("a new coordinator loads uncommitted records and serves requests without waiting for their commit", async () => {
   const coordinator = bed();
   await coordinator.pass();
   coordinator.log.isAlone = true;
@@ -105,7 +105,7 @@ test("what too few replicas have is read after a change of the leader, and does 
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["a"]);
 });
 
-test("where only committed records count, reports alone are answered until all are", async () => {
+test("a coordinator that needs a committed log serves only read-only reports until all records are committed", async () => {
   const coordinator = bed({ needsCommittedLog: true });
   await coordinator.pass();
   coordinator.log.isAlone = true;
@@ -117,7 +117,7 @@ test("where only committed records count, reports alone are answered until all a
   assert.deepStrictEqual(await coordinator.run({ ...read, isReport: true }, undefined), ["a"]);
 });
 
-test("records that the log refuses now cost nobody else anything, and the coordinator's own come later", async () => {
+test("an append that the log rejects fails only its request, and the coordinator's own records are retried", async () => {
   const coordinator = bed();
   await coordinator.pass();
   void coordinator.run(write, "a");
@@ -141,7 +141,7 @@ test("records that the log refuses now cost nobody else anything, and the coordi
   assert.strictEqual(reads.callCount(), 0);
 });
 
-test("after a write that failed nothing of it is left, and whoever waited is refused", async () => {
+test("a failed coordinator write is rolled back, and the requests that waited for it fail", async () => {
   const coordinator = bed();
   await coordinator.pass();
   coordinator.log.failing = errorCode.KAFKA_STORAGE_ERROR;
@@ -151,7 +151,7 @@ test("after a write that failed nothing of it is left, and whoever waited is ref
   assert.deepStrictEqual(await coordinator.run(read, undefined), []);
 });
 
-test("records that the log cannot take are refused, and nothing else notices", async () => {
+test("a coordinator rejects records that its log cannot accept, without affecting other requests", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const tooLong = "x".repeat(coordinator.log.batchBytesMax);
@@ -159,7 +159,7 @@ test("records that the log cannot take are refused, and nothing else notices", a
   assert.deepStrictEqual(await coordinator.run(read, undefined), []);
 });
 
-test("a request that waits for others is refused when the leadership ends", async () => {
+test("a coordinator request that waits for other requests fails when leadership is lost", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const never: CoordinatorOperation<Texts, string, void, Answer> = {
@@ -171,7 +171,7 @@ test("a request that waits for others is refused when the leadership ends", asyn
   assert.strictEqual(await answer, errorCode.NOT_COORDINATOR);
 });
 
-test("a timer writes records, is replaced by its key, and does not outlive the leadership", async () => {
+test("a coordinator timer writes records, is replaced by one with the same key, and is canceled on resignation", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const schedule: CoordinatorOperation<Texts, string, string, Answer> = {
@@ -194,7 +194,7 @@ test("a timer writes records, is replaced by its key, and does not outlive the l
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["second"]);
 });
 
-test("records of a transaction count when its marker says so, live and after a restart", async () => {
+test("a coordinator applies transactional records at their commit marker, both live and after a restart", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const producer = { producerId: 7, producerEpoch: 0 };
@@ -215,7 +215,7 @@ test("records of a transaction count when its marker says so, live and after a r
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["kept"]);
 });
 
-test("a marker that is committed does not answer for records behind it", async () => {
+test("the commit of a transaction marker does not release the responses for later records", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const answers: Answer[] = [];
@@ -228,7 +228,7 @@ test("a marker that is committed does not answer for records behind it", async (
   assert.deepStrictEqual(answers, [["behind"]]);
 });
 
-test("an answer that tells of a marker waits for its commit, and for no later one", async () => {
+test("a response that depends on a transaction marker waits for that marker's commit only", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const answers: Answer[] = [];
@@ -244,7 +244,7 @@ test("an answer that tells of a marker waits for its commit, and for no later on
   later();
 });
 
-test("what is still being written when the coordinator begins is a part of its state", async () => {
+test("records that are still being written when a coordinator loads become part of its state", async () => {
   const coordinator = bed();
   await coordinator.pass();
   void coordinator.run(write, "late");

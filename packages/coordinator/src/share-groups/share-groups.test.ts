@@ -97,7 +97,7 @@ function bed(): CoordinatorBed<GroupState, GroupRecord> {
 const directory = join(import.meta.dirname, "testdata");
 
 for (const name of readdirSync(directory)) {
-  test(`story ${name.replace(".txt", "").replaceAll("-", " ")}`, async () => {
+  test(`share groups match the transcript: ${name.replace(".txt", "").replaceAll("-", " ")}`, async () => {
     const path = join(directory, name);
     const recorded = readFileSync(path, "utf8");
     const played = await bed().play(recorded);

@@ -22,7 +22,7 @@ function batchesOf(model: ReadonlyMap<number, Omit<ShareStateBatch, "first" | "l
   return batches;
 }
 
-test("whatever comes in whatever order, each record has its latest state", () => {
+test("combining share state batches in any order keeps the latest state of each record", () => {
   for (let seed = 1; seed <= 300; seed++) {
     const { random } = createSimulation({ seed }).world("test");
     const model = new Map<number, Omit<ShareStateBatch, "first" | "last">>();
@@ -48,7 +48,7 @@ test("whatever comes in whatever order, each record has its latest state", () =>
   }
 });
 
-test("a batch that ends before it begins tells of nothing", () => {
+test("a share state batch whose last offset is below its first is ignored", () => {
   const backwards = { first: 9, last: 3, state: 2, deliveries: 1 };
   const lawful = { first: 4, last: 5, state: 2, deliveries: 1 };
   assert.deepEqual(combinedBatches([], [backwards, lawful], -1), [lawful]);

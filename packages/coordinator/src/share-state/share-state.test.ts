@@ -77,7 +77,7 @@ for (const file of readdirSync(stories)) {
   });
 }
 
-test("the state of a topic that was deleted while no coordinator ran is deleted after loading", async () => {
+test("the share state of a topic that was deleted while no coordinator ran is deleted after loading", async () => {
   const coordinator = bed();
   await coordinator.play('initialize a {"startOffset":0}');
   coordinator.runtime.end(0);

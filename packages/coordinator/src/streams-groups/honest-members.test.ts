@@ -154,7 +154,7 @@ const beats = Array.from({ length: 10 }, () => "beat" as const);
 const names = Object.keys(happenings) as (keyof typeof happenings)[];
 const step = fc.tuple(fc.constantFrom(...beats, ...names), fc.nat(processes.length - 1));
 
-test("no active task has two owners, and when it is quiet all are shared evenly", async () => {
+test("in a streams group no active task has two owners, and tasks are balanced once the group is stable", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: stepsMax, size: "max" }), async (walk) => {
       const world = new World();

@@ -17,7 +17,7 @@ async function listed(request: Partial<ListTransactionsRequest>, nowMs = 2000): 
   return [idle, open].filter((each) => filter.matches(each, nowMs)).map(({ transactionalId }) => transactionalId);
 }
 
-test("by state, producer, duration and pattern, and by all of them together", async () => {
+test("ListTransactions filters by state, producer id, duration and pattern, alone and combined", async () => {
   assert.deepEqual(await listed({}), ["idle-1", "open-1"]);
   assert.deepEqual(await listed({ stateFilters: ["Ongoing"] }), ["open-1"]);
   assert.deepEqual(await listed({ stateFilters: ["NoSuchState"] }), []);
@@ -30,7 +30,7 @@ test("by state, producer, duration and pattern, and by all of them together", as
   assert.deepEqual(await listed({ stateFilters: ["Ongoing"], producerIdFilters: [1] }), []);
 });
 
-test("what is no state and what is no pattern is told", async () => {
+test("ListTransactions reports unknown states and an invalid pattern", async () => {
   assert.deepEqual(unknownStates({ ...everything, stateFilters: ["Dead", "ongoing", "x"] }), ["ongoing", "x"]);
   assert.equal(await transactionFilter({ ...everything, transactionalIdPattern: "(" }), undefined);
 });

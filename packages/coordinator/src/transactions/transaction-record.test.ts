@@ -16,14 +16,14 @@ function bytesOf(transaction: typeof open, transactionVersion: number): string |
     .value?.toString("hex");
 }
 
-test("a producer without a transaction, and one with", () => {
+test("transaction log records have the expected bytes, with and without an open transaction", () => {
   const head = "0001000000000000000000040000ea60";
   assert.equal(bytesOf(empty, 2), `${head}0000000001a292c3960bffffffffffffffff0100080000000000000000`);
   const times = "000001a292c3a51c000001a292c3a51c";
   assert.equal(bytesOf(open, 2), `${head}01020274020000000000${times}020008000000000000000002020002`);
 });
 
-test("a cluster of transaction version 0 gets the form that its brokers read, and both are read", () => {
+test("transaction.version 0 writes the old transaction log format, and both formats are read", () => {
   const decided = ending(open, { isCommit: true, version: 0, nextProducerId: -1, nowMs: 1_797_758_625_052 });
   const value = bytesOf(decided, 0);
   assert.equal(value?.slice(0, 4), "0000");

@@ -16,7 +16,7 @@ test("a timer never fires before its delay has passed", async () => {
   }
 });
 
-test("nothing fires synchronously, and equal timers fire in the order they were set", async () => {
+test("timers never fire synchronously, and equal timers fire in the order they were set", async () => {
   const order: number[] = [];
   for (let index = 0; index < 5; index++) realClock.setTimer(1, () => order.push(index));
   assert.deepEqual(order, []);
@@ -24,7 +24,7 @@ test("nothing fires synchronously, and equal timers fire in the order they were 
   assert.deepEqual(order, [0, 1, 2, 3, 4]);
 });
 
-test("a cancelled timer does not fire; a delay over 24 days is not taken for none", async () => {
+test("a cancelled timer does not fire, and a delay over 24 days does not overflow", async () => {
   let calls = 0;
   const cancelled = realClock.setTimer(1, () => calls++);
   const distant = realClock.setTimer(2 ** 40, () => calls++);
@@ -37,7 +37,7 @@ test("a cancelled timer does not fire; a delay over 24 days is not taken for non
   never.cancel();
 });
 
-test("deferred work runs after this turn's promises", async () => {
+test("deferred callbacks run after the pending promise callbacks", async () => {
   const order: string[] = [];
   const deferred = new Promise<void>((resolve) =>
     realClock.defer(() => {
@@ -51,7 +51,7 @@ test("deferred work runs after this turn's promises", async () => {
   assert.deepEqual(order, ["promise", "deferred"]);
 });
 
-test("after an exception what else was deferred has its turn, and so has what is deferred later", () => {
+test("a deferred callback that throws does not prevent other or later deferred callbacks", () => {
   for (const place of [0, 1, 2]) {
     const script = `
       import { realClock } from ${JSON.stringify(new URL("clock.ts", import.meta.url).href)};

@@ -31,7 +31,7 @@ function sync(file: File): Promise<FileSystemError | undefined> {
   return new Promise((resolve) => file.sync(resolve));
 }
 
-test("open modes: read needs the file, write creates it, create refuses one that is there", async () => {
+test("open mode read requires the file, write creates it, and create fails if it exists", async () => {
   for (const open of [
     files.open,
     async (path: string, mode: "read" | "write" | "create") => files.openNow(path, mode),
@@ -47,7 +47,7 @@ test("open modes: read needs the file, write creates it, create refuses one that
   }
 });
 
-test("5,000 parts arrive in order, on the calling thread and in the thread pool", async () => {
+test("a write of 5,000 buffers keeps their order, synchronously and on the thread pool", async () => {
   const parts = Array.from({ length: 5000 }, (_, index) => Buffer.from(`${index},`));
   const expected = Buffer.concat(parts);
   const file = await files.open(freshPath(), "write");
@@ -62,7 +62,7 @@ test("5,000 parts arrive in order, on the calling thread and in the thread pool"
   await file.close();
 });
 
-test("reads are short at the end of the file only", async () => {
+test("a file read is short only at the end of the file", async () => {
   const file = await files.open(freshPath(), "write");
   file.writeNow([Buffer.from("0123456789")], 0);
   const target = Buffer.alloc(8);
@@ -74,7 +74,7 @@ test("reads are short at the end of the file only", async () => {
   await file.close();
 });
 
-test("nothing to write is written", async () => {
+test("an empty file write succeeds", async () => {
   const file = await files.open(freshPath(), "write");
   file.writeNow([], 0);
   file.writeNow([Buffer.alloc(0), Buffer.alloc(0)], 5);
@@ -84,7 +84,7 @@ test("nothing to write is written", async () => {
   await file.close();
 });
 
-test("a failed write says what failed and how much arrived", async () => {
+test("a failed file write reports the operation and the number of bytes written", async () => {
   const path = freshPath();
   fs.writeFileSync(path, "");
   const file = await files.open(path, "read");
@@ -97,7 +97,7 @@ test("a failed write says what failed and how much arrived", async () => {
   await file.close();
 });
 
-test("a full volume fails with ENOSPC, and later writes can succeed", {
+test("a write to a full volume fails with ENOSPC, and later writes can succeed", {
   skip: !fs.existsSync("/dev/full"),
 }, async () => {
   const file = await files.open("/dev/full", "write");
@@ -106,7 +106,7 @@ test("a full volume fails with ENOSPC, and later writes can succeed", {
   await file.close();
 });
 
-test("calls that overlap are carried out in the order they were made", async () => {
+test("concurrent calls on a file run in the order they were made", async () => {
   const step = fc.record({
     kind: fc.constantFrom("write", "read", "sync", "truncate"),
     position: fc.integer({ min: 0, max: 300_000 }),
@@ -152,7 +152,7 @@ function overwritten(content: Buffer, by: Buffer, position: number): Buffer<Arra
   return whole;
 }
 
-test("an immediate call over a write on its way is refused; close waits for calls on their way", async () => {
+test("a synchronous call that overlaps a pending write is rejected, and close waits for pending calls", async () => {
   const file = await files.open(freshPath(), "write");
   const written = write(file, [Buffer.alloc(100, 1)], 0);
   assert.throws(() => file.readNow(Buffer.alloc(1), 99), assert.AssertionError);
@@ -164,7 +164,7 @@ test("an immediate call over a write on its way is refused; close waits for call
   await closed;
 });
 
-test("truncating shortens and lengthens", async () => {
+test("truncate shrinks and extends a file", async () => {
   const file = await files.open(freshPath(), "write");
   file.writeNow([Buffer.from("0123456789")], 0);
   file.truncateNow(4);
@@ -176,7 +176,7 @@ test("truncating shortens and lengthens", async () => {
   await file.close();
 });
 
-test("directories: made with parents, listed sorted, removed with all below", async () => {
+test("directories are created recursively, listed in sorted order and removed recursively", async () => {
   const directory = join(root, "a", "b");
   await files.makeDirectory(directory);
   await files.makeDirectory(directory);
@@ -192,7 +192,7 @@ test("directories: made with parents, listed sorted, removed with all below", as
   await assert.rejects(files.syncDirectory(directory), { code: "ENOENT" });
 });
 
-test("rename and replace put the new content in the old one's place", async () => {
+test("rename and replace overwrite the target file", async () => {
   const [from, to] = [freshPath(), freshPath()];
   await files.replace(from, "new");
   await files.replace(to, Buffer.from("old"));
@@ -217,7 +217,7 @@ test("renameToNew never replaces a file", async () => {
   assert.equal((await files.readWhole(from)).toString(), "second");
 });
 
-test("status and space", async () => {
+test("the file system reports file status and free space", async () => {
   const path = freshPath();
   await files.replace(path, "12345");
   const status = await files.status(path);
@@ -228,7 +228,7 @@ test("status and space", async () => {
   assert.ok(space.totalBytes >= space.usableBytes && space.usableBytes > 0);
 });
 
-test("a lock excludes this process and others, leaves the file empty and can be taken again", async () => {
+test("a file lock excludes this process and others, leaves the file empty and can be acquired again", async () => {
   const path = join(root, ".lock");
   const inOtherProcess = (): string => {
     const script = `import { realFileSystem as files } from ${JSON.stringify(import.meta.resolve("./file-system.ts"))};
@@ -249,11 +249,11 @@ test("a lock excludes this process and others, leaves the file empty and can be 
   await again.release();
 });
 
-test("a lock that cannot be taken for another reason fails with that reason", async () => {
+test("a file lock that fails for a reason other than contention reports that error", async () => {
   await assert.rejects(files.lock(join(root, "no", "such", ".lock")), { code: "ENOENT", operation: "lock" });
 });
 
-test("directories are made with their parents; where there can be none the platform's word comes back", async () => {
+test("directories are created with their parents, and a failure reports the operating system's error", async () => {
   const path = join(freshPath(), "a", "b");
   await files.makeDirectory(path);
   await files.makeDirectory(`${path}/`);
@@ -269,7 +269,7 @@ test("directories are made with their parents; where there can be none the platf
   if (process.platform === "linux") await assert.rejects(files.makeDirectory("/proc/samsa/a"), { code: "ENOENT" });
 });
 
-test("the calls of the own thread do what the others do", async () => {
+test("synchronous file system calls give the same results as asynchronous ones", async () => {
   const path = freshPath();
   await files.makeDirectory(join(path, "b"));
   await files.makeDirectory(join(path, "a"));
@@ -289,7 +289,7 @@ test("the calls of the own thread do what the others do", async () => {
   assert.throws(() => files.readWholeNow(join(path, "none")), { code: "ENOENT", operation: "read" });
 });
 
-test("a quick replacement is as whole as a slow one", async () => {
+test("replace writes the complete file and leaves no temporary file, with all options", async () => {
   for (const options of [{}, { quickly: true }, { quickly: true, nameLater: true }, { nameLater: true }]) {
     const path = freshPath();
     await files.replace(path, "a longer content", options);
@@ -300,7 +300,7 @@ test("a quick replacement is as whole as a slow one", async () => {
   }
 });
 
-test("a file closed on the own thread is closed, once", async () => {
+test("a file that is closed synchronously is closed exactly once", async () => {
   const file = await files.open(freshPath(), "write");
   file.closeNow();
   file.closeNow();
@@ -308,7 +308,7 @@ test("a file closed on the own thread is closed, once", async () => {
   assert.throws(() => file.sizeNow(), /is closed/);
 });
 
-test("a file keeps the identity of its cache while it is written, and a copy in its place has another", async () => {
+test("a file's cache identity is stable across writes, and differs for a copy at the same path", async () => {
   const path = freshPath();
   fs.writeFileSync(path, "a");
   const identity = await files.cacheIdentity(path);

@@ -18,7 +18,7 @@ async function serve(context: TestContext, respond: RequestListener) {
   return { server, request: { method: "GET", url, responseBytesMax: 100 } };
 }
 
-test("a request sends its body, its headers and the URL's login, and a redirect is returned", async (context) => {
+test("an HTTP request sends its body, headers and URL credentials, and a redirect is not followed", async (context) => {
   const { request } = await serve(context, async (received, response) => {
     const { authorization, tenant } = received.headers;
     const name = Buffer.from(String(tenant), "latin1").toString();
@@ -30,7 +30,7 @@ test("a request sends its body, its headers and the URL's login, and a redirect 
   assert.equal(response.body.toString(), "Basic YTpi 東 é");
 });
 
-test("a body that is too large or incomplete is an error, with and without a declared length", async (context) => {
+test("an HTTP response body that is too large or incomplete is an error, with and without Content-Length", async (context) => {
   const { request } = await serve(context, ({ url = "" }, response) => {
     if (url.includes("declared")) response.setHeader("content-length", url.includes("large") ? 101 : 50);
     if (url.includes("large")) response.write("x".repeat(101));
@@ -43,7 +43,7 @@ test("a body that is too large or incomplete is an error, with and without a dec
   }
 });
 
-test("both timeouts apply before the headers and within the body", async (context) => {
+test("both HTTP timeouts apply before the headers and within the body", async (context) => {
   const { request } = await serve(context, ({ url }, response) => url === "/body" && response.write("x"));
   for (const path of ["headers", "body"])
     for (const timeout of [{ timeoutMs: 50 }, { idleTimeoutMs: 50 }])
@@ -53,7 +53,7 @@ test("both timeouts apply before the headers and within the body", async (contex
       });
 });
 
-test("a stream yields chunks as they arrive, and an abort or an early end closes its connection", async (context) => {
+test("an HTTP stream yields chunks as they arrive, and an abort or an early end closes its connection", async (context) => {
   let closed: Promise<unknown> | undefined;
   const { request } = await serve(context, (_, response) => {
     closed = once(response, "close");
@@ -70,7 +70,7 @@ test("a stream yields chunks as they arrive, and an abort or an early end closes
   await closed;
 });
 
-test("requests of a pool share its connections, and others have their own", async (context) => {
+test("HTTP requests of a pool share its connections, and other requests have their own", async (context) => {
   const { server, request } = await serve(context, (_, response) => response.end());
   let connections = 0;
   server.on("connection", () => connections++);

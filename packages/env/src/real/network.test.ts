@@ -389,7 +389,7 @@ for (const reading of ["fast", "copying"] as const) {
   });
 }
 
-test("an owner that fails in `received` stops nothing that is deferred later", () => {
+test("an exception in a connection's received callback does not block later deferred callbacks", () => {
   const script = `
     import net from "node:net";
     import { silentLogger } from ${JSON.stringify(new URL("../logger.ts", import.meta.url).href)};
@@ -417,7 +417,7 @@ test("an owner that fails in `received` stops nothing that is deferred later", (
   assert.equal(stdout, "deferred after a mistake\n", stderr);
 });
 
-test("this Node's accepted sockets can be read fast", async () => {
+test("this Node version supports the fast read path for accepted sockets", async () => {
   const server = net.createServer({ pauseOnConnect: true });
   await new Promise<void>((resolve) => server.listen(0, host, resolve));
   const address = server.address();
@@ -434,14 +434,14 @@ test("this Node's accepted sockets can be read fast", async () => {
   await new Promise((resolve) => server.close(resolve));
 });
 
-test("a socket without the handle we know is left as it was", () => {
+test("takeHandle leaves a socket with an unknown handle type unchanged", () => {
   const socket = new net.Socket();
   assert.equal(takeHandle(socket), undefined);
   assert.equal(socket.destroyed, false);
   socket.destroy();
 });
 
-test("all interfaces are those of both families; a host with both has its IPv4 address", async (context) => {
+test("a wildcard listener accepts IPv4 and IPv6, and a dual-stack host name binds to IPv4", async (context) => {
   const network = new RealNetwork({ logger: silentLogger });
   assert.strictEqual(await network.addressOf("localhost"), "127.0.0.1");
   await assert.rejects(network.addressOf("nohost.invalid"), { syscall: "getaddrinfo", hostname: "nohost.invalid" });

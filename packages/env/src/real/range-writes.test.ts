@@ -68,7 +68,7 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 }
 
-test("random writes of buffers and ranges arrive whole and in order, and are counted", async (context) => {
+test("random writes of buffers and file ranges arrive complete and in order, and are counted", async (context) => {
   const { range } = fileOf(context);
   const length = fc.oneof(fc.integer({ min: 1, max: 9000 }), fc.integer({ min: 1, max: 3 * megabyte }));
   const part = fc.record({ isRange: fc.boolean(), position: fc.nat(20 * megabyte), length });
@@ -89,7 +89,7 @@ test("random writes of buffers and ranges arrive whole and in order, and are cou
   await fc.assert(property, { numRuns: 25 });
 });
 
-test("a range waits for a slow reader without being copied, and end() waits for the range", async (context) => {
+test("a file range waits for a slow reader without being copied, and end() waits for the range", async (context) => {
   const whole = fileOf(context).range();
   const { connection, events, write, readAll, closed } = await connected();
   write(Buffer.from("head"), whole, Buffer.from("tail"));
@@ -102,7 +102,7 @@ test("a range waits for a slow reader without being copied, and end() waits for 
   assert.deepEqual(events, ["sent", "drained", "closed"]);
 });
 
-test("a peer that has ended its side still gets the whole range", async (context) => {
+test("a peer that has half-closed its connection still gets the whole file range", async (context) => {
   const { peer, write, readAll, closed } = await connected();
   write(fileOf(context).range());
   peer.end();
@@ -145,7 +145,7 @@ test("hundreds of files that are closed with unsent ranges keep few descriptors,
   assert(kept <= 16, `${kept} descriptors`);
 });
 
-test("a range that is not in the page cache is read ahead on the thread pool", async (context) => {
+test("a file range that is not in the page cache is read ahead on the thread pool", async (context) => {
   // The system's temporary directory may be in memory.
   const { path, file, range } = fileOf(context, "/var/tmp");
   const cached = Buffer.alloc(5000);
@@ -164,7 +164,7 @@ test("a range that is not in the page cache is read ahead on the thread pool", a
   assert(whole.zeroCopyBytes > content.length * 0.9);
 });
 
-test("the end of the last range is known when the file is opened again", (context) => {
+test("the end of the last sent range is remembered when the file is reopened", (context) => {
   const { path, range } = fileOf(context, "/var/tmp");
   for (const each of [range(100, 5000), range(0, 10)]) each.release();
   assert.equal(sentUpToOf(path), 5100);
@@ -194,7 +194,7 @@ test("a sent file counts as sent to its end if its attribute cannot be read, and
   assert.equal(sentUpToOf(sent.path), content.length);
 });
 
-test("a file gives no range if its file system stores no extended attributes, or no sticky bit", (context) => {
+test("a file offers no zero-copy range if its file system lacks extended attributes or the sticky bit", (context) => {
   const { path, file } = fileOf(context);
   const refusing = context.mock.method(systemCalls() ?? assert.fail(), "setSentAttribute", () => false);
   assert.equal(file.range(0, 5000, assert.ifError), undefined);

@@ -8,7 +8,7 @@ import { PoolLane, realThreadPool } from "./thread-pool.ts";
 setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc") as () => void;
 
-test("who finds no place waits in the order of coming", () => {
+test("tasks wait in arrival order when a thread pool lane is full", () => {
   const lane = new PoolLane(2);
   const begun: number[] = [];
   const leaves: (() => void)[] = [];
@@ -29,7 +29,7 @@ test("who finds no place waits in the order of coming", () => {
   assert.deepStrictEqual(begun, [0, 1, 2, 3, 4, 5, 6]);
 });
 
-test("where the queue never empties, what has begun is not kept", async () => {
+test("a thread pool lane whose queue never empties does not retain started tasks", async () => {
   const lane = new PoolLane(1);
   const leaves: (() => void)[] = [];
   const turn = (leave: () => void): void => void leaves.push(leave);
@@ -48,13 +48,13 @@ test("where the queue never empties, what has begun is not kept", async () => {
   assert.strictEqual(begun?.deref(), undefined);
 });
 
-test("there is one place at the least", () => {
+test("a thread pool lane has at least one slot", () => {
   let begun = 0;
   new PoolLane(0.25).enter(() => begun++);
   assert.strictEqual(begun, 1);
 });
 
-test("works come back, results and errors, also those that had to wait", async () => {
+test("thread pool tasks return their results and errors, also after waiting in the queue", async () => {
   const failure = new Error("did not work");
   const outcomes = await Promise.all(
     Array.from(

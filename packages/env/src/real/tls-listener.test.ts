@@ -84,7 +84,7 @@ async function listen(tls: TlsListenerOptions) {
   return { listener, lines, accepted, connect, [Symbol.asyncDispose]: () => listener.close() };
 }
 
-test("bytes go both ways, whole and in order, and sent ones are counted while a large write is under way", async () => {
+test("a TLS connection carries bytes both ways in order, and counts sent bytes during a large write", async () => {
   await using listening = await listen(serving);
   const theirs = listening.connect();
   const connection = await theirs.whenOpened;
@@ -109,7 +109,7 @@ test("bytes go both ways, whole and in order, and sent ones are counted while a 
   assert.equal(await theirs.whenClosed, undefined);
 });
 
-test("a client's certificate is known when the connection opens", async () => {
+test("the client certificate is available when a TLS connection opens", async () => {
   await using listening = await listen({ ...serving, clientAuth: "requested" });
   const known = listening.connect({ cert: client, key: client });
   const unknown = listening.connect();
@@ -123,7 +123,7 @@ test("a client's certificate is known when the connection opens", async () => {
   (await unknown.whenOpened).destroy();
 });
 
-test("whoever stands in the truststore is trusted, at both ends", async () => {
+test("any certificate in the truststore is trusted, by both client and server", async () => {
   const cases = [
     ["an issuing authority without its root", "issued", "issuing"],
     ["a certificate itself", "issued", "issued"],
@@ -146,7 +146,7 @@ test("whoever stands in the truststore is trusted, at both ends", async () => {
   assert((await listening.connect({ cert: client, key: client }).whenClosed) !== undefined, "and nobody else");
 });
 
-test("old certificates come in as with Java: SHA-1 and 1,024 bits, and nothing weaker", async () => {
+test("TLS accepts SHA-1 and 1,024-bit certificates as Java does, and nothing weaker", async () => {
   await using listening = await listen({ ...serving, ca: pem("old-ca"), clientAuth: "required" });
   const old = pem("old-client");
   // By default OpenSSL's clients do not send such a certificate.
@@ -173,7 +173,7 @@ async function refuseCertificate(port: number): Promise<void> {
   client.destroy();
 }
 
-test("whose client it was is told also when it has gone by then", async () => {
+test("a TLS handshake failure is logged with the client's address, also if it has already disconnected", async () => {
   await using listening = await listen(serving);
   const count = 8;
   for (let each = 0; each < count; each++) await refuseCertificate(listening.listener.port);
@@ -182,7 +182,7 @@ test("whose client it was is told also when it has gone by then", async () => {
   for (const line of listening.lines) assert.match(line, expected);
 });
 
-test("who is not trusted hears an alert, and one line says why", async () => {
+test("an untrusted client gets a TLS alert, and one log line gives the reason", async () => {
   const cases = [
     ["requested", { cert: stranger, key: stranger }, /its certificate is rejected: it is self-signed/],
     ["required", { cert: stranger, key: stranger }, /its certificate is rejected: it is self-signed/],
@@ -198,7 +198,7 @@ test("who is not trusted hears an alert, and one line says why", async () => {
   }
 });
 
-test("a client that does not trust the node is named in one line", async () => {
+test("a client that does not trust the server certificate is reported in one log line", async () => {
   await using listening = await listen(serving);
   const error = await listening.connect({ ca: stranger }).whenClosed;
   assert(error !== undefined);
@@ -207,7 +207,7 @@ test("a client that does not trust the node is named in one line", async () => {
   assert.deepEqual(listening.lines, []);
 });
 
-test("a renewed certificate is shown to new connections, and open ones stay", async () => {
+test("a renewed certificate is used for new connections, and open connections stay open", async () => {
   await using listening = await listen(serving);
   const early = listening.connect();
   const connection = await early.whenOpened;
@@ -220,7 +220,7 @@ test("a renewed certificate is shown to new connections, and open ones stay", as
   for (const each of [connection, late]) each.destroy();
 });
 
-test("what is not TLS is closed at once", async () => {
+test("a plaintext connection to a TLS listener is closed immediately", async () => {
   await using listening = await listen(serving);
   const socket = net.connect(listening.listener.port, host);
   socket.write("GET / HTTP/1.1\r\n\r\n");
@@ -258,7 +258,7 @@ async function limited(limits: Partial<TlsListenerLimits>, accepted: (socket: ne
   return { lines, port, [Symbol.dispose]: () => void listener.close() };
 }
 
-test("who is silent, or stops half way, is closed in time", async () => {
+test("a client that sends nothing or an incomplete TLS handshake is closed after the timeout", async () => {
   using listening = await limited({ handshakeMsMax: 50 });
   const silent = net.connect(listening.port, host);
   const halfWay = net.connect(listening.port, host);
@@ -269,7 +269,7 @@ test("who is silent, or stops half way, is closed in time", async () => {
   assert.equal(listening.lines.length, 2);
 });
 
-test("of one that its owner closes at the same time nothing more is said", async () => {
+test("no handshake timeout is logged for a socket that is closed at the same moment", async () => {
   const handshakeMsMax = 50;
   using listening = await limited({ handshakeMsMax }, (socket) => setTimeout(() => socket.destroy(), handshakeMsMax));
   const silent = net.connect(listening.port, host).resume();
@@ -277,7 +277,7 @@ test("of one that its owner closes at the same time nothing more is said", async
   assert.deepEqual(listening.lines, []);
 });
 
-test("of too many handshakes the oldest is given up", async () => {
+test("the oldest TLS handshake is aborted when too many are pending", async () => {
   using listening = await limited({ handshakesMax: 2 });
   const hello = await clientHello();
   const sockets = [];

@@ -6,7 +6,7 @@ import { mock, test } from "node:test";
 import tls from "node:tls";
 import { connectTls } from "./tls.ts";
 
-test("connections with the same options share their trusted certificates", async (context) => {
+test("TLS connections with the same options share their trusted certificates", async (context) => {
   const server = createServer((socket) => void socket.destroy()).listen(0, "127.0.0.1");
   context.after(() => server.close());
   await once(server, "listening");

@@ -35,7 +35,7 @@ function contentNow(world: World, path: string): string {
   return target.toString("latin1");
 }
 
-test("open modes, directories and names behave as on a real disk", async () => {
+test("the simulated disk handles open modes, directories and names like a real one", async () => {
   const { world, settle } = oneHost();
   const { files } = world;
   await assert.rejects(settle(files.open("/a", "read")), { code: "ENOENT", operation: "open", path: "/a" });
@@ -68,7 +68,7 @@ test("open modes, directories and names behave as on a real disk", async () => {
   assert.equal(await settle(files.status("/d")), undefined);
 });
 
-test("reading, writing and truncating, at once and in the thread pool", async () => {
+test("simulated files are read, written and truncated, synchronously and on the thread pool", async () => {
   const { simulation, world, settle } = oneHost();
   const file = await settle(world.files.open("/file", "write"));
   file.writeNow([Buffer.from("0123"), Buffer.alloc(0), Buffer.from("456789")], 2);
@@ -102,7 +102,7 @@ test("reading, writing and truncating, at once and in the thread pool", async ()
   assert.equal(await simulation.run({ eventsMax }), "idle");
 });
 
-test("calls that overlap keep their order under any latency", async () => {
+test("concurrent calls on a simulated file keep their order under any latency", async () => {
   const step = fc.record({ position: fc.nat(50), length: fc.integer({ min: 1, max: 50 }), isWrite: fc.boolean() });
   await fc.assert(
     fc.asyncProperty(fc.nat(), fc.array(step, { maxLength: 30, size: "max" }), async (seed, steps) => {
@@ -127,7 +127,7 @@ test("calls that overlap keep their order under any latency", async () => {
   );
 });
 
-test("failing calls: the next, by chance, under a path, as often as asked; writes may arrive in part", async () => {
+test("simulated disk faults are injected by count, probability and path, and writes may be partial", async () => {
   const { simulation, world, settle } = oneHost();
   const control = simulation.files("host");
   await settle(world.files.makeDirectory("/bad"));
@@ -162,7 +162,7 @@ test("failing calls: the next, by chance, under a path, as often as asked; write
   assert.ok(written.some((bytes) => bytes > 0 && bytes < 10));
 });
 
-test("a slow disk takes long, and calls on the own thread no time", async () => {
+test("a slow simulated disk delays asynchronous calls, but not synchronous ones", async () => {
   const { simulation, world, settle } = oneHost();
   simulation.files("host").conditions.slowProbability = 1;
   const file = world.files.openNow("/file", "write");
@@ -173,7 +173,7 @@ test("a slow disk takes long, and calls on the own thread no time", async () => 
   assert.equal(simulation.faultCounts["file-slow"], 1);
 });
 
-test("a full disk takes what fits, tells how much, and has room again after a removal", async () => {
+test("a full simulated disk writes what fits, reports the count, and has space again after a deletion", async () => {
   const { simulation, world, settle } = oneHost();
   const control = simulation.files("host");
   control.capacityBytes = 3 * 4096;
@@ -195,7 +195,7 @@ test("a full disk takes what fits, tells how much, and has room again after a re
   assert.equal((await settle(simulation.restart("host").files.space("/"))).usableBytes, 1 << 20);
 });
 
-test("a lock excludes until it is released or its process ends", async () => {
+test("a simulated file lock is exclusive until it is released or its process ends", async () => {
   const { simulation, world, settle } = oneHost();
   const lock = await settle(world.files.lock("/.lock"));
   assert.ok(lock !== undefined);
@@ -210,7 +210,7 @@ test("a lock excludes until it is released or its process ends", async () => {
   assert.equal(await settle(next.files.lock("/.lock")), undefined);
 });
 
-test("kill: what a call had completed stays; a write under way got anywhere", async () => {
+test("a simulated kill keeps completed writes, and any part of a pending write", async () => {
   const sizes = new Set<number>();
   for (let seed = 1; seed <= 30; seed++) {
     const { simulation, world } = oneHost(seed);
@@ -225,7 +225,7 @@ test("kill: what a call had completed stays; a write under way got anywhere", as
   assert.deepEqual([...sizes].sort(), [10, 11, 12, 8, 9]);
 });
 
-test("crash: a name is kept by its directory's sync, content by its file's, each without the other", async () => {
+test("in a simulated crash, a directory sync preserves the name and a file sync the content, independently", async () => {
   const { simulation, world, settle } = oneHost();
   await settle(world.files.replace("/replaced", "whole"));
   const named = world.files.openNow("/named", "write");
@@ -243,7 +243,7 @@ test("crash: a name is kept by its directory's sync, content by its file's, each
   assert.equal(simulation.faultCounts["crash-lost-name"], 1);
 });
 
-test("crash: a rename between directories is kept in both or in neither", async () => {
+test("in a simulated crash, a rename between directories survives in both or in neither", async () => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= 40; seed++) {
     const { simulation, world, settle } = oneHost(seed);
@@ -262,7 +262,7 @@ test("crash: a rename between directories is kept in both or in neither", async 
   assert.equal(seen.size, 2);
 });
 
-test("crash: after a failed sync, a later good one does not mean that the earlier data is there", async () => {
+test("in a simulated crash, data of a failed sync may be lost even after a later successful sync", async () => {
   const contents = new Set<string>();
   for (let seed = 1; seed <= 20; seed++) {
     const { simulation, world, settle } = oneHost(seed);
@@ -327,7 +327,7 @@ class FileModel {
   }
 }
 
-test("crash: synced content survives, unsynced content is as before or as written, byte by byte", async () => {
+test("in a simulated crash, synced content survives, and each unsynced byte is either old or new", async () => {
   const step = fc.oneof(
     {
       weight: 6,
@@ -369,7 +369,7 @@ test("crash: synced content survives, unsynced content is as before or as writte
   );
 });
 
-test("crash: a directory's names are as after some of its changes, in their order, and never before its last sync", async () => {
+test("in a simulated crash, a directory keeps a prefix of its changes, at least up to its last sync", async () => {
   const name = fc.constantFrom("a", "b", "c");
   const step = fc.record({
     kind: fc.constantFrom("replaceName", "remove", "create", "create", "syncDirectory"),
@@ -399,7 +399,7 @@ test("crash: a directory's names are as after some of its changes, in their orde
   );
 });
 
-test("crash: unsynced content comes in all its forms", async () => {
+test("simulated crashes produce every kind of loss of unsynced content", async () => {
   const forms = new Set<string>();
   for (let seed = 1; seed <= 60; seed++) {
     const { simulation, world, settle } = oneHost(seed);
@@ -416,7 +416,7 @@ test("crash: unsynced content comes in all its forms", async () => {
   }
 });
 
-test("the calls of the own thread do what the others do, and fail when they are to", async () => {
+test("synchronous calls on the simulated disk match asynchronous ones, including injected faults", async () => {
   const { simulation, world, settle } = oneHost();
   const { files } = world;
   await settle(files.makeDirectory("/d/b"));
@@ -438,7 +438,7 @@ test("the calls of the own thread do what the others do, and fail when they are 
   assert.throws(() => file.sizeNow(), /is closed/);
 });
 
-test("a replacement whose name is left for later comes back as the old content after a power cut, until the directory is synced", async () => {
+test("replace with nameLater reverts to the old content in a power failure until the directory is synced", async () => {
   for (const synced of [false, true]) {
     const { simulation, world, settle } = oneHost();
     await settle(world.files.makeDirectory("/d"));
@@ -451,7 +451,7 @@ test("a replacement whose name is left for later comes back as the old content a
   }
 });
 
-test("a bit that turns over on the medium is there for every process, and survives a crash", async () => {
+test("a simulated bit flip is visible to every process and survives a crash", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { files } = simulation.world("host");
   const control = simulation.files("host");
@@ -466,7 +466,7 @@ test("a bit that turns over on the medium is there for every process, and surviv
   assert.deepEqual([control.list("/"), control.list("/other")], [["file"], []]);
 });
 
-test("with a seek time the next block is quick, and a far one waits for the disk's head", async () => {
+test("with a simulated seek time, sequential access is fast and random access waits for the seek", async () => {
   const { simulation, world, settle } = oneHost();
   const control = simulation.files("host");
   control.conditions.latencyUs = { min: 100, max: 100 };

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation, serveSimulatedHttp } from "./index.ts";
 
-test("a simulated request gets its response, times out in a partition, and is refused after a kill", async () => {
+test("a simulated HTTP request gets its response, times out in a network partition, and is refused after a kill", async () => {
   const simulation = createSimulation({ seed: 1 });
   const settle = <Result>(work: Promise<Result>) => simulation.settle(work, { eventsMax: 10_000 });
   await settle(

@@ -81,7 +81,7 @@ async function connected(options: { seed?: number; server?: Recorder; client?: R
   return { simulation, listener, server, client, connection, run };
 }
 
-test("bytes arrive whole and in order, whatever the buffers, the parts, the window and the splitting", async () => {
+test("a simulated connection delivers all bytes in order for any buffer size, window and fragmentation", async () => {
   const sizes = fc.array(fc.integer({ min: 0, max: 20_000 }), { maxLength: 6 });
   const shape = fc.record({
     seed: fc.nat(),
@@ -113,7 +113,7 @@ test("bytes arrive whole and in order, whatever the buffers, the parts, the wind
   );
 });
 
-test("opened comes first, closed last and once, nothing synchronously; addresses and numbers are known", async () => {
+test("a simulated connection calls opened first and closed last and once, never synchronously", async () => {
   const { server, client, connection, run } = await connected();
   connection.write([Buffer.from("question")], () => client.heard.push("sent"));
   assert.deepEqual(client.heard, []);
@@ -132,7 +132,7 @@ test("opened comes first, closed last and once, nothing synchronously; addresses
   assert.deepEqual([client.error?.message, server.error], ["own choice", undefined]);
 });
 
-test("hosts are reached by name, address and loopback; loopback listeners from their own host only", async () => {
+test("simulated hosts are reachable by name and address, and loopback listeners only from their own host", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { network } = simulation.world("one");
   const other = simulation.world("two").network;
@@ -162,7 +162,7 @@ test("hosts are reached by name, address and loopback; loopback listeners from t
   );
 });
 
-test("a closed listener refuses, leaves open connections alone and frees its port", async () => {
+test("a closed simulated listener refuses connections, keeps open ones and frees its port", async () => {
   const { simulation, listener, server, connection, run } = await connected();
   await run();
   await listener.close();
@@ -176,7 +176,7 @@ test("a closed listener refuses, leaves open connections alone and frees its por
   await simulation.world("server").network.listen({ host: "", port: 9092 }, () => new Recorder());
 });
 
-test("a write waits while the other side does not read; destroyed, each waiting write is told before closed", async () => {
+test("a simulated write waits while the peer does not read, and destroy fails pending writes before closed", async () => {
   const server = new Recorder();
   server.onOpened = (opened) => opened.pause();
   const { simulation, client, connection, run } = await connected({ server });
@@ -199,7 +199,7 @@ test("a write waits while the other side does not read; destroyed, each waiting 
   assert.deepEqual(server.heard, ["opened", "received", "closed"]);
 });
 
-test("paused inside received, nothing comes until resume, then the rest", async () => {
+test("a simulated connection paused inside received delivers nothing until resume", async () => {
   const server = new Recorder();
   server.bufferBytes = 10;
   server.onReceived = (open) => {
@@ -215,7 +215,7 @@ test("paused inside received, nothing comes until resume, then the rest", async 
   assert.equal(server.bytes.length, 1000);
 });
 
-test("after a destroy inside received, nothing but closed; the peer is reset for what was not read", async () => {
+test("a simulated connection destroyed inside received gets only closed, and unread data resets the peer", async () => {
   const server = new Recorder();
   server.bufferBytes = 10;
   server.onReceived = (open) => {
@@ -229,7 +229,7 @@ test("after a destroy inside received, nothing but closed; the peer is reset for
   assert.equal(client.code, "ECONNRESET");
 });
 
-test("end sends what is queued first; an end whose peer stopped sending does so too", async () => {
+test("ending a simulated connection sends queued data first, also after the peer has half-closed", async () => {
   const server = new Recorder();
   server.onOpened = (open) => open.write([Buffer.alloc(1_000_000)]);
   const { client, connection, run } = await connected({ server });
@@ -251,7 +251,7 @@ test("end sends what is queued first; an end whose peer stopped sending does so 
   assert.ok(Error.isError(outcome));
 });
 
-test("drop: the connection stalls, loses nothing before the drop, and dies on both ends", async () => {
+test("a dropped simulated connection delivers earlier data, stalls, and then fails at both ends", async () => {
   const { simulation, server, client, connection, run } = await connected();
   await run();
   connection.write([Buffer.from("before")]);
@@ -269,7 +269,7 @@ test("drop: the connection stalls, loses nothing before the drop, and dies on bo
   assert.equal(simulation.faultCounts["network-drop"], 1);
 });
 
-test("refuse: once, and by chance", async () => {
+test("the simulated network refuses connections once or with a probability", async () => {
   const { simulation, client, run } = await connected();
   simulation.network.refuseNext("server");
   await run();
@@ -283,7 +283,7 @@ test("refuse: once, and by chance", async () => {
   assert.equal(simulation.faultCounts["network-refuse"], refused + 1);
 });
 
-test("delay and reorder: later connections overtake, each keeps its own order", async () => {
+test("simulated delays reorder data across connections, but not within one", async () => {
   const simulation = createSimulation({ seed: 5 });
   const arrivals: string[] = [];
   await simulation.world("server").network.listen({ host: "", port: 1 }, () => {
@@ -314,7 +314,7 @@ test("delay and reorder: later connections overtake, each keeps its own order", 
   assert.ok(simulation.faultCounts["network-reorder"] > 0);
 });
 
-test("partition: what is sent waits and arrives when it is healed in time", async () => {
+test("data sent during a simulated network partition arrives if the partition heals in time", async () => {
   const { simulation, server, client, connection, run } = await connected();
   await run();
   simulation.network.partition("client", "server");
@@ -329,7 +329,7 @@ test("partition: what is sent waits and arrives when it is healed in time", asyn
   assert.equal(simulation.faultCounts["network-partition"], 2);
 });
 
-test("partition one way: the other way goes on", async () => {
+test("a one-way simulated network partition leaves the other direction working", async () => {
   const { simulation, server, client, connection, run } = await connected();
   await run();
   simulation.network.partition("client", "server", { oneWay: true });
@@ -339,7 +339,7 @@ test("partition one way: the other way goes on", async () => {
   assert.deepEqual([server.bytes.toString(), client.bytes.toString()], ["", "through"]);
 });
 
-test("partition that lasts: the sender gives up, the other end learns of it when it can", async () => {
+test("a long simulated network partition times out the sender, and the peer notices later", async () => {
   const { simulation, server, client, connection, run } = await connected();
   await run();
   simulation.network.isolate("server");
@@ -355,7 +355,7 @@ test("partition that lasts: the sender gives up, the other end learns of it when
   assert.equal(server.bytes.length, 0);
 });
 
-test("kill: peers are reset, new connections refused until the next process listens", async () => {
+test("a simulated kill resets peers, and connections are refused until the next process listens", async () => {
   const { simulation, client, server, run } = await connected();
   await run();
   simulation.kill("server");
@@ -374,7 +374,7 @@ test("kill: peers are reset, new connections refused until the next process list
   assert.deepEqual(accepted.heard, ["opened"]);
 });
 
-test("crash: peers hear nothing until they send to the host that is back", async () => {
+test("after a simulated crash, peers notice nothing until they send to the restarted host", async () => {
   const { simulation, client, connection, run } = await connected();
   await run();
   simulation.crash("server");
@@ -386,7 +386,7 @@ test("crash: peers hear nothing until they send to the host that is back", async
   assert.equal(client.code, "ECONNRESET");
 });
 
-test("an observer sees what is on its way, held back and over, and leaves the trace as it is", async () => {
+test("a network observer sees data in flight, delayed and delivered, and does not change the trace", async () => {
   const hashes: string[] = [];
   const seen: string[] = [];
   for (const isObserved of [false, true]) {

@@ -108,7 +108,7 @@ async function churn(seed: number): Promise<{ hash: string; simulation: Simulati
   return { hash: simulation.traceHash(), simulation, answeredBytes: progress.answeredBytes };
 }
 
-test("a seed decides everything: same seed, same trace; other seed, other trace; and every fault comes about", async () => {
+test("a simulation's trace depends only on its seed, and every kind of fault occurs", async () => {
   const totals = new Map(faultKinds.map((kind) => [kind, 0]));
   const hashes = new Set<string>();
   const seeds = 8;
@@ -126,14 +126,14 @@ test("a seed decides everything: same seed, same trace; other seed, other trace;
   assert.deepEqual(missing, []);
 });
 
-test("two simulations side by side do not disturb each other", async () => {
+test("two concurrent simulations do not affect each other", async () => {
   const alone = await churn(3);
   const [one, other] = await Promise.all([churn(3), churn(4)]);
   assert.equal(one.hash, alone.hash);
   assert.notEqual(other.hash, alone.hash);
 });
 
-test("a different draw shows in the trace though nothing else differs", async () => {
+test("a different random number alone changes the simulation's trace", async () => {
   const hashes = [];
   for (const draws of [1, 2]) {
     const simulation = createSimulation({ seed: 1 });
@@ -148,7 +148,7 @@ test("a different draw shows in the trace though nothing else differs", async ()
   assert.notEqual(hashes[0], hashes[1]);
 });
 
-test("all promise work of an event is done before the next event", async () => {
+test("all promise callbacks of a simulated event run before the next event", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("host");
   const order: string[] = [];
@@ -169,7 +169,7 @@ test("all promise work of an event is done before the next event", async () => {
   assert.equal(await simulation.step(), false);
 });
 
-test("virtual time: timers fire in order of due time, then of setting; cancelled ones never; deferred work ends the moment", async () => {
+test("simulated timers fire by due time and then in creation order, and cancelled ones never fire", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("host");
   const startMs = clock.nowMs();
@@ -191,7 +191,7 @@ test("virtual time: timers fire in order of due time, then of setting; cancelled
   assert.equal(clock.monotonicMs(), 20);
 });
 
-test("a run ends for the reason it gives", async () => {
+test("a simulation run reports why it ended", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("host");
   let ticks = 0;
@@ -215,7 +215,7 @@ test("a run ends for the reason it gives", async () => {
   assert.equal(ticks, 13);
 });
 
-test("a frozen host does nothing, and then all that was due, in its order", async () => {
+test("a frozen simulated host runs nothing, and runs all due events in order when it resumes", async () => {
   const simulation = createSimulation({ seed: 1 });
   const progress = { answeredBytes: 0 };
   await simulation.settle(startEcho(simulation.world("server")), { eventsMax });
@@ -246,7 +246,7 @@ test("a frozen host does nothing, and then all that was due, in its order", asyn
   ]);
 });
 
-test("settle gives the outcome, and fails when nothing is left to bring it about", async () => {
+test("settle returns a promise's outcome, and fails if the simulation has no more events", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { files } = simulation.world("host");
   assert.deepEqual(await simulation.settle(files.list("/"), { eventsMax }), []);
@@ -254,7 +254,7 @@ test("settle gives the outcome, and fails when nothing is left to bring it about
   await assert.rejects(simulation.settle(new Promise(() => {}), { eventsMax }), /not settled .* idle/);
 });
 
-test("a process that has ended hears and does nothing any more", async () => {
+test("a simulated process that has ended gets no more events and has no more effects", async () => {
   const simulation = createSimulation({ seed: 1 });
   const old = simulation.world("host");
   const file = await simulation.settle(old.files.open("/file", "write"), { eventsMax });
@@ -277,7 +277,7 @@ test("a process that has ended hears and does nothing any more", async () => {
   assert.deepEqual(heard, []);
 });
 
-test("many cancelled timers are not kept until they are due", () => {
+test("the simulation does not retain many cancelled timers until they are due", () => {
   const timeline = new Timeline(new Prng(1));
   const process = { host: "host", alive: true };
   const order: number[] = [];

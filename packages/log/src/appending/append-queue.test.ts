@@ -19,7 +19,7 @@ function fillDisk(t: TestLog) {
 }
 
 for (const isSlow of [false, true]) {
-  test(`a new producer's later batches wait for its first one, which found the disk full${isSlow ? " (slow disk)" : ""}`, async () => {
+  test(`a new producer's later batches wait for its first batch, which failed on a full disk${isSlow ? " (slow disk)" : ""}`, async () => {
     const t = await TestLog.open({ isSlow });
     const full = fillDisk(t);
     const refused = await t.settle(Promise.all([t.start(fromProducer(4)), t.start(fromProducer(6))]));
@@ -35,7 +35,7 @@ for (const isSlow of [false, true]) {
   });
 }
 
-test("the first batch of a transaction with an epoch of its own begins at 0, whatever reaches the log first", async () => {
+test("a transaction with a new producer epoch must start at sequence 0, whichever batch arrives first", async () => {
   const t = await TestLog.open();
   const send = async (producerId: number, baseSequence: number, transactionVersion: number) => {
     const records = fromProducer(baseSequence, { producerId, isTransactional: true });
@@ -46,7 +46,7 @@ test("the first batch of a transaction with an epoch of its own begins at 0, wha
   assert.strictEqual(await send(2, 2, 1), 0, "older clients number their batches across transactions");
 });
 
-test("a producer that gave up its first batch goes on with a new epoch", async () => {
+test("a producer that abandoned its first batch continues with a new epoch", async () => {
   const t = await TestLog.open();
   const full = fillDisk(t);
   await t.append(fromProducer(0));
@@ -55,7 +55,7 @@ test("a producer that gave up its first batch goes on with a new epoch", async (
   assert.strictEqual((await t.append(fromProducer(0, { producerEpoch: 1 }))).error, 0);
 });
 
-test("a new producer's first batch that found the queue full is remembered too, with its sequences going round", async () => {
+test("a new producer's first batch that a full queue rejected is remembered, also when sequences wrap", async () => {
   const t = await TestLog.open({ config: { ...smallConfig, segmentBytes: 1 << 27 } });
   const big = batchOf({ values: ["x".repeat(1_000_000)] });
   const append = (records: Buffer): Promise<AppendResult> =>
@@ -71,7 +71,7 @@ test("a new producer's first batch that found the queue full is remembered too, 
   assert.strictEqual((await t.append(fromProducer(0))).error, 0);
 });
 
-test("a producer id beyond 2^53 is refused, and the log goes on", async () => {
+test("a producer id above 2^53 is rejected, and the log stays usable", async () => {
   const t = await TestLog.open();
   const batch = fromProducer(0);
   batch.writeBigInt64BE(2n ** 60n, 43);
@@ -81,7 +81,7 @@ test("a producer id beyond 2^53 is refused, and the log goes on", async () => {
   assert.strictEqual((await t.append(fromProducer(0))).error, 0);
 });
 
-test("what a failed write left behind the log's end is cut at a clean stop", async () => {
+test("a clean shutdown truncates the bytes that a failed write left after the log end", async () => {
   const t = await TestLog.open();
   await t.append(batchOf({ values: ["kept"] }));
   const sizeInBytes = t.log.sizeInBytes;
@@ -95,7 +95,7 @@ test("what a failed write left behind the log's end is cut at a clean stop", asy
   assert.strictEqual((await t.settle(t.world.files.status(logPath)))?.size, sizeInBytes);
 });
 
-test("a group larger than a call takes arguments is refused whole when its write fails", async () => {
+test("a failed write rejects all appends of a group larger than the argument limit of a call", async () => {
   const t = await TestLog.open({ config: { ...smallConfig, segmentBytes: 1 << 30, segmentIndexBytes: 1 << 26 } });
   const one = batchOf({ values: ["x"] });
   await t.append(Buffer.from(one));
@@ -117,7 +117,7 @@ test("a group larger than a call takes arguments is refused whole when its write
   assert.strictEqual((await t.append(one)).baseOffset, 1);
 });
 
-test("a batch goes into the index by the configuration that it was given room by", async () => {
+test("a batch is indexed with the config that applied when its space was reserved", async () => {
   const config = { ...smallConfig, segmentBytes: 1 << 20, segmentIndexBytes: 48, indexIntervalBytes: 4096 };
   const t = await TestLog.open({ config, isSlow: true });
   const batches = Array.from({ length: 20 }, (_, index) => batchOf({ values: ["v"], timestamp: 1000 + index }));
@@ -132,7 +132,7 @@ test("a batch goes into the index by the configuration that it was given room by
   assert.strictEqual(t.world.files.readWholeNow("/data/t-0/00000000000000000000.index").length, 0);
 });
 
-test("who appends while one is told of its append is behind what failed meanwhile", async () => {
+test("an append made from an append callback completes after the appends that failed meanwhile", async () => {
   const t = await TestLog.open();
   const request = { owner: undefined, leaderEpoch: 0, origin: "client" } as const;
   const told: string[] = [];
@@ -159,7 +159,7 @@ test("who appends while one is told of its append is behind what failed meanwhil
   assert.deepStrictEqual(await t.values(), [`0:${"a".repeat(100)}`, "1:e"]);
 });
 
-test("a caller that fails over its answer keeps nobody else from theirs", async () => {
+test("an append callback that throws does not block the callbacks of other appends", async () => {
   const t = await TestLog.open();
   const request = { owner: undefined, leaderEpoch: 0, origin: "client" } as const;
   const others = [0, 1].map((index) => {
@@ -183,7 +183,7 @@ test("a caller that fails over its answer keeps nobody else from theirs", async 
 });
 
 for (const isSlow of [false, true]) {
-  test(`a leader epoch begins behind what was on its way to the file when it came${isSlow ? " (slow disk)" : ""}`, async () => {
+  test(`a new leader epoch starts after the batches that are still being written${isSlow ? " (slow disk)" : ""}`, async () => {
     const t = await TestLog.open({ isSlow });
     t.log.assignEpoch(2, 0);
     await t.append(batchOf({ values: ["a"] }), { leaderEpoch: 2 });

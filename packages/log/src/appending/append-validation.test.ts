@@ -37,7 +37,7 @@ function errorOf(records: Buffer, config: Partial<LogConfig> = {}): number {
   return result.valid ? 0 : result.error;
 }
 
-test("an accepted batch has its offsets and epoch, and its bytes are the request's own", () => {
+test("a valid batch gets its offsets and leader epoch in the request's buffer, without a copy", () => {
   const batch = batchOf({ values: ["a", "b"], timestamp: nowMs });
   const result = validateAppend(batch, context());
   assert(result.valid);
@@ -48,7 +48,7 @@ test("an accepted batch has its offsets and epoch, and its bytes are the request
   assert(recordBatch.isCrcValid(batch, 0));
 });
 
-test("what is no whole v2 batch is refused with Kafka's codes", () => {
+test("an append that is not a complete v2 batch is rejected with Kafka's error codes", () => {
   const batch = batchOf({ values: ["a"] });
   const changed = (at: number, value: number) => {
     const copy = Buffer.from(batch);
@@ -65,19 +65,19 @@ test("what is no whole v2 batch is refused with Kafka's codes", () => {
   assert.strictEqual(errorOf(Buffer.concat([batch, batch])), errorCode.INVALID_RECORD, "two batches");
 });
 
-test("sizes over the topic's limits", () => {
+test("a batch over the topic's size limits is rejected", () => {
   const batch = batchOf({ values: ["a".repeat(1000)] });
   assert.strictEqual(errorOf(batch, { maxMessageBytes: 1000 }), errorCode.MESSAGE_TOO_LARGE);
   assert.strictEqual(errorOf(batch, { segmentBytes: 1000 }), errorCode.RECORD_LIST_TOO_LARGE);
 });
 
-test("a client may not write control batches, nor sequences below 0", () => {
+test("control batches and negative sequences from a client are rejected", () => {
   assert.strictEqual(errorOf(batchOf({ values: ["a"], isControl: true })), errorCode.INVALID_RECORD);
   const noSequence = batchOf({ values: ["a"], producerId: 1, producerEpoch: 0, baseSequence: -1 });
   assert.strictEqual(errorOf(noSequence), errorCode.INVALID_RECORD);
 });
 
-test("counts and deltas must agree with the records", () => {
+test("a batch whose record count or offset deltas do not match its records is rejected", () => {
   for (const codec of [compression.NONE, compression.GZIP]) {
     const patched = (patch: (b: Buffer) => void) => {
       const batch = batchOf({ values: ["a", "b"], compression: codec });
@@ -95,7 +95,7 @@ test("counts and deltas must agree with the records", () => {
   }
 });
 
-test("records out of the allowed time are named one by one", () => {
+test("records with timestamps out of the allowed range are reported individually", () => {
   const config = { messageTimestampBeforeMaxMs: 1000, messageTimestampAfterMaxMs: 1000 };
   assert.strictEqual(errorOf(batchOf({ values: ["a"], timestamp: nowMs + 1000 }), config), 0);
   assert.strictEqual(errorOf(batchOf({ values: ["a"], timestamp: nowMs - 1000 }), config), 0);
@@ -109,7 +109,7 @@ test("records out of the allowed time are named one by one", () => {
   assert.strictEqual(errorOf(batchOf({ values: ["a"], timestamp: nowMs - 1001 }), config), errorCode.INVALID_TIMESTAMP);
 });
 
-test("a compacted topic wants keys", () => {
+test("a compacted topic rejects records without a key", () => {
   const batch = batchOf({ values: ["a", "b", "c"], keys: ["k", null, null], timestamp: nowMs });
   const result = validateAppend(batch, context({ cleanupCompact: true }));
   assert(result.valid === false);
@@ -121,7 +121,7 @@ test("a compacted topic wants keys", () => {
   assert(result.errorMessage?.includes("2 record errors"));
 });
 
-test("a wrong timestamp outweighs a missing key, but for one of the same record", () => {
+test("an invalid timestamp takes precedence over a missing key, except within the same record", () => {
   const errorOfRecords = (...records: { key: string | null; timestamp: number }[]) => {
     const bytes = buildRecordBatch({
       records: records.map(({ key, timestamp }) => ({
@@ -141,7 +141,7 @@ test("a wrong timestamp outweighs a missing key, but for one of the same record"
   assert.strictEqual(errorOfRecords(...many, { key: "k", timestamp: late }), errorCode.INVALID_TIMESTAMP);
 });
 
-test("a wrong largest timestamp in the header is put right, with its CRC", () => {
+test("a wrong maximum timestamp in the batch header is corrected, and the CRC is updated", () => {
   const batch = batchOf({ values: ["a", "b"], timestamp: nowMs });
   recordBatch.setMaxTimestamp(batch, 0, nowMs + 500);
   recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
@@ -151,12 +151,12 @@ test("a wrong largest timestamp in the header is put right, with its CRC", () =>
   assert(recordBatch.isCrcValid(batch, 0));
 });
 
-test("a producer may not claim LogAppendTime on a topic that sets it", () => {
+test("a producer's batch that is marked LogAppendTime is rejected on a LogAppendTime topic", () => {
   const config = { messageTimestampType: "LogAppendTime" } as const;
   assert.strictEqual(errorOf(batchOf({ values: ["a"], timestampType: 1 }), config), errorCode.INVALID_TIMESTAMP);
 });
 
-test("the topic's codec replaces the producer's, and the records stay", () => {
+test("a batch is recompressed with the topic's compression.type, and its records are unchanged", () => {
   const types = ["uncompressed", "gzip", "snappy", "lz4", "zstd"] as const;
   for (const [target, compressionType] of types.entries()) {
     for (const source of [0, 1, 2, 3, 4] as const) {
@@ -179,7 +179,7 @@ test("the topic's codec replaces the producer's, and the records stay", () => {
   }
 });
 
-test("of a batch full of errors a hundred are told", () => {
+test("at most 100 record errors are reported for a batch", () => {
   const values = Array.from({ length: 5000 }, () => "v");
   const old = validateAppend(batchOf({ values, timestamp: 1 }), context({ messageTimestampBeforeMaxMs: 1000 }));
   assert(old.valid === false);
@@ -192,7 +192,7 @@ test("of a batch full of errors a hundred are told", () => {
   assert(withoutKeys.errorMessage?.includes("100 or more record errors"));
 });
 
-test("what is inflated is accounted for, also of a batch by no known codec; more than a little is left for later", () => {
+test("validation accounts for decompressed bytes, and defers batches that decompress to a large size", () => {
   const spent: number[] = [];
   const turns = { spend: (bytes: number) => spent.push(bytes) };
   const judge = (records: Buffer) => {
@@ -221,7 +221,7 @@ test("what is inflated is accounted for, also of a batch by no known codec; more
 
 const codecs = [compression.GZIP, compression.SNAPPY, compression.LZ4, compression.ZSTD] as const;
 
-test("what would hold up the loop, though it holds little, is left for later", () => {
+test("validation defers a small batch that would block the event loop", () => {
   const stuffed = (codec: 1 | 4, stored: Buffer): Buffer => {
     const empty = batchOf({ values: ["a"], compression: codec, timestamp: nowMs });
     const batch = Buffer.concat([empty.subarray(0, recordBatchHeaderBytes), stored]);
@@ -241,7 +241,7 @@ test("what would hold up the loop, though it holds little, is left for later", (
   }
 });
 
-test("a record that inflates to more than the topic allows is refused, however small the others are", () => {
+test("a record that decompresses to more than the topic's limit is rejected, however small the others are", () => {
   const errorAt = (values: readonly string[], codec: Compression) =>
     errorOf(batchOf({ values, timestamp: nowMs, compression: codec }), { maxDecompressedMessageBytes: 1000 });
   // Each record has seven bytes in addition to its value.

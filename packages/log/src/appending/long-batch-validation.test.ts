@@ -112,7 +112,7 @@ const anyBatch = fc
     }),
   );
 
-test("in steps a batch is judged as at once, damaged or not", () => {
+test("validation in steps gives the same result as in one call, for valid and corrupt batches", () => {
   const property = fc.property(
     anyBatch,
     anyConfig,
@@ -132,7 +132,7 @@ test("in steps a batch is judged as at once, damaged or not", () => {
   fc.assert(property, { numRuns: 1000 });
 });
 
-test("large batches of any codec are accepted, in many steps where they are not work for the pool", () => {
+test("large batches of every codec are accepted, validated in steps or on the thread pool", () => {
   const values = Array.from({ length: 30_000 }, (_, index) => `{"number":${index},"text":"${(index * 7919) % 9973}"}`);
   for (const codec of [compression.NONE, ...codecs]) {
     for (const compressionType of types) {
@@ -158,7 +158,7 @@ function batchCopy(b: Buffer): Buffer {
   return copy;
 }
 
-test("what inflates too far is refused, whatever it says of itself", () => {
+test("a batch that decompresses beyond the limit is rejected, whatever size it declares", () => {
   const zeros = Buffer.alloc(16 * 1024 * 1024);
   const five = (bytes: Buffer) => Buffer.concat(new Array<Buffer>(5).fill(bytes));
   const lz4 = batchOf({ values: ["x".repeat(65 * 1024 * 1024)], compression: compression.LZ4, timestamp: nowMs });
@@ -176,7 +176,7 @@ test("what inflates too far is refused, whatever it says of itself", () => {
   }
 });
 
-test("members of gzip one after the other are taken, though the last one says little", () => {
+test("a batch of concatenated gzip members is accepted although the last trailer declares a small size", () => {
   const values = Array.from({ length: 3000 }, (_, index) => `value ${index}`);
   const plain = batchOf({ values, timestamp: nowMs });
   const records = plain.subarray(recordBatchHeaderBytes);
@@ -188,7 +188,7 @@ test("members of gzip one after the other are taken, though the last one says li
   assert.strictEqual(reservedBytesMax, 64 * 1024 * 1024);
 });
 
-test("a run that is ended at any pause gives back what it holds, also what it was given just before", () => {
+test("a validation that is aborted at any pause releases all its memory", () => {
   const values = Array.from({ length: 20_000 }, (_, index) => `value ${index}`);
   for (const codec of codecs) {
     for (let index = 0; index < 24; index++) {
@@ -199,7 +199,7 @@ test("a run that is ended at any pause gives back what it holds, also what it wa
   }
 });
 
-test("one record of very many headers takes many steps", () => {
+test("a record with very many headers is validated in many steps", () => {
   const headers = Array.from({ length: 100_000 }, () => ({ key: "", value: null }));
   const records = [{ timestamp: nowMs, key: null, value: null, headers }];
   const { outcome, pauses } = runSteps(buildRecordBatch({ records, compression: compression.LZ4 }), context());

@@ -29,7 +29,7 @@ function smallBomb(name: string): Buffer {
   return batchOf({ values: [name + "x".repeat(5_000_000)], compression: compression.SNAPPY });
 }
 
-test("appends keep their order, and the large ones go in several turns", async () => {
+test("appends keep their order when large ones take several event loop iterations", async () => {
   const t = await TestLog.open({ config });
   let turns = 0;
   const count = (): void => {
@@ -58,7 +58,7 @@ test("appends keep their order, and the large ones go in several turns", async (
 });
 
 for (const end of ["close", "abandon"] as const) {
-  test(`what is being inflated or waits is refused at ${end}, and its memory given back`, async () => {
+  test(`appends that are waiting or being decompressed fail at ${end} and release their memory`, async () => {
     for (const codec of codecs) {
       const t = await TestLog.open({ config });
       const appends = ["a", "b", "c", "d", "e"].map((name) => t.start(bomb(name, codec)));
@@ -72,7 +72,7 @@ for (const end of ["close", "abandon"] as const) {
   });
 }
 
-test("too much that waits is refused in its turn, and a new producer's order kept", async () => {
+test("appends over the limit of the wait queue are rejected in order, and a new producer's sequence is kept", async () => {
   const t = await TestLog.open({ config: { ...config, segmentBytes: 1 << 28 } });
   const noise = Buffer.alloc(1_000_000);
   for (let at = 0; at < noise.length; at++) noise[at] = (at * at * 31 + (at >> 7)) & 0x7f;
@@ -100,7 +100,7 @@ test("too much that waits is refused in its turn, and a new producer's order kep
   assert.strictEqual((await t.append(producer(4))).error, 0);
 });
 
-test("partitions take turns", async () => {
+test("partitions share the time for decompression fairly", async () => {
   const { clock, runTurns } = stillClock();
   const turns = new InflationTurns(clock);
   const seen: string[] = [];
@@ -116,7 +116,7 @@ test("partitions take turns", async () => {
   assert.deepStrictEqual(seen, ["a", "b", "a", "b", "a", "b"]);
 });
 
-test("batches of all sizes and codecs are answered in their order, under any delays", async () => {
+test("appends of all sizes and codecs complete in order under any delays", async () => {
   const anyAppend = fc.record({
     codec: fc.constantFrom(compression.NONE, ...codecs),
     sizeInBytes: fc.constantFrom(1, 1000, 60_000, 70_000, 500_000, 3_000_000),
@@ -162,7 +162,7 @@ function pipelined(codec: (typeof codecs)[number], damaged = -1): Buffer[] {
   });
 }
 
-test("a producer's pipelined batches keep their sequence, short and long ones mixed; the same again are duplicates", async () => {
+test("a producer's pipelined small and large batches keep their sequence, and retries are duplicates", async () => {
   for (const codec of codecs) {
     const t = await TestLog.open({ config });
     const all = [...pipelined(codec), ...pipelined(codec)].map((batch) => t.start(batch));
@@ -175,7 +175,7 @@ test("a producer's pipelined batches keep their sequence, short and long ones mi
   }
 });
 
-test("one that cannot be inflated refuses those behind it by their sequence", async () => {
+test("after a batch fails to decompress, the producer's later batches are rejected as out of sequence", async () => {
   for (const codec of codecs) {
     const t = await TestLog.open({ config });
     const results = await t.settle(Promise.all(pipelined(codec, 2).map((batch) => t.start(batch))));
@@ -186,7 +186,7 @@ test("one that cannot be inflated refuses those behind it by their sequence", as
   }
 });
 
-test("a truncation refuses what is being inflated; the log goes on behind it", async () => {
+test("a truncation fails the appends that are being decompressed, and later appends succeed", async () => {
   for (const codec of codecs) {
     const t = await TestLog.open({ config });
     await t.append(batchOf({ values: ["a"] }));
@@ -203,7 +203,7 @@ test("a truncation refuses what is being inflated; the log goes on behind it", a
   }
 });
 
-test("a topic's codec is put in place of the producer's in the same order", async () => {
+test("batches that are recompressed with the topic's codec keep their order", async () => {
   const t = await TestLog.open({ config: { ...config, compressionType: "gzip" } });
   const appends = [...codecs, compression.NONE].flatMap((codec) =>
     [300_000, 10].map((length) => t.start(batchOf({ values: ["x".repeat(length)], compression: codec }))),
@@ -220,7 +220,7 @@ test("a topic's codec is put in place of the producer's in the same order", asyn
   );
 });
 
-test("a power cut while batches are inflated loses only what was not answered", async () => {
+test("a power failure during decompression loses only unacknowledged batches", async () => {
   for (const codec of codecs) {
     const t = await TestLog.open({ config });
     assert.strictEqual((await t.append(bomb("a", codec))).error, 0);
@@ -233,7 +233,7 @@ test("a power cut while batches are inflated loses only what was not answered", 
   }
 });
 
-test("who finds too little memory left waits in turn; whoever is alone gets what is asked for", () => {
+test("requests for decompression memory wait in order, and a sole request may exceed the budget", () => {
   const memory = new MemoryBudget(100);
   const granted: string[] = [];
   memory.take(250, () => granted.push("a"));
@@ -250,7 +250,7 @@ test("who finds too little memory left waits in turn; whoever is alone gets what
 });
 
 for (const isGranted of [false, true]) {
-  test(`who is refused ${isGranted ? "between being given memory and using it" : "while waiting for memory"} keeps none`, async () => {
+  test(`an append that fails ${isGranted ? "after memory was granted" : "while waiting for memory"} leaks none`, async () => {
     const { clock, runTurns } = stillClock();
     const turns = new InflationTurns(clock);
     const { memory } = turns;
@@ -297,7 +297,7 @@ for (const isGranted of [false, true]) {
   });
 }
 
-test("a new producer's batch that a truncation refuses is waited for", async () => {
+test("a new producer's later batches wait for a first batch that a truncation rejected", async () => {
   const t = await TestLog.open({ config });
   await t.append(batchOf({ values: ["a"] }));
   await t.append(batchOf({ values: ["b"] }));
@@ -314,7 +314,7 @@ test("a new producer's batch that a truncation refuses is waited for", async () 
 });
 
 for (const isStillLeader of [true, false]) {
-  test(`a leader epoch that is over takes nothing in, ${isStillLeader ? "with a next one here" : "or elsewhere"}`, async () => {
+  test(`appends of an ended leader epoch are rejected ${isStillLeader ? "on the same leader" : "after a leader change"}`, async () => {
     for (const codec of codecs) {
       const t = await TestLog.open({ config });
       t.log.assignEpoch(4, 0);

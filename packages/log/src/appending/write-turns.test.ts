@@ -21,7 +21,7 @@ function fixture() {
   return { turns, written, writer, runTurns };
 }
 
-test("each gets what was added at its place, never at once", async () => {
+test("each scheduled writer gets its own items, never synchronously", async () => {
   const { turns, written, writer, runTurns } = fixture();
   const a = turns.enter(writer("a"), ["1"]);
   const b = turns.enter(writer("b"), []);
@@ -33,7 +33,7 @@ test("each gets what was added at its place, never at once", async () => {
   assert.deepStrictEqual(written, ["a: 1 2 4", "b: 3"]);
 });
 
-test("while a turn is written, who has not been written yet is added to; who enters is of the next turn", async () => {
+test("during a write round, items join writers that have not run yet, and new writers join the next round", async () => {
   const { turns, written, writer, runTurns } = fixture();
   let b = -1;
   let later = -1;
@@ -51,7 +51,7 @@ test("while a turn is written, who has not been written yet is added to; who ent
   assert.deepStrictEqual(written, ["a: 1", "b: 2 3", "a: again 4 5"]);
 });
 
-test("what is taken back is not written", async () => {
+test("a writer that is removed from the write round is not called", async () => {
   const { turns, written, writer, runTurns } = fixture();
   const a = turns.enter(writer("a"), ["1"]);
   assert.deepStrictEqual(turns.takeBack(a), ["1"]);
@@ -60,7 +60,7 @@ test("what is taken back is not written", async () => {
   assert.deepStrictEqual(written, ["a: 2"]);
 });
 
-test("a writer's mistake is seen when the others have had their turn", async () => {
+test("a writer's exception is thrown after the other writers have run", async () => {
   const { turns, written, writer, runTurns } = fixture();
   const mistaken = writer("a", () => {
     throw new Error("a mistake");

@@ -153,7 +153,7 @@ class Directory {
 }
 
 for (const isClean of [false, true]) {
-  test(`a damaged directory after ${isClean ? "a clean" : "an unclean"} stop`, async () => {
+  test(`a fuzzed log directory is loaded or rejected cleanly after ${isClean ? "a clean" : "an unclean"} shutdown`, async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.integer({ min: 1, max: 2 ** 31 }),

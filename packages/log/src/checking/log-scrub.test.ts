@@ -110,7 +110,7 @@ class ScrubbedStore {
   }
 }
 
-test("a flipped bit below the recovery point is told once a round with its place; nothing is cut, and it is read as before", async () => {
+test("the scrubber reports a flipped bit below the recovery point once per round, and truncates nothing", async () => {
   const t = await ScrubbedStore.open();
   const log = await t.fill();
   await t.fill("b");
@@ -155,7 +155,7 @@ test("a flipped bit below the recovery point is told once a round with its place
   assert.strictEqual(t.pool.outstanding, 0);
 });
 
-test("a topic that has turned it off is left out, from the next round on", async () => {
+test("the scrubber skips a topic with samsa.scrub.enable=false from the next round on", async () => {
   const t = await ScrubbedStore.open();
   const log = await t.fill();
   await t.fill("b");
@@ -169,7 +169,7 @@ test("a topic that has turned it off is left out, from the next round on", async
   assert.strictEqual(t.told.length, 1);
 });
 
-test("what the active segment has taken since it was flushed is told as being above the recovery point", async () => {
+test("the scrubber reports corruption in unflushed data as above the recovery point", async () => {
   const t = await ScrubbedStore.open();
   const log = await t.fill();
   // The first batch starts a segment, and that flushes everything before it.
@@ -184,7 +184,7 @@ test("what the active segment has taken since it was flushed is told as being ab
   await t.settle(t.store.close());
 });
 
-test("a frame that cannot be ends its segment for the round; the other segments are read", async () => {
+test("the scrubber skips the rest of a segment after an invalid batch length, and reads the other segments", async () => {
   const t = await ScrubbedStore.open();
   const log = await t.fill();
   const { file, position } = await t.damage("a", 2);
@@ -203,7 +203,7 @@ test("a frame that cannot be ends its segment for the round; the other segments 
   await t.settle(t.store.close());
 });
 
-test("it reads at its rate, and a stop does not wait for it", async () => {
+test("the scrubber keeps to its rate limit and does not delay a shutdown", async () => {
   const slow = await ScrubbedStore.open({ bytesPerSecondMax: 100 });
   await slow.fill();
   await slow.pass(5000);
@@ -219,7 +219,7 @@ test("it reads at its rate, and a stop does not wait for it", async () => {
   await never.settle(never.store.close());
 });
 
-test("partitions that are deleted, cut or given up to retention while it reads are no damage and wait for nothing", async () => {
+test("deletion, truncation and retention during a scrub are not delayed and not reported as corruption", async () => {
   const t = await ScrubbedStore.open({ bytesPerSecondMax: 4000 });
   const kept = await t.fill("kept");
   await t.fill("gone");
@@ -248,7 +248,7 @@ test("partitions that are deleted, cut or given up to retention while it reads a
   assert.strictEqual(t.pool.outstanding, 0);
 });
 
-test("what is cut between the look at the segment and the read of it is no damage, and the rest is read all the same", async () => {
+test("a truncation just before the scrubber reads a segment is not reported as corruption", async () => {
   const t = await ScrubbedStore.open({ intervalMs: Number.POSITIVE_INFINITY });
   const log = await t.fill();
   let waits = 0;
@@ -272,7 +272,7 @@ test("what is cut between the look at the segment and the read of it is no damag
   await t.settle(t.store.close());
 });
 
-test("a log that is compacted while it is read is no damage", async () => {
+test("compaction during a scrub is not reported as corruption", async () => {
   const t = await ScrubbedStore.open({ bytesPerSecondMax: 3000 });
   const log = await t.settle(t.store.create({ topic: "c", topicId, partition: 0, config }));
   log.updateConfig({ ...config, cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0.01 });
@@ -297,7 +297,7 @@ test("a log that is compacted while it is read is no damage", async () => {
   await t.settle(t.store.close());
 });
 
-test("a disk that fails under the scrub takes its directory offline, as it does under a read", async () => {
+test("a disk error during a scrub takes the log directory offline", async () => {
   const t = await ScrubbedStore.open();
   const log = await t.fill();
   t.simulation.files("disk").failNext("read", { under: "/data/a-0" });

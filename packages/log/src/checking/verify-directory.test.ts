@@ -120,7 +120,7 @@ function positionsIn(log: Buffer): number[] {
   return positions;
 }
 
-test("what was stopped cleanly is accepted, counted and left as it was", async () => {
+test("verification accepts a cleanly closed log directory, counts its contents and changes nothing", async () => {
   const directory = await Directory.stopped();
   const before = await directory.everything();
   const { found, isStopped } = await directory.verify();
@@ -140,7 +140,7 @@ test("what was stopped cleanly is accepted, counted and left as it was", async (
   assert.deepStrictEqual(await directory.problems(logs[1]), []);
 });
 
-test("every bit that is flipped in a log behind a batch's CRC is found at its batch", async () => {
+test("verification reports every flipped bit that a CRC covers at its batch", async () => {
   const directory = await Directory.stopped();
   const paths = await directory.files(".log");
   await fc.assert(
@@ -170,7 +170,7 @@ test("every bit that is flipped in a log behind a batch's CRC is found at its ba
   assert.deepStrictEqual(await directory.problems(), []);
 });
 
-test("every bit that is flipped in an index, a snapshot or an epoch's line is found in that file", async () => {
+test("verification reports every flipped bit in an index, a producer snapshot or an epoch checkpoint in that file", async () => {
   const directory = await Directory.stopped();
   const paths = (await directory.files("")).filter((path) => /index$|\.snapshot$|epoch-checkpoint$/.test(path));
   const contents = new Map<string, Buffer>();
@@ -203,7 +203,7 @@ test("every bit that is flipped in an index, a snapshot or an epoch's line is fo
   );
 });
 
-test("a missing segment, a cut one, a missing index and an aborted transaction without its entry are found", async () => {
+test("verification finds a missing or truncated segment, a missing index and an unindexed aborted transaction", async () => {
   for (const [damage, expected] of [
     [
       async (directory: Directory, logs: string[]) => directory.settle(directory.world.files.remove(logs[1] ?? "")),
@@ -239,7 +239,7 @@ test("a missing segment, a cut one, a missing index and an aborted transaction w
   }
 });
 
-test("of offsets missing between two segments nobody knows the reason without checkpoints: a note", async () => {
+test("without checkpoints, verification reports an offset gap between segments only as a note", async () => {
   const directory = await Directory.stopped();
   const segment = (await directory.files(".log"))[1] ?? "";
   for (const suffix of [".log", ".index", ".timeindex"])
@@ -250,7 +250,7 @@ test("of offsets missing between two segments nobody knows the reason without ch
   assert.match(notes[0]?.what ?? "", /^offsets \d+ to \d+ are missing between two segments: compacted, or lost$/);
 });
 
-test("files of the log directory itself that cannot be read are named", async () => {
+test("verification names unreadable files at the top level of the log directory", async () => {
   const checkpoints = ["recovery-point-offset-checkpoint", "replication-offset-checkpoint", "bootstrap.checkpoint"];
   for (const name of ["meta.properties", ...checkpoints, "a-0/quorum-state"]) {
     const directory = await Directory.stopped();
@@ -262,7 +262,7 @@ test("files of the log directory itself that cannot be read are named", async ()
   }
 });
 
-test("the quorum's state is accepted in both versions, and what is missing of it is named", async () => {
+test("verification accepts both versions of quorum-state and names missing fields", async () => {
   const directory = await Directory.stopped();
   const versions = [
     '{"clusterId":"","leaderId":1,"leaderEpoch":3,"votedId":-1,"appliedOffset":0,"currentVoters":[],"data_version":0}',
@@ -277,7 +277,7 @@ test("the quorum's state is accepted in both versions, and what is missing of it
   assert.match(problem?.what ?? "", /leaderEpoch is undefined/);
 });
 
-test("the torn tail that a kill leaves is a note, what is wrong before it a problem", async () => {
+test("verification reports a torn tail after a kill as a note, and earlier corruption as a problem", async () => {
   const directory = await Directory.filled();
   directory.kill();
   const active = (await directory.files(".log")).at(-1) ?? "";
@@ -296,7 +296,7 @@ test("the torn tail that a kill leaves is a note, what is wrong before it a prob
   assert.strictEqual((await directory.problems())[0]?.what, "CRC does not match");
 });
 
-test("a running broker may append, roll and delete while its directory is checked", async () => {
+test("verification tolerates a running broker that appends, rolls and deletes segments", async () => {
   const directory = await Directory.filled();
   const log = directory.store?.get("a", 0);
   assert(log !== undefined);

@@ -85,7 +85,7 @@ async function committed(t: TestLog): Promise<SeenRecord[]> {
 const keyed = (key: string, ...values: string[]) =>
   batchOf({ values, keys: values.map(() => key), timestamp: 1_000_000 });
 
-test("the latest of each key stays, at its offset, and the log reads on over restarts", async () => {
+test("compaction keeps the latest record of each key at its offset, also across restarts", async () => {
   const t = await opened();
   for (let index = 0; index < 60; index++) await t.append(keyed(`k${index % 3}`, `v${index}`.padEnd(60, ".")));
   assert(await compact(t));
@@ -112,7 +112,7 @@ test("the latest of each key stays, at its offset, and the log reads on over res
 });
 
 for (const codec of Object.values(compression)) {
-  test(`batches of codec ${codec} that take more than a moment are cleaned as others are`, async () => {
+  test(`compaction cleans large batches with codec ${codec} like small ones`, async () => {
     const t = await opened({ segmentBytes: 1_000_000, maxMessageBytes: 1_000_000 });
     const records: SeenRecord[] = [];
     const append = async (firstKey: number, keysCount: number, count: number): Promise<void> => {
@@ -144,7 +144,7 @@ for (const codec of Object.values(compression)) {
   });
 }
 
-test("a full disk between the two names of a cleaned segment ends the partition, and the next start has everything", async () => {
+test("a full disk during the swap of a cleaned segment fails the partition, and the next start recovers everything", async () => {
   const t = await opened();
   for (let index = 0; index < 60; index++) await t.append(keyed(`k${index % 3}`, `v${index}`.padEnd(60, ".")));
   const [, second] = (await t.files()).filter((name) => name.endsWith(".log"));
@@ -166,7 +166,7 @@ test("a full disk between the two names of a cleaned segment ends the partition,
   );
 });
 
-test("a tombstone goes when its delete horizon has passed", async () => {
+test("compaction removes a tombstone after its delete horizon", async () => {
   const t = await opened();
   await t.append(keyed("a", "one"));
   await t.append(buildRecordBatch({ records: [{ timestamp: 5, key: Buffer.from("a"), value: null }] }));
@@ -207,7 +207,7 @@ test("a tombstone is kept past its delete horizon until all followers have copie
   assert.deepStrictEqual(await valuesAfterCompaction(2), []);
 });
 
-test("the dirty range keeps off the active segment, the last stable offset and young records", async () => {
+test("the cleanable range excludes the active segment, unstable offsets and records within the compaction lag", async () => {
   const t = await opened({ minCompactionLagMs: 10_000 });
   const nowMs = t.world.clock.nowMs();
   for (let index = 0; index < 30; index++) {
@@ -225,7 +225,7 @@ test("the dirty range keeps off the active segment, the last stable offset and y
   assert.strictEqual(t.log.cleanableRange(nowMs), undefined);
 });
 
-test("an idempotent producer goes on after its records were cleaned away", async () => {
+test("an idempotent producer continues after compaction has removed its records", async () => {
   const t = await opened();
   const send = (baseSequence: number, key: string) =>
     t.append(batchOf({ values: ["x".repeat(100)], keys: [key], producerId: 9, producerEpoch: 1, baseSequence }));
@@ -237,7 +237,7 @@ test("an idempotent producer goes on after its records were cleaned away", async
   assert.strictEqual((await send(9, "q")).error, 45);
 });
 
-test("cutting or closing the log ends a cleaning under way", async () => {
+test("truncating or closing the log aborts a compaction in progress", async () => {
   for (const end of ["truncate", "close", "raise"] as const) {
     const t = await opened({}, { isSlow: true });
     for (let index = 0; index < 60; index++) await t.append(keyed(`k${index % 3}`, `v${index}`.padEnd(60, ".")));
@@ -266,7 +266,7 @@ test("cutting or closing the log ends a cleaning under way", async () => {
   }
 });
 
-test("wherever a kill or a power failure meets a cleaning, the next start has the latest of each key", async () => {
+test("after a kill or power failure at any point of a compaction, the latest record of each key survives", async () => {
   for (const end of ["kill", "crash"] as const) {
     let wasThrough = false;
     const seenEndings = new Set<string>();
@@ -455,7 +455,7 @@ class Model {
 }
 
 for (const isSlow of [false, true]) {
-  test(`after any history and any number of cleanings reading gives what the model gives${isSlow ? ", on a slow disk" : ""}`, async () => {
+  test(`reads match the model after random appends and compactions${isSlow ? ", on a slow disk" : ""}`, async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.integer({ min: 1, max: 2 ** 31 }),

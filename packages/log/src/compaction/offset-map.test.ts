@@ -6,7 +6,7 @@ import { OffsetMap } from "./offset-map.ts";
 
 const seed = Buffer.from("0123456789abcdef", "hex");
 
-test("gives the offset last put, over growth", () => {
+test("OffsetMap returns the latest offset of each key while it grows", () => {
   fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.uint8Array({ maxLength: 12, size: "max" }), fc.integer({ min: 0, max: 2 ** 52 }))),
@@ -29,7 +29,7 @@ test("gives the offset last put, over growth", () => {
   );
 });
 
-test("a hundred thousand keys, in memory that grows with them and by little at a time", () => {
+test("OffsetMap holds 100,000 keys and grows its memory in small steps", () => {
   const map = new OffsetMap({ bytesMax: 128 << 20, loadFactor: 0.9, seed });
   let grownAtOnce = 0;
   for (let index = 0, bytes = map.bytesInMemory; index < 200_000; index++) {
@@ -47,7 +47,7 @@ test("a hundred thousand keys, in memory that grows with them and by little at a
   assert.strictEqual(map.get(key, 0, key.length), 177_777);
 });
 
-test("a bound of gigabytes is many small tables, in each of which a search comes to its end", () => {
+test("an OffsetMap with a limit of gigabytes uses many small tables, and every lookup terminates", () => {
   const map = new OffsetMap({ bytesMax: 8 * 2 ** 30, loadFactor: 0.9, seed });
   const key = Buffer.alloc(4);
   for (let index = 0; index < 50_000; index++) {
@@ -59,7 +59,7 @@ test("a bound of gigabytes is many small tables, in each of which a search comes
   assert.strictEqual(map.count, 50_000);
 });
 
-test("holds as many keys as its bound says where there are many tables", () => {
+test("an OffsetMap with many tables holds as many keys as its limit allows", () => {
   const map = new OffsetMap({ bytesMax: 16 << 20, loadFactor: 0.9, seed });
   const key = Buffer.alloc(4);
   for (let index = 0; index < map.keysMax; index++) {
@@ -72,7 +72,7 @@ test("holds as many keys as its bound says where there are many tables", () => {
   assert.strictEqual(map.keysMax, Math.floor(((16 << 20) / 24) * 0.9));
 });
 
-test("a load factor that leaves no room fills the map before a search would not end", () => {
+test("an OffsetMap with a very high load factor reports full before a lookup could loop forever", () => {
   const map = new OffsetMap({ bytesMax: 16 << 20, loadFactor: 1, seed });
   const key = Buffer.alloc(4);
   for (let index = 0; !map.isFull; index++) {
@@ -83,7 +83,7 @@ test("a load factor that leaves no room fills the map before a search would not 
   assert.strictEqual(map.get(Buffer.from("none"), 0, 4), -1);
 });
 
-test("is full at its bound and takes known keys on", () => {
+test("a full OffsetMap rejects new keys and still updates existing ones", () => {
   const map = new OffsetMap({ bytesMax: 24 * 10, loadFactor: 0.9, seed });
   for (let index = 0; index < 9; index++) map.put(Buffer.from([index]), 0, 1, index);
   assert(map.isFull);

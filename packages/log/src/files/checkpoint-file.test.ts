@@ -10,7 +10,7 @@ import {
   parsePartitionOffsets,
 } from "./checkpoint-file.ts";
 
-test("what is formatted is parsed back", () => {
+test("checkpoint files round-trip through format and parse", () => {
   const parts = { topic: fc.stringMatching(/^[A-Za-z0-9._-]{1,30}$/), partition: fc.nat(), offset: fc.maxSafeNat() };
   const entry = fc.record(parts, { noNullPrototype: true });
   fc.assert(
@@ -25,7 +25,7 @@ test("what is formatted is parsed back", () => {
   assert.deepStrictEqual(parseEpochEntries(formatEpochEntries(epochs)), epochs);
 });
 
-test("the text is Kafka's", () => {
+test("checkpoint files have Kafka's format", () => {
   const entries = [
     { topic: "a", partition: 1, offset: 12000 },
     { topic: "a", partition: 0, offset: 21005 },
@@ -35,7 +35,7 @@ test("the text is Kafka's", () => {
   assert.deepStrictEqual(parsePartitionOffsets(""), [], "Kafka creates its checkpoints empty");
 });
 
-test("anything but exactly the announced lines is refused", () => {
+test("a checkpoint file whose lines do not match its entry count is rejected", () => {
   for (const text of [
     "1\n0\n",
     "0\n2\na 0 1\n",

@@ -11,7 +11,7 @@ function newCache() {
   return { files, settle, cache: new FileCache(files, { openFilesMax: 2 }) };
 }
 
-test("what was evicted is opened again, what is pinned is not evicted", () => {
+test("FileCache reopens evicted files and does not evict pinned ones", () => {
   const { cache } = newCache();
   const pinned = cache.file("", "a");
   const open = pinned.pin();
@@ -23,7 +23,7 @@ test("what was evicted is opened again, what is pinned is not evicted", () => {
   assert.notStrictEqual(pinned.now(), open);
 });
 
-test("closing waits for pins, and what was closed is never opened again", async () => {
+test("closing a cached file waits for its pins, and the file is never reopened", async () => {
   const { cache, files, settle } = newCache();
   const file = cache.file("", "a");
   const open = file.pin();
@@ -43,7 +43,7 @@ test("closing waits for pins, and what was closed is never opened again", async 
   assert.strictEqual(cache.openCount, 0);
 });
 
-test("a file at rest is open no more, and is opened again when it is used", () => {
+test("an idle cached file is closed, and reopened on its next use", () => {
   const { cache, files } = newCache();
   const file = cache.file("", "a");
   const open = file.now();

@@ -10,7 +10,7 @@ import {
   parsePartitionDirectory,
 } from "./file-names.ts";
 
-test("offsets in file names are twenty digits, and nothing else is taken for one", () => {
+test("offsets in segment file names have exactly twenty digits", () => {
   assert.strictEqual(offsetFileName(42, logSuffix), "00000000000000000042.log");
   assert.strictEqual(offsetOfFileName("00000000000000000042.log", logSuffix), 42);
   for (const name of [
@@ -23,7 +23,7 @@ test("offsets in file names are twenty digits, and nothing else is taken for one
   }
 });
 
-test("a partition directory is told from one that waits for removal", () => {
+test("a partition directory is distinguished from one that is marked for deletion", () => {
   assert.deepStrictEqual(parsePartitionDirectory("a-b-7"), { kind: "partition", topic: "a-b", partition: 7 });
   assert.deepStrictEqual(parsePartitionDirectory(deletedDirectoryName("a", 7, "0af3")), { kind: "deleted" });
   const future = futureDirectoryName("a.b-c", 7, "0af3");
@@ -36,7 +36,7 @@ test("a partition directory is told from one that waits for removal", () => {
   }
 });
 
-test("a long topic is shortened so that the name still fits", () => {
+test("a long topic name is shortened so that the renamed directory fits the file name limit", () => {
   const name = deletedDirectoryName("t".repeat(249), 7, "f".repeat(32));
   assert.strictEqual(name.length, 255);
   assert.deepStrictEqual(parsePartitionDirectory(name), { kind: "deleted" });

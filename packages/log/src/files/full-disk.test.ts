@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { batchOf, TestLog } from "../test-log.ts";
 
-test("a new epoch that finds the disk full is written by a later flush", async () => {
+test("a leader epoch that cannot be written on a full disk is written by a later flush", async () => {
   const t = await TestLog.open();
   const full = t.simulation
     .files("disk")
@@ -21,7 +21,7 @@ test("a new epoch that finds the disk full is written by a later flush", async (
   assert.strictEqual(t.log.latestEpoch, 7);
 });
 
-test("what a failed write left behind an index is gone when the segment is finished", async () => {
+test("bytes that a failed write left at the end of an index are removed when the segment is closed", async () => {
   const t = await TestLog.open();
   for (let index = 0; index < 4; index++) await t.append(batchOf({ values: ["v".repeat(900)] }));
   const full = t.simulation

@@ -24,7 +24,7 @@ function paced(limits?: PaceLimits) {
   };
 }
 
-test("a call that was interrupted for some milliseconds leaves the directory quick", () => {
+test("one file call that is delayed by a few milliseconds does not mark the log directory as slow", () => {
   const { pace, call, pass } = paced();
   for (let count = 0; count < 100; count++) {
     call(7);
@@ -33,7 +33,7 @@ test("a call that was interrupted for some milliseconds leaves the directory qui
   assert(pace.isQuick(1000));
 });
 
-test("a call that hangs makes it slow for a second", () => {
+test("a file call that hangs marks the log directory as slow for a second", () => {
   const { pace, call, pass } = paced();
   call(30);
   assert(!pace.isQuick(1));
@@ -43,7 +43,7 @@ test("a call that hangs makes it slow for a second", () => {
   assert(pace.isQuick(1));
 });
 
-test("calls that are slow one after the other make it slow", () => {
+test("consecutive slow file calls mark the log directory as slow", () => {
   const { pace, call } = paced();
   let calls = 0;
   while (pace.isQuick(1)) {
@@ -53,13 +53,13 @@ test("calls that are slow one after the other make it slow", () => {
   assert.strictEqual(calls, 7);
 });
 
-test("a call over many bytes may take longer, and one over too many is not made here", () => {
+test("a larger file call may take longer, and one over the size limit is not made synchronously", () => {
   const { pace } = paced();
   assert(pace.isQuick(1024 * 1024));
   assert(!pace.isQuick(1024 * 1024 + 1));
 });
 
-test("loading is stricter, and tries again sooner", () => {
+test("during log loading, the limit for synchronous file calls is stricter and they resume sooner", () => {
   const loading = paced(loadingLimits);
   for (let count = 0; count < 100; count++) loading.call(0.1);
   assert.ok(loading.pace.isQuick(0));

@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { SharedWork } from "./shared-work.ts";
 
-test("who asks while a sync is under way is served by one that begins after", async () => {
+test("a sync requested while another is in progress waits for a new sync", async () => {
   const begun: (() => void)[] = [];
   const shared = new SharedWork(() => new Promise((resolve) => begun.push(resolve)));
   const served: string[] = [];
@@ -21,7 +21,7 @@ test("who asks while a sync is under way is served by one that begins after", as
   assert.deepStrictEqual([served, begun.length], [["first", "second", "third"], 2]);
 });
 
-test("a failed sync fails those who wait for it, and no later one", async () => {
+test("a failed shared sync fails its waiters, but not later ones", async () => {
   let failing = true;
   const shared = new SharedWork(async () => {
     if (failing) throw new Error("failed");

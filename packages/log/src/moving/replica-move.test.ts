@@ -196,7 +196,7 @@ async function filled(count: number, config?: LogConfig): Promise<MovingStore> {
 const valuesUpTo = (count: number, from = 0): string[] =>
   Array.from({ length: count - from }, (_, index) => `${from + index}:v${from + index}`);
 
-test("a replica moves while it is written and read; the old files go after their delay", async () => {
+test("a replica moves between log directories during reads and writes, and the old files are deleted after a delay", async () => {
   const t = await filled(20);
   const { log } = t;
   log.assignEpoch(3, 20);
@@ -224,7 +224,7 @@ test("a replica moves while it is written and read; the old files go after their
   await t.settle(t.store.close());
 });
 
-test("reads, flushes and new epochs at any moment of an exchange find the files they want", async () => {
+test("reads, flushes and new leader epochs succeed at any point of a replica move's directory swap", async () => {
   const t = new MovingStore();
   await t.open({ limits: { tailCacheBytesMax: 0, openFilesMax: 2 } });
   await t.create();
@@ -255,7 +255,7 @@ test("reads, flushes and new epochs at any moment of an exchange find the files 
   await t.settle(t.store.close());
 });
 
-test("there and back again, with nothing of the first place taken for the second", async () => {
+test("a replica that moves back to its first log directory reuses none of its old files", async () => {
   const t = await filled(10);
   await t.settle(t.log.incrementLogStartOffset(3));
   for (const to of ["/two", "/one", "/two", "/one"]) {
@@ -270,7 +270,7 @@ test("there and back again, with nothing of the first place taken for the second
   await t.settle(t.store.close());
 });
 
-test("producers, transactions and what is below the start go along", async () => {
+test("a replica move keeps producer state, transactions and the log start offset", async () => {
   const t = await filled(3);
   const nowMs = t.world.clock.nowMs();
   const producer = { producerId: 7, producerEpoch: 0, timestamp: nowMs };
@@ -292,7 +292,7 @@ test("producers, transactions and what is below the start go along", async () =>
   await t.settle(t.store.close());
 });
 
-test("naming the log's own directory calls a move off, another one sends it elsewhere", async () => {
+test("a move to the current log directory cancels a replica move, and a move to a third one redirects it", async () => {
   const t = await filled(10);
   t.agrees = false;
   await t.move("/two");
@@ -310,7 +310,7 @@ test("naming the log's own directory calls a move off, another one sends it else
   await t.settle(t.store.close());
 });
 
-test("a partition that is not there yet is made in the directory that was named", async () => {
+test("a partition that does not exist yet is created in the requested log directory", async () => {
   const t = new MovingStore();
   await t.open();
   assert.strictEqual(await t.move("/two"), false);
@@ -319,7 +319,7 @@ test("a partition that is not there yet is made in the directory that was named"
   await t.settle(t.store.close());
 });
 
-test("what is cut, deleted and given up while a move runs is so in the copy", async () => {
+test("truncation, deletion and retention during a replica move also apply to the future log", async () => {
   const t = await filled(30);
   t.agrees = false;
   await t.move("/two");
@@ -344,7 +344,7 @@ test("what is cut, deleted and given up while a move runs is so in the copy", as
   await t.settle(t.store.close());
 });
 
-test("a log that is started anew during its move is copied anew", async () => {
+test("a log that is fully truncated during its move is copied again", async () => {
   const t = await filled(10);
   t.agrees = false;
   await t.move("/two");
@@ -357,7 +357,7 @@ test("a log that is started anew during its move is copied anew", async () => {
   await t.settle(t.store.close());
 });
 
-test("offsets without batches at the end are kept", async () => {
+test("a replica move keeps a log end offset that is beyond the last batch", async () => {
   const t = await filled(5);
   await t.settle(t.log.advanceEndTo(9));
   await t.move("/two");
@@ -367,7 +367,7 @@ test("offsets without batches at the end are kept", async () => {
   await t.settle(t.store.close());
 });
 
-test("a log is not compacted while it moves, and is where it has gone to", async () => {
+test("compaction pauses during a replica move and resumes in the new log directory", async () => {
   const config = { ...smallConfig, cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0 };
   const t = new MovingStore();
   await t.open({ limits: { cleaner: { ...defaultCleanerConfig, backoffMs: 10 } } });
@@ -386,7 +386,7 @@ test("a log is not compacted while it moves, and is where it has gone to", async
   assert.match(checkpoint.toString(), /^a 0 \d+$/m);
 });
 
-test("a log is not compacted while its copy waits to be continued", async () => {
+test("a log is not compacted while its interrupted move waits to resume", async () => {
   const config = { ...smallConfig, cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0 };
   const options = { limits: { cleaner: { ...defaultCleanerConfig, backoffMs: 10 } }, configFor: () => config };
   const t = new MovingStore();
@@ -409,7 +409,7 @@ test("a log is not compacted while its copy waits to be continued", async () => 
   await t.settle(t.store.close());
 });
 
-test("a topic that is deleted takes its copy along", async () => {
+test("deleting a topic also deletes its future log", async () => {
   const t = await filled(5);
   t.agrees = false;
   await t.move("/two");
@@ -418,7 +418,7 @@ test("a topic that is deleted takes its copy along", async () => {
   await t.settle(t.store.close());
 });
 
-test("a failing target ends the move and leaves the partition alone", async () => {
+test("a failure of the destination directory ends the replica move and leaves the partition online", async () => {
   const t = await filled(5);
   t.agrees = false;
   await t.move("/two");
@@ -434,7 +434,7 @@ test("a failing target ends the move and leaves the partition alone", async () =
   await t.settle(t.store.close());
 });
 
-test("a new directory that fails in the middle of the exchange gives the old one back", async () => {
+test("a failure of the destination directory during the swap restores the source log", async () => {
   const t = await filled(5);
   t.agrees = false;
   await t.move("/two");
@@ -448,7 +448,7 @@ test("a new directory that fails in the middle of the exchange gives the old one
   await t.settle(t.store.close());
 });
 
-test("a failing source fails the partition and not the copy's directory", async () => {
+test("a failure of the source directory fails the partition, but not the destination directory", async () => {
   const t = await filled(5);
   t.agrees = false;
   await t.move("/two");
@@ -461,7 +461,7 @@ test("a failing source fails the partition and not the copy's directory", async 
   await t.settle(t.store.close());
 });
 
-test("a source that fails after the controller has agreed keeps its copy from being taken for the whole log", async () => {
+test("a source failure after the controller's assignment does not promote the incomplete future log", async () => {
   const t = await filled(10);
   t.agrees = false;
   await t.move("/two");
@@ -500,7 +500,7 @@ test("a source that fails after the controller has agreed keeps its copy from be
   await t.settle(t.store.close());
 });
 
-test("a stop does not wait for a controller that says nothing", async () => {
+test("a shutdown during a replica move does not wait for an unresponsive controller", async () => {
   const t = await filled(3);
   t.agrees = false;
   await t.move("/two");
@@ -525,7 +525,7 @@ function beforeExchange(t: MovingStore, work: () => Promise<void>): void {
   };
 }
 
-test("a disk that is full for a copy's new segment holds the move up, and nothing fails", async () => {
+test("a full disk at a new segment of the future log delays the move without a failure", async () => {
   const t = await filled(10);
   t.agrees = false;
   await t.move("/two");
@@ -541,7 +541,7 @@ test("a disk that is full for a copy's new segment holds the move up, and nothin
   await t.settle(t.store.close());
 });
 
-test("a disk that is full when a copy is finished holds the move up, and nothing fails", async () => {
+test("a full disk when the future log is completed delays the move without a failure", async () => {
   const t = await filled(10);
   t.agrees = false;
   await t.move("/two");
@@ -564,7 +564,7 @@ test("a disk that is full when a copy is finished holds the move up, and nothing
 });
 
 for (const operation of ["rename", "open", "truncate"] as const) {
-  test(`a copy that cannot be cut for want of room (${operation}) is made anew`, async () => {
+  test(`a future log that cannot be truncated on a full disk (${operation}) is recreated`, async () => {
     const t = await filled(30);
     t.agrees = false;
     await t.move("/two");
@@ -587,7 +587,7 @@ for (const operation of ["rename", "open", "truncate"] as const) {
   });
 }
 
-test("a copy that a full disk left half cut does not outlast a stop", async () => {
+test("a future log that a full disk left partly truncated does not survive a shutdown", async () => {
   const t = await filled(30);
   t.agrees = false;
   await t.move("/two");
@@ -599,7 +599,7 @@ test("a copy that a full disk left half cut does not outlast a stop", async () =
   assert.deepStrictEqual([await t.places(), t.failed], [["/one/a-0", "/two/a-0-delete"], []]);
 });
 
-test("a new directory whose name the full disk does not take is tried again", async () => {
+test("creating the future log's directory is retried on a full disk", async () => {
   const t = await filled(5);
   t.agrees = false;
   await t.move("/two");
@@ -612,7 +612,7 @@ test("a new directory whose name the full disk does not take is tried again", as
   await t.settle(t.store.close());
 });
 
-test("a new directory that fails while appends wait is no failure of the old one", async () => {
+test("a failure of the destination directory while appends wait does not fail the source directory", async () => {
   const t = await filled(30);
   t.agrees = false;
   await t.move("/two");
@@ -628,7 +628,7 @@ test("a new directory that fails while appends wait is no failure of the old one
 });
 
 for (const what of ["read", "search", "scrub"] as const) {
-  test(`a ${what} that the old disk fails after the move is that disk's failure`, async () => {
+  test(`a ${what} that fails on the source disk after a move fails only the source directory`, async () => {
     const t = await filled(30);
     t.agrees = false;
     await t.move("/two");
@@ -672,7 +672,7 @@ for (const what of ["read", "search", "scrub"] as const) {
   });
 }
 
-test("what goes wrong with the old files after the exchange does not undo the move", async () => {
+test("an error on the old files after the directory swap does not undo the replica move", async () => {
   const t = await filled(5);
   t.agrees = false;
   await t.move("/two");
@@ -689,7 +689,7 @@ test("what goes wrong with the old files after the exchange does not undo the mo
   await t.settle(t.store.close());
 });
 
-test("moves are held to their rate, until it changes", async () => {
+test("replica moves keep to their throttle rate and follow its changes", async () => {
   const t = await filled(10);
   t.store.updateMoves(10);
   await t.move("/two");
@@ -704,7 +704,7 @@ test("moves are held to their rate, until it changes", async () => {
   await t.settle(t.store.close());
 });
 
-test("a full disk holds a move up", async () => {
+test("a full disk delays a replica move", async () => {
   const t = await filled(5);
   t.agrees = false;
   await t.move("/two");
@@ -721,7 +721,7 @@ test("a full disk holds a move up", async () => {
 });
 
 for (const how of ["stop", "kill", "crash"] as const) {
-  test(`a move that a ${how} cut short goes on after the next start`, async () => {
+  test(`a replica move that a ${how} interrupted resumes after the next start`, async () => {
     const t = await filled(20);
     t.agrees = false;
     await t.move("/two");
@@ -743,7 +743,7 @@ for (const how of ["stop", "kill", "crash"] as const) {
   });
 }
 
-test("the copy takes the partition's place when a stop came between the two halves of the exchange", async () => {
+test("startup promotes the future log if a shutdown interrupted the directory swap", async () => {
   const t = await filled(20);
   t.agrees = false;
   await t.move("/two");
@@ -763,7 +763,7 @@ test("the copy takes the partition's place when a stop came between the two halv
   await t.settle(t.store.close());
 });
 
-test("a kill in the exchange, and then a power cut, leave one directory of the partition", async () => {
+test("a kill during the directory swap followed by a power failure leaves one directory for the partition", async () => {
   const t = await filled(5);
   await t.settle(new Promise((resolve) => t.log.flush(resolve)));
   t.agrees = false;
@@ -780,7 +780,7 @@ test("a kill in the exchange, and then a power cut, leave one directory of the p
   await t.settle(t.store.close());
 });
 
-test("of copies that a start finds, those that are of no use go; two without their log stop it", async () => {
+test("startup deletes obsolete future logs, and fails on two future logs without a current log", async () => {
   const t = await filled(3);
   t.agrees = false;
   await t.move("/two");
@@ -803,7 +803,7 @@ test("of copies that a start finds, those that are of no use go; two without the
   await assert.rejects(t.open(), /are copies of the same partition/);
 });
 
-test("a copy whose topic is another one's is set aside", async () => {
+test("startup sets aside a future log with a different topic id", async () => {
   const t = await filled(3);
   t.agrees = false;
   await t.move("/two");
@@ -1103,7 +1103,7 @@ const failedThenCutFromPower: Step[] = [
   { kind: "wait", events: 1 },
 ];
 
-test("whatever is moved, stopped, killed and cut from power: nothing acknowledged is lost, and the log is whole", async () => {
+test("no acknowledged record is lost through random replica moves, shutdowns, kills and power failures", async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 1, max: 1_000_000 }), steps, async (seed, all) => {
       const t = new MovingStore(seed);

@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { batchOf, TestLog } from "../test-log.ts";
 
-test("each of a producer's last five batches is recognised after a restart, not the last alone", async () => {
+test("duplicates of each of a producer's last five batches are detected after a restart", async () => {
   const test = await TestLog.open();
   const timestamp = test.world.clock.nowMs();
   const batch = (number: number) =>

@@ -9,7 +9,7 @@ import { batchOf, smallConfig } from "../test-log.ts";
 
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
 
-test("a change of producer.id.expiration.ms holds from the next check on, in all directories", async () => {
+test("a change of producer.id.expiration.ms applies from the next check on, in all log directories", async () => {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("disk");
   const settle = <T>(promise: Promise<T>): Promise<T> => simulation.settle(promise, { eventsMax: 100_000 });

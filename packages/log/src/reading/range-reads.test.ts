@@ -70,7 +70,7 @@ const step = fc.record({
   at: share,
 });
 
-test("ranges have the bytes of buffers, and keep them while segments roll, are truncated, compacted and deleted", async () => {
+test("zero-copy reads keep the right bytes while segments are rolled, truncated, compacted and deleted", async () => {
   let ranges = 0;
   const setup = fc.record({ seed: fc.nat(), isSlow: fc.boolean(), interval: fc.constantFrom(0, 256, 4096, 1 << 20) });
   const property = fc.asyncProperty(setup, fc.array(step, { maxLength: 6 }), async ({ interval, ...world }, steps) => {
@@ -163,7 +163,7 @@ const truncations: Record<string, (t: TestLog, damage: () => void) => Promise<vo
 };
 
 for (const [name, truncate] of Object.entries(truncations)) {
-  test(`batches that an earlier process has sent are not changed by ${name}`, async () => {
+  test(`batches that an earlier process has sent zero-copy are not changed by ${name}`, async () => {
     const t = await opened(smallConfig);
     await appendBatches(t, [500, 500, 500, 500]);
     const sent = bytesOf(await t.read({ offset: 0, rangeBytesMin: 1 }));
@@ -183,7 +183,7 @@ for (const [name, truncate] of Object.entries(truncations)) {
   });
 }
 
-test("the recovery of a torn batch behind the sent ones does not copy the segment", async () => {
+test("recovering a torn batch after batches that were sent zero-copy does not copy the segment", async () => {
   const t = await opened(smallConfig);
   await appendBatches(t, [500, 500]);
   const { sizeInBytes } = await t.read({ offset: 0, rangeBytesMin: 1 });

@@ -34,7 +34,7 @@ function numbersIn(tail: PartitionTail, request: Partial<TailReadRequest> & { of
   return numbers && [...new Set(numbers)];
 }
 
-test("small batches share a slab; each is found by its offsets", () => {
+test("the tail cache stores small batches in a shared slab and finds each by its offsets", () => {
   const { pool, tail, keep } = cached();
   for (let number = 0; number < 100; number++) keep(tail, number, 100);
   assert(pool.outstanding < 10, `${pool.outstanding} buffers for 100 batches`);
@@ -50,7 +50,7 @@ test("small batches share a slab; each is found by its offsets", () => {
   assert.strictEqual(pool.outstanding, 0);
 });
 
-test("a read ends before its bound of offsets and bytes, but for a first batch", () => {
+test("a tail cache read respects its offset and byte limits, except for the first batch", () => {
   const { tail, keep } = cached();
   for (let number = 0; number < 30; number++) keep(tail, number, 100);
   assert.deepStrictEqual(numbersIn(tail, { offset: 4, upTo: 10 }), [2, 3, 4]);
@@ -60,7 +60,7 @@ test("a read ends before its bound of offsets and bytes, but for a first batch",
   assert.deepStrictEqual(numbersIn(tail, { offset: 4, bytesMax: 10, minOneBatch: false }), []);
 });
 
-test("a large batch stays in its request's buffer, one of many in a request is copied out", () => {
+test("the tail cache keeps a large batch in its request's buffer, and copies one of many out", () => {
   const { pool, cache, tail, keep } = cached();
   keep(tail, 0, 20_000);
   assert.strictEqual(cache.bytes, 20_050);
@@ -73,7 +73,7 @@ test("a large batch stays in its request's buffer, one of many in a request is c
   assert.strictEqual(cache.bytes, 0);
 });
 
-test("the oldest of all partitions goes first, and the bound holds", () => {
+test("the tail cache evicts the oldest batch of all partitions first and stays within its limit", () => {
   const { pool, cache, tail, wanted, keep } = cached(100_000);
   const other = wanted();
   keep(tail, 0, 30_000);
@@ -92,7 +92,7 @@ test("the oldest of all partitions goes first, and the bound holds", () => {
   assert.strictEqual(pool.outstanding, 0);
 });
 
-test("what a reader holds stays as it was after truncation, new batches and eviction", () => {
+test("buffers read from the tail cache are unchanged by truncation, appends and eviction", () => {
   const { pool, tail, keep } = cached();
   for (let number = 0; number < 5; number++) keep(tail, number, 100);
   const held = tail.read({ ...everything, offset: 0 });
@@ -106,7 +106,7 @@ test("what a reader holds stays as it was after truncation, new batches and evic
   assert.strictEqual(pool.outstanding, 0);
 });
 
-test("what lies below an offset goes, within a slab too", () => {
+test("the tail cache drops batches below an offset, also within a slab", () => {
   const { pool, tail, keep } = cached();
   for (let number = 0; number < 10; number++) keep(tail, number, 100);
   tail.dropBelow(8);
@@ -119,7 +119,7 @@ test("what lies below an offset goes, within a slab too", () => {
   assert.deepStrictEqual(numbersIn(tail, { offset: 8 }), [4]);
 });
 
-test("nothing is kept for nobody: before anybody has read at the end, and when all have gone", () => {
+test("the tail cache stores nothing for a partition without readers at the log end", () => {
   const { pool, cache, wanted, keep } = cached(400_000);
   const unread = cache.partition();
   keep(unread, 1, 1000);

@@ -24,7 +24,7 @@ async function found(t: TestLog, timestamp: Parameters<TestLog["offsetFor"]>[0])
 }
 
 for (const codec of codecs) {
-  test(`records are found inside long batches of codec ${codec}, and nothing is kept of them`, async () => {
+  test(`a timestamp search finds records in large batches with codec ${codec} and releases their memory`, async () => {
     const t = await TestLog.open({ config });
     for (const timestamp of [1000, 100_000, 200_000]) await t.append(long(codec, timestamp));
     const last = 2 * perBatch;
@@ -39,7 +39,7 @@ for (const codec of codecs) {
   });
 }
 
-test("where a long batch holds what is wanted only below the log's start, the search goes on behind it", async () => {
+test("a timestamp search continues after a large batch whose matches are below the log start offset", async () => {
   const t = await TestLog.open({ config });
   await t.append(long(compression.ZSTD, 1_000_000));
   await t.append(long(compression.ZSTD, 1000));
@@ -79,7 +79,7 @@ async function pausesOfSearch(batch: Buffer): Promise<number> {
   return pauses;
 }
 
-test("others have their turn while a long batch is looked at", async () => {
+test("a timestamp search in a large batch yields to the event loop", async () => {
   const short = await pausesOfSearch(batchOf({ values: ["a"] }));
   for (const codec of codecs) {
     const pauses = await pausesOfSearch(long(codec, 1000));
@@ -99,7 +99,7 @@ function inTwoMembers(): Buffer {
   return batch;
 }
 
-test("a batch that cannot be read may hold what is wanted: the search fails, whatever lies behind it", async () => {
+test("a timestamp search fails at an unreadable batch that might contain the result", async () => {
   for (const values of [["a", "b", "c"], new Array<string>(perBatch).fill("value")]) {
     const t = await TestLog.open({ config });
     const batch = batchOf({ values, timestamp: 1000, compression: compression.GZIP });
@@ -112,7 +112,7 @@ test("a batch that cannot be read may hold what is wanted: the search fails, wha
   }
 });
 
-test("closing the log ends a search in a long batch, and its memory comes back", async () => {
+test("closing the log aborts a timestamp search in a large batch and releases its memory", async () => {
   for (const codec of codecs) {
     const t = await TestLog.open({ config });
     await t.append(long(codec, 1000));

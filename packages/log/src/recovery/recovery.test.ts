@@ -31,7 +31,7 @@ function change(t: TestLog, name: string, how: (size: number) => { at?: number; 
   if (size !== undefined) file.truncateNow(size);
 }
 
-test("nothing wrong: nothing cut, nothing said", async () => {
+test("recovery of an intact log truncates nothing and logs nothing", async () => {
   const t = await openWithBatches(10);
   const before = await t.values();
   await t.kill();
@@ -43,7 +43,7 @@ test("nothing wrong: nothing cut, nothing said", async () => {
   assert.strictEqual(repeated.baseOffset, 9, "producers are known again");
 });
 
-test("a torn tail is cut at the first byte that is no whole batch", async () => {
+test("recovery truncates a torn tail after the last complete batch", async () => {
   const t = await openWithBatches(10);
   const name = "00000000000000000008.log";
   change(t, name, (size) => ({ size: size - 7 }));
@@ -53,7 +53,7 @@ test("a torn tail is cut at the first byte that is no whole batch", async () => 
   assert.strictEqual((await t.append(batchOf({ values: ["again"] }))).baseOffset, 9);
 });
 
-test("a flipped bit cuts there, and all later segments go", async () => {
+test("recovery truncates at a batch with a flipped bit and deletes all later segments", async () => {
   const t = await openWithBatches(12);
   change(t, "00000000000000000004.log", () => ({ at: 1500, bytes: Buffer.from("!") }));
   await t.kill();
@@ -65,7 +65,7 @@ test("a flipped bit cuts there, and all later segments go", async () => {
   assert.strictEqual((await t.values()).length, 5);
 });
 
-test("a zero tail, as preallocation leaves it, is cut", async () => {
+test("recovery truncates the zeros that preallocation leaves at the end of a segment", async () => {
   const t = await openWithBatches(3);
   change(t, "00000000000000000000.log", (size) => ({ at: size, bytes: Buffer.alloc(4096) }));
   change(t, "00000000000000000000.index", () => ({ size: 10_485_760 }));
@@ -78,7 +78,7 @@ test("a zero tail, as preallocation leaves it, is cut", async () => {
   assert.strictEqual((await t.offsetFor(1000)).offset, 0);
 });
 
-test("lost and garbled indexes and snapshots are made anew", async () => {
+test("recovery rebuilds missing and corrupt indexes and producer snapshots", async () => {
   const t = await openWithBatches(12);
   const values = await t.values();
   await t.settle(t.world.files.remove(`${directory}/00000000000000000004.index`));
@@ -91,7 +91,7 @@ test("lost and garbled indexes and snapshots are made anew", async () => {
   assert.strictEqual(repeated.baseOffset, 11);
 });
 
-test("below the recovery point nothing is checked and nothing cut", async () => {
+test("recovery neither validates nor truncates below the recovery point", async () => {
   const t = await openWithBatches(12);
   change(t, "00000000000000000000.log", () => ({ at: 1500, bytes: Buffer.from("!") }));
   await t.kill({ recoveryPoint: 8 });
@@ -99,7 +99,7 @@ test("below the recovery point nothing is checked and nothing cut", async () => 
   assert.strictEqual(t.log.logEndOffset, 12);
 });
 
-test("leader epochs that only the batches tell are found again", async () => {
+test("recovery restores from the batches the leader epochs that the checkpoint lacks", async () => {
   const t = await openWithBatches(2);
   await t.append(batchOf({ values: ["n"] }), { leaderEpoch: 5 });
   await t.flush();
@@ -109,7 +109,7 @@ test("leader epochs that only the batches tell are found again", async () => {
   assert.strictEqual(t.log.latestEpoch, 5);
 });
 
-test("an epoch without a batch is not written, one with a batch by the flush", async () => {
+test("a leader epoch is checkpointed by the flush only if it has a batch", async () => {
   const t = await openWithBatches(2);
   const stored = async (): Promise<string> => {
     const names = await t.settle(t.world.files.list(directory));
@@ -129,7 +129,7 @@ test("an epoch without a batch is not written, one with a batch by the flush", a
   assert.strictEqual(t.log.latestEpoch, 8);
 });
 
-test("after a power cut everything flushed is there, and what is left is a lawful log", async () => {
+test("after a power failure all flushed records are present and the log is valid", async () => {
   for (let seed = 1; seed <= 20; seed++) {
     const t = await TestLog.open({ seed });
     for (let index = 0; index < 15; index++) {
@@ -144,7 +144,7 @@ test("after a power cut everything flushed is there, and what is left is a lawfu
   }
 });
 
-test("segments that were cut off do not come back with a power cut, beside what was appended in their place", async () => {
+test("truncated segments do not reappear after a power failure next to the records that replaced them", async () => {
   for (let seed = 1; seed <= 40; seed++) {
     const t = await openWithBatches(12, 900, seed);
     await t.flush();
@@ -160,7 +160,7 @@ test("segments that were cut off do not come back with a power cut, beside what 
   }
 });
 
-test("the metadata log ends at a gap between two segments; a compacted log goes on", async () => {
+test("recovery ends the metadata log at a gap between segments, but not a compacted log", async () => {
   for (const cleanupCompact of [false, true]) {
     const t = await openWithBatches(12);
     const values = await t.values();
@@ -173,7 +173,7 @@ test("the metadata log ends at a gap between two segments; a compacted log goes 
   }
 });
 
-test("a segment that begins before the one ahead of it ends is none of the log's", async () => {
+test("recovery drops a segment that overlaps the previous one", async () => {
   const t = await openWithBatches(3);
   const values = await t.values();
   const stale = batchOf({ values: ["stale"] });
@@ -188,7 +188,7 @@ test("a segment that begins before the one ahead of it ends is none of the log's
   assert.strictEqual((await t.append(batchOf({ values: ["next"] }))).baseOffset, 3);
 });
 
-test("files that wait for their removal are removed at the next start", async () => {
+test("files that are marked for deletion are deleted at the next start", async () => {
   const t = await openWithBatches(12);
   t.log.updateHighWatermark(12);
   await t.settle(t.log.incrementLogStartOffset(8));
@@ -201,7 +201,7 @@ test("files that wait for their removal are removed at the next start", async ()
   assert.strictEqual(t.log.logStartOffset, 8);
 });
 
-test("a segment whose index is empty is still read, through its batches", async () => {
+test("a segment with an empty index is read by scanning its batches", async () => {
   const t = await openWithBatches(4, 10);
   for (let index = 4; index < 40; index++) await t.append(batchOf({ values: ["v"] }));
   const values = await t.values();
@@ -210,7 +210,7 @@ test("a segment whose index is empty is still read, through its batches", async 
   assert.deepStrictEqual(await t.values(30), values.slice(30));
 });
 
-test("indexes of a segment that was flushed to its end before it was finished are made anew", async () => {
+test("recovery rebuilds the indexes of a segment that was fully flushed but not yet closed", async () => {
   const t = await openWithBatches(4);
   await t.flush();
   await t.append(batchOf({ values: ["v".repeat(900)], timestamp: 2000 }));
@@ -224,7 +224,7 @@ test("indexes of a segment that was flushed to its end before it was finished ar
 const transactional = { producerId: 9, producerEpoch: 0, isTransactional: true };
 
 for (const damage of ["lost", "torn"] as const) {
-  test(`aborted transactions of a segment that was flushed to its end before it was finished are found again (index ${damage})`, async () => {
+  test(`recovery finds the aborted transactions of a fully flushed segment that was not yet closed (index ${damage})`, async () => {
     const t = await openWithBatches(3, 20);
     // The transaction starts in the segment before the one with its marker.
     await t.append(batchOf({ values: ["a".repeat(3000)], ...transactional, baseSequence: 0 }));
@@ -257,7 +257,7 @@ for (const damage of ["lost", "torn"] as const) {
   });
 }
 
-test("transactions that are read back hold readers of committed records up no longer than their markers say", async () => {
+test("after recovery, completed transactions do not hold back the last stable offset", async () => {
   const t = await TestLog.open();
   await t.append(batchOf({ values: ["a"], ...transactional, baseSequence: 0 }));
   const marker = { type: "COMMIT" as const, message: { version: 0, coordinatorEpoch: 0 } };

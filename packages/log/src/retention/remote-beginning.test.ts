@@ -26,7 +26,7 @@ async function begunAt200(): Promise<TestLog> {
 
 const offsetsOf = ({ log }: TestLog): number[] => [log.logStartOffset, log.localStartOffset, log.logEndOffset];
 
-test("a log that continues behind remote storage has its epochs and producers", async () => {
+test("a log that restarts after the remote segments has their leader epochs and producer state", async () => {
   const t = await begunAt200();
   assert.deepStrictEqual(offsetsOf(t), [10, 200, 200]);
   assert.deepStrictEqual(t.log.leaderEpochs, [{ epoch: 0, startOffset: 10 }, leaderEpochs[1]]);
@@ -40,14 +40,14 @@ test("a log that continues behind remote storage has its epochs and producers", 
   assert.deepStrictEqual(await t.values(200), ["200:new"]);
 });
 
-test("a truncation to below the files keeps the log start and the epochs before it", async () => {
+test("a truncation below the local segments keeps the log start offset and the earlier leader epochs", async () => {
   const t = await begunAt200();
   await t.settle(t.log.truncateTo(120));
   assert.deepStrictEqual(offsetsOf(t), [10, 120, 120]);
   assert.deepStrictEqual(t.log.leaderEpochs, [{ epoch: 0, startOffset: 10 }]);
 });
 
-test("what comes in place of truncated records is not released by copies of the old ones", async () => {
+test("local retention keeps records that replaced truncated ones, although the old ones were uploaded", async () => {
   const t = await TestLog.open({ config: tiered });
   t.log.updateConfig({ ...tiered, localRetentionBytes: 1 });
   const append = async (): Promise<void> => {

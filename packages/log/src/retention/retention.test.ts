@@ -35,7 +35,7 @@ async function logs(t: TestLog): Promise<string[]> {
   return (await t.files()).filter((name) => name.endsWith(".log")).map((name) => String(Number(name.slice(0, 20))));
 }
 
-test("the oldest segments go while the log without them is still over retention.bytes", async () => {
+test("the oldest segments are deleted while the rest of the log still exceeds retention.bytes", async () => {
   const t = await filled(10, { retentionBytes: 6000 });
   assert.deepStrictEqual(await logs(t), ["0", "3", "6", "9"]);
   await enforce(t);
@@ -51,7 +51,7 @@ test("the oldest segments go while the log without them is still over retention.
   assert.strictEqual((await t.values()).length, 7);
 });
 
-test("when all is expired the active segment is rolled, and offsets go on", async () => {
+test("when all records have expired, the active segment is rolled and offsets continue", async () => {
   const t = await filled(5, { retentionMs: 1000 });
   await enforce(t);
   assert.deepStrictEqual([t.log.logStartOffset, t.log.logEndOffset], [5, 5]);
@@ -63,7 +63,7 @@ test("when all is expired the active segment is rolled, and offsets go on", asyn
   assert.strictEqual((await t.append(batchOf({ values: ["next"] }))).baseOffset, 5);
 });
 
-test("on a full disk, where no new segment can be begun, all but the active one goes, and nothing offline", async () => {
+test("on a full disk that prevents a roll, retention deletes all but the active segment and nothing goes offline", async () => {
   const t = await filled(5, { retentionMs: 1000 });
   const before = await logs(t);
   const full = t.simulation.files("disk").fail({ operations: ["open"], code: "ENOSPC", under: "/data/t-0/" });
@@ -75,7 +75,7 @@ test("on a full disk, where no new segment can be begun, all but the active one 
   assert.deepStrictEqual(await logs(t), ["5"]);
 });
 
-test("what a full disk does not let go is in the list still, and goes when there is room", async () => {
+test("a segment that cannot be deleted on a full disk stays in the log, and is deleted when there is space", async () => {
   const t = await filled(10, { retentionBytes: 1 });
   const size = t.log.sizeInBytes;
   const full = t.simulation
@@ -92,7 +92,7 @@ test("what a full disk does not let go is in the list still, and goes when there
   assert.strictEqual(t.log.logStartOffset, 9);
 });
 
-test("who has nothing to give up is passed over at once: of thousands of partitions mostly all", async () => {
+test("the retention check skips partitions with nothing to delete without waiting", async () => {
   const t = await filled(10, { retentionMs: 10_000_000, retentionBytes: 1_000_000 });
   assert.strictEqual(t.log.enforceRetention(t.world.clock.nowMs()), undefined);
   t.log.updateConfig({ ...smallConfig, retentionMs: 1000 });
@@ -102,7 +102,7 @@ test("who has nothing to give up is passed over at once: of thousands of partiti
   assert.strictEqual(t.log.logStartOffset, 10);
 });
 
-test("a segment as old as its newest record; a change of the configuration counts at the next check", async () => {
+test("a segment expires by its newest record, and a config change applies at the next retention check", async () => {
   const t = await filled(10, { retentionMs: 10_000_000 });
   await enforce(t);
   assert.strictEqual(t.log.logStartOffset, 0);
@@ -112,14 +112,14 @@ test("a segment as old as its newest record; a change of the configuration count
   assert.strictEqual(t.log.logStartOffset, 3);
 });
 
-test("nothing at or above the high watermark goes", async () => {
+test("retention deletes nothing at or above the high watermark", async () => {
   const t = await filled(10, { retentionMs: 1000 });
   t.log.updateHighWatermark(4);
   await enforce(t);
   assert.strictEqual(t.log.logStartOffset, 3);
 });
 
-test("without the delete policy only what is below the log start goes", async () => {
+test("without cleanup.policy=delete, retention deletes only segments below the log start offset", async () => {
   const t = await filled(10, { retentionMs: 1000, retentionBytes: 1, cleanupDelete: false, cleanupCompact: true });
   await enforce(t);
   assert.strictEqual(t.log.logStartOffset, 0);
@@ -127,7 +127,7 @@ test("without the delete policy only what is below the log start goes", async ()
   assert.deepStrictEqual(await logs(t), ["6", "9"]);
 });
 
-test("before the topic's own configuration is known nothing is deleted", async () => {
+test("retention deletes nothing before the topic's config is known", async () => {
   const t = await filled(5, {});
   await t.restart({ config: { ...smallConfig, retentionMs: 1 } });
   t.log.updateHighWatermark(5);
@@ -135,7 +135,7 @@ test("before the topic's own configuration is known nothing is deleted", async (
   assert.strictEqual(t.log.logStartOffset, 0);
 });
 
-test("appends under way go behind the roll", async () => {
+test("appends in progress go to the new segment when retention rolls the log", async () => {
   const t = await filled(3, { retentionMs: 1000 }, { isSlow: true });
   const appends = Array.from({ length: 3 }, (_, index) => t.start(batchOf({ values: [`during ${index}`] })));
   await enforce(t);
@@ -145,7 +145,7 @@ test("appends under way go behind the roll", async () => {
   await t.restart();
 });
 
-test("records without timestamps are as old as their write, however long it took", async () => {
+test("records without timestamps expire by the time of their write, also after a slow write", async () => {
   const config = { ...smallConfig, retentionMs: 1000 };
   const t = await TestLog.open({ config, isSlow: true });
   t.log.updateConfig(config);

@@ -86,7 +86,7 @@ async function compact(t: TestLog): Promise<boolean> {
   return t.settle((await startCompacting(t)).done);
 }
 
-test("no file is open when it loses its last name, and none stays open for the delay", async () => {
+test("a deleted segment's files are closed before they are unlinked, and are not open during the delay", async () => {
   const config = { ...smallConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: true };
   const [t, open] = await watched(config);
   // Twice, because the second replacement uses the names of the files that the first one has replaced.
@@ -110,7 +110,7 @@ test("no file is open when it loses its last name, and none stays open for the d
   assert.deepStrictEqual(open.open, []);
 });
 
-test("a read that is under way while its segment goes finds it, whichever name it has", async () => {
+test("a read in progress succeeds while its segment is renamed for deletion", async () => {
   for (let seed = 1; seed <= 20; seed++) {
     const [t] = await watched({ ...smallConfig, segmentBytes: 1024 }, { isSlow: true, seed });
     await fill(t, 20);
@@ -132,7 +132,7 @@ test("a read that is under way while its segment goes finds it, whichever name i
   }
 });
 
-test("a flush goes past a segment that is deleted while it is being synced", async () => {
+test("a flush succeeds if a segment is deleted while it is being synced", async () => {
   const t = await TestLog.open({ config: { ...smallConfig, segmentBytes: 1024 } });
   await fill(t, 30);
   // Everything must be synced, which takes half a second for each log.
@@ -155,7 +155,7 @@ test("a flush goes past a segment that is deleted while it is being synced", asy
   assert.strictEqual(t.log.recoveryPoint, 30);
 });
 
-test("a cleaning whose segments are deleted is given up, and the next one goes through", async () => {
+test("a compaction whose segments are deleted is aborted, and the next one succeeds", async () => {
   const config = { ...smallConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: true };
   const outcomes = new Set<unknown>();
   for (let seconds = 0; seconds < 40; seconds++) {

@@ -26,7 +26,7 @@ class FakeIndex {
   }
 }
 
-test("the index used longest ago is forgotten first, empty ones and forgotten ones do not count", () => {
+test("the index cache evicts the least recently used index, and does not count empty or evicted ones", () => {
   const cache = new IndexCache({ bytesMax: 100 });
   const use = (index: FakeIndex) => cache.used(index as unknown as IndexFile);
   const [first, second, third, empty] = [new FakeIndex(40), new FakeIndex(40), new FakeIndex(40), new FakeIndex(0)];
@@ -45,7 +45,7 @@ test("the index used longest ago is forgotten first, empty ones and forgotten on
   assert.deepStrictEqual([third.unloads, second.unloads, large.unloads], [1, 2, 0]);
 });
 
-test("a use asks no other index", () => {
+test("using a cached index does not access the other indexes", () => {
   const cache = new IndexCache({ bytesMax: 1e9 });
   const many = Array.from({ length: 100 }, () => new FakeIndex(8));
   for (const index of many) cache.used(index as unknown as IndexFile);

@@ -26,7 +26,7 @@ function numbers(from: number, to: number): number[] {
   return Array.from({ length: to - from }, (_, at) => from + at);
 }
 
-test("on a full disk entries are held back, and written when there is room", () => {
+test("index entries are buffered on a full disk and written when there is space", () => {
   const { simulation, cache, index } = open();
   const full = simulation.files("disk").fail({ operations: ["write"], code: "ENOSPC" });
   for (const value of numbers(0, 1000)) add(index, value);
@@ -39,7 +39,7 @@ test("on a full disk entries are held back, and written when there is room", () 
   assert.deepStrictEqual(entries(new IndexFile(cache.file("", "index"), 4, undefined)), numbers(0, 1100));
 });
 
-test("another failure is told", () => {
+test("an index write error other than a full disk is reported", () => {
   const { simulation, index } = open();
   simulation.files("disk").fail({ operations: ["write"] });
   assert.throws(
@@ -50,7 +50,7 @@ test("another failure is told", () => {
   );
 });
 
-test("what was read while it was cut and written again to the same length is not taken", () => {
+test("an index read is discarded if the index was truncated and rewritten to the same length meanwhile", () => {
   const simulation = createSimulation({ seed: 1 });
   const { files } = simulation.world("disk");
   let report = (): void => {};
@@ -84,7 +84,7 @@ test("what was read while it was cut and written again to the same length is not
   assert.deepStrictEqual(entries(index), [...numbers(0, 5), ...numbers(100, 105)]);
 });
 
-test("a restarted index is what is added to it then, and its file holds nothing else", () => {
+test("a reset index and its file contain only the entries added afterwards", () => {
   for (const count of [0, 3, 20]) {
     const { cache, index } = open();
     for (const value of numbers(0, 10)) add(index, value);

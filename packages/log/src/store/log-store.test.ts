@@ -74,7 +74,7 @@ class TestStore {
   }
 }
 
-test("a clean stop leaves Kafka's files, and the next start skips recovery", async () => {
+test("a clean shutdown writes Kafka's files, and the next start skips recovery", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   const log = await t.create("a", 0);
@@ -95,7 +95,7 @@ test("a clean stop leaves Kafka's files, and the next start skips recovery", asy
   assert.strictEqual((await t.list("/data")).includes(".kafka_cleanshutdown"), false);
 });
 
-test("a clean start that truncates sent batches at a damaged header does not change their file", async () => {
+test("a clean start that truncates sent batches at a corrupt header does not change their file", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   const log = await t.create("a", 0);
@@ -110,7 +110,7 @@ test("a clean start that truncates sent batches at a damaged header does not cha
   assert.deepStrictEqual([sent.sizeNow(), (await t.text(path)).length < sizeInBytes], [sizeInBytes, true]);
 });
 
-test("after a kill the store knows that nothing is missing, and claims it in no other case", async () => {
+test("the log store reports that no data was lost after a process kill, but not after other unclean shutdowns", async () => {
   const t = new TestStore(["/one", "/two"]);
   const files = () => t.simulation.files("disk");
   const epochAfter = async (end: (name: string) => void, meanwhile = () => {}): Promise<number> => {
@@ -137,7 +137,7 @@ test("after a kill the store knows that nothing is missing, and claims it in no 
   assert.deepStrictEqual([after.intactSinceEpoch, after.previousBrokerEpoch], [-1, 43], "a clean stop");
 });
 
-test("checkpoints are written as time goes on, so a kill loses little", async () => {
+test("checkpoints are written periodically, so little progress is lost in a kill", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   const log = await t.create("a", 0);
@@ -152,7 +152,7 @@ test("checkpoints are written as time goes on, so a kill loses little", async ()
 });
 
 for (const unsynced of ["lost", "torn"] as const) {
-  test(`a producer's batch is not taken twice when the power fails after a clean stop (${unsynced})`, async () => {
+  test(`a producer's batch is not duplicated by a power failure after a clean shutdown (${unsynced})`, async () => {
     const t = new TestStore(["/data"]);
     await t.settle(t.world.files.makeDirectory("/data"));
     await t.settle(t.world.files.syncDirectory("/"));
@@ -178,7 +178,7 @@ for (const unsynced of ["lost", "torn"] as const) {
   });
 }
 
-test("what was flushed in log directories that were made just now survives a power cut", async () => {
+test("records flushed in newly created log directories survive a power failure", async () => {
   const t = new TestStore(["/srv/kafka/one", "/srv/two"]);
   await t.open();
   for (const [index, directory] of ["/srv/kafka/one", "/srv/two"].entries()) {
@@ -193,7 +193,7 @@ test("what was flushed in log directories that were made just now survives a pow
   assert.deepStrictEqual([store.get("a", 0)?.logEndOffset, store.get("a", 1)?.logEndOffset], [1, 1]);
 });
 
-test("the start of a log inside a segment outlives a stop", async () => {
+test("a log start offset inside a segment survives a restart", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   const log = await t.create("a", 0);
@@ -205,7 +205,7 @@ test("the start of a log inside a segment outlives a stop", async () => {
   assert.strictEqual(store.get("a", 0)?.logStartOffset, 2);
 });
 
-test("a directory of another cluster or node, or in use, is refused by name", async () => {
+test("a log directory that is locked or belongs to another cluster or node is rejected with its path", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   await assert.rejects(
@@ -218,7 +218,7 @@ test("a directory of another cluster or node, or in use, is refused by name", as
   await t.open();
 });
 
-test("meta.properties of Kafka's own making is read", async () => {
+test("a meta.properties file written by Kafka is read", async () => {
   const t = new TestStore(["/data"]);
   const text =
     "#\n#Mon Nov 23 19:15:30 UTC 2026\nnode.id=1\ndirectory.id=Rg6hJgZM4uyiaYIwceaFBA\nversion=1\ncluster.id=vQ2leTyNSiq5v2Bf6-Ir4Q\n";
@@ -232,7 +232,7 @@ test("meta.properties of Kafka's own making is read", async () => {
   assert.strictEqual(store.directories[0]?.id, "Rg6hJgZM4uyiaYIwceaFBA");
 });
 
-test("meta.properties that names no node or no cluster is refused, with what it says", async () => {
+test("a meta.properties file without a node id or cluster id is rejected with its content", async () => {
   const t = new TestStore(["/data"]);
   await t.settle(t.world.files.makeDirectory("/data"));
   const cases = [
@@ -250,7 +250,7 @@ test("meta.properties that names no node or no cluster is refused, with what it 
   }
 });
 
-test("a deleted partition is renamed at once and removed after its delay, and its name is free", async () => {
+test("a deleted partition is renamed immediately and removed after the delay, and its name can be reused", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   await t.append(await t.create("a", 0), "old");
@@ -267,7 +267,7 @@ test("a deleted partition is renamed at once and removed after its delay, and it
   );
 });
 
-test("what a stop kept from being removed is removed at the next start", async () => {
+test("a partition deletion that a shutdown interrupted is completed at the next start", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   await t.create("a", 0);
@@ -281,7 +281,7 @@ test("what a stop kept from being removed is removed at the next start", async (
   );
 });
 
-test("partitions spread over the directories; a failing one goes offline alone", async () => {
+test("partitions are spread over the log directories, and only a failing directory goes offline", async () => {
   const t = new TestStore(["/one", "/two"]);
   await t.open();
   const logs = [await t.create("a", 0), await t.create("a", 1)];
@@ -309,7 +309,7 @@ test("partitions spread over the directories; a failing one goes offline alone",
   assert((await t.list("/two")).includes(".kafka_cleanshutdown"));
 });
 
-test("partitions that are made at the same time spread over the directories too", async () => {
+test("partitions that are created concurrently are spread over the log directories", async () => {
   const t = new TestStore(["/one", "/two"]);
   const store = await t.open();
   const options = { topic: "a", topicId, config: smallConfig };
@@ -321,7 +321,7 @@ test("partitions that are made at the same time spread over the directories too"
   await t.settle(store.close());
 });
 
-test("a directory that cannot be opened is offline from the beginning where it is not needed; with none left the start fails", async () => {
+test("a log directory that cannot be opened starts offline, and startup fails if no directory is left", async () => {
   const t = new TestStore(["/one", "/two"]);
   await t.open();
   await t.append(await t.create("a", 0), "a");
@@ -352,7 +352,7 @@ test("a directory that cannot be opened is offline from the beginning where it i
   assert.strictEqual((await t.open()).get("a", 1)?.logEndOffset, 1);
 });
 
-test("a cordoned directory gets no new partitions while another takes them; those in it go on", async () => {
+test("a cordoned log directory gets no new partitions if another is available, and keeps serving its own", async () => {
   const t = new TestStore(["/one", "/two", "/three"]);
   const { directories } = await t.open();
   const cordon = (...paths: string[]) => {
@@ -374,7 +374,7 @@ test("a cordoned directory gets no new partitions while another takes them; thos
   await t.settle(t.store.close());
 });
 
-test("the metadata log is left to raft", async () => {
+test("the log store does not load the metadata log", async () => {
   const t = new TestStore(["/data"]);
   await t.settle(t.world.files.makeDirectory("/data/__cluster_metadata-0"));
   const store = await t.open();
@@ -394,7 +394,7 @@ test("many partitions are served with few open files", async () => {
   assert(store.partitions.every((log) => log.logEndOffset === 3));
 });
 
-test("the cleaner compacts by itself, remembers how far, and leaves alone what it cannot read", async () => {
+test("the log cleaner compacts automatically, checkpoints its progress and skips unreadable logs", async () => {
   const t = new TestStore(["/data"]);
   const cleaner = { ...defaultCleanerConfig, backoffMs: 1000 };
   await t.open({ limits: { cleaner } });
@@ -432,7 +432,7 @@ test("the cleaner compacts by itself, remembers how far, and leaves alone what i
   await t.settle(store.close());
 });
 
-test("what stands behind a gap between two segments is kept, also where no checkpoint tells of compaction", async () => {
+test("segments after an offset gap are kept, also without a cleaner checkpoint", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   const log = await t.create("a", 0);
@@ -454,7 +454,7 @@ test("what stands behind a gap between two segments is kept, also where no check
   assert.strictEqual((await t.append(again, "next")).baseOffset, 12);
 });
 
-test("a stop does not wait for a cleaning that was about to begin", async () => {
+test("a shutdown does not wait for a compaction that was about to start", async () => {
   const t = new TestStore(["/data"]);
   await t.open({ limits: { cleaner: { ...defaultCleanerConfig, backoffMs: 1000 } } });
   const log = await t.create("a", 0);
@@ -475,7 +475,7 @@ test("a stop does not wait for a cleaning that was about to begin", async () => 
   assert(!t.lines.some(({ message }) => message === "log compacted"));
 });
 
-test("a change of the cleaner's configuration ends its pause", async () => {
+test("a change of the log cleaner's config ends its backoff", async () => {
   const t = new TestStore(["/data"]);
   const cleaner = { ...defaultCleanerConfig, backoffMs: 1_000_000 };
   await t.open({ limits: { cleaner } });
@@ -498,7 +498,7 @@ test("a change of the cleaner's configuration ends its pause", async () => {
   await t.settle(t.store.close());
 });
 
-test("compacted and deleted: the cleaner enforces retention too", async () => {
+test("the log cleaner also enforces retention with cleanup.policy=compact,delete", async () => {
   const t = new TestStore(["/data"]);
   await t.open({ limits: { cleaner: { ...defaultCleanerConfig, backoffMs: 1000 } } });
   const config = { ...smallConfig, cleanupCompact: true, cleanupDelete: true, retentionMs: 1000 };
@@ -512,7 +512,7 @@ test("compacted and deleted: the cleaner enforces retention too", async () => {
   await t.settle(t.store.close());
 });
 
-test("a checkpoint that finds the disk full stays as it was, and the directory online", async () => {
+test("a checkpoint write on a full disk leaves the old file and keeps the log directory online", async () => {
   const t = new TestStore(["/one"]);
   const store = await t.open();
   const log = await t.create("t", 0);
@@ -528,14 +528,14 @@ test("a checkpoint that finds the disk full stays as it was, and the directory o
   assert((await t.settle(t.world.files.list("/one"))).includes("replication-offset-checkpoint"));
 });
 
-test("a directory.id that is no uuid is refused by the file's name", async () => {
+test("an invalid directory.id is rejected with the file's name", async () => {
   const t = new TestStore(["/one"]);
   await t.settle(t.world.files.makeDirectory("/one"));
   await t.settle(writeMetaProperties(t.world, "/one", { clusterId, nodeId: 1, directoryId: "qfSlHtNlRiqikCd5H%bVmA" }));
   await assert.rejects(t.open(), { name: "LogDirectoryError", message: /\/one\/meta\.properties: directory\.id/ });
 });
 
-test("two writes of one checkpoint do not get in each other's way", async () => {
+test("concurrent writes of one checkpoint file do not conflict", async () => {
   const t = new TestStore(["/one"]);
   const store = await t.open();
   await t.append(await t.create("t", 0), "a");
@@ -546,7 +546,7 @@ test("two writes of one checkpoint do not get in each other's way", async () => 
   await t.settle(store.close());
 });
 
-test("a creation that fails leaves nothing, and the next one may take another directory", async () => {
+test("a failed partition creation leaves no files, and a retry may use another log directory", async () => {
   const t = new TestStore(["/one", "/two"]);
   await t.open();
   t.simulation.files("disk").failNext("write", { code: "ENOSPC", under: "/one/a-0/partition.metadata" });
@@ -559,7 +559,7 @@ test("a creation that fails leaves nothing, and the next one may take another di
   assert.strictEqual(log.directory, "/two/a-0");
 });
 
-test("of a partition in two directories the one whose creation was cut short goes; two finished ones stop the start", async () => {
+test("for a partition in two log directories, an incomplete copy is deleted, and two complete ones fail startup", async () => {
   const t = new TestStore(["/one", "/two"]);
   await t.open();
   const log = await t.create("a", 0, t.store.directories[1]?.id);
@@ -577,7 +577,7 @@ test("of a partition in two directories the one whose creation was cut short goe
   await assert.rejects(t.open(), /a-0 is in \/one and in \/two/);
 });
 
-test("a log without a topic id takes one, once, and keeps it", async () => {
+test("a log without a topic id is assigned one once and keeps it", async () => {
   const t = new TestStore(["/data"]);
   await t.settle(t.world.files.makeDirectory("/data/a-0"));
   const log = (await t.open()).get("a", 0);
@@ -589,7 +589,7 @@ test("a log without a topic id takes one, once, and keeps it", async () => {
 });
 
 for (const isSlow of [false, true]) {
-  test(`a partition that is deleted while it is searched and read answers both${isSlow ? " (slow disk)" : ""}`, async () => {
+  test(`reads and timestamp searches complete while their partition is deleted${isSlow ? " (slow disk)" : ""}`, async () => {
     const t = new TestStore(["/data"]);
     const config = { ...smallConfig, segmentBytes: 1 << 24, indexIntervalBytes: 1 << 24 };
     // Nothing is cached in memory, so that reads use the disk.
@@ -614,7 +614,7 @@ for (const isSlow of [false, true]) {
   });
 }
 
-test("a log that ends below its recovery point after a clean stop is told as an error", async () => {
+test("an error is logged if a log ends below its recovery point after a clean shutdown", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   const log = await t.create("a", 0);
@@ -636,7 +636,7 @@ test("a log that ends below its recovery point after a clean stop is told as an 
   );
 });
 
-test("a log made anew under the name of a deleted one begins at 0, also after a kill", async () => {
+test("a log recreated with the name of a deleted one starts at offset 0, also after a kill", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   const old = await t.create("a", 0);
@@ -656,7 +656,7 @@ test("a log made anew under the name of a deleted one begins at 0, also after a 
 });
 
 for (const size of [100, 900, 2500]) {
-  test(`a loss of power after a cut leaves no hole where segments come back (values of ${size} bytes)`, async () => {
+  test(`a power failure after a truncation leaves no offset gap if segments reappear (values of ${size} bytes)`, async () => {
     for (let seed = 1; seed <= 40; seed++) {
       const t = new TestStore(["/data"], seed);
       await t.open();
@@ -696,7 +696,7 @@ async function recordsIn(t: TestStore, log: PartitionLog): Promise<number> {
   return count;
 }
 
-test("who is about to cut or to replace hears that the recovery points found no room; who notes them now and then does not", async () => {
+test("on a full disk, a required write of the recovery points fails, and a periodic checkpoint does not", async () => {
   const t = new TestStore(["/one"]);
   const [directory] = (await t.open()).directories;
   assert(directory !== undefined);
@@ -710,7 +710,7 @@ test("who is about to cut or to replace hears that the recovery points found no 
   await t.settle(directory.writeRecoveryPoints());
 });
 
-test("a roll that a full disk cuts short leaves no segment that hides what goes on in the one before", async () => {
+test("a roll that fails on a full disk leaves no segment that hides later appends to the previous one", async () => {
   const t = new TestStore(["/one"]);
   await t.open();
   const log = await t.create("a", 0);

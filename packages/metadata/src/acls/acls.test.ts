@@ -64,7 +64,7 @@ async function remove(bed: TestBed, ...changes: readonly Partial<AclFilter>[]) {
 
 const created = [errorCode.NONE, ""];
 
-test("a permission is recorded once, however often it is asked for, and comes back from a snapshot", async () => {
+test("CreateAcls records a repeated ACL once, and a snapshot restores it", async () => {
   const bed = createTestBed(withAuthorizer);
   const records = newRecords(bed);
   assert.deepEqual(await create(bed, {}, {}, { host: "::1" }), [created, created, created]);
@@ -77,7 +77,7 @@ test("a permission is recorded once, however often it is asked for, and comes ba
   assert.deepEqual([...again.security.accessControlEntries], [...image.security.accessControlEntries]);
 });
 
-test("a row that is wrong is refused in Kafka's words, and the others are created", async () => {
+test("CreateAcls rejects an invalid ACL with Kafka's message and creates the others", async () => {
   const bed = createTestBed(withAuthorizer);
   const problems: readonly (readonly [Partial<Creation>, string])[] = [
     [{ resourceType: aclResourceType.CLUSTER }, "The only valid name for the CLUSTER resource is kafka-cluster"],
@@ -97,7 +97,7 @@ test("a row that is wrong is refused in Kafka's words, and the others are create
   assert.equal(committedImage(bed).security.accessControlEntries.size, 1);
 });
 
-test("filters delete what they mean, by name, by pattern or by all patterns that cover a name", async () => {
+test("DeleteAcls filters match by name, by pattern type and by MATCH", async () => {
   const bed = createTestBed(withAuthorizer);
   const { LITERAL: literal, PREFIXED: prefixed, MATCH: match } = aclPatternType;
   const fill = () =>
@@ -131,14 +131,14 @@ test("filters delete what they mean, by name, by pattern or by all patterns that
   assert.deepEqual(await remove(bed, {}, { resourceNameFilter: "x" }), [["*", "or", "orders", "x"], ["x"]]);
 });
 
-test("without an authorizer there are no permissions to change", async () => {
+test("CreateAcls and DeleteAcls fail with SECURITY_DISABLED without an authorizer", async () => {
   const bed = createTestBed();
   const disabled = "No Authorizer is configured.";
   assert.deepEqual(await create(bed, {}, {}), Array(2).fill([errorCode.SECURITY_DISABLED, disabled]));
   assert.deepEqual(await remove(bed, {}), [disabled]);
 });
 
-test("from metadata.version 4.4-IV1 on a host may be a range of addresses", async () => {
+test("an ACL's host may be a CIDR range from metadata.version 4.4-IV1 on", async () => {
   const range = { host: "10.0.0.0/8" };
   const [[old] = []] = await create(createTestBed(withAuthorizer), range);
   assert.equal(old, errorCode.UNSUPPORTED_VERSION);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addressRangeProblem, isInRange } from "./address-range.ts";
 
-test("an address is in a range when the bits that count are the same", () => {
+test("an address is in a CIDR range if its prefix bits match", () => {
   const cases: readonly (readonly [range: string, inside: readonly string[], outside: readonly string[]])[] = [
     ["10.0.0.0/8", ["10.0.0.0", "10.255.255.255"], ["11.0.0.1", "0:0:0:0:0:0:0:1", "node", "*"]],
     ["10.1.2.200/26", ["10.1.2.192", "10.1.2.255"], ["10.1.2.191", "10.1.3.200"]],
@@ -18,7 +18,7 @@ test("an address is in a range when the bits that count are the same", () => {
   }
 });
 
-test("what is no range is told, a single address is no matter of ranges", () => {
+test("an invalid CIDR range is reported, and a single address is accepted", () => {
   for (const text of ["10.0.0.0/33", "10.0.0/8", "/8", "10.0.0.0/", "10.0.0.0/8/9", "10.0.0.0/-1", "::/129", "a/8"]) {
     assert.match(addressRangeProblem(text) ?? "", /^Invalid CIDR notation '/, text);
     assert(!isInRange("10.0.0.0", text));

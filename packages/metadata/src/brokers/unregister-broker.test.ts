@@ -4,7 +4,7 @@ import test from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { beat, createTestBed, createTopic, newRecords, partitionOf } from "../controller/controller-test-bed.ts";
 
-test("a broker is forgotten, dead or alive, and may register again", async () => {
+test("UnregisterBroker removes a live or dead broker, which may register again", async () => {
   const bed = createTestBed();
   for (const id of [1, 2, 3]) await bed.addBroker(id);
   const topicId = await createTopic(bed, "t", [[1, 2]]);

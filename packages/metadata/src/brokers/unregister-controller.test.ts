@@ -13,11 +13,11 @@ async function unregister(metadataVersion: number, controllerId: number): Promis
   return [answer.errorCode, committedImage(bed).cluster.controllers.has(7)];
 }
 
-test("a controller is forgotten", async () => {
+test("UnregisterController removes the controller's registration", async () => {
   assert.deepEqual(await unregister(33, 7), [errorCode.NONE, false]);
 });
 
-test("one that is not there, the active one, and an old metadata.version are refused", async () => {
+test("UnregisterController rejects an unknown controller, the active one, and an old metadata.version", async () => {
   assert.deepEqual(await unregister(33, 8), [errorCode.CONTROLLER_ID_NOT_REGISTERED, true]);
   assert.deepEqual(await unregister(33, 1), [errorCode.INVALID_REQUEST, true]);
   assert.deepEqual(await unregister(30, 7), [errorCode.UNSUPPORTED_VERSION, true]);

@@ -38,7 +38,7 @@ function placed({ raft }: TestBed) {
   );
 }
 
-test("a broker whose directories are all cordoned gets replicas by hand only", async () => {
+test("a broker whose log directories are all cordoned gets replicas only by manual assignment", async () => {
   const bed = createTestBed();
   const first = { id: 1, epoch: await bed.addBroker(1) };
   const second = { id: 2, epoch: await bed.addBroker(2) };
@@ -71,7 +71,7 @@ test("a broker whose directories are all cordoned gets replicas by hand only", a
   assert.deepStrictEqual(placed(bed), [[[1], [directoryOfBroker(1)]]]);
 });
 
-test("a broker with a directory left takes replicas and chooses the directory itself", async () => {
+test("a broker with an uncordoned log directory gets replicas and chooses their directory", async () => {
   const bed = createTestBed();
   const broker = { id: 1, epoch: await bed.addBroker(1, { directories: twoDirectories }) };
   await cordon(bed, broker, twoDirectories.slice(0, 1));
@@ -79,7 +79,7 @@ test("a broker with a directory left takes replicas and chooses the directory it
   assert.deepStrictEqual(placed(bed), [[[1], [unassignedDirectory]]]);
 });
 
-test("cordoned directories are recorded when they change, in whatever order they are told", async () => {
+test("cordoned log directories are recorded only when the set changes, regardless of its order", async () => {
   const bed = createTestBed();
   const broker = { id: 1, epoch: await bed.addBroker(1, { directories: twoDirectories }) };
   const recorded = async (cordoned: string[] | null) => {
@@ -116,7 +116,7 @@ async function alter(bed: TestBed, value: string | null, isForwarded: boolean) {
   return [answer.responses[0]?.errorCode, answer.responses[0]?.errorMessage];
 }
 
-test("by the controller's own listener cordoned directories can only be opened again", async () => {
+test("a request to the controller listener can only remove directories from cordoned.log.dirs", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   const refused = [errorCode.INVALID_CONFIG, notSubset];

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { BrokerConfig } from "../configuration/broker-config.ts";
 import { groupConfigError } from "./group-config.ts";
 
-test("each bound that a broker sets for all groups is held", () => {
+test("a group config must be within the minimum and maximum of the broker config", () => {
   const broker = BrokerConfig.ofFile(new Map());
   const error = (name: string, value: string) => groupConfigError(new Map([[name, value]]), broker);
   const over: readonly [name: string, value: string, bound: string][] = [
@@ -24,7 +24,7 @@ test("each bound that a broker sets for all groups is held", () => {
   assert.strictEqual(error("streams.num.standby.replicas", "2"), undefined);
 });
 
-test("what is not built is refused by name", () => {
+test("an unsupported group config is rejected by name", () => {
   const broker = BrokerConfig.ofFile(new Map());
   const error = (name: string, value: string) => groupConfigError(new Map([[name, value]]), broker);
   assert.match(error("streams.assignor.name", "other") ?? "", /sticky is the only assignor\.$/);

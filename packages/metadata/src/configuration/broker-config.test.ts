@@ -25,7 +25,7 @@ function configOf(settings: Record<string, string | null>): BrokerConfig {
   return BrokerConfig.ofFile(fixed);
 }
 
-test("whole configurations are accepted and refused as Kafka does, in its words", () => {
+test("broker configs are accepted and rejected as in Kafka, with Kafka's messages", () => {
   const lines = readFileSync(join(import.meta.dirname, "testdata/kafka-broker-checks.jsonl"), "utf8")
     .trim()
     .split("\n");
@@ -35,12 +35,12 @@ test("whole configurations are accepted and refused as Kafka does, in its words"
   }
 });
 
-test("a port that cannot be is refused", () => {
+test("a listener with an invalid port is rejected", () => {
   const error = brokerConfigError(configOf({ listeners: "PLAINTEXT://localhost:65536,CONTROLLER://localhost:9093" }));
   assert.match(error ?? "", /port 65536 of listener PLAINTEXT is not between/);
 });
 
-test("listeners: names in upper case, hosts without brackets, controllers apart", () => {
+test("listeners are parsed with upper-case names, hosts without brackets, and controller listeners separate", () => {
   const { protocolOf, ...listeners } = readListeners(
     configOf({
       listeners: "plaintext://[::1]:9092,CONTROLLER://:9093",
@@ -59,7 +59,7 @@ test("listeners: names in upper case, hosts without brackets, controllers apart"
   });
 });
 
-test("a dynamic value pushes aside the file's value in another unit", () => {
+test("a dynamic config overrides a static synonym in another time unit", () => {
   const fixed = new Map([...Object.entries(oneNode), ["log.roll.ms", "5000"], ["log.retention.minutes", "2"]]);
   const config = new BrokerConfig({
     fixed,
@@ -72,7 +72,7 @@ test("a dynamic value pushes aside the file's value in another unit", () => {
   assert.equal(config.topicDefault("remote.storage.enable"), undefined);
 });
 
-test("what is not built is named with its key", () => {
+test("an unsupported feature is reported with its config key", () => {
   const asks = [
     [{ "authorizer.class.name": "org.example.Authorizer" }, "authorizer.class.name"],
     [{ "ssl.engine.factory.class": "org.example.Factory" }, "ssl.engine.factory.class"],
@@ -99,7 +99,7 @@ test("config providers are only supported in the configuration file", () => {
   assert.equal(unbuilt?.key, "config.providers");
 });
 
-test("keys of features that are not built pass where they say what is so anyway", () => {
+test("keys of unsupported features are accepted with their default values", () => {
   const defaults = {
     "ssl.client.auth": "none",
     "ssl.protocol": "TLSv1.3",
@@ -114,7 +114,7 @@ test("keys of features that are not built pass where they say what is so anyway"
   assert.deepEqual(unbuiltFeaturesOf(configOf(defaults)), []);
 });
 
-test("what is not built is not there for one listener either, unless the key says what is so anyway", () => {
+test("an unsupported feature is also rejected with a listener prefix, unless it has its default value", () => {
   const key = "listener.name.plaintext.ssl.engine.factory.class";
   assert.deepEqual(unbuiltFeaturesOf(configOf({ [key]: "org.example.Factory" })), [
     { key, reason: `${key}=org.example.Factory is not supported: Java plug-in classes cannot be loaded.` },
@@ -123,7 +123,7 @@ test("what is not built is not there for one listener either, unless the key say
   assert.deepEqual(unbuiltFeaturesOf(configOf(defaults)), []);
 });
 
-test("max.connections of one listener is read by its name, and checked for the listeners that are there", () => {
+test("max.connections with a listener prefix is read, and validated for the configured listeners", () => {
   const connectionsMax = (name: string, text: string) =>
     listenerLimit(configOf({ [name]: text }), "PLAINTEXT", "max.connections");
   const key = "listener.name.plaintext.max.connections";
@@ -138,7 +138,7 @@ test("max.connections of one listener is read by its name, and checked for the l
   }
 });
 
-test("every key that asks for what is not built is named, not only the first", () => {
+test("all keys that enable unsupported features are reported, not only the first", () => {
   const unbuilt = unbuiltFeaturesOf(
     configOf({
       "authorizer.class.name": "org.example.Authorizer",
@@ -152,7 +152,7 @@ test("every key that asks for what is not built is named, not only the first", (
   );
 });
 
-test("docs/gaps.md lists the keys that stop a start, with their reasons", () => {
+test("docs/gaps.md lists the keys that prevent startup, with their reasons", () => {
   const page = readFileSync(join(import.meta.dirname, "../../../../docs/gaps.md"), "utf8");
   const section = page.split("\n## ").find((each) => each.startsWith("Configuration keys that stop the start")) ?? "";
   const rows = section.split("\n").filter((line) => line.startsWith("| `"));

@@ -71,7 +71,7 @@ const rows = (resource: string, configs: DescribedConfig[]) =>
     synonyms: config.synonyms.map(({ name, value, source }) => [name, value, sources[source]]),
   }));
 
-test("topic, broker and cluster-wide keys are told as Kafka tells them, all 391 rows", () => {
+test("DescribeConfigs returns the same 391 topic, broker and cluster-wide entries as Kafka", () => {
   const file = join(import.meta.dirname, "testdata/kafka-describe-configs.jsonl");
   const expected = readFileSync(file, "utf8")
     .trim()
@@ -88,7 +88,7 @@ test("topic, broker and cluster-wide keys are told as Kafka tells them, all 391 
   for (const row of actual) assert.deepEqual(row, expectedByKey.get(byKey(row)));
 });
 
-test("neither passwords nor keys nobody knows give away their values", () => {
+test("DescribeConfigs hides the values of passwords and of unknown keys", () => {
   const secret = new BrokerConfig({
     fixed: new Map([...fixed, ["ssl.key.password", "hunter2"], ["my.own.key", "hunter2"]]),
     clusterWide: new Map([["listener.name.x.ssl.key.password", "hunter2"]]),
@@ -99,7 +99,7 @@ test("neither passwords nor keys nobody knows give away their values", () => {
   assert(!JSON.stringify(described).includes("hunter2"));
 });
 
-test("a new topic's keys: as written, with where they come from, internal ones left out", () => {
+test("a new topic's configs are returned as written, with their source and without internal keys", () => {
   const created = createdTopicConfigs(new Map([["retention.ms", " 5000 "]]), broker);
   assert.equal(created.length, 37);
   const of = (name: string) => created.find((config) => config.name === name);
@@ -127,7 +127,7 @@ test("a new topic's keys: as written, with where they come from, internal ones l
   assert.deepEqual([retention?.value, retention?.configSource], ["7200000", configSource.staticBroker]);
 });
 
-test("a group's keys: internal ones left out, the assignor from the broker's list", () => {
+test("DescribeConfigs for a group omits internal keys and takes the default assignor from the broker", () => {
   const described = new Map(describeGroupConfigs(new Map(), broker).map((config) => [config.name, config]));
   assert.equal(described.has("streams.num.warmup.replicas"), false);
   assert.equal(described.get("streams.assignor.name")?.value, "sticky");

@@ -18,7 +18,7 @@ const current: BrokerConfigLayers = {
 const wrapped = (sentence: string) =>
   `Invalid value org.apache.kafka.common.config.ConfigException: ${sentence} for configuration Invalid dynamic configuration`;
 
-test("changes are let through and refused as Kafka does", () => {
+test("dynamic broker config changes are accepted and rejected as in Kafka", () => {
   const cases: [Record<string, string>, "per-broker" | "cluster-wide", string | undefined][] = [
     [{ "log.retention.hours": "1" }, "per-broker", "Cannot update these configs dynamically: [log.retention.hours]"],
     [{ "log.retention.ms": "5" }, "cluster-wide", undefined],
@@ -88,7 +88,7 @@ test("changes are let through and refused as Kafka does", () => {
     );
 });
 
-test("a change that asks for what is not built is refused with its reason", () => {
+test("a dynamic config change that enables an unsupported feature is rejected with the reason", () => {
   const asked = dynamicBrokerConfigError(new Map([["metric.reporters", "foo.Bar"]]), "per-broker", current);
   assert.match(asked ?? "", /^metric\.reporters=foo\.Bar is not supported/);
   // An unsupported key in a log from Apache Kafka is ignored and does not block other changes.
@@ -108,7 +108,7 @@ test("a change that asks for what is not built is refused with its reason", () =
   );
 });
 
-test("the controller alone checks names, levels and types, not how keys go together", () => {
+test("the controller validates names, levels and types of dynamic configs, but not their combination", () => {
   assert.equal(dynamicKeysError(new Map([["log.roll.ms", "0"]]), "per-broker"), undefined);
   assert.equal(
     dynamicKeysError(new Map([["node.id", "2"]]), "per-broker"),

@@ -8,7 +8,7 @@ const broker = (settings: Record<string, string> = {}) => BrokerConfig.ofFile(ne
 const errorOf = (overrides: Record<string, string>, existing: Record<string, string> = {}) =>
   topicConfigsError(new Map(Object.entries(overrides)), new Map(Object.entries(existing)), broker());
 
-test("defaults are Kafka's", () => {
+test("the default topic config equals Kafka's", () => {
   assert.deepEqual(topicConfig(new Map(), broker()), {
     segmentBytes: 1073741824,
     segmentMs: 604800000,
@@ -46,7 +46,7 @@ test("defaults are Kafka's", () => {
   });
 });
 
-test("the broker's keys are the defaults, in their own units; the topic's overrides win", () => {
+test("broker configs are a topic's defaults after unit conversion, and topic configs override them", () => {
   const settings = { "log.retention.hours": "2", "log.roll.hours": "3", "log.flush.scheduler.interval.ms": "9000" };
   const config = topicConfig(new Map([["segment.ms", " 77 "]]), broker(settings));
   assert.equal(config.retentionMs, 7_200_000);
@@ -55,21 +55,21 @@ test("the broker's keys are the defaults, in their own units; the topic's overri
   assert.equal(topicConfig(new Map(), broker({ "log.retention.minutes": "-3" })).retentionMs, Number.POSITIVE_INFINITY);
 });
 
-test("internal.segment.bytes outweighs segment.bytes and its lower bound", () => {
+test("internal.segment.bytes overrides segment.bytes and its minimum", () => {
   assert.equal(topicConfig(new Map([["internal.segment.bytes", "1000"]]), broker()).segmentBytes, 1000);
 });
 
-test("an override of an older release that is out of bounds now counts as none", () => {
+test("a topic config from an older release that is now out of range is ignored", () => {
   const config = topicConfig(new Map([["segment.bytes", "100000"]]), broker({ "log.segment.bytes": "2000000" }));
   assert.equal(config.segmentBytes, 2_000_000);
 });
 
-test("an empty cleanup policy neither deletes nor compacts", () => {
+test("an empty cleanup.policy neither deletes nor compacts", () => {
   const config = topicConfig(new Map([["cleanup.policy", ""]]), broker());
   assert.deepEqual([config.cleanupCompact, config.cleanupDelete], [false, false]);
 });
 
-test("what Kafka's controller refuses is refused in its words", () => {
+test("invalid topic configs are rejected with the messages of Kafka's controller", () => {
   const refusals = [
     [{ foo: "1", "retention.ms": "abc" }, "Unknown topic config name: foo"],
     [{ "retention.ms": "abc" }, "Invalid value abc for configuration retention.ms: Not a number of type LONG"],
@@ -94,7 +94,7 @@ test("what Kafka's controller refuses is refused in its words", () => {
   );
 });
 
-test("a topic with remote storage cannot drop it, since nobody would delete the remote data", () => {
+test("remote storage cannot be removed from a topic, since its remote data would never be deleted", () => {
   const existing = { "remote.storage.enable": "true" };
   for (const overrides of [{}, { "remote.log.delete.on.disable": "true" }])
     assert.match(errorOf(overrides, existing) ?? "", /^Tiered storage can only be switched off while/);

@@ -19,7 +19,7 @@ const scenario: Scenario = JSON.parse(
 
 type Json = null | boolean | number | string | Json[] | { [key: string]: Json };
 
-test("requests are answered, and recorded, as Apache Kafka does", async (t) => {
+test("a sequence of controller requests gets the same responses and metadata records as in Apache Kafka", async (t) => {
   const bed = createTestBed();
   const loader = new MetadataLoader(silentLogger);
   bed.raft.register(loader);

@@ -17,7 +17,7 @@ import {
   testConfig,
 } from "./controller-test-bed.ts";
 
-test("the leadership goes to and fro, and each controller goes on where the other was", async () => {
+test("after each failover the new active controller continues from the state of the previous one", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   const first = bed.controller;
@@ -37,7 +37,7 @@ test("the leadership goes to and fro, and each controller goes on where the othe
   assert.deepStrictEqual(partitionOf(bed, topicId).leader, -1);
 });
 
-test("what one controller had not committed is nothing to the other, nor to itself when it leads again", async () => {
+test("a controller's uncommitted records are discarded on failover, also when it becomes active again", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   await bed.addBroker(2);
@@ -62,7 +62,7 @@ test("what one controller had not committed is nothing to the other, nor to itse
   assert.deepStrictEqual([...committedImage(bed).cluster.brokers.keys()], [1, 2]);
 });
 
-test("sessions begin anew with each controller, and end with it", async () => {
+test("broker sessions restart when a controller becomes active, and end when it resigns", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   const records = newRecords(bed);
@@ -74,7 +74,7 @@ test("sessions begin anew with each controller, and end with it", async () => {
   assert.deepStrictEqual(records(), ["broker v0: fenced=1 shutdown=0 cordoned=null"]);
 });
 
-test("a metadata transaction that the last controller left open is aborted by the next", () => {
+test("a new active controller aborts a metadata transaction that its predecessor left open", () => {
   const bed = createTestBed();
   const records = newRecords(bed);
   bed.raft.append(1, [{ type: "BeginTransactionRecord", version: 0, message: { name: "cut short" } }]);
@@ -85,7 +85,7 @@ test("a metadata transaction that the last controller left open is aborted by th
   assert.strictEqual(committedImage(bed).topics.byName.size, 0);
 });
 
-test("a controller that has just loaded a snapshot leads, and lets brokers in that have read as far", async () => {
+test("a controller that has just loaded a snapshot becomes active and unfences brokers that have caught up", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   await beat(bed, 1, { fence: true });

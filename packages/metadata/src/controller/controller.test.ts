@@ -47,7 +47,7 @@ async function createIn(bed: TestBed, brokerEpoch: number, directories: readonly
   return topicId;
 }
 
-test("an empty log is begun with the bootstrap records in one transaction, in Kafka's order", () => {
+test("an empty metadata log gets the bootstrap records in one transaction, in Kafka's order", () => {
   const { raft } = createTestBed();
   assert.deepStrictEqual(summaries(raft.records()), [
     "BeginTransactionRecord",
@@ -63,7 +63,7 @@ test("an empty log is begun with the bootstrap records in one transaction, in Ka
   assert.strictEqual(raft.batches.length, 2);
 });
 
-test("a log that is not empty gets nothing at activation, an open transaction is aborted first", () => {
+test("activation on a non-empty metadata log writes nothing but the abort of an open transaction", () => {
   const bed = createTestBed();
   const records = newRecords(bed);
   bed.raft.changeLeader({ leaderId: 2, epoch: 2 });
@@ -77,7 +77,7 @@ test("a log that is not empty gets nothing at activation, an open transaction is
   assert.deepStrictEqual(records(), ["BeginTransactionRecord", "AbortTransactionRecord"]);
 });
 
-test("a one-node broker starts, stops and starts again with the records that Kafka writes", async () => {
+test("start, shutdown and restart of a single broker write the same metadata records as Kafka", async () => {
   const bed = createTestBed();
   const { controller, raft, committed } = bed;
   const records = newRecords(bed);
@@ -119,7 +119,7 @@ test("a one-node broker starts, stops and starts again with the records that Kaf
   ]);
 });
 
-test("an amended registration of the same incarnation keeps epoch and fencing", async () => {
+test("an amended broker registration of the same incarnation keeps its epoch and fencing state", async () => {
   const bed = createTestBed();
   const epoch = await bed.addBroker(1);
   const records = newRecords(bed);
@@ -128,7 +128,7 @@ test("an amended registration of the same incarnation keeps epoch and fencing", 
   assert.deepStrictEqual(records(), [`register v4: epoch=${epoch} fenced=false`]);
 });
 
-test("registrations that cannot be are refused with Kafka's codes", async () => {
+test("invalid broker registrations are rejected with Kafka's error codes", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   const good = registration(2);
@@ -158,7 +158,7 @@ test("registrations that cannot be are refused with Kafka's codes", async () => 
   assert.deepStrictEqual(records(), []);
 });
 
-test("requests that name another epoch than the registered one are stale", async () => {
+test("a request with a broker epoch other than the registered one gets STALE_BROKER_EPOCH", async () => {
   const bed = createTestBed();
   const epoch = await bed.addBroker(1);
   for (const [id, stale] of [
@@ -174,7 +174,7 @@ test("requests that name another epoch than the registered one are stale", async
   }
 });
 
-test("a broker that is not heard from is fenced, its partitions are led by others, and it comes back", async () => {
+test("a broker without heartbeats is fenced, loses its leaderships, and is unfenced when it returns", async () => {
   const bed = createTestBed();
   const epochs = [await bed.addBroker(1), await bed.addBroker(2)];
   await bed.committed(bed.controller.requests.createTopics(create(topic("t", [[1, 2]])), v(7)));
@@ -195,7 +195,7 @@ test("a broker that is not heard from is fenced, its partitions are led by other
   assert.deepStrictEqual(records(), []);
 });
 
-test("a heartbeat that is refused because too much waits for the log is a sign of life all the same", async () => {
+test("a heartbeat that is rejected because the append queue is full still renews the broker's session", async () => {
   const bed = createTestBed();
   const epoch = await bed.addBroker(1);
   const waiting = Array.from({ length: 10_000 }, () => bed.controller.requests.createTopics(create(topic("t")), v(7)));
@@ -215,7 +215,7 @@ test("a heartbeat that is refused because too much waits for the log is a sign o
   await Promise.all(waiting);
 });
 
-test("a broker that did not stop cleanly leaves the ISRs it was in", async () => {
+test("a broker that registers after an unclean shutdown is removed from its ISRs", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   await bed.addBroker(2);
@@ -228,7 +228,7 @@ test("a broker that did not stop cleanly leaves the ISRs it was in", async () =>
   assert.match(records().join(), /^change v2 0: isr=.*,register v4/);
 });
 
-test("a broker that is back after a crash registers when every other one is known to live or not to", async () => {
+test("a crashed broker can register again once every other broker has sent a heartbeat or timed out", async () => {
   const bed = createTestBed();
   const { requests } = bed.controller;
   for (const id of [1, 2, 3]) await bed.addBroker(id);
@@ -252,7 +252,7 @@ test("a broker that is back after a crash registers when every other one is know
   assert.strictEqual(await comesBack(2), NONE, "nobody else has a session");
 });
 
-test("a copy of a living broker's directory does not take its place", async () => {
+test("a broker started from a copy of a live broker's directory cannot replace its registration", async () => {
   const bed = createTestBed();
   const { requests } = bed.controller;
   for (const id of [1, 2]) await bed.addBroker(id);
@@ -266,7 +266,7 @@ test("a copy of a living broker's directory does not take its place", async () =
   }
 });
 
-test("responses wait for the commit, in order, also those without records", async () => {
+test("controller responses wait for the commit and keep their order, also those without records", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   const settled: string[] = [];
@@ -281,7 +281,7 @@ test("responses wait for the commit, in order, also those without records", asyn
   assert.deepStrictEqual(settled, ["a", String(errorCode.TOPIC_ALREADY_EXISTS)]);
 });
 
-test("with the leadership, what was not committed is forgotten and refused", async () => {
+test("a controller that loses leadership discards uncommitted records and fails their requests", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   const { controller } = bed;
@@ -297,7 +297,7 @@ test("with the leadership, what was not committed is forgotten and refused", asy
   assert.strictEqual(again.topics[0]?.errorCode, errorCode.NONE);
 });
 
-test("producer ids are given out in blocks of 1000, across a change of leader", async () => {
+test("producer ids are allocated in blocks of 1000, also across a controller failover", async () => {
   const bed = createTestBed();
   const brokerEpoch = await bed.addBroker(1);
   const allocate = () => bed.committed(bed.controller.requests.allocateProducerIds({ brokerId: 1, brokerEpoch }, v(0)));
@@ -313,7 +313,7 @@ test("producer ids are given out in blocks of 1000, across a change of leader", 
   assert.strictEqual((await allocate()).producerIdStart, 2000);
 });
 
-test("an idle controller writes a NoOpRecord every interval, until it is told to stop", () => {
+test("an idle controller writes a NoOpRecord every interval until it is stopped", () => {
   const bed = createTestBed({ idleIntervalMsMax: 500 });
   const records = newRecords(bed);
   bed.clock.advance(1600);
@@ -323,7 +323,7 @@ test("an idle controller writes a NoOpRecord every interval, until it is told to
   assert.deepStrictEqual(records(), []);
 });
 
-test("replicas in a directory that is lost get another leader, the registration keeps the others", async () => {
+test("partitions in an offline log directory get a new leader, and the registration keeps the other directories", async () => {
   const bed = createTestBed();
   const directories = [directoryOfBroker(1), directoryOfBroker(3)];
   const brokerEpoch = await bed.addBroker(1, { directories });
@@ -351,7 +351,7 @@ test("replicas in a directory that is lost get another leader, the registration 
   ]);
 });
 
-test("a broker that comes back without some of its directories leads nothing that lies in them", async () => {
+test("a broker that restarts without some log directories leads none of the partitions in them", async () => {
   const [kept, lost] = [directoryOfBroker(1), directoryOfBroker(3)];
   const elected = "change v2 0: isr=[1] leader=1 elr=[] last=[]";
   const lostTold = "broker v2: fenced=0 shutdown=0 cordoned=null";
@@ -380,7 +380,7 @@ test("a broker that comes back without some of its directories leads nothing tha
   }
 });
 
-test("that all directories are lost is written once, whatever the broker goes on to report", async () => {
+test("the failure of all log directories is recorded once, whatever later heartbeats report", async () => {
   const bed = createTestBed();
   const directories = [directoryOfBroker(1), directoryOfBroker(3)];
   const brokerEpoch = await bed.addBroker(1, { directories });
@@ -396,7 +396,7 @@ test("that all directories are lost is written once, whatever the broker goes on
   assert.deepStrictEqual(records(), []);
 });
 
-test("a replica goes out of sync with a directory that is not online, which an unknown place is not", async () => {
+test("AssignReplicasToDirs removes a replica from the ISR for an offline directory, but not for an unassigned one", async () => {
   const bed = createTestBed();
   const directories = [directoryOfBroker(1), directoryOfBroker(3)];
   const brokerEpoch = await bed.addBroker(1, { directories });
@@ -425,7 +425,7 @@ test("a replica goes out of sync with a directory that is not online, which an u
   ]);
 });
 
-test("topics cannot be deleted where that is switched off", async () => {
+test("DeleteTopics is rejected with delete.topic.enable=false", async () => {
   const bed = createTestBed({ deleteTopicEnable: false });
   const request = { topics: [], topicNames: ["t"], timeoutMs: 1000 };
   const codes = [];
@@ -436,7 +436,7 @@ test("topics cannot be deleted where that is switched off", async () => {
   assert.deepStrictEqual(codes, [errorCode.INVALID_REQUEST, errorCode.TOPIC_DELETION_DISABLED]);
 });
 
-test("keys that an older release has set and this one does not know are skipped, and no later change is refused for them", async () => {
+test("unknown config keys from an older release are ignored and do not block later changes", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   await bed.committed(bed.controller.requests.createTopics(create(topic("t")), v(7)));
@@ -463,7 +463,7 @@ test("keys that an older release has set and this one does not know are skipped,
   assert.deepStrictEqual(known, ["retention.ms", "segment.ms", "min.insync.replicas", "plugin.key"]);
 });
 
-test("a log at levels that are not written is not led", () => {
+test("a controller does not become active on a metadata log with unsupported feature levels", () => {
   const refused: readonly [feature: string, level: number, reason: RegExp][] = [
     ["metadata.version", 29, /metadata\.version is at level 29, but 30 .*kafka-features\.sh upgrade/],
     ["metadata.version", 34, /metadata\.version is at level 34, but only 7 to 33 are supported/],

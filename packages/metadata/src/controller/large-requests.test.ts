@@ -46,7 +46,7 @@ function readsOfEach<T extends object>(rest: T, key: string, handle: (all: T[]) 
   return reads / elements;
 }
 
-test("names are compared by what is the same in one pass, not each with each", () => {
+test("duplicate names in a controller request are found in linear time", () => {
   const topic = { name: "", topicId: "AAAAAAAAAAAAAAAAAAAAAA", count: 5, assignments: null };
   const resource = { resourceType: configResourceType.topic, resourceName: "", configs: [] };
   const timeoutMs = 1000;
@@ -65,7 +65,7 @@ test("names are compared by what is the same in one pass, not each with each", (
   for (const [what, each] of Object.entries(reads)) assert.ok(each > 0 && each < 20, `${what}: ${each} reads each`);
 });
 
-test("partitions for more topics than fit into one request are refused before their records are made", async () => {
+test("CreatePartitions for too many topics is rejected before any record is built", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   const names = Array.from({ length: 2000 }, (_, index) => `t-${index}`);
@@ -84,7 +84,7 @@ test("partitions for more topics than fit into one request are refused before th
   );
 });
 
-test("more changes of configuration than one request may cause are refused, however many they are", async () => {
+test("a request with more config changes than the record limit is rejected", async () => {
   const bed = createTestBed();
   const alter = async (count: number) => {
     const change = { configOperation: 0, value: "1" };
@@ -124,7 +124,7 @@ async function createAssignable(bed: TestBed, partitions: number) {
   };
 }
 
-test("a replica that a request names very often is answered as often, and recorded once where it was named last", async () => {
+test("a replica repeated in AssignReplicasToDirs gets a response each time, and one record for its last directory", async () => {
   const bed = createTestBed();
   const assign = await createAssignable(bed, 1);
   const before = bed.raft.records().length;
@@ -142,7 +142,7 @@ test("a replica that a request names very often is answered as often, and record
   );
 });
 
-test("assignments that cause more records than one request may are refused, and none of them is made", async () => {
+test("directory assignments that exceed the record limit of a request are all rejected", async () => {
   const bed = createTestBed();
   const assign = await createAssignable(bed, 5001);
   const before = bed.raft.records().length;
@@ -161,7 +161,7 @@ function replayed(image: MetadataImage, records: readonly MetadataRecord[]): Met
   return delta.apply(image.provenance);
 }
 
-test("what follows for replicas in a lost directory is found in one walk over all partitions", () => {
+test("the replicas of an offline directory are handled in one pass over all partitions", () => {
   const [topicId, epoch] = [directoryOfBroker(9), 5];
   const { listeners: endPoints, ...registered } = registration(1);
   const state = { id: 1, epoch, endPoints, fenced: false, inControlledShutdown: false, cordonedLogDirs: null };
@@ -198,7 +198,7 @@ test("what follows for replicas in a lost directory is found in one walk over al
   assert.deepStrictEqual([records.length, walks], [2 * elements, 1]);
 });
 
-test("a broker in more in-sync sets than a batch has room for is fenced, batch by batch", async () => {
+test("fencing a broker that is in more ISRs than fit into one batch writes several batches", async () => {
   const bed = createTestBed();
   for (const id of [1, 2]) await bed.addBroker(id);
   const replicas = Array.from({ length: 9000 }, () => [1, 2]);

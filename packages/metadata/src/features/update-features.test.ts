@@ -35,7 +35,7 @@ async function update(
   return answer;
 }
 
-test("a feature goes down and up again, and nothing is written where it is only checked", async () => {
+test("UpdateFeatures downgrades and upgrades a feature, and writes nothing with validateOnly", async () => {
   const bed = createTestBed();
   const records = newRecords(bed);
   const down = [["group.version", 0, safeDowngrade]] as const;
@@ -49,7 +49,7 @@ test("a feature goes down and up again, and nothing is written where it is only 
   assert.deepStrictEqual(records(), ["group.version=0", "group.version=1"]);
 });
 
-test("each update that cannot be is refused by name, and the others with it", async () => {
+test("one invalid feature update is reported by name and fails the whole request", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   const { features, ...rest } = registration(2);
@@ -80,7 +80,7 @@ test("each update that cannot be is refused by name, and the others with it", as
   assert.deepStrictEqual(records(), []);
 });
 
-test("metadata.version goes up to that of Kafka 4.4, and down while nothing can be lost", async () => {
+test("metadata.version can be upgraded to Kafka 4.4's, and downgraded only without loss of metadata", async () => {
   const bed = createTestBed();
   const to = async (level: number, type: number) => (await update(bed, [["metadata.version", level, type]])).errorCode;
   assert.equal(await to(31, upgrade), errorCode.NONE);
@@ -91,7 +91,7 @@ test("metadata.version goes up to that of Kafka 4.4, and down while nothing can 
   assert.equal(committedImage(bed).features.level("metadata.version"), 33);
 });
 
-test("kraft.version is changed by raft before the others are", async () => {
+test("UpdateFeatures changes kraft.version through Raft before the other features", async () => {
   const bed = createTestBed();
   const updates = [
     ["kraft.version", 1, upgrade],
@@ -107,7 +107,7 @@ test("kraft.version is changed by raft before the others are", async () => {
   assert.match(back.errorMessage ?? "", /Can't downgrade the version of this feature\.$/);
 });
 
-test("where eligible leader replicas are switched on again no broker keeps a minimum of its own", async () => {
+test("enabling eligible leader replicas again removes min.insync.replicas from individual brokers", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   await update(bed, [["eligible.leader.replicas.version", 0, safeDowngrade]]);

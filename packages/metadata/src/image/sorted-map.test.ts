@@ -4,7 +4,7 @@ import test from "node:test";
 import fc from "fast-check";
 import { SortedMap } from "./sorted-map.ts";
 
-test("changes of any kind give what a plain sorted map gives, and leave the old map as it was", () => {
+test("SortedMap matches a plain sorted map after random changes, and the old version is unchanged", () => {
   const change = fc.tuple(fc.integer({ min: 0, max: 400 }), fc.option(fc.nat(), { nil: undefined }));
   fc.assert(
     fc.property(fc.array(fc.array(change, { maxLength: 200, size: "max" }), { maxLength: 8 }), (rounds) => {
@@ -36,7 +36,7 @@ test("changes of any kind give what a plain sorted map gives, and leave the old 
   );
 });
 
-test("a change of one entry among 10,000 shares all other entries' leaves", () => {
+test("changing one of 10,000 SortedMap entries shares all other leaves with the old map", () => {
   const big = SortedMap.empty<number, object>().withChanges(
     new Map(Array.from({ length: 10_000 }, (_, key) => [key, {}] as const)),
   );
@@ -46,7 +46,7 @@ test("a change of one entry among 10,000 shares all other entries' leaves", () =
   assert.strictEqual(fresh.length, 1);
 });
 
-test("no change gives the very same map", () => {
+test("SortedMap returns the same instance if nothing changes", () => {
   const map = SortedMap.empty<string, number>().withChanges(new Map([["a", 1]]));
   assert.strictEqual(map.withChanges(new Map()), map);
 });

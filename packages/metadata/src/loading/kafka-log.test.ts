@@ -49,7 +49,7 @@ function snapshotImage(batches: readonly (readonly MetadataRecord[])[]): Metadat
   return new LogReplay().replaySnapshot({ id: snapshotId, lastContainedLogTimestampMs: 0, batches }).image;
 }
 
-test("every record is decoded and encoded to the same bytes", () => {
+test("every record of a metadata log from Kafka is decoded and encoded to the same bytes", () => {
   let count = 0;
   for (const name of readdirSync(folder)) {
     for (const { records, values } of batchesOf(name)) {
@@ -62,7 +62,7 @@ test("every record is decoded and encoded to the same bytes", () => {
   assert(count > 120);
 });
 
-test("the bootstrap records are the ones that a new cluster of ours begins with", () => {
+test("the bootstrap records of a new cluster equal Kafka's", () => {
   assert.deepStrictEqual(
     batchesOf("bootstrap.checkpoint").flatMap(({ records }) => records),
     defaultBootstrapRecords(),
@@ -84,13 +84,13 @@ function comparable(records: Iterable<MetadataRecord>): unknown[] {
     .sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
 }
 
-test("replaying the log up to Kafka's snapshot gives what the snapshot says, nothing lost", () => {
+test("replaying Kafka's metadata log up to its snapshot gives the image of that snapshot", () => {
   const image = replayed(batchesOf(logName).filter(({ lastOffset }) => lastOffset < snapshotId.offset));
   const theirs = batchesOf(snapshotName).flatMap(({ records }) => records);
   assert.deepStrictEqual(comparable(imageRecords(image)), comparable(theirs));
 });
 
-test("loading Kafka's snapshot and writing it again says the same, and loads to the same image", () => {
+test("a metadata snapshot from Kafka is written back with the same records and loads to the same image", () => {
   const theirs = batchesOf(snapshotName).map(({ records }) => records);
   const image = snapshotImage(theirs);
   const ours = [...imageRecords(image)];
@@ -99,7 +99,7 @@ test("loading Kafka's snapshot and writing it again says the same, and loads to 
   assert.deepStrictEqual(snapshotImage([ours]), image);
 });
 
-test("the records of a snapshot come in Kafka's order of kinds", () => {
+test("a metadata snapshot has its record types in Kafka's order", () => {
   const kinds = (records: Iterable<MetadataRecord>) => {
     const order: string[] = [];
     for (const { type } of records) {
@@ -112,7 +112,7 @@ test("the records of a snapshot come in Kafka's order of kinds", () => {
   assert.deepStrictEqual(kinds(imageRecords(snapshotImage([theirs]))), kinds(theirs));
 });
 
-test("the state of partitions, brokers and configuration at the end of the log", () => {
+test("replaying Kafka's whole metadata log gives the expected partitions, brokers and configs", () => {
   const image = replayed(batchesOf(logName));
   assert.deepStrictEqual([...image.topics.byName.keys()], ["plain", "stays"]);
   const plain = image.topics.topic("plain") ?? assert.fail();

@@ -22,7 +22,7 @@ function batch(baseOffset: number, records: readonly MetadataRecord[], sizeInByt
 
 const names = (replay: { image: LogReplay["image"] }) => [...replay.image.features.levels.keys()];
 
-test("a transaction over several batches shows when it ends", () => {
+test("a metadata transaction over several batches is published when it ends", () => {
   const replay = new LogReplay();
   assert.strictEqual(replay.replayBatch(batch(0, [feature("a")])).length, 1);
   assert.strictEqual(replay.replayBatch(batch(1, [begin, feature("b")])).length, 0);
@@ -34,14 +34,14 @@ test("a transaction over several batches shows when it ends", () => {
   assert.strictEqual(replay.openTransactionOffset, undefined);
 });
 
-test("an aborted transaction leaves nothing", () => {
+test("an aborted metadata transaction leaves the image unchanged", () => {
   const replay = new LogReplay();
   replay.replayBatch(batch(0, [begin, feature("b")]));
   replay.replayBatch(batch(2, [abort, feature("c")]));
   assert.deepStrictEqual(names(replay), ["c"]);
 });
 
-test("a transaction that begins within a batch first publishes what came before it, which is no place for a snapshot", () => {
+test("a transaction that begins inside a batch publishes the earlier records first, but allows no snapshot there", () => {
   const updates = new LogReplay().replayBatch(batch(0, [feature("a"), begin, feature("b"), end]));
   assert.deepStrictEqual(
     updates.map(({ image, batchAligned }) => [
@@ -56,7 +56,7 @@ test("a transaction that begins within a batch first publishes what came before 
   );
 });
 
-test("a snapshot replaces everything and its delta says what is gone", () => {
+test("loading a snapshot replaces the image, and the delta lists what was removed", () => {
   const replay = new LogReplay();
   replay.replayBatch(batch(0, [feature("a"), feature("b")]));
   const { delta } = replay.replaySnapshot({
@@ -70,7 +70,7 @@ test("a snapshot replaces everything and its delta says what is gone", () => {
   assert.strictEqual(replay.image.provenance.lastContainedOffset, 9);
 });
 
-test("publishers are told in order; a later one is first told everything", () => {
+test("metadata publishers are notified in order, and one added later first gets the whole image", () => {
   const seen: string[] = [];
   const publisher = (name: string) => ({
     name,
@@ -93,7 +93,7 @@ test("publishers are told in order; a later one is first told everything", () =>
   ]);
 });
 
-test("publishers hear nothing of states that the log has left behind by the start", () => {
+test("metadata publishers are not notified until the loader has reached the high watermark", () => {
   const seen: string[] = [];
   const publisher = {
     name: "first",
@@ -138,7 +138,7 @@ function snapshotBed(limits: { bytes: number; ms: number }) {
   return { clock, written, failures, pending, loader: new MetadataLoader(silentLogger, [generator]) };
 }
 
-test("a snapshot is written when enough bytes have gone by, one at a time", async () => {
+test("a metadata snapshot is written after the configured number of bytes, one at a time", async () => {
   const { loader, written, pending } = snapshotBed({ bytes: 100, ms: 0 });
   loader.handleCommit(batch(0, [feature("a")], 60));
   assert.deepStrictEqual(written, []);
@@ -152,7 +152,7 @@ test("a snapshot is written when enough bytes have gone by, one at a time", asyn
   assert.deepStrictEqual(written, ["2-1: 2", "4-1: 4"]);
 });
 
-test("a snapshot is written when enough time has gone by, and not inside a batch", () => {
+test("a metadata snapshot is written after the configured interval, and never inside a batch", () => {
   const { loader, written, clock } = snapshotBed({ bytes: 1000, ms: 3_600_000 });
   loader.handleCommit(batch(0, [feature("a")]));
   clock.advance(3_600_000);
@@ -162,7 +162,7 @@ test("a snapshot is written when enough time has gone by, and not inside a batch
   assert.deepStrictEqual(written, ["5-1: 3"]);
 });
 
-test("a snapshot that cannot be written is reported", async () => {
+test("a failure to write a metadata snapshot is reported", async () => {
   const { loader, failures, pending } = snapshotBed({ bytes: 1, ms: 0 });
   loader.handleCommit(batch(0, [feature("a")]));
   pending[0]?.reject(new Error("disk"));

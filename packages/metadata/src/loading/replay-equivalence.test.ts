@@ -141,7 +141,7 @@ function snapshotOf(image: MetadataImage): MetadataRecord[] {
   return [...imageRecords(image)];
 }
 
-test("live, replayed from empty, and snapshot with the rest of the log: the same image", async () => {
+test("the live image equals a replay of the whole log, and a replay from a snapshot", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(command, { maxLength: 60, size: "max" }), fc.nat(), async (commands, cut) => {
       const bed = createTestBed({ idleIntervalMsMax: 3000 });
@@ -178,7 +178,7 @@ test("live, replayed from empty, and snapshot with the rest of the log: the same
   );
 });
 
-test("a snapshot over any image leaves what the snapshot says and nothing else", () => {
+test("loading a snapshot over any image gives exactly the snapshot's image", () => {
   const image = (...records: MetadataRecord[]) => {
     const replay = new LogReplay();
     replay.replayBatch({ baseOffset: 0, lastOffset: 9, epoch: 1, appendTimestampMs: 1, sizeInBytes: 1, records });

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import { nodeConfiguration } from "./effective-configuration.ts";
 
-test("a dynamic value out of its bounds is left out, the others hold", () => {
+test("an out-of-range dynamic config is ignored, and the other dynamic configs apply", () => {
   const layers: Record<string, ReadonlyMap<string, string>> = {
     "": new Map([
       ["log.segment.bytes", "65536"],

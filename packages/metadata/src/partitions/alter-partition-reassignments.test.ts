@@ -40,7 +40,7 @@ async function inProgress(bed: TestBed, topics: { name: string; partitionIndexes
 
 const good = [errorCode.NONE, null];
 
-test("new replicas are added, and when they are in sync the old ones go with a new leader epoch", async () => {
+test("a reassignment adds the new replicas, and removes the old ones with a new leader epoch once they are in sync", async () => {
   const bed = await brokers(4);
   const topicId = await createTopic(bed, "t", [[1, 2, 3]]);
   assert.deepStrictEqual(await reassign(bed, [[1, 2, 4]]), [good]);
@@ -66,7 +66,7 @@ test("new replicas are added, and when they are in sync the old ones go with a n
   assert.deepStrictEqual(await inProgress(bed), []);
 });
 
-test("a leader that completes its own removal is told that another leads", async () => {
+test("a leader whose AlterPartition completes its own removal gets NEW_LEADER_ELECTED", async () => {
   const bed = await brokers(3);
   const topicId = await createTopic(bed, "t", [[1, 2]]);
   await reassign(bed, [[3, 2]]);
@@ -76,7 +76,7 @@ test("a leader that completes its own removal is told that another leads", async
   assert.deepStrictEqual([leader, leaderEpoch, isr], [3, 1, [2, 3]]);
 });
 
-test("another order is in force at once, and fewer replicas as soon as those that stay are in sync", async () => {
+test("a reassignment that reorders replicas completes at once, and one that removes some when the rest are in sync", async () => {
   const bed = await brokers(3);
   const topicId = await createTopic(bed, "t", [[1, 2, 3]]);
   await reassign(bed, [[3, 1, 2]]);
@@ -95,7 +95,7 @@ test("another order is in force at once, and fewer replicas as soon as those tha
   );
 });
 
-test("null takes a reassignment back, whoever was in sync by then", async () => {
+test("null replicas cancel a reassignment, whichever replicas are in sync", async () => {
   const bed = await brokers(4);
   const topicId = await createTopic(bed, "t", [[1, 2]]);
   assert.deepStrictEqual(await reassign(bed, [null]), [[errorCode.NO_REASSIGNMENT_IN_PROGRESS, null]]);
@@ -106,7 +106,7 @@ test("null takes a reassignment back, whoever was in sync by then", async () => 
   assert.deepStrictEqual([replicas, isr, addingReplicas, removingReplicas, leader], [[1, 2], [1, 2], [], [], 1]);
 });
 
-test("where only new replicas are in sync, the way back is an unclean election", async () => {
+test("canceling a reassignment needs an unclean election if only new replicas are in sync", async () => {
   for (const allowed of ["false", "true"]) {
     const bed = await brokers(4);
     await configure(bed, "unclean.leader.election.enable", allowed);
@@ -127,7 +127,7 @@ test("where only new replicas are in sync, the way back is an unclean election",
   }
 });
 
-test("a reassignment replaces the one in progress", async () => {
+test("a new reassignment replaces the one in progress", async () => {
   const bed = await brokers(5);
   const topicId = await createTopic(bed, "t", [[1, 2, 3]]);
   await reassign(bed, [[1, 2, 4]]);
@@ -146,7 +146,7 @@ test("a reassignment replaces the one in progress", async () => {
   assert.deepStrictEqual([back.replicas, back.addingReplicas, back.removingReplicas], [[1, 2, 3], [], []]);
 });
 
-test("what cannot be is refused partition by partition, in Kafka's words", async () => {
+test("invalid reassignments are rejected per partition with Kafka's messages", async () => {
   const bed = await brokers(3);
   await createTopic(bed, "t", [
     [1, 2],
@@ -166,7 +166,7 @@ test("what cannot be is refused partition by partition, in Kafka's words", async
   assert.deepStrictEqual(await inProgress(bed), []);
 });
 
-test("a partition that is named twice ends where the last one says", async () => {
+test("the last entry wins for a partition that is listed twice in a reassignment request", async () => {
   const bed = await brokers(4);
   const topicId = await createTopic(bed, "t", [[1, 2]]);
   const partitions = [

@@ -34,7 +34,7 @@ async function threeReplicas() {
   };
 }
 
-test("the in-sync set shrinks and grows again with the partition's epoch, and the leader keeps its own", async () => {
+test("AlterPartition shrinks and expands the ISR, bumps the partition epoch and keeps the leader epoch", async () => {
   const { bed, alter } = await threeReplicas();
   const records = newRecords(bed);
   const shrunk = await alter([1, 3]);
@@ -56,7 +56,7 @@ test("the in-sync set shrinks and grows again with the partition's epoch, and th
   ]);
 });
 
-test("what cannot be is refused, and nothing is written", async () => {
+test("an invalid AlterPartition is rejected and writes no records", async () => {
   const { bed, alter, replicas } = await threeReplicas();
   await alter([1, 2]);
   const records = newRecords(bed);
@@ -80,7 +80,7 @@ test("what cannot be is refused, and nothing is written", async () => {
   assert.deepStrictEqual(records(), []);
 });
 
-test("who is fenced or on its way out does not come into the in-sync set", async () => {
+test("AlterPartition does not add a broker to the ISR that is fenced or in controlled shutdown", async () => {
   const { bed, alter } = await threeReplicas();
   await beat(bed, 3, { fence: true });
   assert.strictEqual((await alter([1, 2, 3])).errorCode, errorCode.INELIGIBLE_REPLICA);
@@ -90,7 +90,7 @@ test("who is fenced or on its way out does not come into the in-sync set", async
   assert.strictEqual((await alter([1, 2])).errorCode, errorCode.INELIGIBLE_REPLICA);
 });
 
-test("version 2 names replicas without epochs, and a stale broker or an unknown topic is told so", async () => {
+test("AlterPartition v2 takes replicas without epochs, and reports a stale broker epoch or an unknown topic", async () => {
   const { bed, topicId, epochs } = await threeReplicas();
   const partition = { partitionIndex: 0, leaderEpoch: 0, partitionEpoch: 0, leaderRecoveryState: 0 };
   const partitions = [{ ...partition, newIsr: [1, 2], newIsrWithEpochs: [] }];

@@ -195,7 +195,7 @@ const step: fc.Arbitrary<readonly [string, Step]> = fc.oneof(
     .map(([name, ids]) => [`reassign ${name} ${ids}`, (cluster: Cluster) => cluster.reassign(name, ids)] as const),
 );
 
-test("leaders are alive and have everything, whatever comes and goes", async () => {
+test("partition leaders are live and have all committed records while brokers fail and return", async () => {
   const steps = fc.array(step, { minLength: 5, maxLength: 40, size: "max" });
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 1, max: 3 }), steps, async (minInSyncReplicas, taken) => {

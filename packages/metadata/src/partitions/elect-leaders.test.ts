@@ -40,7 +40,7 @@ async function afterRestart(configuration: Record<string, string> = {}) {
   return { bed, topicId, leaders: () => [0, 1, 2].map((index) => partitionOf(bed, topicId, index).leader) };
 }
 
-test("the preferred leader leads again when it is asked for and in sync", async () => {
+test("ElectLeaders elects the preferred replica if it is in sync", async () => {
   const { bed, topicId, leaders } = await afterRestart();
   assert.deepStrictEqual(leaders(), [2, 2, 2]);
   assert.deepStrictEqual(await elect(bed, preferred, [0]), [0, [0, errorCode.PREFERRED_LEADER_NOT_AVAILABLE]]);
@@ -67,7 +67,7 @@ async function leaderless() {
   return { bed, state: () => partitionOf(bed, topicId) };
 }
 
-test("an unclean election gives a partition without a leader one that may have less, and is needed only there", async () => {
+test("an unclean election elects an out-of-sync replica, and only for a partition without a leader", async () => {
   const { bed, state } = await leaderless();
   assert.deepStrictEqual(await elect(bed, unclean, [0]), [0, [0, errorCode.NONE]]);
   const { leader, isr, elr, leaderRecoveryState } = state();
@@ -77,7 +77,7 @@ test("an unclean election gives a partition without a leader one that may have l
   assert.deepStrictEqual(await elect(bed, unclean, [0]), [0, [0, errorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE]]);
 });
 
-test("a partition that waits without a leader gets one when the topic's configuration allows it", async () => {
+test("a leaderless partition gets a leader once unclean.leader.election.enable is set", async () => {
   const { bed, state } = await leaderless();
   await configure(bed, "unclean.leader.election.enable", "true", "t");
   assert.strictEqual(state().leader, -1);
@@ -86,7 +86,7 @@ test("a partition that waits without a leader gets one when the topic's configur
   assert.deepStrictEqual([state().leader, state().leaderRecoveryState], [1, 1]);
 });
 
-test("preferred leaders lead again by themselves, unless that is switched off", async () => {
+test("preferred leaders are elected automatically unless auto.leader.rebalance.enable=false", async () => {
   for (const enabled of ["true", "false"]) {
     const staticProperties = new Map([
       ["auto.leader.rebalance.enable", enabled],
@@ -108,7 +108,7 @@ test("preferred leaders lead again by themselves, unless that is switched off", 
   }
 });
 
-test("more elections than one round has are held one round after the other", async () => {
+test("elections above the limit of one round are held in the following rounds", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
   await bed.addBroker(2);

@@ -46,17 +46,17 @@ function changed(before: PartitionImage, situation: Situation): PartitionImage {
   return change === undefined ? before : changePartition(before, change);
 }
 
-test("a follower that leaves shrinks the ISR and leaves the leader", () => {
+test("removing a follower shrinks the ISR and keeps the leader", () => {
   const after = changed(partition({}), { live: [1, 2], targetIsr: [1, 2] });
   assert.deepStrictEqual([after.leader, after.isr, after.leaderEpoch, after.partitionEpoch], [1, [1, 2], 5, 10]);
 });
 
-test("a leader that leaves is followed by the next replica in sync", () => {
+test("removing the leader elects the next in-sync replica", () => {
   const after = changed(partition({}), { live: [2, 3], targetIsr: [2, 3] });
   assert.deepStrictEqual([after.leader, after.isr, after.leaderEpoch], [2, [2, 3], 6]);
 });
 
-test("below the minimum, who leaves stays eligible; the last one leaves no ISR, no leader and a memory of it", () => {
+test("a replica that leaves an ISR below min.insync.replicas joins the ELR, and the last one leaves no leader", () => {
   const one = changed(partition({}), { live: [1], targetIsr: [1], minInSyncReplicas: 2 });
   assert.deepStrictEqual([one.leader, one.isr, one.elr], [1, [1], [2, 3]]);
   const none = changed(one, { live: [], targetIsr: [], minInSyncReplicas: 2 });
@@ -65,13 +65,13 @@ test("below the minimum, who leaves stays eligible; the last one leaves no ISR, 
   assert.deepStrictEqual([back.leader, back.isr, back.elr, back.lastKnownElr], [3, [3], [1, 2], []]);
 });
 
-test("without eligible leader replicas the last one stays in the ISR when it goes", () => {
+test("without eligible leader replicas the last replica stays in the ISR when it fails", () => {
   const before = partition({ isr: [1] });
   const after = changed(before, { live: [], targetIsr: [], elr: false });
   assert.deepStrictEqual([after.leader, after.isr, after.elr], [noLeader, [1], []]);
 });
 
-test("only an unclean election makes a replica lead that is neither in sync nor eligible", () => {
+test("only an unclean election elects a replica that is in neither the ISR nor the ELR", () => {
   const before = partition({ isr: [1], leader: 1 });
   const clean = changed(before, { live: [2, 3], targetIsr: [], elr: false });
   assert.strictEqual(clean.leader, noLeader);
@@ -79,7 +79,7 @@ test("only an unclean election makes a replica lead that is neither in sync nor 
   assert.deepStrictEqual([unclean.leader, unclean.isr, unclean.leaderRecoveryState], [2, [2], 1]);
 });
 
-test("whatever happens: leaders are live and in sync, ISR and ELR do not meet, both are replicas, epochs grow with change", () => {
+test("after random partition changes the leader is live and in sync, ISR and ELR are disjoint, and epochs grow", () => {
   const subset = fc.subarray([1, 2, 3]);
   fc.assert(
     fc.property(

@@ -28,7 +28,7 @@ function described(bed: TestBed, strict = false, ...components: { entityType: st
   ]);
 }
 
-test("limits are set, changed, found and taken back", async () => {
+test("client quotas are set, changed, described and removed", async () => {
   const bed = createTestBed();
   assert.deepEqual(await alter(bed, { user: "mia" }, { producer_byte_rate: 1000, request_percentage: 0.5 }), done);
   assert.deepEqual(await alter(bed, { "client-id": "shop", user: "mia" }, { consumer_byte_rate: 5 }), done);
@@ -44,7 +44,7 @@ test("limits are set, changed, found and taken back", async () => {
   assert.equal(described(bed)?.length, 2);
 });
 
-test("an entity that cannot be is refused", async () => {
+test("AlterClientQuotas rejects an invalid entity", async () => {
   const bed = createTestBed();
   const rate = { producer_byte_rate: 1 };
   for (const [names, values] of [
@@ -64,7 +64,7 @@ test("an entity that cannot be is refused", async () => {
   assert.deepEqual(described(bed), []);
 });
 
-test("eleven seconds' worth of partitions may be changed at once, by the last request also more", async () => {
+test("the controller mutation quota allows a burst of eleven seconds, which the last request may exceed", async () => {
   const bed = createTestBed();
   await alter(bed, { user: null }, { controller_mutation_rate: 2 });
   const image = committedImage(bed);
@@ -84,7 +84,7 @@ test("eleven seconds' worth of partitions may be changed at once, by the last re
   assert.equal(quotas.ofRequest({ image, nowMs: 0 }, { apiVersion: 6 }, 6).take(1000), undefined, "the node itself");
 });
 
-test("names are forgotten when nobody uses them, or when there are too many", () => {
+test("quota state is evicted for names that are idle, or when there are too many", () => {
   const names = new RecentNames<{ readonly made: number }>();
   let made = 0;
   const get = (name: string, nowMs: number) => names.get(name, nowMs, () => ({ made: ++made })).made;

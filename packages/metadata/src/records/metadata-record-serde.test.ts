@@ -4,7 +4,7 @@ import test from "node:test";
 import { ProtocolError } from "@samsa/protocol";
 import { metadataRecordSerde } from "./metadata-record-serde.ts";
 
-test("a record is framed as frame version, type, version, message", () => {
+test("a metadata record is serialized as frame version, type, version and message", () => {
   const bytes = metadataRecordSerde.encode({
     type: "FeatureLevelRecord",
     version: 0,
@@ -13,7 +13,7 @@ test("a record is framed as frame version, type, version, message", () => {
   assert.deepStrictEqual([...bytes], [1, 12, 0, 3, 0x61, 0x62, 0, 3, 0]);
 });
 
-test("what is no record of this log is refused with ProtocolError", () => {
+test("an invalid metadata record is rejected with ProtocolError", () => {
   const cases: readonly [string, number[]][] = [
     ["unknown frame version", [2, 12, 0, 3, 0x61, 0x62, 0, 3, 0]],
     ["unknown type", [1, 99, 0, 0]],

@@ -12,7 +12,7 @@ const broker = fc.record({
 });
 const brokers = fc.uniqueArray(broker, { selector: ({ id }) => id, minLength: 1, maxLength: 12 });
 
-test("replicas differ, leaders are live, and fenced brokers are taken only when the live ones of a rack are used up", () => {
+test("replica placement uses distinct brokers, live leaders, and fenced brokers only after a rack's live ones", () => {
   fc.assert(
     fc.property(brokers, fc.integer({ min: 1, max: 40 }), fc.nat(), fc.nat(), (cluster, partitions, pick, seed) => {
       const replicationFactor = 1 + (pick % cluster.length);
@@ -42,7 +42,7 @@ test("replicas differ, leaders are live, and fenced brokers are taken only when 
   );
 });
 
-test("three partitions on three racks of three use every broker once, each partition every rack", () => {
+test("three partitions on three racks of three brokers use every broker once and every rack per partition", () => {
   const cluster = Array.from({ length: 9 }, (_, id) => ({ id, rack: "abc"[id % 3] ?? null, fenced: false }));
   const { replicas } = placeReplicas(cluster, { partitions: 3, replicationFactor: 3 }, seededRandom(7));
   assert(replicas !== undefined);
@@ -51,7 +51,7 @@ test("three partitions on three racks of three use every broker once, each parti
   assert.strictEqual(new Set(replicas.map(([leader]) => (leader ?? 0) % 3)).size, 3);
 });
 
-test("impossible wishes are refused in Kafka's words", () => {
+test("an impossible replica placement is rejected with Kafka's message", () => {
   const one = [{ id: 1, rack: null, fenced: false }];
   const place = (replicationFactor: number) =>
     placeReplicas(one, { partitions: 1, replicationFactor }, seededRandom()).error;

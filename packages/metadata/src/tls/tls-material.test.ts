@@ -20,7 +20,7 @@ const keystore = (location: string, more: Record<string, string> = {}) => ({
   ...more,
 });
 
-test("PEM on one line is read, as shells, variables and continued lines make it", async () => {
+test("PEM on a single line is parsed, as shells, environment variables and line continuations produce it", async () => {
   const { own } = await read(keystore("rsa.p12"));
   assert(own !== undefined);
   const oneLine = (pem: string) => pem.replaceAll("\n", " ");
@@ -36,7 +36,7 @@ test("PEM on one line is read, as shells, variables and continued lines make it"
   assert.deepEqual(subjects((inline.ca ?? []) as readonly string[]), ["O=Acme\nCN=server", "CN=test authority"]);
 });
 
-test("key stores of keytool are read: PKCS12 of today and of old, JKS and JCEKS", async () => {
+test("keystores from keytool are read: current and legacy PKCS12, JKS and JCEKS", async () => {
   for (const [location, more] of [
     ["rsa.p12"],
     ["elliptic.p12"],
@@ -57,7 +57,7 @@ test("key stores of keytool are read: PKCS12 of today and of old, JKS and JCEKS"
   }
 });
 
-test("trust stores of keytool are read, which have certificates alone", async () => {
+test("truststores from keytool, which contain only certificates, are read", async () => {
   for (const location of ["trust.p12", "trust-legacy.p12", "trust.jks", "trust.jceks"]) {
     const { own, ca } = await read({ "ssl.truststore.location": location, "ssl.truststore.password": "secret1" });
     assert.equal(own, undefined);
@@ -68,7 +68,7 @@ test("trust stores of keytool are read, which have certificates alone", async ()
   }
 });
 
-test("PEM stands in the settings, with an encrypted key too", async () => {
+test("inline PEM in the SSL settings is read, also with an encrypted key", async () => {
   const { own } = await read(keystore("elliptic.p12"));
   assert(own !== undefined);
   const encrypted = createPrivateKey(own.key)
@@ -88,7 +88,7 @@ test("PEM stands in the settings, with an encrypted key too", async () => {
   await assert.rejects(read({ ...settings, "ssl.key.password": "guessed" }), /ssl\.key\.password is wrong/);
 });
 
-test("what cannot be read is named with its place and its cure, and without its secrets", async () => {
+test("an unreadable keystore is reported with its location and a hint, and without secrets", async () => {
   const cases: readonly (readonly [Record<string, string>, RegExp])[] = [
     [keystore("missing.p12"), /ssl\.keystore\.location=missing\.p12 cannot be read: ENOENT/],
     [keystore("rsa.p12", { "ssl.keystore.password": "guessed" }), /rsa\.p12: its password is wrong/],

@@ -29,7 +29,7 @@ const expire = (bed: TestBed, context: Context, hmac: Buffer, expiryTimePeriodMs
   bed.committed(bed.controller.requests.expireDelegationToken({ hmac, expiryTimePeriodMs }, context));
 const tokens = (bed: TestBed) => [...committedImage(bed).security.delegationTokens.values()];
 
-test("a token has an owner, a requester and an end; its secret is nowhere in the log", async () => {
+test("a delegation token has an owner, a requester and an expiry time, and its HMAC is not in the log", async () => {
   const bed = bedWith();
   const nowMs = bed.clock.nowMs();
   const renewers = [{ principalType: "User", principalName: "joe" }];
@@ -59,7 +59,7 @@ test("a token has an owner, a requester and an end; its secret is nowhere in the
   assert.deepEqual(tokens(bed), [record]);
 });
 
-test("owner and renewers renew a token and end it; others are told whose it is not", async () => {
+test("only the owner and the renewers can renew or expire a delegation token", async () => {
   const bed = bedWith();
   const startMs = bed.clock.nowMs();
   const { hmac } = await create(bed, mia, { renewers: [{ principalType: "User", principalName: "joe" }] });
@@ -82,7 +82,7 @@ test("owner and renewers renew a token and end it; others are told whose it is n
   assert.deepEqual(tokens(bed), []);
 });
 
-test("no renewal takes a token past its longest life, and the controller removes it when it is over", async () => {
+test("a delegation token cannot be renewed past its maximum lifetime, and is removed when it expires", async () => {
   const bed = bedWith({
     "delegation.token.secret.key": secretKey,
     "delegation.token.max.lifetime.ms": String(3 * hourMs),
@@ -101,7 +101,7 @@ test("no renewal takes a token past its longest life, and the controller removes
   assert.deepEqual(tokens(bed), []);
 });
 
-test("without a secret key there are no tokens", async () => {
+test("delegation tokens are disabled without delegation.token.secret.key", async () => {
   const bed = bedWith({});
   const { errorCode: code, principalName, tokenId, hmac } = await create(bed, mia);
   assert.deepEqual([code, principalName, tokenId], [errorCode.DELEGATION_TOKEN_AUTH_DISABLED, "mia", ""]);

@@ -25,7 +25,7 @@ async function bedWithBroker() {
   return { bed, create };
 }
 
-test("the topic gets the id, the epoch and its other settings", async () => {
+test("a topic recovered from remote storage gets its topic id, its leader epoch and its configs", async () => {
   const { bed, create } = await bedWithBroker();
   const created = await create("orders", { "retention.ms": "-1", ...identitySettings({ topicId, leaderEpoch: 7 }) });
   assert.equal(created?.errorCode, errorCode.NONE);
@@ -38,7 +38,7 @@ test("the topic gets the id, the epoch and its other settings", async () => {
   assert.equal((await create("other", identitySettings({ topicId, leaderEpoch: 7 })))?.errorCode, 36);
 });
 
-test("clients cannot choose an id, and an invalid one is refused", async () => {
+test("clients cannot choose a topic id, and an invalid id is rejected", async () => {
   const { create } = await bedWithBroker();
   const refused = await create("orders", identitySettings({ topicId, leaderEpoch: 7 }), true);
   assert.match(refused?.errorMessage ?? "", /Unknown topic config name: samsa\.(topic\.id|leader\.epoch)/);

@@ -22,7 +22,7 @@ async function alter(
   return (await answer).results.map(({ user, errorCode: code, errorMessage }) => [user, code, errorMessage]);
 }
 
-test("a user is added, described, changed and removed", async () => {
+test("SCRAM credentials are added, described, changed and deleted", async () => {
   const bed = createTestBed();
   assert.deepEqual(await alter(bed, { upsertions: [pencil] }), [["user", errorCode.NONE, null]]);
   const { security } = committedImage(bed);
@@ -40,7 +40,7 @@ test("a user is added, described, changed and removed", async () => {
   assert.deepEqual(describeUserScramCredentials(committedImage(bed).security, { users: [] }), []);
 });
 
-test("each user that cannot be is refused by itself, in Kafka's words", async () => {
+test("invalid SCRAM credentials are rejected per user with Kafka's messages", async () => {
   const bed = createTestBed();
   const upsertions = [
     { ...pencil, name: "" },

@@ -34,7 +34,7 @@ function refused(call: () => unknown): void {
 }
 
 for (const [name, codec] of codecs) {
-  test(`${name}: any bytes come back, exactly up to the bound`, () => {
+  test(`${name} round-trips any bytes, up to exactly the size limit`, () => {
     const property = fc.property(anyBytes, (bytes) => {
       const compressed = compress(codec, undefined, [bytes.subarray(0, 10), bytes.subarray(10)]);
       assert(decompress(codec, compressed, { bytesMax: bytes.length }).equals(bytes));
@@ -43,7 +43,7 @@ for (const [name, codec] of codecs) {
     fc.assert(property, { numRuns: 60 });
   });
 
-  test(`${name}: what is cut off is refused`, () => {
+  test(`truncated ${name} data is rejected`, () => {
     if (codec === compression.NONE) return;
     const compressed = compress(codec, undefined, [text]);
     for (const length of [0, 1, 5, 20, compressed.length >> 1, compressed.length - 1]) {
@@ -52,7 +52,7 @@ for (const [name, codec] of codecs) {
   });
 }
 
-test("levels of gzip and zstd are passed on", () => {
+test("compression levels are passed to gzip and zstd", () => {
   const sizeAt = (codec: 1 | 4, level: number) => {
     const compressed = compress(codec, level, [text]);
     assert(decompress(codec, compressed, { bytesMax }).equals(text));
@@ -88,7 +88,7 @@ function bombs(): [string, 1 | 2 | 3 | 4, Buffer][] {
   ];
 }
 
-test("bombs are refused before memory is taken for them", () => {
+test("decompression bombs are rejected before memory is allocated for them", () => {
   for (const [name, codec, bomb] of bombs()) {
     const peakKiB = process.resourceUsage().maxRSS;
     refused(() => decompress(codec, bomb, { bytesMax: mebibyte }));
@@ -97,7 +97,7 @@ test("bombs are refused before memory is taken for them", () => {
   }
 });
 
-test("streams put together are read as one, as Java's readers do", () => {
+test("concatenated compressed streams are read as one, as in Java", () => {
   const [a, b] = [text.subarray(0, 100_000), text.subarray(100_000)];
   const joined = (...parts: Buffer[]) => Buffer.concat(parts);
   const skippable = Buffer.from("502a4d1804000000aabbccdd", "hex");
@@ -108,17 +108,17 @@ test("streams put together are read as one, as Java's readers do", () => {
   assert(decompress(compression.SNAPPY, joined(frame(a), frame(b)), { bytesMax }).equals(text));
 });
 
-test("what follows the last zstd frame and is none is refused", () => {
+test("trailing garbage after the last zstd frame is rejected", () => {
   refused(() =>
     decompress(compression.ZSTD, Buffer.concat([zstdCompressSync(text), Buffer.from("more")]), { bytesMax }),
   );
 });
 
-test("snappy without framing is read, as librdkafka writes it", () => {
+test("unframed snappy, as librdkafka writes it, is decompressed", () => {
   assert(decompress(compression.SNAPPY, snappy.compressSync(text), { bytesMax }).equals(text));
 });
 
-test("snappy blocks that do not fit are refused", () => {
+test("snappy blocks with invalid lengths are rejected", () => {
   const framed = compress(compression.SNAPPY, undefined, [text]);
   for (const size of [-1, 2 ** 31 - 1, 0]) {
     const broken = Buffer.from(framed);
@@ -129,7 +129,7 @@ test("snappy blocks that do not fit are refused", () => {
   refused(() => decompress(compression.SNAPPY, cutHeader, { bytesMax }));
 });
 
-test("lz4 frames with every lawful flag are read, linked blocks are refused as Kafka does", () => {
+test("lz4 frames with any valid flags are read, and linked blocks are rejected as in Kafka", () => {
   for (const options of [
     { blockChecksums: true },
     { contentChecksum: true },
@@ -154,19 +154,19 @@ function withFlags(frame: Buffer, flags: number, fields = Buffer.alloc(0)): Buff
   return Buffer.concat([header, frame.subarray(7)]);
 }
 
-test("a wrong header checksum of lz4 is passed over only where message sets v0 ask for it", () => {
+test("a wrong lz4 header checksum is ignored only for message format v0", () => {
   const frame = Buffer.from(lz4.compressFrameSync(text));
   frame.writeUInt8(frame.readUInt8(6) ^ 1, 6);
   refused(() => decompress(compression.LZ4, frame, { bytesMax }));
   assert(decompress(compression.LZ4, frame, { bytesMax, ignoreLz4HeaderChecksum: true }).equals(text));
 });
 
-test("bytes after an lz4 frame are left out, as Kafka does", () => {
+test("bytes after an lz4 frame are ignored, as in Kafka", () => {
   const frame = lz4.compressFrameSync(text);
   assert(decompress(compression.LZ4, Buffer.concat([frame, Buffer.from("more")]), { bytesMax }).equals(text));
 });
 
-test("an lz4 frame of large blocks with little in them is measured by its sequences", () => {
+test("an lz4 frame with large, nearly empty blocks is sized by its sequences, not by its block size", () => {
   const small = Buffer.alloc(5000, "ab");
   const frame = Buffer.from(lz4.compressFrameSync(small));
   const largeBlocks = withFlags(Buffer.concat([frame.subarray(0, 5), Buffer.from([0x70]), frame.subarray(6)]), 0x60);
@@ -190,7 +190,7 @@ const anyPieces = fc
   )
   .map((pieces) => Buffer.concat(pieces));
 
-test("snappy and lz4 fill the memory they are given and nothing around it", () => {
+test("snappy and lz4 write only within their output buffer", () => {
   const guard = 64;
   const property = fc.property(anyPieces, (bytes) => {
     const streams: [2 | 3, Buffer][] = [
@@ -214,13 +214,13 @@ test("snappy and lz4 fill the memory they are given and nothing around it", () =
   fc.assert(property, { numRuns: 200 });
 });
 
-test("XXH32 of the empty input and of a known one", () => {
+test("XXH32 gives the known hashes of the empty input and of a test vector", () => {
   assert.strictEqual(xxHash32(Buffer.alloc(0), 0, 0), 0x02cc5d05);
   const known = Buffer.from("Nobody inspects the spammish repetition");
   assert.strictEqual(xxHash32(known, 0, known.length), 0xe2293b2f);
 });
 
-test("each twin reads what the other writes", () => {
+test("the native and browser codecs read each other's output", () => {
   const property = fc.property(anyBytes, (bytes) => {
     const limit = bytes.length;
     for (const level of [1, 6, 9]) assert(browser.gunzip(native.gzip(bytes, level), limit).equals(bytes));
@@ -246,7 +246,7 @@ test("each twin reads what the other writes", () => {
   fc.assert(property, { numRuns: 60 });
 });
 
-test("the browser's zstd reads what zstd writes, with all levels and headers", () => {
+test("the browser zstd decoder reads native output of all levels and header types", () => {
   const skippable = Buffer.from("502a4d1804000000aabbccdd", "hex");
   const stored = browser.zstdCompress(text, 3);
   assert(browser.zstdDecompress(Buffer.concat([skippable, stored, skippable]), bytesMax).equals(text));
@@ -267,7 +267,7 @@ test("the browser's zstd reads what zstd writes, with all levels and headers", (
   fc.assert(property, { numRuns: 100 });
 });
 
-test("the browser's zstd allocates no more than the blocks can contain, whatever a frame claims", () => {
+test("the browser zstd decoder allocates no more than the blocks can contain, whatever size a frame declares", () => {
   const claims = ["28b52ffda0ffffff7f010000", "28b52ffdc000ffffffffffff0000010000"].map((hex) =>
     Buffer.from(hex, "hex"),
   );
@@ -278,7 +278,7 @@ test("the browser's zstd allocates no more than the blocks can contain, whatever
   assert(process.memoryUsage().arrayBuffers - before < 10 * mebibyte);
 });
 
-test("the browser's readers refuse any damage with ProtocolError", () => {
+test("the browser decoders reject corrupt data with ProtocolError", () => {
   const short = text.subarray(0, 2000);
   const streams: [Buffer, (bytes: Buffer) => Buffer][] = [
     [native.gzip(short, 9), (bytes) => browser.gunzip(bytes, 5000)],

@@ -8,13 +8,13 @@ import { crc32Range, crc32c as tableCrc32c } from "./crc32c-table.ts";
 
 const check = Buffer.from("123456789");
 
-test("the check values of the two polynomials", () => {
+test("CRC-32C and CRC-32 give their standard check values", () => {
   assert.strictEqual(crc32c(check), 0xe3069283);
   assert.strictEqual(tableCrc32c(check), 0xe3069283);
   assert.strictEqual(crc32Range(check, 0, check.length), 0xcbf43926);
 });
 
-test("native and table agree on any bytes, range and seed", () => {
+test("native and table-based CRC-32C agree on any bytes, range and seed", () => {
   const property = fc.property(
     fc.uint8Array({ maxLength: 2000, size: "max" }),
     fc.nat(1999),
@@ -29,7 +29,7 @@ test("native and table agree on any bytes, range and seed", () => {
   fc.assert(property);
 });
 
-test("a seed goes on where the bytes before ended", () => {
+test("a CRC seeded with the CRC of a prefix equals the CRC of the whole", () => {
   const bytes = Buffer.from("some bytes ".repeat(100));
   for (const cut of [0, 1, 299, 300, 301, bytes.length]) {
     assert.strictEqual(crc32c(bytes.subarray(cut), crc32c(bytes.subarray(0, cut))), crc32c(bytes));

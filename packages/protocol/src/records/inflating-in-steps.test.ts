@@ -74,7 +74,7 @@ function elsewhere(work: CodecWork<Buffer>): Promise<Buffer | string> {
 
 for (const [name, codec] of codecs) {
   if (codec === compression.NONE) continue;
-  test(`${name}: in steps or elsewhere comes what comes at once`, async () => {
+  test(`${name} decompression gives the same bytes in one call, in steps and on the thread pool`, async () => {
     const property = fc.asyncProperty(
       anyBytes,
       anyDamage,
@@ -103,7 +103,7 @@ for (const [name, codec] of codecs) {
     await fc.assert(property, { numRuns: 300 });
   });
 
-  test(`${name}: what was compressed elsewhere or in steps is what is compressed at once`, async () => {
+  test(`${name} compression gives the same result in one call, in steps and on the thread pool`, async () => {
     const property = fc.asyncProperty(anyBytes, async (bytes) => {
       const work = compressElsewhere(codec, undefined, bytes);
       let compressed: Buffer | string | undefined;
@@ -115,7 +115,7 @@ for (const [name, codec] of codecs) {
   });
 }
 
-test("the browser's twins of the works", async () => {
+test("the browser codecs' thread pool tasks give the same results as their synchronous functions", async () => {
   const bytes = Buffer.alloc(1000, "abc");
   assert(bytes.equals((await elsewhere(browser.gunzipWork(native.gzip(bytes, 6), 1000))) as Buffer));
   assert.strictEqual(typeof (await elsewhere(browser.gunzipWork(native.gzip(bytes, 6), 999))), "string");
@@ -129,7 +129,7 @@ test("the browser's twins of the works", async () => {
   }
 });
 
-test("what was inflated and let go is gone, unless it shares its memory", () => {
+test("releasing a decompressed buffer frees it, unless it shares its memory", () => {
   const large = native.gunzip(gzipSync(Buffer.alloc(1 << 20, "x")), 1 << 20, 1 << 20);
   native.letGoInflated(large);
   assert.strictEqual(large.length, 0);
@@ -138,7 +138,7 @@ test("what was inflated and let go is gone, unless it shares its memory", () => 
   assert.strictEqual(small.toString(), "x".repeat(100));
 });
 
-test("zstd never holds more than its headers are taken to say, with and without a content size", async () => {
+test("zstd output never exceeds the bound computed from its headers, with and without a content size", async () => {
   const streamed = (bytes: Buffer): Promise<Buffer> =>
     new Promise((resolve, reject) => {
       const parts: Buffer[] = [];
@@ -163,7 +163,7 @@ test("zstd never holds more than its headers are taken to say, with and without 
   assert.strictEqual(zstdContentBytesMax(Buffer.concat([skippable, zstdCompressSync(Buffer.alloc(0))])), 0);
 });
 
-test("zstd of very many blocks or frames is not walked to its end", () => {
+test("the size estimate of zstd data stops early at very many blocks or frames", () => {
   const header = Buffer.from("28b52ffd0000", "hex");
   const lastBlock = Buffer.from("010000", "hex");
   const blocks = (count: number): Buffer => Buffer.concat([header, Buffer.alloc(3 * count), lastBlock]);
@@ -177,7 +177,7 @@ test("zstd of very many blocks or frames is not walked to its end", () => {
   }
 });
 
-test("gzip's claim is believed within what it can be", () => {
+test("the size in a gzip trailer is used only if it is plausible", () => {
   const stored = gzipSync(Buffer.alloc(5000));
   assert.strictEqual(claimedBytes(compression.GZIP, stored), 5000);
   stored.writeUInt32LE(0xffffffff, stored.length - 4);
@@ -185,7 +185,7 @@ test("gzip's claim is believed within what it can be", () => {
   assert.strictEqual(claimedBytes(compression.GZIP, Buffer.alloc(10)), undefined);
 });
 
-test("too much is told apart from what is malformed, by each codec and way", async () => {
+test("every codec distinguishes output over the limit from malformed data", async () => {
   const bytes = Buffer.alloc(100_000, "abc");
   for (const [name, codec] of codecs) {
     if (codec === compression.NONE) continue;
@@ -197,7 +197,7 @@ test("too much is told apart from what is malformed, by each codec and way", asy
   }
 });
 
-test("a walk in steps finds what a walk at once finds", () => {
+test("validating records in steps gives the same result as in one call", () => {
   const property = fc.property(
     arbitraryRecords,
     anyDamage,
@@ -225,7 +225,7 @@ test("a walk in steps finds what a walk at once finds", () => {
   fc.assert(property, { numRuns: 1000 });
 });
 
-test("lz4 and snappy tell before they are inflated whether they hold more than a limit", () => {
+test("lz4 and snappy detect output over a limit before decompression", () => {
   const property = fc.property(anyBytes, fc.integer({ min: -2, max: 2 }), (bytes, difference) => {
     const limit = bytes.length + difference;
     fc.pre(limit >= 0);

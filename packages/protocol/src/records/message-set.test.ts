@@ -44,15 +44,15 @@ const value = Buffer.from("value");
 const inner = [0, 1, 2].map((offset) => message({ offset, magic: 1, timestamp: offset, value }));
 const offsets = (bytes: Buffer) => readMessageSet(bytes, options).map(({ offset }) => offset);
 
-test("offsets in a compressed message of magic 1 count back from its own", () => {
+test("inner offsets of a compressed message with magic 1 are relative to the wrapper's offset", () => {
   assert.deepStrictEqual(offsets(wrapped(52, inner)), [50, 51, 52]);
 });
 
-test("a compressed message at offset 0 leaves its messages' offsets as they are", () => {
+test("a compressed message at offset 0 keeps its inner offsets unchanged", () => {
   assert.deepStrictEqual(offsets(wrapped(0, inner)), [0, 1, 2]);
 });
 
-test("a compressed message stamped by the broker stamps its messages", () => {
+test("inner messages get the wrapper's timestamp with LogAppendTime", () => {
   const messages = readMessageSet(wrapped(2, inner, 1 | 8), options);
   assert.deepStrictEqual(
     messages.map(({ timestamp, timestampType }) => [timestamp, timestampType]),
@@ -64,13 +64,13 @@ test("a compressed message stamped by the broker stamps its messages", () => {
   );
 });
 
-test("a message that the end cuts off is left out", () => {
+test("a truncated last message of a message set is ignored", () => {
   const two = Buffer.concat([message({ offset: 7, magic: 0, value }), message({ offset: 8, magic: 0, value })]);
   for (let length = two.length / 2; length < two.length; length++)
     assert.deepStrictEqual(offsets(two.subarray(0, length)), [7]);
 });
 
-test("every flipped byte behind the CRC is found by it", () => {
+test("the CRC of a legacy message detects every flipped byte that it covers", () => {
   const good = message({ offset: 7, magic: 1, key: value, value });
   for (let at = 12; at < good.length; at++) {
     const bad = Buffer.from(good);
@@ -79,7 +79,7 @@ test("every flipped byte behind the CRC is found by it", () => {
   }
 });
 
-test("what is no message set is refused", () => {
+test("a malformed message set is rejected", () => {
   const nested = wrapped(2, [wrapped(2, inner)]);
   const cutValue = message({ offset: 0, magic: 0, value: Buffer.alloc(10) });
   cutValue.writeInt32BE(11, 22);

@@ -22,12 +22,12 @@ after(() => hooks.deregister());
 
 const bytes = Buffer.alloc(100_000, "a platform without the native modules ");
 
-test("a checksum comes from the table", () => {
+test("without the native module, CRC-32C uses the lookup table", () => {
   assert.strictEqual(crc32c(bytes), tableCrc32c(bytes));
   assert(refused.has("@node-rs/crc32"));
 });
 
-test("snappy and lz4 hold the content as it is", async () => {
+test("without the native modules, snappy and lz4 store the content uncompressed", async () => {
   assert.deepStrictEqual(snappyCompressBlock(bytes), storeSnappyBlock(bytes));
   assert.deepStrictEqual(lz4CompressFrame(bytes), storeLz4Frame(bytes));
   const frame = await new Promise((resolve) => lz4FrameWork(bytes).start((_, result) => resolve(result)));

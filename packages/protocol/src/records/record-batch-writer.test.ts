@@ -27,7 +27,7 @@ function bytesOf(value: Writable): Buffer | null {
   return value === null ? null : Buffer.from(value as string);
 }
 
-test("what is written record by record is what is built at once", () => {
+test("RecordBatchWriter writes the same batch as buildRecordBatch", () => {
   fc.assert(
     fc.property(records, fc.constantFrom(compression.NONE, compression.GZIP), (given, codec) => {
       const writer = new RecordBatchWriter(100);

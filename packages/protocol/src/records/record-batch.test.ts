@@ -19,7 +19,7 @@ const options = { decompressedBytesMax: 1_000_000 };
 const oneRecord = [{ timestamp: 1, key: null, value: Buffer.from("value") }];
 
 for (const [name, codec] of codecs) {
-  test(`what is built reads back: ${name}`, () => {
+  test(`a built record batch decodes to its records: ${name}`, () => {
     const property = fc.property(arbitraryRecords, fc.nat(1e15), (records, baseOffset) => {
       const b = buildRecordBatch({ records, baseOffset, compression: codec });
       assert.strictEqual(endOfBatch(b, 0), b.length);
@@ -35,7 +35,7 @@ for (const [name, codec] of codecs) {
   });
 }
 
-test("the header's fields are read and patched where they lie, at any place in a buffer", () => {
+test("batch header fields are read and updated in place at any position in a buffer", () => {
   const b = Buffer.concat([Buffer.from("before"), buildRecordBatch({ records: oneRecord, baseOffset: 77 })]);
   const at = 6;
   recordBatch.setBaseOffset(b, at, Number.MAX_SAFE_INTEGER - 5);
@@ -53,7 +53,7 @@ test("the header's fields are read and patched where they lie, at any place in a
   assert.strictEqual(endOfBatch(b, at), b.length);
 });
 
-test("a batch stamped by the broker gives its records the maximum timestamp", () => {
+test("records of a LogAppendTime batch have the batch's maximum timestamp", () => {
   const b = buildRecordBatch({ records: oneRecord, timestampType: timestampType.LOG_APPEND_TIME, maxTimestamp: 55 });
   assert.deepStrictEqual(
     readRecords(b, 0, options).map(({ timestamp }) => timestamp),
@@ -61,20 +61,20 @@ test("a batch stamped by the broker gives its records the maximum timestamp", ()
   );
 });
 
-test("a delete horizon takes the base timestamp's place and leaves the records' timestamps", () => {
+test("a delete horizon replaces the base timestamp and keeps the records' timestamps", () => {
   const b = buildRecordBatch({ records: oneRecord, deleteHorizonMs: 1_000_000 });
   assert(recordBatch.hasDeleteHorizon(b, 0));
   assert.strictEqual(recordBatch.baseTimestamp(b, 0), 1_000_000);
   assert.strictEqual(readRecords(b, 0, options)[0]?.timestamp, 1);
 });
 
-test("offsets beyond 2^53 are refused, not rounded", () => {
+test("batch offsets above 2^53 are rejected, not rounded", () => {
   const b = buildRecordBatch({ records: oneRecord });
   b.writeBigInt64BE(2n ** 53n + 1n, 0);
   assert.throws(() => recordBatch.baseOffset(b, 0), ProtocolError);
 });
 
-test("bytes that hold no whole batch have no end", () => {
+test("endOfBatch finds no end in an incomplete batch", () => {
   const b = buildRecordBatch({ records: oneRecord });
   assert.throws(() => endOfBatch(b.subarray(0, b.length - 1), 0), ProtocolError);
   assert.throws(() => endOfBatch(b.subarray(0, recordBatchHeaderBytes - 1), 0), ProtocolError);
@@ -91,13 +91,13 @@ test("bytes that hold no whole batch have no end", () => {
   }
 });
 
-test("unknown compression is refused", () => {
+test("a batch with an unknown compression type is rejected", () => {
   const b = buildRecordBatch({ records: oneRecord });
   recordBatch.setAttributes(b, 0, 7);
   assert.throws(() => recordBatch.compression(b, 0), ProtocolError);
 });
 
-test("one view serves all records of a batch", () => {
+test("one RecordView is reused for all records of a batch", () => {
   const records = [...oneRecord, ...oneRecord, ...oneRecord];
   const seen = new Set<unknown>();
   const indexes: number[] = [];

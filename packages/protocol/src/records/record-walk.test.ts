@@ -54,7 +54,7 @@ function range(timestamps: readonly Int64[]): [Int64, Int64] {
 }
 
 for (const [name, codec] of codecs) {
-  test(`finds count and timestamps of any lawful batch: ${name}`, () => {
+  test(`walkRecords returns the count and timestamps of any valid batch: ${name}`, () => {
     const property = fc.property(arbitraryRecords, (records) => {
       const walk = walkRecords(buildRecordBatch({ records, compression: codec }), 0, options);
       assert.strictEqual(walk.error, undefined, walk.message);
@@ -69,7 +69,7 @@ for (const [name, codec] of codecs) {
   });
 }
 
-test("each corruption is found at its record", () => {
+test("walkRecords reports each corruption at its record", () => {
   const b = buildRecordBatch({ records: threeRecords });
   assert.deepStrictEqual(
     walkAfter(() => undefined),
@@ -98,7 +98,7 @@ test("each corruption is found at its record", () => {
   assert.strictEqual(b.length, recordBatchHeaderBytes + 13 + 12 + 12);
 });
 
-test("offset deltas must be 0, 1, 2 … up to the header's last", () => {
+test("walkRecords requires consecutive offset deltas from 0 to lastOffsetDelta", () => {
   assert.deepStrictEqual(
     walkAfter((b) => void writeVarint(b, place.offset, 1)),
     { error: "offsets", firstBadIndex: 0 },
@@ -113,21 +113,21 @@ test("offset deltas must be 0, 1, 2 … up to the header's last", () => {
   }
 });
 
-test("the record count must be that of the records", () => {
+test("walkRecords rejects a record count that differs from the number of records", () => {
   for (const count of [0, 1, 2, 4, -1, 2 ** 31 - 1]) {
     const { error } = walkAfter((b) => void recordBatch.setRecordCount(b, 0, count));
     assert.strictEqual(error, "malformed", `count ${count}`);
   }
 });
 
-test("trailing bytes and cut-off batches are found", () => {
+test("walkRecords detects trailing bytes and truncated batches", () => {
   assert.strictEqual(walkAfter((b) => Buffer.concat([b, Buffer.alloc(1)])).error, "malformed");
   for (let cut = 1; cut < 38; cut++) {
     assert.strictEqual(walkAfter((b) => b.subarray(0, b.length - cut)).error, "malformed", `${cut} bytes short`);
   }
 });
 
-test("a null key is an error only where keys are required, and only when nothing worse is found", () => {
+test("walkRecords reports a null key only if keys are required and there is no more serious error", () => {
   const b = buildRecordBatch({ records: threeRecords });
   assert(walkRecords(b, 0, options).ok);
   const walk = walkRecords(b, 0, { ...options, requireKeys: true });
@@ -136,7 +136,7 @@ test("a null key is an error only where keys are required, and only when nothing
   assert.strictEqual(walkRecords(b, 0, { ...options, requireKeys: true }).error, "offsets");
 });
 
-test("compressed data that is malformed or unknown is an error of compression; what inflates too far is told apart", () => {
+test("walkRecords distinguishes malformed or unknown compression from output over the limit", () => {
   for (const [name, codec] of codecs) {
     if (codec === compression.NONE) continue;
     const records = [{ timestamp: 1, key: null, value: Buffer.alloc(100_000) }];
@@ -149,7 +149,7 @@ test("compressed data that is malformed or unknown is an error of compression; w
   assert.strictEqual(walkAfter((b) => void recordBatch.setAttributes(b, 0, 6)).error, "compression");
 });
 
-test("the result says nothing of the walk before", () => {
+test("the result of walkRecords does not depend on the previous call", () => {
   walkAfter((b) => void recordBatch.setRecordCount(b, 0, 4));
   const walk = walkRecords(buildRecordBatch({ records: threeRecords }), 0, options);
   assert.deepStrictEqual(

@@ -22,7 +22,7 @@ const record = fc.record({
   headers: fc.array(fc.record({ key: fc.string({ maxLength: 10 }), value: bytes }), { maxLength: 2 }),
 });
 
-test("what is retained reads back as it was", () => {
+test("records retained by compaction are read back unchanged", () => {
   const retained = new RetainedRecords();
   fc.assert(
     fc.property(
@@ -71,7 +71,7 @@ test("what is retained reads back as it was", () => {
   );
 });
 
-test("an empty batch keeps offsets, producer and largest timestamp", () => {
+test("a batch emptied by compaction keeps its offsets, producer and maximum timestamp", () => {
   const whole = buildRecordBatch({
     baseOffset: 5,
     producerId: 7,

@@ -20,7 +20,7 @@ import {
 const int32 = fc.oneof(fc.integer(), fc.integer({ min: -70, max: 70 }), fc.constantFrom(-(2 ** 31), 2 ** 31 - 1));
 const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
 
-test("32-bit integers come back, in as many bytes as were reckoned", () => {
+test("varints round-trip and have the computed size", () => {
   const property = fc.property(int32, (value) => {
     const b = Buffer.alloc(8);
     const end = writeVarint(b, 1, value);
@@ -32,7 +32,7 @@ test("32-bit integers come back, in as many bytes as were reckoned", () => {
   fc.assert(property);
 });
 
-test("64-bit integers come back, in as many bytes as were reckoned, as numbers where those are exact", () => {
+test("varlongs round-trip, have the computed size, and are numbers where those are exact", () => {
   const small = fc.maxSafeInteger().filter((value) => Math.abs(value) < exactSumLimit);
   const property = fc.property(fc.oneof(int64, small), (value) => {
     const b = Buffer.alloc(12);
@@ -48,13 +48,13 @@ test("64-bit integers come back, in as many bytes as were reckoned, as numbers w
   fc.assert(property);
 });
 
-test("integers of too many bytes are refused", () => {
+test("varints with too many bytes are rejected", () => {
   const endless = Buffer.alloc(20, 0xff);
   assert.throws(() => readVarint(endless, 0, 20), ProtocolError);
   assert.throws(() => readVarlong(endless, 0, 20), ProtocolError);
 });
 
-test("sums and differences wrap at 64 bits as Java's do", () => {
+test("int64 sums and differences overflow as in Java", () => {
   const property = fc.property(int64, int64, (base, value) => {
     const difference = BigInt(wrappingDifference(value, base));
     assert.strictEqual(difference, BigInt.asIntN(64, value - base));

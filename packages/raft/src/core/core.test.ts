@@ -21,7 +21,7 @@ const at = (nowMs: number): Moment => ({ nowMs, monotonicMs: nowMs, chance: 0 })
 const directory = join(import.meta.dirname, "testdata");
 
 for (const name of readdirSync(directory)) {
-  test(`story ${name.replace(".txt", "").replaceAll("-", " ")}`, () => {
+  test(`the Raft state machine matches the transcript: ${name.replace(".txt", "").replaceAll("-", " ")}`, () => {
     const path = join(directory, name);
     const recorded = readFileSync(path, "utf8");
     const told = retell(recorded);
@@ -179,7 +179,7 @@ class Replica {
   }
 }
 
-test("epochs, high watermarks and committed records hold through appends, syncs, crashes and restarts", () => {
+test("Raft keeps its epochs, high watermark and committed records through appends, syncs, crashes and restarts", () => {
   const action = fc.oneof(
     {
       weight: 4,
@@ -221,7 +221,7 @@ test("epochs, high watermarks and committed records hold through appends, syncs,
   assert(commits > 1000, `the runs must commit a lot, not ${commits} times`);
 });
 
-test("misuse is our own mistake and stops at once", () => {
+test("the Raft state machine throws on an invalid input, such as a second start", () => {
   const state = initial(localVoter(1, "AAAAAAAAAAAAAAAAAAAAQQ", []), []);
   const leader = step(
     initial(localVoter(1, "AAAAAAAAAAAAAAAAAAAAQQ", []), [staticVoter(1, { name: "C", host: "h", port: 1 })]),

@@ -12,21 +12,21 @@ function fixture(name: string): string {
   return readFileSync(join(import.meta.dirname, "..", "fixtures", name, "quorum-state"), "utf8");
 }
 
-test("Kafka's quorum-state of a static quorum is read, and written again byte for byte", () => {
+test("Kafka's quorum-state file of a static quorum is read and written back byte for byte", () => {
   const text = fixture("static");
   const election = decodeElectionState(text);
   assert.deepEqual(election, { epoch: 2, leaderId: 1, votedKey: undefined });
   assert.equal(encodeElectionState(election, 0, [1]), text);
 });
 
-test("Kafka's quorum-state of a dynamic quorum is read, and written again byte for byte", () => {
+test("Kafka's quorum-state file of a dynamic quorum is read and written back byte for byte", () => {
   const text = fixture("standalone");
   const election = decodeElectionState(text);
   assert.deepEqual(election, { epoch: 2, leaderId: 1, votedKey: undefined });
   assert.equal(encodeElectionState(election, 1, [1]), text);
 });
 
-test("a vote is kept, with the directory in version 1", () => {
+test("quorum-state stores a vote, and in version 1 also its directory id", () => {
   const election = { epoch: 3, leaderId: -1, votedKey: { id: 2, directoryId: "ryvduIS0TliYg2MzcxjDJw" } };
   assert.deepEqual(decodeElectionState(encodeElectionState(election, 1, [])), election);
   const withoutDirectory = decodeElectionState(encodeElectionState(election, 0, [1, 2]));
@@ -42,7 +42,7 @@ for (const [what, text] of [
   ["no directory in version 1", '{"leaderId":1,"leaderEpoch":1,"votedId":-1,"data_version":1}'],
   ["a list", "[]"],
 ] as const) {
-  test(`a quorum-state with ${what} is refused`, () => {
+  test(`a quorum-state file with ${what} is rejected`, () => {
     assert.throws(() => decodeElectionState(text), InvalidQuorumStateError);
   });
 }

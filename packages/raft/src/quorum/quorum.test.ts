@@ -7,7 +7,7 @@ import { SimulatedQuorum } from "./simulated-quorum.ts";
 const { SAMSA_SEED: one, SAMSA_SEEDS: many } = process.env;
 const seeds = one === undefined ? Array.from({ length: Number(many ?? 20) }, (_, index) => index + 1) : [Number(one)];
 
-test("three voters elect a leader, and all have what is committed", async () => {
+test("three voters elect a leader and replicate all committed records", async () => {
   const quorum = new SimulatedQuorum({ seed: 1, voters: 3, observers: 1 });
   await quorum.start();
   await quorum.until("somebody leads", () => quorum.leader !== undefined);
@@ -16,7 +16,7 @@ test("three voters elect a leader, and all have what is committed", async () => 
   assert.deepEqual(quorum.committed, ["1: control", "1: a"]);
 });
 
-test("when the leader stops another one takes over at once", async () => {
+test("another voter becomes leader immediately when the leader shuts down", async () => {
   const quorum = new SimulatedQuorum({ seed: 2, voters: 3 });
   await quorum.start();
   await quorum.until("somebody leads", () => quorum.leader !== undefined);
@@ -26,7 +26,7 @@ test("when the leader stops another one takes over at once", async () => {
   await quorum.until("another leads", () => quorum.leader !== undefined, 1000);
 });
 
-test("voters are added and removed one at a time, the leader too", async () => {
+test("voters are added and removed one at a time, including the leader", async () => {
   const quorum = new SimulatedQuorum({ seed: 3, voters: 3, isDynamic: true });
   await quorum.start();
   await quorum.until("the first leads", () => quorum.leader?.id === 1);
@@ -46,13 +46,13 @@ test("voters are added and removed one at a time, the leader too", async () => {
   assert.equal(quorum.leader?.client?.describeQuorum()?.voters.length, 2);
 });
 
-test("controllers make themselves voters, one after the other", async () => {
+test("controllers join the quorum automatically, one at a time", async () => {
   const quorum = new SimulatedQuorum({ seed: 5, voters: 3, isDynamic: true, joins: true });
   await quorum.start();
   await quorum.until("three vote", () => quorum.leader?.client?.describeQuorum()?.voters.length === 3);
 });
 
-test("static voters become those of the log", async () => {
+test("a static quorum is upgraded to a dynamic one with the same voters", async () => {
   const quorum = new SimulatedQuorum({ seed: 4, voters: 3 });
   await quorum.start();
   await quorum.until("all follow", () => quorum.members.every(({ nextOffset }) => nextOffset > 0));
@@ -67,7 +67,7 @@ test("static voters become those of the log", async () => {
 });
 
 for (const isDynamic of [false, true])
-  test(`${isDynamic ? "voters of the log" : "static voters"} go over to another listener, restart by restart`, async () => {
+  test(`a ${isDynamic ? "dynamic" : "static"} quorum moves to another listener in rolling restarts`, async () => {
     const quorum = new SimulatedQuorum({ seed: 6, voters: 3, observers: 1, isDynamic, joins: isDynamic });
     await quorum.start();
     const votersOf = () => quorum.leader?.client?.describeQuorum()?.voters.length;
@@ -94,7 +94,7 @@ for (const isDynamic of [false, true])
       }
   });
 
-test("whatever befalls them, all have the same in the end", async () => {
+test("all quorum members end with the same log after random faults", async () => {
   let committed = 0;
   for (const seed of seeds) {
     try {

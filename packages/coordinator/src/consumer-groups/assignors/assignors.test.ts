@@ -28,7 +28,7 @@ function groupOf(members: readonly MemberToAssign[], counts: Readonly<Record<str
   return { members, isUniform: subscriptions.size <= 1, partitionCount: (id) => counts[id] as number };
 }
 
-test("assignments are those of Apache Kafka", () => {
+test("the consumer group assignors give the same assignments as Apache Kafka", () => {
   const lines = readFileSync(new URL("./testdata/assignments.jsonl", import.meta.url), "utf8")
     .trimEnd()
     .split("\n");
@@ -74,7 +74,7 @@ function assertWhole(group: GroupToAssign, assignments: ReadonlyMap<string, Assi
 }
 
 for (const [name, assign] of Object.entries(assignors)) {
-  test(`${name}: every partition has one owner, who reads the topic`, () => {
+  test(`the ${name} assignor gives every partition to exactly one member that subscribes to its topic`, () => {
     fc.assert(
       fc.property(membersOf, countsOf, (joined, partitionCounts) => {
         const counts = Object.fromEntries(topicIds.map((id, index) => [id, partitionCounts[index] as number]));
@@ -97,7 +97,7 @@ for (const [name, assign] of Object.entries(assignors)) {
   });
 }
 
-test("uniform: shares differ by one at most, and nobody gives up more than that asks for", () => {
+test("the uniform assignor balances partition counts to within one, and moves no more partitions than needed", () => {
   fc.assert(
     fc.property(membersOf, countsOf, fc.nat(), (joined, partitionCounts, leaving) => {
       const counts = Object.fromEntries(topicIds.map((id, index) => [id, partitionCounts[index] as number]));

@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { regexError } from "./regex-error.ts";
 
-test("what topics are called by is taken, and what would take long to compare is not", () => {
+test("ordinary subscription regexes are accepted, and ones that are expensive to match are rejected", () => {
   const lawful = [
     ".*",
     "orders-(eu|us)\\..+",

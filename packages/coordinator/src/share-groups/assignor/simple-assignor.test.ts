@@ -25,7 +25,7 @@ function plain(partitionsByTopic: Iterable<readonly [string, Iterable<number>]>)
   return Object.fromEntries(Array.from(partitionsByTopic, ([id, own]) => [id, [...own].sort((a, b) => a - b)]));
 }
 
-test("assignments are those of Apache Kafka", () => {
+test("the share group assignor gives the same assignments as Apache Kafka", () => {
   const lines = readFileSync(new URL("./testdata/assignments.jsonl", import.meta.url), "utf8")
     .trimEnd()
     .split("\n");
@@ -61,7 +61,7 @@ function assertServed(assignments: ReadonlyMap<string, Assignment>, counts: Read
   }
 }
 
-test("members that read the same have equal shares, and each partition is read, also when some leave and topics grow", () => {
+test("the share group assignor is balanced and covers all partitions, also when members leave and topics grow", () => {
   fc.assert(
     fc.property(memberIds, countsOf, fc.nat(), fc.nat(12), (ids, counts, leaving, growth) => {
       const joined = ids.map((id) => ({ id, topicIds: new Set(topicIds), assigned: noAssignment }));

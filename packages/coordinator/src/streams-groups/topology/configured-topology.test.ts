@@ -44,7 +44,7 @@ function configured(topics: Readonly<Record<string, number>>, ...parts: readonly
   return answer.topicsToCreate.length > 0 ? counts : (answer.status?.statusDetail ?? "nothing is missing");
 }
 
-test("a repartition topic is as wide as what its writer reads, through several sub-topologies", () => {
+test("a repartition topic gets the partition count of its upstream topics, across several subtopologies", () => {
   const chain: readonly Part[] = [
     { gathers: { "r-2": 0 }, stores: ["s-2"] },
     { gathers: { "r-1": 0 }, writes: ["r-2"], stores: ["s-1"] },
@@ -56,7 +56,7 @@ test("a repartition topic is as wide as what its writer reads, through several s
   assert.equal(configured({ a: 2, b: 5, "s-1": 4 }, ...chain), detail);
 });
 
-test("what is joined has equally many partitions", () => {
+test("copartitioned topics get the same partition count", () => {
   const write = { reads: ["wide"], writes: ["r"] };
   const join = { reads: ["a"], gathers: { r: 0 }, stores: ["s"], joins: [{ reads: [0], gathers: [0] }] };
   assert.deepEqual(configured({ a: 3, wide: 8 }, write, join), { r: 3, s: 3 });
@@ -75,7 +75,7 @@ test("what is joined has equally many partitions", () => {
   });
 });
 
-test("a number that the application has set stays", () => {
+test("a partition count that the application sets for an internal topic is kept", () => {
   const parts = [
     { reads: ["a"], writes: ["r"] },
     { gathers: { r: 7 }, stores: ["s"] },
@@ -83,7 +83,7 @@ test("a number that the application has set stays", () => {
   assert.deepEqual(configured({ a: 3 }, ...parts), { r: 7, s: 7 });
 });
 
-test("sources that are missing are named, three of them", () => {
+test("up to three missing source topics are named in the status", () => {
   const detail = "Source topics a, b, c and 1 additional topics are missing.";
   assert.equal(configured({}, { reads: ["d", "c", "b", "a"] }), detail);
 });

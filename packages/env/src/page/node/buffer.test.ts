@@ -17,7 +17,7 @@ function isSame(call: (Type: AnyBuffer) => unknown): void {
   assert.deepEqual(found, expected);
 }
 
-test("texts are written and read in each encoding", () => {
+test("the browser Buffer writes and reads strings in each encoding", () => {
   const property = fc.property(fc.string({ unit: "binary" }), fc.uint8Array(), (text, bytes) => {
     isSame((Type) => Type.from(text));
     isSame((Type) => Type.from(text, "utf16le"));
@@ -36,7 +36,7 @@ test("texts are written and read in each encoding", () => {
   isSame((Type) => Type.from("\ufeffa").toString());
 });
 
-test("numbers are written and read in both orders", () => {
+test("the browser Buffer writes and reads big-endian and little-endian numbers", () => {
   const numbers = {
     Int8: fc.integer({ min: -128, max: 127 }),
     UInt8: fc.nat(255),
@@ -66,7 +66,7 @@ test("numbers are written and read in both orders", () => {
   });
 });
 
-test("bytes are copied, joined and compared, and a part shares its memory", () => {
+test("the browser Buffer copies, concatenates and compares bytes, and a subarray shares memory", () => {
   const property = fc.property(fc.uint8Array(), fc.uint8Array(), fc.nat(12), (a, b, at) => {
     isSame((Type) => Type.concat([Type.from(a), Type.from(b)]));
     isSame((Type) => Type.concat([a, b], at));

@@ -29,7 +29,7 @@ interface KafkaAnswer {
   error?: string;
 }
 
-test("every key of the facts has a type and a check that are understood, and its own default passes", () => {
+test("every config key has a known type and validator, and its default is valid", () => {
   let count = 0;
   for (const scope of scopes) {
     for (const key of configDefinition(scope).values()) {
@@ -43,7 +43,7 @@ test("every key of the facts has a type and a check that are understood, and its
   assert(count > 800);
 });
 
-test("values are taken, shown and refused as Kafka does", () => {
+test("config values are parsed, formatted and rejected as in Kafka", () => {
   const lines = readFileSync(join(import.meta.dirname, "testdata/kafka-values.jsonl"), "utf8")
     .trim()
     .split("\n");
@@ -59,19 +59,19 @@ test("values are taken, shown and refused as Kafka does", () => {
   }
 });
 
-test("repeated entries of a list are dropped before they are looked at", () => {
+test("duplicate entries of a LIST config are removed before validation", () => {
   const parsed = configDefinition("topic").get("cleanup.policy")?.parse("compact, compact");
   assert.deepEqual(parsed, { value: ["compact"] });
   const repeated = configDefinition("topic").get("leader.replication.throttled.replicas")?.parse("0:1,0:1");
   assert.deepEqual(repeated, { value: ["0:1", "0:1"] });
 });
 
-test("a LONG beyond 2^53 keeps its value", () => {
+test("a LONG config above 2^53 keeps its exact value", () => {
   assert.deepEqual(parseConfigText({ name: "k", type: "LONG" }, "9223372036854775807"), { value: 2n ** 63n - 1n });
   assert.deepEqual(parseConfigText({ name: "k", type: "LONG" }, "9007199254740991"), { value: 2 ** 53 - 1 });
 });
 
-test("doubles are shown as Java shows them", () => {
+test("DOUBLE configs are formatted as in Java", () => {
   const shown = [
     [0, "0.0"],
     [-0, "-0.0"],
@@ -87,7 +87,7 @@ test("doubles are shown as Java shows them", () => {
   for (const [value, text] of shown) assert.equal(formatDouble(value), text);
 });
 
-test("a list that may hold five entries refuses the sixth", () => {
+test("a LIST config with a limit of five entries rejects six", () => {
   const key = configDefinition("streams").get("rack.aware.assignment.tags");
   assert.equal(key?.parse("a,b,c,d,e").error, undefined);
   assert.match(key?.parse("a,b,c,d,e,f").error ?? "", /exceeds maximum list size of \[5\]/);

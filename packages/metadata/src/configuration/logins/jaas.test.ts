@@ -24,7 +24,7 @@ function table<Row>(name: string): Row[] {
 const shown = ({ name, options }: LoginModule) => [name, [...options].sort()];
 const expected = ({ module, options }: Module) => [module, Object.entries(options).sort()];
 
-test("a login is read, or refused, as Kafka does", () => {
+test("sasl.jaas.config is parsed or rejected as in Kafka", () => {
   const rows = table<{ text: string; refused?: true } & Module>("kafka-jaas-texts.jsonl");
   assert(rows.length > 60);
   for (const row of rows) {
@@ -33,7 +33,7 @@ test("a login is read, or refused, as Kafka does", () => {
   }
 });
 
-test("a file's sections are read, or refused, as Java does", () => {
+test("the sections of a JAAS file are parsed or rejected as in Java", () => {
   for (const row of table<{ text: string; refused?: true; sections: Record<string, Module[]> }>(
     "java-jaas-files.jsonl",
   )) {
@@ -51,7 +51,7 @@ test("a file's sections are read, or refused, as Java does", () => {
   }
 });
 
-test("an error names the place, and nothing of the text", () => {
+test("a JAAS syntax error has the position, but none of the text", () => {
   const messages = [
     ["a.Module required\n  password=7secret;", "line 2, character 12"],
     ["a.Module required password=secret@secret;", "line 1, character 34"],
@@ -64,7 +64,7 @@ test("an error names the place, and nothing of the text", () => {
     );
 });
 
-test("what is written is read as it was", () => {
+test("a formatted JAAS login module parses to the same value", () => {
   const module = {
     name: "a.Module",
     options: new Map([

@@ -30,7 +30,7 @@ function configOf(settings: Readonly<Record<string, string>>): BrokerConfig {
   );
 }
 
-test("the key for a mechanism at a listener wins over the listener's, and that over the general one", () => {
+test("a SASL key with a mechanism prefix overrides one with a listener prefix, which overrides the plain key", () => {
   const config = configOf({
     "listener.name.clients.sasl.enabled.mechanisms": "SCRAM-SHA-256,PLAIN",
     "connections.max.reauth.ms": "1",
@@ -54,7 +54,7 @@ test("the key for a mechanism at a listener wins over the listener's, and that o
   assert.deepEqual(ownLogins(config, readListeners(config)), { atBrokers, atControllers: undefined });
 });
 
-test("logins that cannot be are named with what works, and without the secret", () => {
+test("an invalid SASL config is reported with the valid choices and without the secret", () => {
   const errors = [
     [
       { "sasl.enabled.mechanisms": "GSSAPI" },
@@ -73,7 +73,7 @@ test("logins that cannot be are named with what works, and without the secret", 
   }
 });
 
-test("a start wants to know who may log in, and how the node itself does", () => {
+test("startup with a SASL listener requires its users and the node's own credentials", () => {
   const start = (settings: Record<string, string>) => {
     const config = configOf(settings);
     assert.equal(brokerConfigError(config), undefined);
@@ -87,7 +87,7 @@ test("a start wants to know who may log in, and how the node itself does", () =>
   );
 });
 
-test("a listener without a login asks for none of the keys", () => {
+test("a listener without SASL requires no SASL keys", () => {
   const map = { "listener.security.protocol.map": "CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT" };
   assert.equal(brokerConfigError(configOf({ ...map, [jaasKey]: "x", "sasl.enabled.mechanisms": "GSSAPI" })), undefined);
 });

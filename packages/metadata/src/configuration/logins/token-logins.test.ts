@@ -40,7 +40,7 @@ const signed = {
   "sasl.oauthbearer.jwks.endpoint.url": keysUrl,
 };
 
-test("signed tokens are checked as the listener's keys say", () => {
+test("signed OAUTHBEARER tokens are validated according to the listener's config", () => {
   const config = configOf({
     ...signed,
     [`${atListener}.sasl.oauthbearer.expected.audience`]: "kafka,all",
@@ -67,7 +67,7 @@ test("signed tokens are checked as the listener's keys say", () => {
   });
 });
 
-test("nobody is let in by a token that anybody can write, unless somebody asks for that", () => {
+test("unsigned OAUTHBEARER tokens are accepted only if the unsecured validator is configured", () => {
   assert.match(
     brokerConfigError(configOf({})) ?? "",
     /^listener\.name\.clients\.oauthbearer\.sasl\.server\.callback\.handler\.class is required to validate tokens/,
@@ -86,7 +86,7 @@ test("nobody is let in by a token that anybody can write, unless somebody asks f
   });
 });
 
-test("what cannot be is named, and addresses that nobody has allowed are not repeated", () => {
+test("an invalid OAUTHBEARER config is reported, and a URL that is not allowed is not echoed", () => {
   const errors = [
     [{ ...signed, "sasl.oauthbearer.jwks.endpoint.url": "" }, /^sasl\.oauthbearer\.jwks\.endpoint\.url is not set$/],
     [{ ...signed, "sasl.oauthbearer.jwks.endpoint.url": "ftp://a:secret@b" }, /must start with https/],
@@ -106,7 +106,7 @@ test("what cannot be is named, and addresses that nobody has allowed are not rep
   assert.equal(unbuilt?.key, handlerKey);
 });
 
-test("a node's own token comes from a server, from a file, or is written by itself", () => {
+test("a node's OAUTHBEARER token comes from a token endpoint or a file, or is unsigned", () => {
   const own = (settings: Readonly<Record<string, string>>) => {
     const config = configOf({ ...signed, ...settings });
     const login = ownLogins(config, readListeners(config)).atBrokers;
@@ -148,7 +148,7 @@ test("a node's own token comes from a server, from a file, or is written by itse
   assert.throws(() => own({}), /no unsecuredLoginStringClaim_sub, which is the user name/);
 });
 
-test("who may change the settings of a running node cannot send it to other addresses", () => {
+test("a dynamic config cannot extend the allowed OAUTHBEARER URLs", () => {
   const { layers } = configOf(signed);
   const other = "https://elsewhere.example.org/keys";
   const perBroker = new Map([

@@ -10,7 +10,7 @@ import { topicMeanings } from "./topic-meanings.ts";
 
 const scopes: readonly ConfigScope[] = ["topic", "group", "client-metrics", "broker"];
 
-test("every setting that is described has one sentence", () => {
+test("every config key that DescribeConfigs returns has a description of one sentence", () => {
   for (const scope of scopes) {
     const keys = [...configDefinition(scope).values()].filter(({ internal }) => !internal);
     assert.deepEqual(
@@ -21,7 +21,7 @@ test("every setting that is described has one sentence", () => {
   }
 });
 
-test("no sentence is about a setting that is not there", () => {
+test("every config description belongs to an existing key", () => {
   const tables = [
     ["topic", topicMeanings],
     ["group", groupMeanings],
