@@ -55,7 +55,7 @@ class ClassedBufferPool implements BufferPool {
   }
 
   take(length: number): SharedBuffer {
-    assert(Number.isSafeInteger(length) && length >= 0, "a buffer's length is a whole number of bytes");
+    assert(Number.isSafeInteger(length) && length >= 0, "the buffer length must be a non-negative integer");
     const index = length <= pooledBytesMax ? classOf(length) : -1;
     const memory =
       (index >= 0 ? this.#free[index]?.pop() : undefined) ?? this.#allocate(index >= 0 ? classBytes(index) : length);
@@ -106,12 +106,12 @@ class CountedBuffer implements SharedBuffer {
   }
 
   retain(): void {
-    assert(this.#owners > 0, "a buffer without an owner cannot be retained");
+    assert(this.#owners > 0, "cannot retain a buffer that was released");
     this.#owners++;
   }
 
   release(): void {
-    assert(this.#owners > 0, "a buffer was released more often than it was owned");
+    assert(this.#owners > 0, "a buffer was released more often than it was retained");
     if (--this.#owners === 0) this.#pool.takeBack(this.#memory, this.#class);
   }
 }

@@ -44,7 +44,7 @@ export function leavesStore(key: string): boolean {
 
 /** Throws `ObjectStoreError` if the key names something outside of its store. */
 export function checkObjectKey(key: string): void {
-  if (leavesStore(key)) throw new ObjectStoreError("refused", `The key ${key} has .. as a folder.`);
+  if (leavesStore(key)) throw new ObjectStoreError("refused", `The object key ${key} must not contain ".." as a path segment.`);
 }
 
 export interface StoredObject {

@@ -38,8 +38,8 @@ export class LeaderEpochCache {
    * anything changed.
    */
   assign(epoch: number, startOffset: number): boolean {
-    assert(epoch >= 0, `leader epoch ${epoch}`);
-    assert(startOffset >= 0, `start offset ${startOffset} of leader epoch ${epoch}`);
+    assert(epoch >= 0, `invalid leader epoch ${epoch}`);
+    assert(startOffset >= 0, `invalid start offset ${startOffset} of leader epoch ${epoch}`);
     const latest = this.#entries[this.#entries.length - 1];
     if (latest !== undefined && latest.epoch === epoch && startOffset >= latest.startOffset) return false;
     const kept = this.#entries.filter((entry) => entry.epoch < epoch && entry.startOffset < startOffset);

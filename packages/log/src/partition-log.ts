@@ -98,7 +98,7 @@ export class PartitionLog {
    */
   async assignTopicId(topicId: string): Promise<void> {
     const state = this.#state;
-    assert(state.topicId === zeroUuid, "a topic id is assigned once");
+    assert(state.topicId === zeroUuid, "the log already has a topic id");
     await writeTopicId(state.context, state.directory, topicId);
     state.topicId = topicId;
   }
@@ -461,7 +461,7 @@ export class PartitionLog {
   advanceEndTo(offset: number): Promise<void> {
     const state = this.#state;
     return this.#changes.alone(async () => {
-      assert(offset > state.logEndOffset, "the end only advances");
+      assert(offset > state.logEndOffset, "the new log end offset must be above the current one");
       state.segments.active.finishNow();
       state.segments.add(state.createSegment(offset));
       state.logEndOffset = offset;

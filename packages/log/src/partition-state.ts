@@ -205,7 +205,7 @@ export class PartitionState {
     const old = this.segments.active;
     const isFar = batch.lastOffset - this.logEndOffset > relativeOffsetMax || this.logEndOffset === old.baseOffset;
     const baseOffset = isFar ? batch.baseOffset : this.logEndOffset;
-    assert(baseOffset > old.baseOffset, "a new segment begins above the last one");
+    assert(baseOffset > old.baseOffset, "a new segment must start above the last segment's base offset");
     old.finishNow();
     const segment = this.createSegment(baseOffset);
     this.segments.add(segment);
@@ -224,7 +224,7 @@ export class PartitionState {
 
   /** Continues the log in the files of `future`, which contain the same batches. */
   moveTo(future: PartitionState, context: StorageContext): void {
-    assert.strictEqual(future.logEndOffset, this.logEndOffset, "the copy is whole");
+    assert.strictEqual(future.logEndOffset, this.logEndOffset, "the future log must be complete");
     this.#left.set(parentOf(this.directory), this.context);
     this.#left.delete(parentOf(future.directory));
     this.context = context;

@@ -135,7 +135,7 @@ export class TestLog {
   }
 
   get log(): PartitionLog {
-    assert(this.#log !== undefined, "the log is open");
+    assert(this.#log !== undefined, "the log must be open");
     return this.#log;
   }
 
@@ -152,7 +152,7 @@ export class TestLog {
   /** Shuts the log down cleanly and reopens it. */
   async restart(options: Partial<PartitionLogOptions> = {}): Promise<void> {
     await this.settle(this.log.close());
-    assert.strictEqual(this.pool.outstanding, 0, "buffers are back at the pool after a stop");
+    assert.strictEqual(this.pool.outstanding, 0, "all buffers must return to the pool after a shutdown");
     await this.reopen(options);
   }
 

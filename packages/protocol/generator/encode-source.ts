@@ -100,7 +100,7 @@ export class EncodeSource {
   }
 
   #elements(field: FieldSchema, version: number): string {
-    if (field.type.kind !== "array") throw new Error(`${field.name} is no array`);
+    if (field.type.kind !== "array") throw new Error(`${field.name} is not an array`);
     const { element } = field.type;
     const value = `${local(field)}, ${quoted(field.name)}`;
     if (element.kind === "struct") {

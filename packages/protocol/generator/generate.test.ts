@@ -27,7 +27,7 @@ test("version ranges of message schemas are parsed", () => {
   assert.deepEqual(parseVersions("4+", none), { lowest: 4, highest: Number.POSITIVE_INFINITY });
   assert.equal(parseVersions("none", { lowest: 1, highest: 1 }).highest, -1);
   assert.equal(parseVersions(undefined, none), none);
-  assert.throws(() => parseVersions("3-", none), /no version range/);
+  assert.throws(() => parseVersions("3-", none), /invalid version range/);
 });
 
 test("generated code compares the version only where the versions differ", () => {

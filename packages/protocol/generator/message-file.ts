@@ -74,7 +74,7 @@ function functionsSource(message: MessageSchema): string[] {
       encode.isDefault(),
     ]) {
       const name = functionName(source);
-      if (available.has(name)) throw new Error(`${message.name}: two functions ${name}`);
+      if (available.has(name)) throw new Error(`${message.name}: duplicate function ${name}`);
       available.set(name, withoutUnused(source));
     }
   }
@@ -103,7 +103,7 @@ function withoutUnused([head = "", ...body]: readonly string[]): string[] {
 
 function functionName(source: readonly string[]): string {
   const name = /^function (\w+)/.exec(source[0] ?? "")?.[1];
-  if (name === undefined) throw new Error(`no function: ${source[0]}`);
+  if (name === undefined) throw new Error(`not a function: ${source[0]}`);
   return name;
 }
 

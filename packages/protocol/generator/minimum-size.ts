@@ -21,7 +21,7 @@ export function fixedSize(kind: string): number | undefined {
 
 /** At least 1, so that the remaining bytes always limit the length. */
 export function elementBytesMin(message: MessageSchema, field: FieldSchema, version: number): number {
-  if (field.type.kind !== "array") throw new Error(`${field.name} is no array`);
+  if (field.type.kind !== "array") throw new Error(`${field.name} is not an array`);
   const { element } = field.type;
   if (element.kind === "struct") return Math.max(1, structBytesMin(message, element.struct, version));
   return fixedSize(element.kind) ?? lengthBytes(element.kind, isFlexible(field, version));

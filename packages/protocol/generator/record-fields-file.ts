@@ -82,5 +82,5 @@ function defaultOf(field: FieldSchema): string {
   if (kind === "string") return JSON.stringify(field.default ?? "");
   if (kind === "bool") return String(field.default === "true");
   if (kind === "int8" || kind === "int16" || kind === "int32" || kind === "int64") return field.default ?? "0";
-  throw new Error(`${field.name}: no tagged field of a record was ${kind} when this was written`);
+  throw new Error(`${field.name}: tagged record fields of kind ${kind} are not supported`);
 }

@@ -16,7 +16,7 @@ export function parseVersions(text: string | undefined, absent: VersionRange): V
   if (text === undefined) return absent;
   if (text === "none") return noVersions;
   const match = /^(\d+)(\+|-(\d+))?$/.exec(text);
-  if (match === null) throw new Error(`"${text}" is no version range`);
+  if (match === null) throw new Error(`invalid version range "${text}"`);
   const lowest = Number(match[1]);
   if (match[2] === undefined) return { lowest, highest: lowest };
   return { lowest, highest: match[2] === "+" ? Number.POSITIVE_INFINITY : Number(match[3]) };
@@ -43,7 +43,7 @@ function runs(range: VersionRange, choose: (version: number) => string): Run[] {
 /** Returns one expression that equals `choose(version)` for each version of the (finite) range. */
 export function expressionByVersion(range: VersionRange, choose: (version: number) => string): string {
   const [first, ...rest] = runs(range, choose);
-  if (first === undefined) throw new Error("an expression for no version");
+  if (first === undefined) throw new Error("an expression needs at least one version");
   return rest.reduce((older, run) => `version >= ${run.from} ? ${run.what} : ${older}`, first.what);
 }
 

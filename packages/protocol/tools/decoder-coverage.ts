@@ -122,5 +122,5 @@ for (const file of files.filter((each) => each.uncovered.length > 0)) {
 console.log(
   `decoders: ${branches - uncovered} of ${branches} branches in ${files.length} files, ${percent.toFixed(2)}%`,
 );
-console.log(`(${decodings} decodings; at least ${wantedPercent}% wanted)`);
+console.log(`(${decodings} decodings; at least ${wantedPercent}% required)`);
 process.exitCode = percent >= wantedPercent && files.length > 280 ? 0 : 1;

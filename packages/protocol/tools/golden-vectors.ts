@@ -26,7 +26,7 @@ export function readVectors(): GoldenVector[] {
   return lines.map((line) => {
     const vector: VectorLine = JSON.parse(line, keepDigits);
     const schema = schemas.get(vector.name);
-    if (schema === undefined) throw new Error(`a vector of ${vector.name}, which is no message`);
+    if (schema === undefined) throw new Error(`a golden vector has the unknown message ${vector.name}`);
     return {
       schema,
       version: Number(vector.version),

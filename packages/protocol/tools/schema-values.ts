@@ -71,10 +71,10 @@ function fieldFromJson(type: FieldType, json: unknown): Forms {
   if (json === null) return same(null);
   switch (type.kind) {
     case "struct":
-      if (typeof json !== "object") throw new Error("a struct is an object");
+      if (typeof json !== "object") throw new Error("a struct must be an object");
       return fromJson(type.struct, json);
     case "array": {
-      if (!Array.isArray(json)) throw new Error("an array is an array");
+      if (!Array.isArray(json)) throw new Error("an array field must be an array");
       const elements = json.map((element) => fieldFromJson(type.element, element));
       return { given: elements.map(({ given }) => given), complete: elements.map(({ complete }) => complete) };
     }

@@ -39,7 +39,7 @@ export async function* controlRecordsOfLog(
 ): AsyncGenerator<{ offset: number; record: ControlRecord }> {
   for (let nextOffset = startOffset; nextOffset < log.endOffset; ) {
     const batches = await read(log, nextOffset);
-    const found = naming(`${directory}: what is at offset ${nextOffset}`, () =>
+    const found = naming(`${directory}: the batch at offset ${nextOffset}`, () =>
       [...batchPositions(batches)].map((at) => ({
         ...batchOffsets(batches, at),
         records: decodeControlRecords(batches, at),

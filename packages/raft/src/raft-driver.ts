@@ -162,7 +162,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
   }
 
   get snapshots(): SnapshotStore {
-    assert(this.#snapshots !== undefined, "the snapshots are known since the start");
+    assert(this.#snapshots !== undefined, "the snapshots must be loaded at the start");
     return this.#snapshots;
   }
 
@@ -171,7 +171,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
   }
 
   get requests(): QuorumRequests {
-    assert(this.#member !== undefined, "others are answered after the start");
+    assert(this.#member !== undefined, "requests can only be handled after the start");
     return this.#member;
   }
 
@@ -202,14 +202,14 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
   }
 
   register(listener: RaftListener<T>): void {
-    assert(this.#stopped === undefined, "listeners register before the shutdown");
+    assert(this.#stopped === undefined, "listeners must register before the shutdown");
     const feed = new ListenerFeed(listener, this.#feedSource());
     this.#feeds.push(feed);
     this.world.clock.defer(() => this.#guarded(() => feed.advance(this.#announced)));
   }
 
   async start(): Promise<void> {
-    assert(this.#opening === undefined, "a client starts once");
+    assert(this.#opening === undefined, "the Raft client has already started");
     const committed = new Promise<void>((resolve, reject) => {
       this.#firstCommit = { resolve, reject };
     });
@@ -291,8 +291,8 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
     batches: Iterable<readonly T[]>,
   ): Promise<void> {
     const snapshots = this.#snapshots;
-    assert(snapshots !== undefined && this.#stopped === undefined, "snapshots are taken between start and shutdown");
-    assert(id.offset <= (this.highWatermark ?? 0), "a snapshot holds what is committed only");
+    assert(snapshots !== undefined && this.#stopped === undefined, "snapshots can only be taken between start and shutdown");
+    assert(id.offset <= (this.highWatermark ?? 0), "a snapshot must contain only committed records");
     if (snapshots.latest !== undefined && snapshots.latest.offset >= id.offset) return;
     const { kraftVersion, voters } = controlStateAt(this.#state.history, id.offset);
     const head = { epoch: id.epoch, lastContainedLogTimestampMs, kraftVersion, voters };
@@ -449,7 +449,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
       case "answerVote":
         return undefined;
       default:
-        assert.fail(`${effect.type} is carried out where it is asked for`);
+        assert.fail(`${effect.type} must be executed by its caller`);
     }
   }
 

@@ -112,7 +112,7 @@ export class SnapshotStore {
   }
 
   async write(id: SnapshotId, parts: Iterable<Buffer>): Promise<void> {
-    assert(!this.has(id), "a snapshot is written once");
+    assert(!this.has(id), "the snapshot has already been written");
     await writeSnapshotFile(this.#world.files, this.#directory, id, parts);
     this.#ids = [...this.#ids, id].sort(compareSnapshotIds);
   }

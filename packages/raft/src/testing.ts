@@ -71,7 +71,7 @@ export class MemoryWorld {
     });
     outcome.catch(() => {});
     await this.settle();
-    assert(!pending, "it must come to an end without anything from outside");
+    assert(!pending, "the promise did not settle without external events");
     return await outcome;
   }
 
@@ -158,7 +158,7 @@ export class MemoryWorld {
       writeNow: refused,
       write: (parts, position, done) => {
         const before = this.#content(path, "write");
-        assert(position === before.length, "written one after the other");
+        assert(position === before.length, "writes must be sequential");
         this.files.set(path, Buffer.concat([before, ...parts]));
         this.later(() => done(undefined));
       },
@@ -282,7 +282,7 @@ export class MemoryLog implements ReplicatedLog {
       const batch = content.subarray(at, positions[index + 1]);
       const { baseOffset, endOffset } = batchOffsets(batch, 0);
       if (this.#batches.length === 0 && this.endOffset === 0) this.startOffset = this.endOffset = baseOffset;
-      assert(baseOffset === this.endOffset, "batches follow on each other");
+      assert(baseOffset === this.endOffset, "batches must have consecutive offsets");
       this.#batches.push(batch);
       this.endOffset = endOffset;
       this.lastEpoch = recordBatch.partitionLeaderEpoch(batch, 0);

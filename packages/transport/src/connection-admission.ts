@@ -120,7 +120,7 @@ export class ConnectionAdmission {
     const counts = this.#counts;
     const address = plainAddress(remoteAddress);
     const count = counts.byAddress.get(address);
-    assert(count !== undefined && count > 0, "a connection left that was never admitted");
+    assert(count !== undefined && count > 0, "cannot release a connection that was never admitted");
     this.#taken--;
     counts.total--;
     if (count === 1) counts.byAddress.delete(address);

@@ -229,7 +229,7 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
   }
 
   #request(writer: FrameWriter, encode: EncodeRequest): Promise<SharedBuffer> {
-    assert(this.#waiting.length < this.#options.inFlightMax, "more requests in flight than the bound allows");
+    assert(this.#waiting.length < this.#options.inFlightMax, "too many requests in flight");
     if (this.#ended) return Promise.reject(new Error("the connection is closed"));
     return new Promise((resolve, reject) => {
       const correlationId = this.#correlationId();

@@ -63,7 +63,7 @@ class WaitingConnection implements ConnectionOwner {
   }
 
   buffer(): Buffer {
-    assert(this.#owner !== undefined, "a connection that waits is not read");
+    assert(this.#owner !== undefined, "a waiting connection must not be read");
     return this.#owner.buffer();
   }
 

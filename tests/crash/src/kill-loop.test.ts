@@ -73,7 +73,7 @@ function aimOf(random: Random, kill: number): Aim | undefined {
   return aim && { kind: aim.kind, when: aim.when, count: 1 + random.integer(aim.countMax) };
 }
 
-test("after any kill, the log has exactly the acknowledged records, once and in order", {
+test("after any kill, the log has every acknowledged record once and in order, and nothing that was not sent", {
   timeout: 60_000 + kills * 15_000,
 }, async (t) => {
   const seed = chosenSeed();

@@ -35,11 +35,11 @@ export class MemoryShareStates implements ShareStateStore {
 
   /** Only partition leaders send these requests. */
   read(): Promise<never> {
-    return Promise.reject(new Error("nobody reads here"));
+    return Promise.reject(new Error("reading share state is not supported in this test"));
   }
 
   write(): Promise<never> {
-    return Promise.reject(new Error("nobody writes here"));
+    return Promise.reject(new Error("writing share state is not supported in this test"));
   }
 }
 

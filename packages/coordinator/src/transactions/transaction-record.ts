@@ -63,7 +63,7 @@ export function tombstoneOf({ transactionalId }: Transaction): TransactionRecord
 
 export function transactionOf(transactionalId: string, value: TransactionLogValue): Transaction {
   const status = transactionStatuses[value.transactionStatus];
-  if (status === undefined) throw new ProtocolError("transactionStatus", `${value.transactionStatus} is not known`);
+  if (status === undefined) throw new ProtocolError("transactionStatus", `unknown transaction status ${value.transactionStatus}`);
   const partitions = value.transactionPartitions ?? [];
   return {
     transactionalId,

@@ -64,7 +64,7 @@ class RealTimer implements Timer {
   #timeout: NodeJS.Timeout | undefined;
 
   constructor(delayMs: number, callback: () => void, background: boolean) {
-    assert(!Number.isNaN(delayMs), "a timer needs a delay");
+    assert(!Number.isNaN(delayMs), "the timer delay must be a number");
     this.#dueMs = performance.now() + delayMs;
     this.#callback = callback;
     this.#background = background;

@@ -187,7 +187,7 @@ export class RealConnection implements Connection {
   #nextBuffer(): Buffer {
     if (!this.#firstByteCame || this.#socket.destroyed || this.#owner === undefined) return this.#firstByte;
     const buffer = this.#owner.buffer();
-    assert(buffer.length > 0, "the owner's buffer must have room");
+    assert(buffer.length > 0, "the receive buffer must not be empty");
     return buffer;
   }
 
@@ -211,7 +211,7 @@ export class RealConnection implements Connection {
         return;
       }
       const buffer = this.#owner.buffer();
-      assert(buffer.length > 0, "the owner's buffer must have room");
+      assert(buffer.length > 0, "the receive buffer must not be empty");
       const length = chunk.copy(buffer, 0, taken);
       taken += length;
       this.#owner.received(length);
@@ -239,7 +239,7 @@ export class RealConnection implements Connection {
       if (failure === undefined && this.queuedBytes === 0) this.#owner?.drained?.();
     };
     if (this.#rangeWrites?.isEmpty === false || !areBuffers(parts)) {
-      assert(!this.#isEncrypted, "ranges would bypass TLS");
+      assert(!this.#isEncrypted, "file ranges cannot be sent over TLS");
       this.#rangeWrites ??= new RangeWrites(socket);
       // After `close` nothing else would call back.
       if (socket.destroyed) this.#callWrittenLater(written);

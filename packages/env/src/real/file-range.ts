@@ -85,7 +85,7 @@ export class RealFileRange implements FileRange {
 
   async sendTo(socket: RangeSocket): Promise<void> {
     const calls = systemCalls();
-    assert(calls !== undefined, "ranges are only sent where the system calls are available");
+    assert(calls !== undefined, "file ranges require the zero-copy system calls");
     const { descriptor, ranges } = this.#source;
     try {
       while (this.#position < this.#end && ranges.has(this)) {

@@ -441,7 +441,7 @@ test("takeHandle leaves a socket with an unknown handle type unchanged", () => {
   socket.destroy();
 });
 
-test("a wildcard listener accepts IPv4 and IPv6, and a dual-stack host name binds to IPv4", async (context) => {
+test("a wildcard listener accepts IPv4 and IPv6, and a dual-stack host name resolves to IPv4", async (context) => {
   const network = new RealNetwork({ logger: silentLogger });
   assert.strictEqual(await network.addressOf("localhost"), "127.0.0.1");
   await assert.rejects(network.addressOf("nohost.invalid"), { syscall: "getaddrinfo", hostname: "nohost.invalid" });

@@ -82,7 +82,7 @@ export class RangeWrites implements RangeSocket {
         buffers.push(part);
         continue;
       }
-      assert(part instanceof RealFileRange, "a real connection sends ranges of real files");
+      assert(part instanceof RealFileRange, "a real connection cannot send a range of a simulated file");
       await this.#sendBeforeRange(buffers);
       buffers = [];
       await part.sendTo(this);

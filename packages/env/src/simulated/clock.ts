@@ -33,7 +33,7 @@ export class SimulatedClock implements Clock {
   }
 
   setTimer(delayMs: number, callback: () => void): Timer {
-    assert(!Number.isNaN(delayMs), "a timer needs a delay");
+    assert(!Number.isNaN(delayMs), "the timer delay must be a number");
     if (delayMs === Number.POSITIVE_INFINITY || !this.#process.alive) return inertTimer;
     // At least one millisecond: a timer that sets itself again must not stop time.
     return this.#timeline.schedule(this.#process, "timer", Math.max(1, delayMs * 1000), callback);

@@ -155,7 +155,7 @@ export class SimulatedConnection implements Connection {
   /** Copies as many bytes as fit into one of the owner's buffers. */
   #fill(bytes: Buffer): number {
     const buffer = this.#owner?.buffer();
-    assert(buffer !== undefined && buffer.length > 0, "the owner's buffer must have room");
+    assert(buffer !== undefined && buffer.length > 0, "the receive buffer must not be empty");
     const length = bytes.copy(buffer);
     if (length === bytes.length) this.#arrived.shift();
     else this.#arrived[0] = { kind: "data", bytes: bytes.subarray(length) };

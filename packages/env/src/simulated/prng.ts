@@ -11,7 +11,7 @@ export class Prng {
   #d: number;
 
   constructor(seed: number) {
-    assert(Number.isSafeInteger(seed), "a seed is a whole number");
+    assert(Number.isSafeInteger(seed), "the seed must be an integer");
     let state = (seed ^ Math.floor(seed / 2 ** 32)) | 0;
     const spread = (): number => {
       state = (state + 0x9e3779b9) | 0;

@@ -80,7 +80,7 @@ export class Timeline {
    * then.
    */
   schedule(process: HostProcess, kind: string, delayUs: number, run: () => void): ScheduledEvent {
-    assert(delayUs >= 0, "nothing is scheduled for the past");
+    assert(delayUs >= 0, "an event cannot be scheduled in the past");
     const event = new Event(this.nowUs + Math.ceil(delayUs), this.#scheduled++, process, kind, run);
     this.#add(event);
     return event;

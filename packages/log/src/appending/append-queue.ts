@@ -132,7 +132,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
    * `FileSystemError`.
    */
   rollNow(): void {
-    assert(this.#holds > 0 && !this.#writing, "rolled while held");
+    assert(this.#holds > 0 && !this.#writing, "the segment can only be rolled while appends are paused");
     const { logEndOffset, segments } = this.#state;
     this.#truncateLeftovers(segments.active);
     this.#state.roll({ baseOffset: logEndOffset, lastOffset: logEndOffset });
@@ -372,7 +372,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
    * `FileSystemError`.
    */
   truncateLeftoversNow(): void {
-    assert(this.#holds > 0 && !this.#writing, "cut while held");
+    assert(this.#holds > 0 && !this.#writing, "the log can only be truncated while appends are paused");
     this.#truncateLeftovers(this.#state.segments.active);
   }
 

@@ -51,7 +51,7 @@ test("during a write round, items join writers that have not run yet, and new wr
   assert.deepStrictEqual(written, ["a: 1", "b: 2 3", "a: again 4 5"]);
 });
 
-test("a writer that is removed from the write round is not called", async () => {
+test("appends that are taken back from a write round are not written", async () => {
   const { turns, written, writer, runTurns } = fixture();
   const a = turns.enter(writer("a"), ["1"]);
   assert.deepStrictEqual(turns.takeBack(a), ["1"]);

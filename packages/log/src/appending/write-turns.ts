@@ -48,7 +48,7 @@ export class WriteTurns<Append> {
 
   add(place: number, append: Append): void {
     const appends = this.#turns[(place & 1) as 0 | 1].appends[place >> 1];
-    assert(appends !== undefined, "a place holds until its turn");
+    assert(appends !== undefined, "the write slot is used after its round");
     appends.push(append);
   }
 
@@ -56,7 +56,7 @@ export class WriteTurns<Append> {
   takeBack(place: number): Append[] {
     const { appends } = this.#turns[(place & 1) as 0 | 1];
     const taken = appends[place >> 1];
-    assert(taken !== undefined, "a place holds until its turn");
+    assert(taken !== undefined, "the write slot is used after its round");
     appends[place >> 1] = [];
     return taken;
   }

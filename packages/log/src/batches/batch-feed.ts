@@ -119,7 +119,7 @@ async function feedPiece(b: Buffer, { slice, checkAborted }: FeedOptions, visit:
 function sizeOfFirst(b: Buffer, path: string, { position, to }: { position: number; to: number }): number {
   const sizeInBytes = b.length < recordBatchHeaderBytes ? 0 : recordBatch.sizeInBytes(b, 0);
   if (sizeInBytes <= b.length || sizeInBytes > to - position) {
-    throw new ProtocolError(path, `no whole batch at ${position}`);
+    throw new ProtocolError(path, `incomplete batch at position ${position}`);
   }
   return sizeInBytes;
 }

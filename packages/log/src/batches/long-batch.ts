@@ -118,7 +118,7 @@ export class LongBatchMemory {
     const stored = framed.subarray(recordBatchHeaderBytes);
     if (!isCompressed(framed)) return stored;
     const codec = codecOf(framed);
-    if (codec === compression.NONE) throw new ProtocolError("", "the codec is unknown");
+    if (codec === compression.NONE) throw new ProtocolError("", "unknown compression type");
     if (inflatesInSteps(codec)) {
       const inflation = beginInflation(codec, stored, this.#inflatedBytesMax);
       yield* this.reserve(inflation.memoryBytes * times);

@@ -106,7 +106,7 @@ class SegmentScrub {
       if (!isReadable) return true;
       if (this.#position > before) wanted = pieceBytes;
       else if (bytes === this.#end - this.#position || wanted >= batchBytesMax) {
-        this.#note(this.#end - this.#position, "no whole batch");
+        this.#note(this.#end - this.#position, "incomplete batch");
         this.#report(0);
         return true;
       } else wanted *= 2;

@@ -121,7 +121,7 @@ export class TimeIndexCheck {
     for (; this.#index < this.count && this.#offset <= lastOffset; this.#index++) {
       const timestamp = readInt64(this.#content, this.#index * timeIndexEntryBytes);
       if (timestamp !== this.#maxTimestamp)
-        this.#wrong(`the entry has timestamp ${timestamp}, but the log ${this.#maxTimestamp}`);
+        this.#wrong(`the entry has timestamp ${timestamp}, but the log has ${this.#maxTimestamp}`);
     }
   }
 

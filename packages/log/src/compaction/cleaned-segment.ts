@@ -36,7 +36,7 @@ export class CleanedSegment {
   constructor(state: PartitionState, old: readonly Segment[], buffer: Buffer) {
     const [first] = old;
     const last = old.at(-1);
-    if (first === undefined || last === undefined) throw new RangeError("a group of no segments");
+    if (first === undefined || last === undefined) throw new RangeError("a group of segments to compact must not be empty");
     this.#state = state;
     this.#old = old;
     this.#buffer = buffer;
@@ -61,7 +61,7 @@ export class CleanedSegment {
 
   /** Copies the batch, because its buffer is reused. */
   append(batch: Buffer): void {
-    assert(!this.isBufferFull, "a full buffer is written first");
+    assert(!this.isBufferFull, "a full buffer must be written before more is added");
     if (batch.length <= this.#buffer.length - this.#usedBytes) {
       batch.copy(this.#buffer, this.#usedBytes);
       this.#usedBytes += batch.length;

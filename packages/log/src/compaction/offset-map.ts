@@ -57,7 +57,7 @@ export class OffsetMap {
     const tables = 2 ** Math.ceil(Math.log2(Math.max(1, slotsMax / tableSlotsMax)));
     this.#slotsMax = Math.floor(slotsMax / tables);
     this.keysMax = Math.min(slotsMax - 1, Math.floor(slotsMax * loadFactor));
-    assert(this.keysMax >= 1, "the offset map must hold a key");
+    assert(this.keysMax >= 1, "the offset map must have room for at least one key");
     this.#seed0 = seed.readInt32LE(0);
     this.#seed1 = seed.readInt32LE(4);
     const slots = Math.min(Math.max(tableSlotsMin, slotsAtFirst / tables), this.#slotsMax);

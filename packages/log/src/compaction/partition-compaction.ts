@@ -43,7 +43,7 @@ export class PartitionCompaction {
    * were deleted. Rejects with `FileSystemError`, or with `ProtocolError` if the log is unreadable.
    */
   async run(range: CleanableRange, tools: CompactionTools): Promise<boolean> {
-    assert(this.#underWay === undefined, "one compaction at a time");
+    assert(this.#underWay === undefined, "a compaction of this partition is already running");
     const state = this.#state;
     if (this.#state.isClosed || this.#holds > 0) return false;
     const exclusively = (change: () => Promise<void>): Promise<void> => this.#changes.inTurn(change);

@@ -58,7 +58,7 @@ function parseLines(text: string): string[] {
   if (Number(version) !== checkpointVersion) throw new CheckpointFormatError(`unknown version "${version}"`);
   const entries = lines.filter((line) => line !== "");
   if (count === undefined || wholeNumber(count, count) !== entries.length) {
-    throw new CheckpointFormatError(`${count} entries announced, ${entries.length} there`);
+    throw new CheckpointFormatError(`expected ${count} entries, found ${entries.length}`);
   }
   return entries;
 }

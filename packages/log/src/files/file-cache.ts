@@ -139,7 +139,7 @@ export class CachedFile {
   }
 
   unpin(): void {
-    assert(this.#pins > 0, "unpin without pin");
+    assert(this.#pins > 0, "cannot unpin a file that is not pinned");
     this.#pins--;
     if (this.#pins > 0 || this.#unpinned === undefined) return;
     const unpinned = this.#unpinned;
@@ -213,7 +213,7 @@ export class CachedFile {
 
   /** For `FileCache`, which no longer lists the file. */
   evict(): void {
-    assert(this.#pins === 0, "a pinned file stays open");
+    assert(this.#pins === 0, "cannot close a pinned file");
     this.#file?.closeNow();
     this.#file = undefined;
   }

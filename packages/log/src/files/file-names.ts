@@ -44,7 +44,7 @@ const directoryNameLengthMax = 255;
 const uniqueLength = 32;
 
 export function offsetFileName(offset: number, suffix: string): string {
-  assert(Number.isSafeInteger(offset) && offset >= 0, `offset ${offset} in a file name`);
+  assert(Number.isSafeInteger(offset) && offset >= 0, `invalid offset ${offset} for a file name`);
   if (offset > 0) return String(offset).padStart(20, "0") + suffix;
   const known = firstNames.get(suffix);
   if (known !== undefined) return known;

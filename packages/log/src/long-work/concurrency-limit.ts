@@ -6,7 +6,7 @@ export class ConcurrencyLimit {
   readonly #waiting: (() => void)[] = [];
 
   constructor(count: number) {
-    assert(count > 0, "at least one at a time");
+    assert(count > 0, "the concurrency limit must be at least 1");
     this.#free = count;
   }
 

@@ -270,7 +270,7 @@ test("a replica that moves back to its first log directory reuses none of its ol
   await t.settle(t.store.close());
 });
 
-test("a replica move keeps producer state, transactions and the log start offset", async () => {
+test("a replica move keeps producer state and open transactions, also from below the log start offset", async () => {
   const t = await filled(3);
   const nowMs = t.world.clock.nowMs();
   const producer = { producerId: 7, producerEpoch: 0, timestamp: nowMs };

@@ -74,7 +74,7 @@ export class ReplicaMoves {
   /** Resolves when the move has started. Rejects with `FileSystemError`. */
   async begin(placed: PlacedLog, target: LogDirectory, assign: AssignDirectory): Promise<void> {
     const { name } = placed.log;
-    assert(target !== placed.directory, "the replica is already there");
+    assert(target !== placed.directory, "the replica is already in that log directory");
     if (!target.futures.has(name)) target.futures.set(name, await this.#create(placed.log, target));
     // Otherwise the checkpoints could contain offsets of an earlier log with this name.
     await target.checkpointAll();

@@ -155,11 +155,11 @@ export class ProducerState {
     });
     // Each transaction has its own epoch, in which sequence numbers start at 0.
     const beginsAtZero = change.isTransactional && transactionVersion >= raisedEpochVersion;
-    if (beginsAtZero && firstSequence !== 0) return reject("0 (first of a transaction)");
+    if (beginsAtZero && firstSequence !== 0) return reject("0 (expected at the start of a transaction)");
     const refused = this.#refused.get(change.producerId);
     if (refused === undefined || change.epoch !== refused.epoch) return undefined;
     return isEarlierSequence(refused.sequence, firstSequence)
-      ? reject(`${refused.sequence} (refused before)`)
+      ? reject(`${refused.sequence} (expected, because it was rejected earlier)`)
       : undefined;
   }
 
@@ -217,7 +217,7 @@ export class ProducerState {
       return this.commit(change);
     }
     const queued = this.#queued.get(change.producerId);
-    assert(queued !== undefined && queued.pending > 0, "commit of a change that was not queued");
+    assert(queued !== undefined && queued.pending > 0, "cannot commit a producer change that was not queued");
     queued.pending--;
     if (queued.pending === 0) this.#queued.delete(change.producerId);
     // A map with frequent insertions and deletions keeps its old entries alive until a full garbage collection.
@@ -256,7 +256,7 @@ export class ProducerState {
 
   #complete(firstOffset: number, marker: ProducerChange & { kind: "marker" }): AbortedTransactionEntry | undefined {
     const transaction = this.#ongoing.get(firstOffset);
-    assert(transaction !== undefined, "a transaction that ends has begun");
+    assert(transaction !== undefined, "cannot end a transaction that has not begun");
     this.#ongoing.delete(firstOffset);
     if (this.#ongoing.size === 0) this.#ongoing = nothing;
     transaction.lastOffset = marker.offset;

@@ -306,7 +306,7 @@ export class PartitionTail {
 
   dropFirst(): void {
     const kept = this.#kept[this.#first];
-    assert(kept !== undefined, "nothing to drop");
+    assert(kept !== undefined, "the tail cache has nothing to evict");
     this.#first++;
     this.#cache.drop(kept);
     if (this.#first === this.#kept.length) {

@@ -71,7 +71,7 @@ export async function startBehindRemote(
   removal: SegmentRemoval,
   beginning: RemoteBeginning,
 ): Promise<void> {
-  assert(state.isTiered, "only a tiered log begins in remote storage");
+  assert(state.isTiered, "only a tiered log can start in remote storage");
   await restartAt(state, removal, beginning);
 }
 

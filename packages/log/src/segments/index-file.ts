@@ -108,7 +108,7 @@ export class IndexFile {
     const onDisk = this.#countOnDisk();
     assert(index >= 0 && index < onDisk + this.#tailCount, "index entry out of range");
     if (index >= onDisk) {
-      assert(this.#tail !== undefined, "tail entry without a tail");
+      assert(this.#tail !== undefined, "the index has no cached tail");
       return read(this.#tail, (index - onDisk) * this.entryBytes);
     }
     this.#searchedLately = true;
@@ -126,7 +126,7 @@ export class IndexFile {
     if (onDisk === 0) return undefined;
     const entry = Buffer.allocUnsafe(this.entryBytes);
     const bytesRead = this.file.now().readNow(entry, (onDisk - 1) * this.entryBytes);
-    assert(bytesRead === this.entryBytes, `${this.file.path} is shorter than it was`);
+    assert(bytesRead === this.entryBytes, `${this.file.path} is shorter than expected`);
     return read(entry, 0);
   }
 
@@ -220,7 +220,7 @@ export class IndexFile {
    */
   truncateNow(count: number): void {
     const onDisk = this.#countOnDisk();
-    assert(count <= onDisk + this.#tailCount, "an index cannot be cut to more than it has");
+    assert(count <= onDisk + this.#tailCount, "cannot truncate an index to more entries than it has");
     this.#generation++;
     this.#diskCount = Math.min(onDisk, count);
     this.#tailCount = Math.max(0, count - onDisk);

@@ -21,7 +21,7 @@ export class OffsetIndex extends IndexFile {
 
   appendEntry(offset: number, position: number): void {
     const relative = offset - this.baseOffset;
-    assert(relative >= 0 && relative <= 0x7fffffff, "relative offset of an index entry");
+    assert(relative >= 0 && relative <= 0x7fffffff, "the relative offset of an index entry is out of range");
     this.append((buffer, at) => {
       buffer.writeInt32BE(relative, at);
       buffer.writeInt32BE(position, at + 4);

@@ -17,12 +17,12 @@ export class Segments {
 
   get first(): Segment {
     const first = this.#all[0];
-    assert(first !== undefined, "a partition without a segment");
+    assert(first !== undefined, "a partition must have at least one segment");
     return first;
   }
 
   get active(): Segment {
-    assert(this.#active !== undefined, "a partition without a segment");
+    assert(this.#active !== undefined, "a partition must have at least one segment");
     return this.#active;
   }
 
@@ -34,7 +34,7 @@ export class Segments {
 
   add(segment: Segment): void {
     const last = this.#active;
-    assert(last === undefined || last.baseOffset < segment.baseOffset, "segments are added in order");
+    assert(last === undefined || last.baseOffset < segment.baseOffset, "segments must be added in offset order");
     this.#all.push(segment);
     this.#active = segment;
   }
@@ -62,11 +62,11 @@ export class Segments {
     const [first] = old;
     assert(
       first !== undefined && first.baseOffset === segment.baseOffset,
-      "a replacement begins where the first one began",
+      "a replacement must have the base offset of the first segment it replaces",
     );
     const index = this.#all.indexOf(first);
-    assert(index >= 0 && old.every((each, at) => this.#all[index + at] === each), "neighbours are replaced");
-    assert(index + old.length < this.#all.length, "the active segment is not replaced");
+    assert(index >= 0 && old.every((each, at) => this.#all[index + at] === each), "replaced segments must be adjacent");
+    assert(index + old.length < this.#all.length, "the active segment cannot be replaced");
     this.#all.splice(index, old.length, segment);
   }
 
@@ -78,7 +78,7 @@ export class Segments {
   /** Puts back segments that `removeFirst` returned. */
   putFirst(segments: readonly Segment[]): void {
     const last = segments.at(-1);
-    assert(last === undefined || last.baseOffset < this.first.baseOffset, "they stood before all others");
+    assert(last === undefined || last.baseOffset < this.first.baseOffset, "restored segments must precede all others");
     this.#all = segments.concat(this.#all);
   }
 

@@ -28,7 +28,7 @@ export class TimeIndex extends IndexFile {
   maybeAppend(timestamp: Int64, offset: number): void {
     if (timestamp <= this.lastTimestamp) return;
     const relative = offset - this.baseOffset;
-    assert(relative >= 0 && relative <= 0x7fffffff, "relative offset of a time index entry");
+    assert(relative >= 0 && relative <= 0x7fffffff, "the relative offset of a time index entry is out of range");
     this.append((buffer, at) => {
       writeInt64(buffer, at, timestamp);
       buffer.writeInt32BE(relative, at + 8);

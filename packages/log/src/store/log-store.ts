@@ -278,7 +278,7 @@ export class LogStore {
   }
 
   async #create(name: string, options: CreatePartitionOptions): Promise<PartitionLog> {
-    assert(!this.#closed, "the store is closed");
+    assert(!this.#closed, "the log store is closed");
     const existing = this.#partitions.get(name)?.log;
     if (existing !== undefined) return existing;
     const directory = this.#directoryFor(this.#preferredOnline(name) ?? options.directoryId);

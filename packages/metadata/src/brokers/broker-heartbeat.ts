@@ -26,7 +26,7 @@ export const brokerHeartbeat: ControlOperation<BrokerHeartbeatRequest, BrokerHea
     const stale = staleBrokerEpoch(state.image.cluster, brokerId, request.brokerEpoch);
     if (stale !== undefined) return { records: [], response: refuse(stale) };
     const broker = state.image.cluster.broker(brokerId);
-    assert(broker !== undefined, "a broker whose epoch is good is registered");
+    assert(broker !== undefined, "a broker with a valid epoch must be registered");
     const metadataOffset = offsetOf(request.currentMetadataOffset);
     const { wantFence, wantShutDown, offlineLogDirs } = request;
     const { current, next } = state.heartbeats.nextState(

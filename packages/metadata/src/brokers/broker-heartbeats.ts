@@ -63,7 +63,7 @@ export class BrokerHeartbeats {
 
   registrationOffset(brokerId: number): number {
     const offset = this.#registrationOffsets.get(brokerId);
-    assert(offset !== undefined, "a broker that sends heartbeats is registered");
+    assert(offset !== undefined, "a broker that sends heartbeats must be registered");
     return offset;
   }
 
@@ -99,7 +99,7 @@ export class BrokerHeartbeats {
    */
   startControlledShutdown(brokerId: number, offset: number): void {
     const broker = this.#tracked(brokerId);
-    assert(!broker.fenced, "a fenced broker is not in controlled shutdown");
+    assert(!broker.fenced, "a fenced broker cannot be in controlled shutdown");
     broker.controlledShutdownOffset ??= offset;
   }
 
@@ -191,7 +191,7 @@ export class BrokerHeartbeats {
 
   #tracked(brokerId: number): TrackedBroker {
     const broker = this.#brokers.get(brokerId);
-    assert(broker !== undefined, "a broker that sends heartbeats is tracked");
+    assert(broker !== undefined, "a broker that sends heartbeats must be tracked");
     return broker;
   }
 }

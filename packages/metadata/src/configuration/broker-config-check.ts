@@ -176,10 +176,10 @@ export function listenerLimit(
   const text = config.texts.get(`listener.name.${listener.toLowerCase()}.${name}`);
   if (text === undefined) return undefined;
   const key = configDefinition("broker").get(name);
-  assert(key !== undefined, "it is a broker key");
+  assert(key !== undefined, "the key must be a broker config");
   const { value, error } = key.parse(text);
   if (error !== undefined) throw new ConfigurationError(error);
-  assert(typeof value === "number", "it is an INT");
+  assert(typeof value === "number", "the key must have the type INT");
   return value;
 }
 

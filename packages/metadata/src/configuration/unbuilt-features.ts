@@ -57,7 +57,7 @@ export const unbuiltFeatures: readonly Refusal[] = [
   {
     keys: ["sasl.server.callback.handler.class", "sasl.login.callback.handler.class"],
     asks: (text) => !["", ...tokenCheckHandlers, ...tokenLoginHandlers].includes(text.trim()),
-    missing: "Java plug-in classes cannot be loaded; Kafka's own for OAUTHBEARER are the names that pass",
+    missing: "Java plug-in classes cannot be loaded; only the names of Kafka's OAUTHBEARER classes are accepted",
   },
   {
     keys: ["remote.log.storage.manager.class.name"],
@@ -117,7 +117,7 @@ export const unbuiltFeatures: readonly Refusal[] = [
   {
     keys: ["unstable.api.versions.enable", "unstable.feature.versions.enable"],
     asks: isTrue,
-    missing: "unstable versions are not served",
+    missing: "unstable versions are not available",
   },
 ];
 

@@ -247,7 +247,7 @@ export function createTestBed(config: Partial<ControllerConfig> = {}): TestBed {
     raft,
     clock,
     get controller() {
-      return controllers[raft.leader.leaderId - 1] ?? assert.fail("one of the controllers leads");
+      return controllers[raft.leader.leaderId - 1] ?? assert.fail("no controller is active");
     },
     committed(response) {
       raft.commit();
@@ -262,7 +262,7 @@ export function createTestBed(config: Partial<ControllerConfig> = {}): TestBed {
       await beat(bed, brokerId);
       return answer.brokerEpoch;
     },
-    registered: (brokerId) => epochs.get(brokerId) ?? assert.fail(`broker ${brokerId} is registered`),
+    registered: (brokerId) => epochs.get(brokerId) ?? assert.fail(`broker ${brokerId} is not registered`),
   };
   return bed;
 }
@@ -364,7 +364,7 @@ export async function createTopic(
 
 /** The partition's committed state. */
 export function partitionOf(bed: TestBed, topicId: string, partitionIndex = 0): PartitionImage {
-  return committedImage(bed).topics.partition(topicId, partitionIndex) ?? assert.fail("the partition is there");
+  return committedImage(bed).topics.partition(topicId, partitionIndex) ?? assert.fail("the partition does not exist");
 }
 
 export function committedImage(bed: TestBed): MetadataImage {

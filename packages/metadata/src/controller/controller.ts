@@ -160,7 +160,7 @@ export class Controller implements RaftListener<MetadataRecord> {
       this.#log.replayBatch(batch);
       return;
     }
-    assert(batch.lastOffset === append.lastOffset, "what is appended as one batch is committed as one");
+    assert(batch.lastOffset === append.lastOffset, "records appended as one batch must be committed as one batch");
     this.#log.resetTo({
       ...append.image,
       provenance: {
@@ -235,7 +235,7 @@ export class Controller implements RaftListener<MetadataRecord> {
 
   #resign(): void {
     const leadership = this.#leadership;
-    assert(leadership !== undefined, "only a leader resigns");
+    assert(leadership !== undefined, "only the active controller can resign");
     this.#leadership = undefined;
     this.#logger.info("No longer the active controller", { epoch: leadership.epoch });
     leadership.sessionTimer?.cancel();

@@ -193,13 +193,13 @@ export class ClusterDelta {
 
   #registration(brokerId: number, epoch: Int64): BrokerRegistration {
     const broker = this.#brokers.get(brokerId);
-    assert(broker !== undefined, "the broker of a record is registered");
-    assert(broker.epoch === epoch, "a record about a broker names its epoch");
+    assert(broker !== undefined, "the record refers to an unregistered broker");
+    assert(broker.epoch === epoch, "the record's broker epoch must match the registration");
     return broker;
   }
 }
 
 function brokerEpoch(epoch: Int64): number {
-  assert(typeof epoch === "number", "a broker epoch is an offset");
+  assert(typeof epoch === "number", "a broker epoch must be a valid offset");
   return epoch;
 }

@@ -91,7 +91,7 @@ export function partitionFromRecord(record: PartitionRecord): PartitionImage {
 }
 
 function checkedDirectories(record: PartitionRecord): readonly string[] {
-  assert(record.directories.length === record.replicas.length, "one directory per replica");
+  assert(record.directories.length === record.replicas.length, "a partition must have one directory per replica");
   return record.directories;
 }
 

@@ -71,7 +71,7 @@ export class TopicsDelta {
     const existing = this.base.topicById(record.topicId);
     if (existing !== undefined) {
       // Only a snapshot repeats existing topics; their partitions are compared when their records are replayed.
-      assert(existing.name === record.name, "a topic id keeps its name");
+      assert(existing.name === record.name, "the name of a topic id must not change");
       this.#changed.set(record.topicId, new TopicDelta(existing, false));
     } else {
       const topic = { name: record.name, id: record.topicId, partitions: SortedMap.empty<number, PartitionImage>() };
@@ -87,7 +87,7 @@ export class TopicsDelta {
   replayPartitionChange(record: PartitionChangeRecord): void {
     const topic = this.#topicDelta(record.topicId);
     const partition = topic.partition(record.partitionId);
-    assert(partition !== undefined, "a change is about a partition that is there");
+    assert(partition !== undefined, "the record changes a partition that does not exist");
     topic.setPartition(record.partitionId, changePartition(partition, record));
   }
 
@@ -101,7 +101,7 @@ export class TopicsDelta {
   replayClearElr(record: ClearElrRecord): void {
     if (record.topicName !== "") {
       const topicId = this.#changedIdsByName.get(record.topicName) ?? this.base.topic(record.topicName)?.id;
-      assert(topicId !== undefined, "the topic to clear is there");
+      assert(topicId !== undefined, "the record clears a topic that does not exist");
       this.#topicDelta(topicId).clearElr();
       return;
     }
@@ -137,7 +137,7 @@ export class TopicsDelta {
     let delta = this.#changed.get(topicId);
     if (delta === undefined) {
       const base = this.base.topicById(topicId);
-      assert(base !== undefined && !this.#deleted.has(topicId), "the topic of a record is there");
+      assert(base !== undefined && !this.#deleted.has(topicId), "the record refers to a topic that does not exist");
       delta = new TopicDelta(base, false);
       this.#changed.set(topicId, delta);
       this.#changedIdsByName.set(base.name, topicId);

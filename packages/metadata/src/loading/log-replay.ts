@@ -39,14 +39,14 @@ export class LogReplay {
     });
     for (const [index, record] of batch.records.entries()) {
       if (record.type === "BeginTransactionRecord") {
-        assert(this.#transactionStartOffset === undefined, "transactions do not nest");
+        assert(this.#transactionStartOffset === undefined, "metadata transactions cannot be nested");
         if (index > 0) updates.push(this.#publish(provenanceAt(batch.baseOffset + index - 1), false));
         this.#transactionStartOffset = batch.baseOffset + index;
       } else if (record.type === "EndTransactionRecord") {
-        assert(this.#transactionStartOffset !== undefined, "a transaction ends that has begun");
+        assert(this.#transactionStartOffset !== undefined, "cannot end a metadata transaction that has not begun");
         this.#transactionStartOffset = undefined;
       } else if (record.type === "AbortTransactionRecord") {
-        assert(this.#transactionStartOffset !== undefined, "a transaction is aborted that has begun");
+        assert(this.#transactionStartOffset !== undefined, "cannot abort a metadata transaction that has not begun");
         this.#transactionStartOffset = undefined;
         this.#delta = new MetadataDelta(this.image);
       } else {

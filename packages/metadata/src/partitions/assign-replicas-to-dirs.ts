@@ -86,7 +86,7 @@ function assignmentRecords(
   assignments: readonly Assignment[],
 ): MetadataRecord[] {
   const broker = state.image.cluster.broker(brokerId);
-  assert(broker !== undefined, "a broker whose epoch is good is registered");
+  assert(broker !== undefined, "a broker with a valid epoch must be registered");
   const moved = assignments.filter(
     ({ partition, position, directory }) => partition.directories[position] !== directory,
   );

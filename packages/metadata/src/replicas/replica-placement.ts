@@ -141,7 +141,7 @@ class Racks {
 
   #rack(index: number): Rack {
     const rack = this.#racks[index];
-    assert(rack !== undefined, "a rack index is within the list");
+    assert(rack !== undefined, "the rack index is out of range");
     return rack;
   }
 }

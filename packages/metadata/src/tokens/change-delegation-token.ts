@@ -66,7 +66,7 @@ function tokenOf({ image, config }: ControlState, hmac: Buffer): DelegationToken
 }
 
 function clientOf({ client }: RequestContext): string {
-  assert(client !== undefined, "only clients have tokens");
+  assert(client !== undefined, "a delegation token request must come from a client");
   return principalText({ principalType: client.principal.type, principalName: client.principal.name });
 }
 

@@ -74,7 +74,7 @@ export function tokenParties(
   { ownerPrincipalType, ownerPrincipalName }: Request,
   { client }: Pick<RequestContext, "client">,
 ): { readonly owner: PrincipalParts; readonly requester: PrincipalParts } {
-  assert(client !== undefined, "only clients ask for tokens");
+  assert(client !== undefined, "a delegation token request must come from a client");
   const requester = { principalType: client.principal.type, principalName: client.principal.name };
   if (!ownerPrincipalName) return { owner: requester, requester };
   return { owner: { principalType: ownerPrincipalType ?? "", principalName: ownerPrincipalName }, requester };

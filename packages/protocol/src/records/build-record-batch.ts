@@ -124,7 +124,7 @@ function writeRecords(
     at = writeBytes(b, at, record.value);
     at = writeHeaders(b, at, record.headers);
   }
-  assert(at === b.length, "a record batch is as long as was measured");
+  assert(at === b.length, "the record batch does not have the computed size");
 }
 
 function writeBytes(b: Buffer, at: number, bytes: Buffer | null): number {

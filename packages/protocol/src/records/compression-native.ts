@@ -74,8 +74,8 @@ export function zstdWork(bytes: Buffer, bytesMax: number, expectedBytes: number 
 
 /** zlib ignores trailing data after the last frame, but Kafka's reader would fail. */
 function wholeZstd(bytes: Buffer, result: unknown): Buffer {
-  assert(isWithEngine(result), "zlib gives the content and the engine");
-  if (result.engine.bytesWritten < bytes.length) throw malformed("zstd", "bytes follow the last frame");
+  assert(isWithEngine(result), "zlib must return the buffer and the engine");
+  if (result.engine.bytesWritten < bytes.length) throw malformed("zstd", "trailing bytes after the last frame");
   return result.buffer;
 }
 

@@ -131,7 +131,7 @@ export function compressElsewhere(
 ): CodecWork<Buffer> | SnappyFraming {
   switch (codec) {
     case compression.NONE:
-      throw new ProtocolError("", "there is nothing to compress with");
+      throw new ProtocolError("", "no codec is available for this compression type");
     case compression.GZIP:
       return gzipWork(bytes, level ?? defaultCompressionLevel.gzip);
     case compression.SNAPPY:

@@ -30,7 +30,7 @@ function prefixCode(lengths: readonly number[]): PrefixCode {
   let free = 1;
   for (let bits = 1; bits <= codeBitsMax; bits++) {
     free = free * 2 - (counts[bits] as number);
-    if (free < 0) throw malformed("gzip", "a code of too many symbols");
+    if (free < 0) throw malformed("gzip", "a Huffman code is oversubscribed");
     next[bits + 1] = (next[bits] as number) + (counts[bits] as number);
   }
   const symbols = new Uint16Array(lengths.length);
@@ -73,7 +73,7 @@ export class Inflater {
       if (kind === 0) this.#stored();
       else if (kind === 1) this.#compressed(fixedLiterals, fixedDistances);
       else if (kind === 2) this.#compressed(...this.#readCodes());
-      else throw malformed("gzip", "a block of unknown kind");
+      else throw malformed("gzip", "invalid block type");
     }
     return this.#output.subarray(0, this.#length);
   }
@@ -105,7 +105,7 @@ export class Inflater {
       first = (first + count) * 2;
       code *= 2;
     }
-    throw malformed("gzip", "a code that stands for nothing");
+    throw malformed("gzip", "invalid Huffman code");
   }
 
   /** Makes room for `more` bytes and returns their position. */
@@ -128,7 +128,7 @@ export class Inflater {
     const input = this.#input;
     if (input.length - this.position < 4) throw malformed("gzip", "a stored block is truncated");
     const length = input.readUInt16LE(this.position);
-    if ((length ^ input.readUInt16LE(this.position + 2)) !== 0xffff) throw malformed("gzip", "a stored block's length");
+    if ((length ^ input.readUInt16LE(this.position + 2)) !== 0xffff) throw malformed("gzip", "invalid length of a stored block");
     const start = this.position + 4;
     if (input.length - start < length) throw malformed("gzip", "a stored block is truncated");
     const to = this.#grow(length);
@@ -144,7 +144,7 @@ export class Inflater {
     const codeLengths = new Array<number>(19).fill(0);
     for (const symbol of codeLengthOrder.slice(0, codeLengthCount)) codeLengths[symbol] = this.#take(3);
     const lengths = this.#readLengths(prefixCode(codeLengths), literalCount + distanceCount);
-    if (lengths[endOfBlock] === 0) throw malformed("gzip", "a code without an end");
+    if (lengths[endOfBlock] === 0) throw malformed("gzip", "missing end-of-block code");
     return [prefixCode(lengths.slice(0, literalCount)), prefixCode(lengths.slice(literalCount))];
   }
 
@@ -157,7 +157,7 @@ export class Inflater {
         continue;
       }
       const previous = symbol === 16 ? lengths.at(-1) : 0;
-      if (previous === undefined) throw malformed("gzip", "a length repeated before the first");
+      if (previous === undefined) throw malformed("gzip", "a repeat code has no previous length");
       const times = symbol === 16 ? 3 + this.#take(2) : symbol === 17 ? 3 + this.#take(3) : 11 + this.#take(7);
       if (times > count - lengths.length) throw malformed("gzip", "too many lengths");
       for (let time = 0; time < times; time++) lengths.push(previous);
@@ -175,10 +175,10 @@ export class Inflater {
         continue;
       }
       const base = lengthBases[symbol - 257];
-      if (base === undefined) throw malformed("gzip", "an unknown length");
+      if (base === undefined) throw malformed("gzip", "invalid length code");
       const length = base + this.#take(lengthExtraBits[symbol - 257] as number);
       const distance = this.#distance(distances);
-      if (distance > this.#length) throw malformed("gzip", "a copy from before the beginning");
+      if (distance > this.#length) throw malformed("gzip", "a distance points before the start of the output");
       const to = this.#grow(length);
       repeat(this.#output, to, distance, length);
     }
@@ -187,7 +187,7 @@ export class Inflater {
   #distance(distances: PrefixCode): number {
     const symbol = this.#symbol(distances);
     if (symbol < 2) return symbol + 1;
-    if (symbol > 29) throw malformed("gzip", "an unknown distance");
+    if (symbol > 29) throw malformed("gzip", "invalid distance code");
     const extraBits = (symbol >>> 1) - 1;
     return ((2 + (symbol & 1)) << extraBits) + 1 + this.#take(extraBits);
   }

@@ -63,7 +63,7 @@ export function inflateLz4Block(
       for (; byte === 255 && at < end; length += byte) byte = bytes[at++] as number;
       if (byte === 255) throw malformed("lz4", "a length is truncated");
     }
-    if (length > end - at || length > limit - to) throw malformed("lz4", "literals do not fit");
+    if (length > end - at || length > limit - to) throw malformed("lz4", "literals exceed the block");
     copyLiterals(input, at, output, to, length);
     at += length;
     to += length;
@@ -72,7 +72,7 @@ export function inflateLz4Block(
       place.to = to;
       return true;
     }
-    if (end - at < 2) throw malformed("lz4", "a copy is truncated");
+    if (end - at < 2) throw malformed("lz4", "a match is truncated");
     const distance = (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
     at += 2;
     length = token & 15;
@@ -82,7 +82,7 @@ export function inflateLz4Block(
       if (byte === 255) throw malformed("lz4", "a length is truncated");
     }
     length += 4;
-    if (distance === 0 || distance > to - base || length > limit - to) throw malformed("lz4", "a copy does not fit");
+    if (distance === 0 || distance > to - base || length > limit - to) throw malformed("lz4", "a match is out of bounds");
     copyBack(output, to, distance, length);
     to += length;
   }

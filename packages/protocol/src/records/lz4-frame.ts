@@ -41,7 +41,7 @@ export function measureLz4Frame(bytes: Buffer, bytesMax: number, ignoreHeaderChe
   const headerChecksumAt = header.blocksAt - 1;
   const headerChecksum = (xxHash32(bytes, magicBytes, headerChecksumAt) >>> 8) & 255;
   const isHeaderRight = bytes[headerChecksumAt] === headerChecksum;
-  if (!isHeaderRight && !ignoreHeaderChecksum) throw malformed("lz4", "the header's checksum");
+  if (!isHeaderRight && !ignoreHeaderChecksum) throw malformed("lz4", "wrong header checksum");
   const { end, outputBytesMax } = walkBlocks(bytes, header, bytesMax);
   const frame = bytes.subarray(0, end);
   if (isHeaderRight) return { bytes: frame, outputBytesMax };
@@ -85,7 +85,7 @@ export class Lz4Inflation implements BlockInflation {
     if (checksum === undefined) return undefined;
     const { bytes } = this.#input;
     // `measureLz4Frame` has removed trailing bytes, so the checksum is at the end.
-    if (bytes.readUInt32LE(bytes.length - 4) !== checksum) throw malformed("lz4", "the content's checksum");
+    if (bytes.readUInt32LE(bytes.length - 4) !== checksum) throw malformed("lz4", "wrong content checksum");
     return inflated;
   }
 
@@ -111,7 +111,7 @@ export class Lz4Inflation implements BlockInflation {
     const end = start + size;
     this.#nextBlockAt = end + (hasBlockChecksums ? 4 : 0);
     if (hasBlockChecksums && bytes.readUInt32LE(end) !== xxHash32(bytes, start, end)) {
-      throw malformed("lz4", "a block's checksum");
+      throw malformed("lz4", "wrong block checksum");
     }
     const place = this.#place;
     place.at = start;
@@ -120,7 +120,7 @@ export class Lz4Inflation implements BlockInflation {
     place.limit = Math.min(this.#output.bytes.length, place.to + blockBytesMax);
     this.#isInBlock = (word & storedBlockBit) === 0;
     if (this.#isInBlock) return true;
-    if (size > place.limit - place.to) throw malformed("lz4", "a stored block does not fit");
+    if (size > place.limit - place.to) throw malformed("lz4", "a stored block exceeds the output size");
     place.to += bytes.copy(this.#output.bytes, place.to, start, end);
     return true;
   }
@@ -128,13 +128,13 @@ export class Lz4Inflation implements BlockInflation {
 
 function readLz4Header(bytes: Buffer): Lz4FrameHeader {
   if (bytes.length < 7) throw malformed("lz4", "a frame header is truncated");
-  if (bytes.readUInt32LE(0) !== magic) throw malformed("lz4", "not a frame");
+  if (bytes.readUInt32LE(0) !== magic) throw malformed("lz4", "invalid magic number");
   const flags = bytes.readUInt8(4);
   if (flags >>> versionShift !== 1 || (flags & reservedBits) !== 0) throw malformed("lz4", `flags ${flags}`);
-  if ((flags & independentBit) === 0) throw malformed("lz4", "blocks that depend on each other");
+  if ((flags & independentBit) === 0) throw malformed("lz4", "linked blocks are not supported");
   const descriptor = bytes.readUInt8(5);
   const sizeCode = descriptor >>> 4;
-  if ((descriptor & 0x8f) !== 0 || sizeCode < 4) throw malformed("lz4", `block descriptor ${descriptor}`);
+  if ((descriptor & 0x8f) !== 0 || sizeCode < 4) throw malformed("lz4", `invalid block descriptor ${descriptor}`);
   const blocksAt = (flags & contentSizeBit) === 0 ? 7 : 15;
   if (bytes.length < blocksAt) throw malformed("lz4", "a frame header is truncated");
   return {
@@ -161,7 +161,7 @@ function forEachLz4Block(
     const size = word & ~storedBlockBit;
     at += 4;
     if (size === 0) break;
-    if (size > header.blockBytesMax) throw malformed("lz4", `a block of ${size} bytes`);
+    if (size > header.blockBytesMax) throw malformed("lz4", `invalid block size ${size}`);
     const next = at + size + (header.hasBlockChecksums ? 4 : 0);
     if (next > bytes.length) throw malformed("lz4", "a block is truncated");
     visit(at, at + size, (word & storedBlockBit) !== 0);

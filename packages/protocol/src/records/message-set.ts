@@ -64,7 +64,7 @@ function shallowMessages(bytes: Buffer): ShallowMessage[] {
   const messages: ShallowMessage[] = [];
   for (let at = 0; bytes.length - at >= overheadBytes; ) {
     const size = bytes.readInt32BE(at + 8);
-    if (size < messageBytesMin) throw wrong(at, `a message of ${size} bytes`);
+    if (size < messageBytesMin) throw wrong(at, `invalid message size ${size}`);
     const end = at + overheadBytes + size;
     if (end > bytes.length) break;
     messages.push(readMessage(bytes, at, end));
@@ -115,19 +115,19 @@ function typeOf(attributes: number): TimestampType {
 function readSized(bytes: Buffer, at: number, end: number): Buffer | null {
   if (end - at < 4) throw wrong(at, "a message is truncated");
   const length = bytes.readInt32BE(at);
-  if (length > end - at - 4) throw wrong(at, `a length of ${length}`);
+  if (length > end - at - 4) throw wrong(at, `invalid length ${length}`);
   return length < 0 ? null : bytes.subarray(at + 4, at + 4 + length);
 }
 
 function innerMessages(wrapper: ShallowMessage, options: ReadMessageSetOptions): LegacyMessage[] {
-  if (wrapper.value === null) throw new ProtocolError("messageSet", "a compressed message without a value");
+  if (wrapper.value === null) throw new ProtocolError("messageSet", "a compressed message has no value");
   const inflated = decompress(wrapper.compression, wrapper.value, {
     bytesMax: options.decompressedBytesMax,
     ignoreLz4HeaderChecksum: wrapper.magic === 0,
   });
   const inner = shallowMessages(inflated);
   const last = inner.at(-1);
-  if (last === undefined) throw new ProtocolError("messageSet", "a compressed message without content");
+  if (last === undefined) throw new ProtocolError("messageSet", "a compressed message has no inner messages");
   const baseOffset = wrapper.magic === 0 ? 0 : baseOffsetOf(wrapper.offset, last.offset);
   return inner.map((message) => {
     if (message.compression !== compression.NONE) throw new ProtocolError("messageSet", "compressed twice");
@@ -147,6 +147,6 @@ function innerMessages(wrapper: ShallowMessage, options: ReadMessageSetOptions):
 function baseOffsetOf(wrapperOffset: number, lastInnerOffset: number): number {
   if (wrapperOffset === 0) return 0;
   if (wrapperOffset < lastInnerOffset)
-    throw new ProtocolError("messageSet", "an offset below that of the previous message");
+    throw new ProtocolError("messageSet", "an offset is below that of the previous message");
   return wrapperOffset - lastInnerOffset;
 }

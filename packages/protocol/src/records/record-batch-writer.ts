@@ -97,7 +97,7 @@ export class RecordBatchWriter {
   }
 
   finish(options: FinishOptions): Buffer {
-    assert(this.count > 0, "a batch has records");
+    assert(this.count > 0, "a batch must have at least one record");
     const whole = this.#whole(options);
     recordBatch.setBaseOffset(whole, 0, 0);
     recordBatch.setSizeInBytes(whole, 0, whole.length);

@@ -142,7 +142,7 @@ export function inflateRecords(
 export function checkedRecordCount(b: Buffer, at: number, recordsBytes: number): number {
   const count = recordBatch.recordCount(b, at);
   if (count < 0 || count * recordBytesMin > recordsBytes) {
-    throw new ProtocolError("recordCount", `${count} records in ${recordsBytes} bytes`);
+    throw new ProtocolError("recordCount", `invalid count of ${count} records for ${recordsBytes} bytes`);
   }
   return count;
 }

@@ -89,7 +89,7 @@ export class RetainedRecords {
 
   /** Returns the retained records after `start` bytes for a header. */
   #written(start: number, deleteHorizonMs: Int64 | undefined): Buffer {
-    assert(this.count > 0, "a batch without records is an empty one");
+    assert(this.count > 0, "at least one record must be retained");
     const baseTimestamp = this.#baseTimestamp(deleteHorizonMs);
     const whole = this.#target(start + this.#measure(baseTimestamp));
     this.#write(whole, start, baseTimestamp);
@@ -151,7 +151,7 @@ export class RetainedRecords {
       at = writeVarlong(target, at, wrappingDifference(this.#timestamps[index] as Int64, baseTimestamp));
       at += this.#bytes.copy(target, at, this.#starts[index], this.#ends[index]);
     }
-    assert(at === target.length, "a rebuilt batch is as long as was measured");
+    assert(at === target.length, "the rebuilt batch does not have the computed size");
   }
 }
 

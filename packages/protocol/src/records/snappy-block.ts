@@ -41,7 +41,7 @@ export function inflateSnappyBlock(
     for (let index = 0; index < extraBytes; index++) extra += (block[at++] as number) * (byteWeights[index] as number);
     if (kind === literalTag) {
       const literals = (extraBytes === 0 ? tag >>> 2 : extra) + 1;
-      if (literals > end - at || literals > limit - to) throw malformed("snappy", "literals do not fit");
+      if (literals > end - at || literals > limit - to) throw malformed("snappy", "literals exceed the block");
       copyLiterals(input, at, output, to, literals);
       at += literals;
       to += literals;
@@ -50,11 +50,11 @@ export function inflateSnappyBlock(
     const isShort = kind === shortCopyTag;
     const copied = isShort ? ((tag >>> 2) & 7) + 4 : (tag >>> 2) + 1;
     const distance = isShort ? ((tag >>> 5) << 8) | extra : extra;
-    if (distance === 0 || distance > to - base || copied > limit - to) throw malformed("snappy", "a copy does not fit");
+    if (distance === 0 || distance > to - base || copied > limit - to) throw malformed("snappy", "a copy is out of bounds");
     copyBack(output, to, distance, copied);
     to += copied;
   }
-  if (to !== limit) throw malformed("snappy", "a block's length");
+  if (to !== limit) throw malformed("snappy", "invalid block length");
   place.at = at;
   place.to = to;
   return true;

@@ -144,7 +144,7 @@ function framedBlockAt(bytes: Buffer, from: number): number {
       continue;
     }
     at += 4;
-    if (size < 0 || size > bytes.length - at) throw malformed("snappy", `a block of ${size} bytes`);
+    if (size < 0 || size > bytes.length - at) throw malformed("snappy", `invalid block size ${size}`);
     return at;
   }
   return -1;
@@ -152,7 +152,7 @@ function framedBlockAt(bytes: Buffer, from: number): number {
 
 function afterHeader(bytes: Buffer, at: number): number {
   if (bytes.length - at < header.length) throw malformed("snappy", "a header is truncated");
-  if (bytes.compare(header, 0, magicBytes, at, at + magicBytes) !== 0) throw malformed("snappy", "a header's magic");
+  if (bytes.compare(header, 0, magicBytes, at, at + magicBytes) !== 0) throw malformed("snappy", "invalid magic in the header");
   return at + header.length;
 }
 
@@ -164,5 +164,5 @@ function uncompressedLength(bytes: Buffer, place: BlockPlace): number {
     length += (byte & 0x7f) * 2 ** (index * 7);
     if (byte < 0x80) return length;
   }
-  throw malformed("snappy", "a block without its length");
+  throw malformed("snappy", "a block has no length");
 }

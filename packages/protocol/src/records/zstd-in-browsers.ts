@@ -21,12 +21,12 @@ export function zstdDecompress(bytes: Buffer, bytesMax: number, _expectedBytes?:
     const frame = frameAt(bytes, at, Number.POSITIVE_INFINITY);
     if (frame === undefined || frame.end > bytes.length) throw malformed("zstd", "the stream is truncated");
     const { claimedBytes = 0, blockBytesMax, end } = frame;
-    if (claimedBytes > blockBytesMax) throw malformed("zstd", "the size of a frame");
+    if (claimedBytes > blockBytesMax) throw malformed("zstd", "invalid frame size");
     if (claimedBytes > left) throw tooLarge("zstd", bytesMax);
     if (blockBytesMax > 0) {
       const content = contentOf(withSmallWindow(bytes.subarray(at, end), blockBytesMax));
       if (frame.claimedBytes !== undefined && content.length !== claimedBytes)
-        throw malformed("zstd", "the size of a frame");
+        throw malformed("zstd", "invalid frame size");
       left -= content.length;
       if (left < 0) throw tooLarge("zstd", bytesMax);
       contents.push(content);

@@ -34,7 +34,7 @@ export function withKraftVersion(history: ControlHistory, offset: number, kraftV
 
 function added<V>(entries: readonly Entry<V>[], offset: number, value: V): readonly Entry<V>[] {
   const last = entries.at(-1);
-  assert(last === undefined || last.offset < offset, "control records come in the order of their offsets");
+  assert(last === undefined || last.offset < offset, "control records must be in offset order");
   return [...entries, { offset, value }];
 }
 

@@ -128,7 +128,7 @@ class Replica {
   #take(input: Input): void {
     const before = this.#state;
     const { state, effects } = step(before, input, at(0));
-    if (input.type !== "start") assert(state.epoch >= before.epoch, "the epoch never falls");
+    if (input.type !== "start") assert(state.epoch >= before.epoch, "the epoch must not decrease");
     this.#state = state;
     for (const effect of effects) this.#execute(effect);
     assert(state.role.name !== "leader" || state.endOffset === this.#log.length, "every offset was handed out once");
@@ -166,7 +166,7 @@ class Replica {
   }
 
   #commit(highWatermark: number): void {
-    assert(highWatermark > this.#highWatermark, "the high watermark never falls");
+    assert(highWatermark > this.#highWatermark, "the high watermark must not decrease");
     assert(highWatermark >= this.#committed.length, "what was committed once stays committed");
     assert(highWatermark <= this.#syncedOffset, "only what is durable is committed");
     assert.equal(this.#log[highWatermark - 1], this.#state.epoch, "the leader's own epoch has reached it");
@@ -230,10 +230,10 @@ test("the Raft state machine throws on an invalid input, such as a second start"
   ).state;
   assert.throws(
     () => step(leader, { type: "start", election: undefined, endOffset: 0, lastEpoch: 0 }, at(0)),
-    /starts once/,
+    /already started/,
   );
   assert.throws(() => step(leader, { type: "synced", endOffset: 2 }, at(0)), /appended/);
   assert.throws(() => step(state, { type: "append", epoch: 0, recordCount: 0 }, at(0)), /at least one record/);
   const synced = step(leader, { type: "synced", endOffset: 1 }, at(0)).state;
-  assert.throws(() => step(synced, { type: "synced", endOffset: 0 }, at(0)), /never falls/);
+  assert.throws(() => step(synced, { type: "synced", endOffset: 0 }, at(0)), /must not decrease/);
 });

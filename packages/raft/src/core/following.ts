@@ -6,14 +6,14 @@ import { type Effect, type Input, type Moment, type RaftState, type Step, unchan
 
 export function stepFollowed(state: RaftState, input: Extract<Input, { type: "followed" }>, moment: Moment): Step {
   const { endOffset, lastEpoch, controlRecords } = input;
-  assert(endOffset >= state.endOffset, "following only adds to the log");
+  assert(endOffset >= state.endOffset, "a follower's fetch must not shorten the log");
   const history = withControlRecords(state.history, controlRecords);
   return withHighWatermark(heard({ ...state, history, endOffset, lastEpoch }, moment), input.highWatermark);
 }
 
 /** Truncated records were never committed, nor were the voter changes among them. */
 export function stepTruncated(state: RaftState, { endOffset, lastEpoch }: Extract<Input, { type: "truncated" }>): Step {
-  assert(endOffset >= (state.highWatermark ?? 0), "what is committed stays");
+  assert(endOffset >= (state.highWatermark ?? 0), "committed records must not be truncated");
   return unchanged({ ...state, endOffset, lastEpoch, history: withoutEntriesFrom(state.history, endOffset) });
 }
 

@@ -26,11 +26,11 @@ const quorumTimeoutFactor = 1.5;
 const observerSessionMs = 300_000;
 
 export function becomeLeader(state: RaftState, effects: Effect[], moment: Moment): RaftState {
-  assert(state.role.name === "candidate", "only a candidate becomes leader");
+  assert(state.role.name === "candidate", "only a candidate can become leader");
   const { granting } = state.role.votes;
   const leaderId = state.local.key.id;
   const voterIds = lastVoters(state.history).map(({ key }) => key.id);
-  assert(granting.length > voterIds.length / 2, "a leader is chosen by a majority");
+  assert(granting.length > voterIds.length / 2, "a leader must have the votes of a majority");
   const epochStartOffset = state.endOffset;
   const role: Role = {
     name: "leader",
@@ -77,14 +77,14 @@ function appended(state: RaftState, records: readonly ControlRecord[], effects: 
 
 export function stepAppendControl(state: RaftState, records: readonly ControlRecord[], moment: Moment): Step {
   const { role } = state;
-  assert(role.name === "leader", "only a leader appends");
+  assert(role.name === "leader", "only a leader can append");
   const renewed = { ...state, role: { ...role, fetchedVoters: [], quorumDeadlineMs: quorumDeadline(state, moment) } };
   const effects: Effect[] = [];
   return { state: appended(renewed, records, effects, moment), effects };
 }
 
 export function stepAppend(state: RaftState, input: Extract<Input, { type: "append" }>, { nowMs }: Moment): Step {
-  assert(input.recordCount > 0, "a batch holds at least one record");
+  assert(input.recordCount > 0, "a batch must have at least one record");
   if (state.role.name !== "leader" || input.epoch !== state.epoch) {
     const reason = `node ${state.local.key.id} is ${state.role.name} in epoch ${state.epoch}, not leader of epoch ${input.epoch}`;
     return { state, effects: [{ type: "refuseAppend", reason }] };
@@ -100,8 +100,8 @@ export function stepSynced(state: RaftState, endOffset: number): Step {
   const { role } = state;
   // Records of an earlier epoch may have been truncated since they were appended.
   if (role.name !== "leader") return unchanged(state);
-  assert(endOffset <= state.endOffset, "only what was appended can be durable");
-  assert(role.durableOffset <= endOffset, "the durable end never falls");
+  assert(endOffset <= state.endOffset, "the synced offset must not exceed what was appended");
+  assert(role.durableOffset <= endOffset, "the synced offset must not decrease");
   return withHighWatermark({ ...state, role: { ...role, durableOffset: endOffset } });
 }
 
@@ -157,7 +157,7 @@ function quorumDeadline({ history, timings, local }: RaftState, { monotonicMs }:
 
 function withHighWatermark(state: RaftState): Step {
   const { role } = state;
-  assert(role.name === "leader", "the leader counts");
+  assert(role.name === "leader", "the leader must have its own progress");
   const reached = majorityOffset(lastVoters(state.history).map((voter) => endOffsetOf(state, role, voter)));
   // Records of earlier epochs are committed only together with one of the leader's own epoch (Raft, figure 8).
   if (reached <= role.epochStartOffset || reached <= (state.highWatermark ?? -1)) return unchanged(state);

@@ -54,7 +54,7 @@ function isSameElection(left: ElectionState | undefined, right: ElectionState): 
 }
 
 export function moved(state: RaftState, to: { role: Role; epoch: number }, effects: Effect[]): RaftState {
-  assert(to.epoch >= state.epoch, "the epoch never falls");
+  assert(to.epoch >= state.epoch, "the epoch must not decrease");
   effects.push({ type: "transition", from: state.role.name, to: to.role.name, epoch: to.epoch });
   return { ...state, role: to.role, epoch: to.epoch };
 }

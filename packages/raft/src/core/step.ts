@@ -64,7 +64,7 @@ export function initialRaftState(options: {
 export function step(state: RaftState, input: Input, moment: Moment): Step {
   switch (input.type) {
     case "controlRecordLoaded":
-      assert(state.role.name === "loading", "control records are loaded before the start");
+      assert(state.role.name === "loading", "control records must be loaded before the start");
       return unchanged({ ...state, history: withControlRecords(state.history, [input]) });
     case "start":
       return stepStart(state, input, moment);
@@ -143,7 +143,7 @@ function stepResignationAcknowledged(state: RaftState, voterId: number): Step {
 }
 
 function stepStart(state: RaftState, input: Extract<Input, { type: "start" }>, moment: Moment): Step {
-  assert(state.role.name === "loading", "a replica starts once");
+  assert(state.role.name === "loading", "the replica has already started");
   const startsAs = roleAtStart(state, input, moment);
   const reason = reasonToRefuse(state, startsAs.epoch);
   if (reason !== undefined) return { state, effects: [{ type: "refuseStart", reason }] };

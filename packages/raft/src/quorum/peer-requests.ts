@@ -197,7 +197,7 @@ export class PeerRequests {
         });
         const told = answer.topics[0]?.partitions[0];
         if (told !== undefined) await this.#hear(told, answer.nodeEndpoints);
-        return this.#isAccepted("beginning of the epoch", key, answer.errorCode, told?.errorCode);
+        return this.#isAccepted("BeginQuorumEpoch request", key, answer.errorCode, told?.errorCode);
       },
     };
   }
@@ -330,7 +330,7 @@ export class PeerRequests {
       });
       const partition = answer.responses[0]?.partitions[0];
       if (partition !== undefined) await this.#hear(partition.currentLeader, answer.nodeEndpoints);
-      else this.#isAccepted("question who leads", state.local.key, answer.errorCode, undefined);
+      else this.#isAccepted("request for the current leader", state.local.key, answer.errorCode, undefined);
       return true;
     };
     return [{ slot: `look ${state.epoch}`, ask, pauseMs: retryBackoffMs }];

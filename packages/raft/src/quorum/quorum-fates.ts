@@ -29,8 +29,8 @@ export async function liveThrough(seed: number): Promise<number> {
   quorum.heal();
   for (const each of quorum.members) if (each.client === undefined) quorum.begin(each);
   await quorum.until("somebody leads", () => quorum.leader !== undefined);
-  await quorum.until("the last record is taken", () => quorum.append("last"));
-  await quorum.until("all have all", () => {
+  await quorum.until("the last record is appended", () => quorum.append("last"));
+  await quorum.until("all members have all records", () => {
     const end = quorum.leader?.client?.logEndOffset;
     return quorum.members.every(({ nextOffset }) => nextOffset === end);
   });

@@ -113,7 +113,7 @@ export class SimulatedQuorum {
 
   /** Starts or restarts the member. */
   begin(member: Member): void {
-    assert(member.client === undefined, "it does not run");
+    assert(member.client === undefined, "the member is already running");
     const world = this.simulation.world(member.host);
     const voters = this.members.slice(0, this.#options.voters).map(({ id, host }) => {
       const endpoint = { name: member.listenerName, host, port: ports[member.listenerName] ?? assert.fail() };
@@ -159,12 +159,12 @@ export class SimulatedQuorum {
     return {
       handleCommit: ({ baseOffset, lastOffset, epoch, records }) => {
         if (member.client !== client) return;
-        assert.equal(baseOffset, member.nextOffset, `${member.host} gets everything once and in order`);
+        assert.equal(baseOffset, member.nextOffset, `${member.host} must get every record once and in order`);
         member.nextOffset = lastOffset + 1;
         for (let offset = baseOffset; offset <= lastOffset; offset++) {
           const content = `${epoch}: ${records[offset - baseOffset] ?? "control"}`;
           this.#committed[offset] ??= content;
-          assert.equal(content, this.#committed[offset], `${member.host} has at ${offset} what the others have`);
+          assert.equal(content, this.#committed[offset], `${member.host} must have the same record at ${offset} as the others`);
         }
       },
       handleLoadSnapshot: ({ id }) => {
@@ -172,7 +172,7 @@ export class SimulatedQuorum {
       },
       handleLeaderChange: ({ leaderId, epoch }) => {
         if (leaderId !== member.id) return;
-        assert.equal(this.#leaders.get(epoch) ?? leaderId, leaderId, `epoch ${epoch} has one leader`);
+        assert.equal(this.#leaders.get(epoch) ?? leaderId, leaderId, `epoch ${epoch} must have one leader`);
         this.#leaders.set(epoch, leaderId);
       },
       beginShutdown() {},
@@ -229,7 +229,7 @@ export class SimulatedQuorum {
     return this.members
       .map(({ host, client, nextOffset }) => {
         const { leaderId, epoch } = client?.leader ?? { leaderId: "-", epoch: "-" };
-        return `${host} follows ${leaderId} in ${epoch}, log to ${client?.logEndOffset}, told to ${nextOffset}`;
+        return `${host} follows ${leaderId} in ${epoch}, log to ${client?.logEndOffset}, delivered to ${nextOffset}`;
       })
       .join("; ");
   }
@@ -290,6 +290,6 @@ async function answerOf<Request, Response>(
   }
   const at = { listenerName, version: highestVersion };
   const answer = (requests as unknown as Record<string, (request: unknown, at: AskedAt) => Promise<unknown>>)[method];
-  assert(answer !== undefined, `there is a ${method}`);
+  assert(answer !== undefined, `no method ${method}`);
   return (await answer.call(requests, request, at)) as Encodable<Response>;
 }

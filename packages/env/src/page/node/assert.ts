@@ -4,7 +4,7 @@ class AssertionError extends Error {
 }
 
 function assert(value: unknown, message?: string): asserts value {
-  if (!value) throw new AssertionError(message ?? "it does not hold");
+  if (!value) throw new AssertionError(message ?? "assertion failed");
 }
 
 function equal(actual: unknown, expected: unknown, message?: string): void {

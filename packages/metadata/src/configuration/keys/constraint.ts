@@ -73,7 +73,7 @@ const isNumeric = (value: ConfigValue): value is number | bigint =>
 
 function ofType<V extends ConfigValue>(is: (value: ConfigValue) => value is V, check: Check<V>): Constraint {
   return (name, value) => {
-    assert(is(value), `${name} has a value of another type than its key`);
+    assert(is(value), `the value of ${name} does not have its key's type`);
     return check(name, value);
   };
 }

@@ -27,7 +27,7 @@ export function loginModule(config: BrokerConfig, listener: string, mechanism: S
   if (text === undefined) return undefined;
   const module = parsed(key, text);
   if (module.name !== loginModules[mechanism])
-    throw new ConfigurationError(`${key} has another login module than ${loginModules[mechanism]}`);
+    throw new ConfigurationError(`${key} must use the login module ${loginModules[mechanism]}`);
   return module;
 }
 
