@@ -19,7 +19,7 @@ export type { ConsumerGroupSettings, GroupSettings, StreamsGroupSettings } from 
 export { offsetCommit } from "./offsets/offset-commit.ts";
 export { offsetDelete } from "./offsets/offset-delete.ts";
 export { type FetchedOffsets, offsetFetch } from "./offsets/offset-fetch.ts";
-export { type AnsweredTopic, refusedTopics } from "./offsets/topics-to-commit.ts";
+export { refusedTopics, type TopicResponse } from "./offsets/topics-to-commit.ts";
 export { txnOffsetCommit } from "./offsets/txn-offset-commit.ts";
 export type { AppendProgress, CoordinatorLog } from "./runtime/coordinator-log.ts";
 export type { CoordinatorOperation, CoordinatorResult, RequestContext } from "./runtime/coordinator-operation.ts";
@@ -50,14 +50,14 @@ export type {
 export { type ShareStateWrite, writeShareState } from "./share-state/write-state.ts";
 export { statusCode as streamsStatus } from "./streams-groups/statuses.ts";
 export { streamsGroupDescribe } from "./streams-groups/streams-group-describe.ts";
-export { type StreamsHeartbeatAnswer, streamsGroupHeartbeat } from "./streams-groups/streams-group-heartbeat.ts";
+export { type StreamsHeartbeatResponse, streamsGroupHeartbeat } from "./streams-groups/streams-group-heartbeat.ts";
 export { addPartitions, type TransactionPartitions } from "./transactions/add-partitions.ts";
 export { describeTransaction } from "./transactions/describe-transaction.ts";
 export { endTransaction } from "./transactions/end-transaction.ts";
 export { initTransactionalProducerId } from "./transactions/init-producer-id.ts";
 export { listTransactions, transactionFilter, unknownStates } from "./transactions/list-transactions.ts";
 export { eachPartition, type PartitionSet, partitionSet, type TopicPartition } from "./transactions/partition-set.ts";
-export { fencedAs } from "./transactions/refusal.ts";
+export { fencedErrorFor } from "./transactions/refusal.ts";
 export { type TransactionRecord, transactionRecordSerde } from "./transactions/transaction-record.ts";
 export type {
   TransactionMarker,

@@ -24,7 +24,7 @@ export interface DiskTimeLeftOptions {
   /** The log directories. */
   readonly directories: () => readonly string[];
   /** What warnings begin with. */
-  readonly trouble: string;
+  readonly problem: string;
   /** Logged when a trouble with a warning is over. */
   readonly recovery?: string;
 }
@@ -52,16 +52,16 @@ export class DiskTimeLeft {
   }
 
   /** Called regularly. During a trouble, warns at once, and whenever half of the remaining time is over. */
-  async check({ hasTrouble }: { readonly hasTrouble: boolean }): Promise<void> {
-    const { logger, trouble, recovery } = this.#options;
+  async check({ isFailing }: { readonly isFailing: boolean }): Promise<void> {
+    const { logger, problem, recovery } = this.#options;
     await this.#measure();
     const { seconds } = this;
-    if (!hasTrouble) {
+    if (!isFailing) {
       if (this.#warnedSecondsLeft !== undefined && recovery !== undefined) logger.info(recovery);
       this.#warnedSecondsLeft = undefined;
     } else if (seconds !== undefined && seconds <= (this.#warnedSecondsLeft ?? Number.POSITIVE_INFINITY) / 2) {
       this.#warnedSecondsLeft = seconds;
-      logger.warn(`${trouble}: ${this.forecast}`);
+      logger.warn(`${problem}: ${this.forecast}`);
     }
   }
 

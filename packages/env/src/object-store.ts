@@ -38,13 +38,14 @@ export function contentOf(bytes: Buffer): ObjectContent {
 }
 
 /** Whether a key, or a part of one, has `..` as a folder. File systems and URLs resolve it to the parent folder. */
-export function leavesStore(key: string): boolean {
+export function hasParentSegment(key: string): boolean {
   return /(?:^|[/\\])\.\.(?:$|[/\\])/.test(key);
 }
 
 /** Throws `ObjectStoreError` if the key names something outside of its store. */
 export function checkObjectKey(key: string): void {
-  if (leavesStore(key)) throw new ObjectStoreError("refused", `The object key ${key} must not contain ".." as a path segment.`);
+  if (hasParentSegment(key))
+    throw new ObjectStoreError("refused", `The object key ${key} must not contain ".." as a path segment.`);
 }
 
 export interface StoredObject {

@@ -48,7 +48,7 @@ export type {
 export {
   checkObjectKey,
   contentOf,
-  leavesStore,
+  hasParentSegment,
   type ObjectContent,
   type ObjectStore,
   ObjectStoreError,
@@ -57,5 +57,5 @@ export {
 } from "./object-store.ts";
 export type { Random } from "./random.ts";
 export type { BufferPool, SharedBuffer } from "./shared-buffer.ts";
-export type { PoolDone, PoolWork, ThreadPool } from "./thread-pool.ts";
+export type { PoolCallback, PoolWork, ThreadPool } from "./thread-pool.ts";
 export type { World } from "./world.ts";

@@ -6,12 +6,12 @@
  */
 
 /** Either `error` or `result` is set. */
-export type PoolDone<T> = (error: Error | undefined, result: T | undefined) => void;
+export type PoolCallback<T> = (error: Error | undefined, result: T | undefined) => void;
 
 /** A computation in two forms with the same result. */
 export interface PoolWork<T> {
   /** Starts it in a pool thread. Calls back once, never synchronously. */
-  start(done: PoolDone<T>): void;
+  start(done: PoolCallback<T>): void;
   /**
    * Computes the result synchronously. For simulations, which must not depend on other threads. Throws the error that
    * `start` would pass to its callback.
@@ -20,5 +20,5 @@ export interface PoolWork<T> {
 }
 
 export interface ThreadPool {
-  run<T>(work: PoolWork<T>, done: PoolDone<T>): void;
+  run<T>(work: PoolWork<T>, done: PoolCallback<T>): void;
 }

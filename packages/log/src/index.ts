@@ -13,8 +13,8 @@ export {
   writeMetaProperties,
 } from "./files/meta-properties.ts";
 export { defaultLogConfig, type LogConfig } from "./log-config.ts";
-export { SharedWork } from "./long-work/shared-work.ts";
-export { someAtOnce } from "./long-work/some-at-once.ts";
+export { CoalescedTask } from "./long-work/coalesced-task.ts";
+export { forEachConcurrently } from "./long-work/for-each-concurrently.ts";
 export { Throttle } from "./long-work/throttle.ts";
 export { TimeSlice } from "./long-work/time-slice.ts";
 export { openPartitionLog, type PartitionLogOptions } from "./open-partition-log.ts";
@@ -26,7 +26,7 @@ export type { ClosedSegment } from "./segments/closed-segment.ts";
 export type { LogDirectory } from "./store/log-directory.ts";
 export {
   type CreatePartitionOptions,
-  LoadGivenUpError,
+  LoadAbortedError,
   LogStore,
   type LogStoreLimits,
   type LogStoreOptions,

@@ -398,14 +398,14 @@ test("readers are notified after a new log start offset, a truncation or a failu
   const t = await TestLog.open();
   for (let index = 0; index < 8; index++) await t.append(batchOf({ values: ["x".repeat(800)] }));
   t.log.updateHighWatermark(8);
-  const told: [start: number, end: number, code: string | undefined][] = [];
-  t.log.onOtherChange = () => told.push([t.log.logStartOffset, t.log.logEndOffset, t.log.failure?.code]);
+  const reported: [start: number, end: number, code: string | undefined][] = [];
+  t.log.onOtherChange = () => reported.push([t.log.logStartOffset, t.log.logEndOffset, t.log.failure?.code]);
   await t.settle(t.log.incrementLogStartOffset(2));
   await t.settle(t.log.truncateTo(5));
   await t.settle(t.log.truncateFullyAndStartAt(9));
   t.simulation.files("disk").fail({ operations: ["write"], code: "EIO" });
   await t.append(batchOf({ values: ["a"] }));
-  assert.deepStrictEqual(told, [
+  assert.deepStrictEqual(reported, [
     [2, 8, undefined],
     [2, 5, undefined],
     [9, 9, undefined],

@@ -14,10 +14,10 @@ import { type ScrubTools, scrubPartition } from "./checking/scrub-partition.ts";
 import type { CleanableRange } from "./compaction/cleanable-range.ts";
 import type { CompactionTools } from "./compaction/compaction.ts";
 import { PartitionCompaction } from "./compaction/partition-compaction.ts";
+import { DirectorySwapError, type NewDirectories, swapDirectories } from "./directory-swap.ts";
 import type { EpochEntry } from "./files/checkpoint-file.ts";
 import { writeTopicId } from "./files/partition-metadata.ts";
-import { errorOf, isFull, letGo } from "./files/storage-error.ts";
-import { exchangeDirectories, HandOverError, type NewPlaces } from "./hand-over.ts";
+import { asFileSystemError, closedFileError, isDiskFull } from "./files/storage-error.ts";
 import type { LogConfig } from "./log-config.ts";
 import type {
   AbortedTransaction,
@@ -29,7 +29,7 @@ import type {
   OffsetForTimestampResult,
   ReadRequest,
   ReadResult,
-  RemoteBeginning,
+  RemoteStartState,
   SegmentDescription,
   SpecialTimestamp,
 } from "./partition-log-api.ts";
@@ -40,10 +40,10 @@ import { PartitionReads } from "./reading/partition-reads.ts";
 import { findInBatch, type TimestampedOffset } from "./reading/timestamp-search.ts";
 import { LogStart } from "./retention/log-start.ts";
 import { SegmentRemoval } from "./retention/segment-removal.ts";
-import { startBehindRemote, truncateFullyAndStartAt, truncateTo } from "./retention/truncation.ts";
+import { startAfterRemote, truncateFullyAndStartAt, truncateTo } from "./retention/truncation.ts";
 import { type ClosedSegment, openClosedSegment } from "./segments/closed-segment.ts";
 import { describeSegments } from "./segments/describe-segments.ts";
-import { Flusher, sync } from "./segments/flusher.ts";
+import { Flusher, syncCachedFile } from "./segments/flusher.ts";
 import type { Segment } from "./segments/segment.ts";
 import { SegmentChanges } from "./segments/segment-changes.ts";
 import type { StorageContext } from "./storage-context.ts";
@@ -350,7 +350,7 @@ export class PartitionLog {
   /** Makes everything written so far durable. Never calls back synchronously. */
   flush(done: (error: FileSystemError | undefined) => void): void {
     if (this.#changes.isLetGo) {
-      this.#state.context.world.clock.defer(() => done(letGo("sync", this.#state.directory)));
+      this.#state.context.world.clock.defer(() => done(closedFileError("sync", this.#state.directory)));
       return;
     }
     this.#flusher.flush(done);
@@ -375,8 +375,8 @@ export class PartitionLog {
    * Deletes all records of a tiered log from its files and continues behind remote storage, where all older ones are.
    * Rejects with `FileSystemError`.
    */
-  startBehindRemote(beginning: RemoteBeginning): Promise<void> {
-    return this.#truncate(() => startBehindRemote(this.#state, this.#removal, beginning));
+  startBehindRemote(beginning: RemoteStartState): Promise<void> {
+    return this.#truncate(() => startAfterRemote(this.#state, this.#removal, beginning));
   }
 
   /** A truncation may also move the log start offset, in either direction. */
@@ -472,13 +472,13 @@ export class PartitionLog {
    * Moves the log to the directory of its copy `future`. While appends wait, `copyRest` copies what is missing; then
    * `done` is called with the log in its new directory. Resolves when the old files are no longer in use. Rejects with
    * `FileSystemError` if the old directory fails or the disk is full. If the partition stays where it is, it rejects
-   * with the error of `copyRest` or with `HandOverError`.
+   * with the error of `copyRest` or with `DirectorySwapError`.
    */
-  async moveTo(future: PartitionLog, handOver: HandOver): Promise<void> {
+  async moveTo(future: PartitionLog, handOver: DirectorySwap): Promise<void> {
     const state = this.#state;
     let left: readonly Segment[] = [];
     const exchange = async (): Promise<void> => {
-      await exchangeDirectories(state, future.#state, handOver.places);
+      await swapDirectories(state, future.#state, handOver.directories);
       left = state.segments.all;
       state.moveTo(future.#state, handOver.context);
       future.#changes.isLetGo = true;
@@ -497,7 +497,7 @@ export class PartitionLog {
   }
 
   /**
-   * Makes the copy durable and completes all pending work in its directory. Rejects with `HandOverError`, or with
+   * Makes the copy durable and completes all pending work in its directory. Rejects with `DirectorySwapError`, or with
    * `FileSystemError` on a full disk.
    */
   async #finishCopy(): Promise<void> {
@@ -508,8 +508,8 @@ export class PartitionLog {
       });
       await this.#durable();
     } catch (error) {
-      const failure = errorOf(error);
-      throw isFull(failure) ? failure : new HandOverError(`the copy cannot be completed: ${failure.message}`);
+      const failure = asFileSystemError(error);
+      throw isDiskFull(failure) ? failure : new DirectorySwapError(`the copy cannot be completed: ${failure.message}`);
     }
   }
 
@@ -549,7 +549,7 @@ export class PartitionLog {
     this.#queue.truncateLeftoversNow();
     active.finishNow();
     state.takeSnapshotNow(state.logEndOffset);
-    for (const index of active.indexes) if (index.isUnsynced) await sync(index.file);
+    for (const index of active.indexes) if (index.isUnsynced) await syncCachedFile(index.file);
     await this.#durable();
   }
 
@@ -588,8 +588,8 @@ export class PartitionLog {
 }
 
 /** The parameters of `PartitionLog.moveTo`. */
-export interface HandOver {
-  readonly places: NewPlaces;
+export interface DirectorySwap {
+  readonly directories: NewDirectories;
   /** The context of the new directory. */
   readonly context: StorageContext;
   readonly copyRest: () => Promise<void>;
@@ -597,12 +597,12 @@ export interface HandOver {
 }
 
 /** An error of the copy's directory must not fail the log itself. */
-async function copyRest(future: PartitionLog, handOver: HandOver): Promise<void> {
+async function copyRest(future: PartitionLog, handOver: DirectorySwap): Promise<void> {
   try {
     await handOver.copyRest();
   } catch (error) {
     const isOfCopy = error instanceof FileSystemError && error.path.startsWith(`${future.directory}/`);
-    if (!isOfCopy || isFull(error)) throw error;
-    throw new HandOverError(`the remaining records cannot be copied: ${error.message}`);
+    if (!isOfCopy || isDiskFull(error)) throw error;
+    throw new DirectorySwapError(`the remaining records cannot be copied: ${error.message}`);
   }
 }

@@ -13,7 +13,7 @@ import { relativeOffsetMax } from "./batches/batch-check.ts";
 import { formatEpochEntries } from "./files/checkpoint-file.ts";
 import { leaderEpochCheckpointName, offsetFileName, parentOf, snapshotSuffix } from "./files/file-names.ts";
 import { replaceQuickly } from "./files/quick-files.ts";
-import { errorOf, isFull, isLetGo } from "./files/storage-error.ts";
+import { asFileSystemError, isClosedFileError, isDiskFull } from "./files/storage-error.ts";
 import type { LeaderEpochCache } from "./leader-epoch-cache.ts";
 import type { LogConfig } from "./log-config.ts";
 import { encodeProducerSnapshot } from "./producers/producer-snapshot.ts";
@@ -181,7 +181,7 @@ export class PartitionState {
    * the partition has left affects only that directory.
    */
   fail(error: FileSystemError): void {
-    if (isLetGo(error)) return;
+    if (isClosedFileError(error)) return;
     const isOurs = error.path.startsWith(`${parentOf(this.directory)}/`);
     for (const [path, context] of isOurs ? [] : this.#left) {
       if (!error.path.startsWith(`${path}/`)) continue;
@@ -307,8 +307,8 @@ export class PartitionState {
       await replaceQuickly(this.context, path, content, { nameLater: true });
       this.directoryChanged = true;
     } catch (error) {
-      const failure = errorOf(error);
-      if (isFull(failure)) this.#epochsProblem = failure;
+      const failure = asFileSystemError(error);
+      if (isDiskFull(failure)) this.#epochsProblem = failure;
       else this.fail(failure);
     } finally {
       this.#epochsBeingWritten = undefined;

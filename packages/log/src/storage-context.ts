@@ -5,10 +5,10 @@
 import type { BufferPool, FileSystemError, World } from "@samsa/env";
 import type { QueuedAppend } from "./appending/append-queue.ts";
 import type { WriteTurns } from "./appending/write-turns.ts";
+import type { DiskLatencyGuard } from "./files/disk-latency-guard.ts";
 import type { FileCache } from "./files/file-cache.ts";
-import type { Pace } from "./files/pace.ts";
-import type { InflationTurns } from "./long-work/inflation-turns.ts";
-import type { SharedWork } from "./long-work/shared-work.ts";
+import type { CoalescedTask } from "./long-work/coalesced-task.ts";
+import type { InflationBudget } from "./long-work/inflation-budget.ts";
 import type { TailCache } from "./reading/tail-cache.ts";
 import type { IndexCache } from "./segments/index-cache.ts";
 
@@ -18,10 +18,10 @@ export interface StorageContext {
   readonly fileCache: FileCache;
   readonly indexCache: IndexCache;
   readonly tailCache: TailCache;
-  readonly pace: Pace;
+  readonly pace: DiskLatencyGuard;
   /** Syncs the log directory, which makes the names of its partitions durable. */
-  readonly names: SharedWork;
-  readonly inflationTurns: InflationTurns;
+  readonly names: CoalescedTask;
+  readonly inflationBudget: InflationBudget;
   readonly writeTurns: WriteTurns<QueuedAppend>;
   /** `producer.id.expiration.ms`. The store may change it while partitions are open. */
   producerIdExpirationMs: number;

@@ -80,7 +80,7 @@ function slowWorld(world: World): World {
 }
 
 /** The clock stands still, and deferred callbacks wait for `runTurns`. */
-export function stillClock(): { clock: Clock; runTurns: () => Promise<void> } {
+export function frozenClock(): { clock: Clock; runTurns: () => Promise<void> } {
   const deferred: (() => void)[] = [];
   const clock = {
     defer: (callback: () => void) => deferred.push(callback),

@@ -2,20 +2,20 @@
  * The records of the metadata log, the loader that builds images from them, and the controller that writes them.
  */
 
-export { incrementally } from "./configuration-changes/alter-configs.ts";
+export { toIncrementalAlterConfigs } from "./configuration-changes/alter-configs.ts";
 export {
-  type Preprocessed,
+  type PreprocessedAlterConfigs,
   preprocessIncrementalAlterConfigs,
 } from "./configuration-changes/alter-configs-preprocess.ts";
 export { defaultBootstrapRecords } from "./controller/activation.ts";
 export { Controller, type ControllerOptions } from "./controller/controller.ts";
 export {
-  type Ask,
   type ControllerApi,
   type ControllerApiName,
   type ControllerRequests,
   controllerApis,
   controllerRequests,
+  type SendRequest,
 } from "./controller/controller-apis.ts";
 export {
   lowestMetadataVersion,
@@ -32,11 +32,11 @@ export { describeClientQuotas } from "./quotas/describe-client-quotas.ts";
 export type { MetadataRecord } from "./records/metadata-record.ts";
 export { metadataRecordSerde } from "./records/metadata-record-serde.ts";
 export { isOnlineDirectory } from "./replicas/broker-availability.ts";
-export { namedParties, tokenParties } from "./tokens/create-delegation-token.ts";
+export { tokenOwnerAndRequester, tokenPrincipalFields } from "./tokens/create-delegation-token.ts";
 export { describeDelegationTokens } from "./tokens/describe-delegation-tokens.ts";
 export { tokenHmac, tokenSecretKey } from "./tokens/token-hmac.ts";
 export { principalParts, principalText } from "./tokens/token-principals.ts";
-export { isOver } from "./tokens/token-times.ts";
+export { isTokenExpired } from "./tokens/token-times.ts";
 export { identitySettings, type TopicIdentity } from "./topics/recovered-topic.ts";
 export { describeUserScramCredentials } from "./users/describe-user-scram-credentials.ts";
 export {

@@ -50,10 +50,10 @@ const scenario: Scenario = JSON.parse(readFileSync(scenarioFile, "utf8"));
 let seen = metadataRecords().at(-1)?.offset ?? -1;
 for (const [index, step] of scenario.steps.entries()) {
   const codecs = scenarioCodecs[step.api];
-  const answer = receive(socket);
+  const response = receive(socket);
   for (const part of encodeRequestFrame(codecs.request, step.version, index, "scenario", step.request))
     socket.write(part);
-  const frame = await answer;
+  const frame = await response;
   const { bodyStart } = decodeResponseHeader(codecs.response, step.version, frame);
   step.response = withBuffersAsText(codecs.response.decode(new Reader(frame, bodyStart), step.version));
   const records = metadataRecords().filter(({ offset }) => offset > seen);

@@ -16,7 +16,7 @@ import {
   mayBeNull,
   type StructSchema,
 } from "./schema.ts";
-import { defaultValue, fieldType, local } from "./values.ts";
+import { defaultValue, fieldType, localVariableName } from "./values.ts";
 import { conditionByVersion, expressionByVersion, statementsByVersion, type VersionRange } from "./versions.ts";
 
 const quoted = (text: string): string => JSON.stringify(text);
@@ -50,7 +50,7 @@ export class DecodeSource {
   #literal(struct: StructSchema): string[] {
     if (struct.fields.length === 0) return ["return {};"];
     const property = (field: FieldSchema): string =>
-      local(field) === field.name ? `${field.name},` : `${field.name}: ${local(field)},`;
+      localVariableName(field) === field.name ? `${field.name},` : `${field.name}: ${localVariableName(field)},`;
     return ["return {", ...indent(struct.fields.map(property)), "};"];
   }
 
@@ -73,7 +73,7 @@ export class DecodeSource {
   }
 
   #declare(field: FieldSchema, value: string): string {
-    return `${this.#everTagged(field) ? `let ${local(field)}: ${fieldType(field)}` : `const ${local(field)}`} = ${value};`;
+    return `${this.#everTagged(field) ? `let ${localVariableName(field)}: ${fieldType(field)}` : `const ${localVariableName(field)}`} = ${value};`;
   }
 
   #array(field: FieldSchema, element: FieldType): string[] {
@@ -181,11 +181,11 @@ export class DecodeSource {
   }
 
   #taggedAssignment(field: FieldSchema, version: number): string[] {
-    if (field.type.kind !== "array") return [`${local(field)} = ${this.#single(field, version)};`];
+    if (field.type.kind !== "array") return [`${localVariableName(field)} = ${this.#single(field, version)};`];
     const elements = this.#elements(field, field.type.element, version, "length");
     return [
       `const length = ${this.#arrayLength(field, version)};`,
-      `${local(field)} = ${isNullable(field, version) ? `length < 0 ? null : ${elements}` : elements};`,
+      `${localVariableName(field)} = ${isNullable(field, version) ? `length < 0 ? null : ${elements}` : elements};`,
     ];
   }
 

@@ -14,7 +14,7 @@ import {
   mayBeNull,
   type StructSchema,
 } from "./schema.ts";
-import { differsFromDefault, local, takeFromMessage } from "./values.ts";
+import { differsFromDefault, localVariableName, takeFromMessage } from "./values.ts";
 import { conditionByVersion, statementsByVersion, type VersionRange } from "./versions.ts";
 
 const quoted = (text: string): string => JSON.stringify(text);
@@ -65,7 +65,7 @@ export class EncodeSource {
 
   /** Returns the statements that write a field's value in `version`, whether it is tagged or not. */
   #write(field: FieldSchema, version: number): string[] {
-    const value = local(field);
+    const value = localVariableName(field);
     const nullable = isNullable(field, version);
     const refuseNull = `if (${value} === null) throw nullRefused(${quoted(field.name)}, version);`;
     const guard = mayBeNull(field) && !nullable ? [refuseNull] : [];
@@ -94,30 +94,36 @@ export class EncodeSource {
 
   #array(field: FieldSchema, version: number): string[] {
     const length = isFlexible(field, version) ? "compactArrayLength" : "arrayLength";
-    const elements = [`writer.${length}(${local(field)}.length);`, this.#elements(field, version)];
+    const elements = [`writer.${length}(${localVariableName(field)}.length);`, this.#elements(field, version)];
     if (!isNullable(field, version)) return elements;
-    return [`if (${local(field)} === null) writer.${length}(-1);`, "else {", ...indent(elements), "}"];
+    return [`if (${localVariableName(field)} === null) writer.${length}(-1);`, "else {", ...indent(elements), "}"];
   }
 
   #elements(field: FieldSchema, version: number): string {
     if (field.type.kind !== "array") throw new Error(`${field.name} is not an array`);
     const { element } = field.type;
-    const value = `${local(field)}, ${quoted(field.name)}`;
+    const value = `${localVariableName(field)}, ${quoted(field.name)}`;
     if (element.kind === "struct") {
       const { name } = element.struct;
       return hasOwnLoops(this.#message)
         ? `write${name}Elements(writer, version, ${value});`
-        : `writeElements(writer, version, ${local(field)}, write${name}, ${quoted(field.name)});`;
+        : `writeElements(writer, version, ${localVariableName(field)}, write${name}, ${quoted(field.name)});`;
     }
     const compact = element.kind === "string" && isFlexible(field, version);
     return `writer.${compact ? "compactStringElements" : `${element.kind}Elements`}(${value});`;
   }
 
   #structField(field: FieldSchema, struct: StructSchema, version: number): string[] {
-    const write = `writeField(writer, version, ${local(field)}, write${struct.name}, ${quoted(field.name)});`;
+    const write = `writeField(writer, version, ${localVariableName(field)}, write${struct.name}, ${quoted(field.name)});`;
     if (!isNullable(field, version)) return [write];
     const [isNull, isThere] = isTagged(field, version) ? ["uvarint(0)", "uvarint(1)"] : ["int8(-1)", "int8(1)"];
-    return [`if (${local(field)} === null) writer.${isNull};`, "else {", `  writer.${isThere};`, `  ${write}`, "}"];
+    return [
+      `if (${localVariableName(field)} === null) writer.${isNull};`,
+      "else {",
+      `  writer.${isThere};`,
+      `  ${write}`,
+      "}",
+    ];
   }
 
   #taggedFields(struct: StructSchema): string[] {

@@ -9,12 +9,12 @@ test("the generated protocol files are up to date with the schemas", () => {
 });
 
 test("a generated file that is edited, missing or obsolete is detected", () => {
-  const wanted = generate();
-  const present = new Map(wanted);
+  const expected = generate();
+  const present = new Map(expected);
   present.set("src/messages/fetch-request.ts", "// edited\n");
   present.delete("src/generated/errors.ts");
   present.set("src/messages/no-such-request.ts", "");
-  assert.deepEqual(differences(wanted, present), {
+  assert.deepEqual(differences(expected, present), {
     stale: ["src/messages/fetch-request.ts", "src/generated/errors.ts"],
     orphaned: ["src/messages/no-such-request.ts"],
   });

@@ -7,7 +7,7 @@ import { recordFieldsFile } from "./record-fields-file.ts";
 import { kebab, readSchemas } from "./schema.ts";
 import { apiKeysFile, configKeysFile, errorsFile } from "./tables.ts";
 
-export const room = join(import.meta.dirname, "..");
+export const packageFolder = join(import.meta.dirname, "..");
 /** These folders contain only generated files. */
 const generatedFolders = ["src/messages", "src/generated"];
 
@@ -29,9 +29,9 @@ export function generate(): Files {
 /** Returns the existing files in the places that `generate` fills. */
 export function presentFiles(): Files {
   const paths = generatedFolders
-    .filter((folder) => existsSync(join(room, folder)))
-    .flatMap((folder) => readdirSync(join(room, folder)).map((file) => `${folder}/${file}`));
-  return new Map(paths.map((path) => [path, readFileSync(join(room, path), "utf8")]));
+    .filter((folder) => existsSync(join(packageFolder, folder)))
+    .flatMap((folder) => readdirSync(join(packageFolder, folder)).map((file) => `${folder}/${file}`));
+  return new Map(paths.map((path) => [path, readFileSync(join(packageFolder, path), "utf8")]));
 }
 
 export interface Differences {
@@ -41,8 +41,8 @@ export interface Differences {
   readonly orphaned: readonly string[];
 }
 
-export function differences(wanted: Files, present: Files): Differences {
-  const stale = [...wanted].filter(([path, text]) => text !== present.get(path));
-  const orphaned = [...present.keys()].filter((path) => !wanted.has(path));
+export function differences(expected: Files, present: Files): Differences {
+  const stale = [...expected].filter(([path, text]) => text !== present.get(path));
+  const orphaned = [...present.keys()].filter((path) => !expected.has(path));
   return { stale: stale.map(([path]) => path), orphaned };
 }

@@ -4,10 +4,10 @@
  */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { differences, generate, presentFiles, room } from "./generate.ts";
+import { differences, generate, packageFolder, presentFiles } from "./generate.ts";
 
-const wanted = generate();
-const { stale, orphaned } = differences(wanted, presentFiles());
+const expected = generate();
+const { stale, orphaned } = differences(expected, presentFiles());
 
 if (process.argv.includes("--check")) {
   for (const path of [...stale, ...orphaned]) console.error(`stale: packages/protocol/${path}`);
@@ -17,9 +17,9 @@ if (process.argv.includes("--check")) {
   }
 } else {
   for (const path of stale) {
-    mkdirSync(dirname(join(room, path)), { recursive: true });
-    writeFileSync(join(room, path), wanted.get(path) ?? "");
+    mkdirSync(dirname(join(packageFolder, path)), { recursive: true });
+    writeFileSync(join(packageFolder, path), expected.get(path) ?? "");
   }
-  for (const path of orphaned) rmSync(join(room, path));
-  console.log(`${wanted.size} files: ${stale.length} written, ${orphaned.length} removed`);
+  for (const path of orphaned) rmSync(join(packageFolder, path));
+  console.log(`${expected.size} files: ${stale.length} written, ${orphaned.length} removed`);
 }

@@ -78,20 +78,20 @@ function functionsSource(message: MessageSchema): string[] {
       available.set(name, withoutUnused(source));
     }
   }
-  const wanted = new Set<string>();
-  const want = (name: string): void => {
+  const required = new Set<string>();
+  const requireFunction = (name: string): void => {
     const source = available.get(name);
-    if (source === undefined || wanted.has(name)) return;
-    wanted.add(name);
+    if (source === undefined || required.has(name)) return;
+    required.add(name);
     for (const [, called] of source
       .slice(1)
       .join("\n")
       .matchAll(/\b(\w+)\b/g))
-      if (called !== undefined) want(called);
+      if (called !== undefined) requireFunction(called);
   };
-  want(`read${message.name}`);
-  want(`write${message.name}`);
-  return [...wanted].flatMap((name) => ["", ...(available.get(name) ?? [])]);
+  requireFunction(`read${message.name}`);
+  requireFunction(`write${message.name}`);
+  return [...required].flatMap((name) => ["", ...(available.get(name) ?? [])]);
 }
 
 /** Unused parameters (the version, if all versions are equal) are prefixed with an underscore. */

@@ -68,11 +68,12 @@ function integer(text: string): string {
 const taken = new Set(["reader", "writer", "version", "message", "left", "tag", "end", "default", "delete", "new"]);
 
 /** Returns the name of the local variable for a field. */
-export const local = (field: FieldSchema): string => (taken.has(field.name) ? `${field.name}Field` : field.name);
+export const localVariableName = (field: FieldSchema): string =>
+  taken.has(field.name) ? `${field.name}Field` : field.name;
 
 /** Returns an expression that is true if the local variable of `field` differs from its default. */
 export function differsFromDefault(field: FieldSchema): string {
-  const value = local(field);
+  const value = localVariableName(field);
   if (defaultsToNull(field)) return `${value} !== null`;
   const differs = bareDifference(field, value);
   const compared = field.type.kind === "array" || field.type.kind === "bytes" || field.type.kind === "struct";
@@ -104,5 +105,5 @@ export function takeFromMessage(field: FieldSchema): string {
     mayBeNull(field) && missing !== "null"
       ? `${property} === undefined ? ${missing} : ${property}`
       : `${property} ?? ${missing}`;
-  return `const ${local(field)} = ${value};`;
+  return `const ${localVariableName(field)} = ${value};`;
 }

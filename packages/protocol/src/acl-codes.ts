@@ -1,7 +1,7 @@
 /** Kafka's numeric codes for ACLs, in requests, records and bit fields. */
 
 /** In filters: matches any value. */
-export const anyCode = 1;
+export const aclAnyCode = 1;
 
 export const aclResourceType = {
   TOPIC: 2,
@@ -51,7 +51,7 @@ export const supportedOperations: Readonly<Record<AclResourceType, readonly AclO
 
 /** Matches every name of its type, and every host. */
 export const wildcard = "*";
-export const everybody = "User:*";
+export const wildcardPrincipal = "User:*";
 
 /** The name of the only cluster resource in ACLs. */
 export const clusterName = "kafka-cluster";

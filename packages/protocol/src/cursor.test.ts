@@ -161,8 +161,8 @@ test("strings of any length and alphabet round-trip in compact and classic encod
 test("short strings of every length are decoded, all ASCII or with a non-ASCII character at any index", () => {
   for (let length = 0; length <= 14; length++) {
     const ascii = "abcdefghijklmn".slice(0, length);
-    for (let place = -1; place < length; place++) {
-      const text = place < 0 ? ascii : `${ascii.slice(0, place)}é${ascii.slice(place + 1)}`;
+    for (let index = -1; index < length; index++) {
+      const text = index < 0 ? ascii : `${ascii.slice(0, index)}é${ascii.slice(index + 1)}`;
       const bytes = written((w) => w.compactString(text));
       assert.equal(new Reader(bytes).compactString(), text);
     }

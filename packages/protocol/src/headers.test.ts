@@ -57,10 +57,10 @@ test("a response has header v0, or v1 if flexible, and always v0 for ApiVersions
   const frame = (version: number) => Buffer.concat(encodeResponseFrame(metadataResponse, version, 9, {})).subarray(4);
   assert.deepEqual(decodeResponseHeader(metadataResponse, 8, frame(8)), { correlationId: 9, bodyStart: 4 });
   assert.deepEqual(decodeResponseHeader(metadataResponse, 9, frame(9)), { correlationId: 9, bodyStart: 5 });
-  const answer = Buffer.concat(encodeResponseFrame(apiVersionsResponse, 3, 9, { errorCode: 35 })).subarray(4);
-  const header = decodeResponseHeader(apiVersionsResponse, 3, answer);
+  const response = Buffer.concat(encodeResponseFrame(apiVersionsResponse, 3, 9, { errorCode: 35 })).subarray(4);
+  const header = decodeResponseHeader(apiVersionsResponse, 3, response);
   assert.equal(header.bodyStart, 4);
-  assert.equal(decodeMessage(apiVersionsResponse, 3, answer.subarray(4)).errorCode, errorCode.UNSUPPORTED_VERSION);
+  assert.equal(decodeMessage(apiVersionsResponse, 3, response.subarray(4)).errorCode, errorCode.UNSUPPORTED_VERSION);
 });
 
 test("a response frame references record buffers without copying them", () => {

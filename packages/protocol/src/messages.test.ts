@@ -147,8 +147,8 @@ test("a ProtocolError includes the path of its field", () => {
 
   const response = find("FetchResponse").codec;
   const records = { partitions: [{ records: Buffer.alloc(3) }, { records: Buffer.alloc(3) }] };
-  const answer = encodeMessage(response, 11, { responses: [{ topic: "a", partitions: [] }, records] });
-  assert.throws(() => decodeMessage(response, 11, answer.subarray(0, -1)), {
+  const result = encodeMessage(response, 11, { responses: [{ topic: "a", partitions: [] }, records] });
+  assert.throws(() => decodeMessage(response, 11, result.subarray(0, -1)), {
     name: "ProtocolError",
     path: "FetchResponse.responses[1].partitions[1].records",
     message: "FetchResponse.responses[1].partitions[1].records: needs 3 bytes, 2 remain",

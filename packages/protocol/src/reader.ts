@@ -8,7 +8,7 @@
 import assert from "node:assert";
 import { type Int64, int64FromHalves } from "./int64.ts";
 import { ProtocolError } from "./protocol-error.ts";
-import { recentCharactersMax, recentText } from "./recent-texts.ts";
+import { cachedAsciiString, cachedStringLengthMax } from "./recent-texts.ts";
 import { uuidBytes, uuidFromBytes } from "./uuid.ts";
 
 /** The maximum length of a string in bytes; Kafka's, for flexible versions as well. */
@@ -154,8 +154,8 @@ export class Reader {
   #text(length: number, field: string): string {
     if (length > stringBytesMax) throw new ProtocolError(field, `string of ${length} bytes, over ${stringBytesMax}`);
     const at = this.skip(length, field);
-    if (length <= recentCharactersMax) {
-      const text = recentText(this.buffer, at, length);
+    if (length <= cachedStringLengthMax) {
+      const text = cachedAsciiString(this.buffer, at, length);
       if (text !== undefined) return text;
     }
     return this.buffer.toString("utf8", at, at + length);

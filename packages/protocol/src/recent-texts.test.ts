@@ -2,21 +2,21 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import fc from "fast-check";
-import { recentCharactersMax, recentText } from "./recent-texts.ts";
+import { cachedAsciiString, cachedStringLengthMax } from "./recent-texts.ts";
 import { uuidFromBytes } from "./uuid.ts";
 
 function textOf(text: string, before = 0): string | undefined {
   const bytes = Buffer.concat([Buffer.alloc(before, "<"), Buffer.from(text), Buffer.from(">")]);
-  return recentText(bytes, before, bytes.length - before - 1);
+  return cachedAsciiString(bytes, before, bytes.length - before - 1);
 }
 
 test("the string cache returns the right string regardless of earlier reads", () => {
   const few = fc.string({ unit: fc.constantFrom("a", "b", "é", "0"), maxLength: 6 });
-  const any = fc.string({ unit: "grapheme", maxLength: recentCharactersMax / 8, size: "max" });
+  const any = fc.string({ unit: "grapheme", maxLength: cachedStringLengthMax / 8, size: "max" });
   const long = fc.string({
     unit: fc.constantFrom("a", "b"),
     minLength: 11,
-    maxLength: recentCharactersMax,
+    maxLength: cachedStringLengthMax,
     size: "max",
   });
   const texts = fc.array(fc.tuple(fc.oneof(few, any, long), fc.nat(3)), { maxLength: 40, size: "max" });
@@ -33,7 +33,7 @@ test("the string cache returns the right string regardless of earlier reads", ()
 test("the string cache returns the right strings when they collide in one slot", () => {
   // More than the cache can contain.
   const names = Array.from({ length: 3000 }, (_, index) => `topic-${index}`);
-  const longer = names.map((name) => name.padEnd(recentCharactersMax, "-of-many-"));
+  const longer = names.map((name) => name.padEnd(cachedStringLengthMax, "-of-many-"));
   for (const name of [...names, ...longer, ...names.reverse(), ...longer.reverse()]) {
     assert.strictEqual(textOf(name), name);
   }

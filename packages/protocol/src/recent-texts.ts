@@ -4,31 +4,31 @@
  * longer than the comparison here.
  *
  * Invariants: returns undefined, never a wrong string, if any byte is not ASCII; it keeps up to `recentTextsMax`
- * strings of at most `recentCharactersMax` characters, and a new one replaces the old one in the same slot.
+ * strings of at most `cachedStringLengthMax` characters, and a new one replaces the old one in the same slot.
  */
 import { shortAscii, shortAsciiCharactersMax } from "./short-ascii.ts";
 
-export const recentCharactersMax = 64;
+export const cachedStringLengthMax = 64;
 /** A power of two. */
 const recentTextsMax = 1024;
 const texts: string[] = new Array(recentTextsMax).fill("");
 
 /**
- * Returns the `length` (at most `recentCharactersMax`) bytes at `at` as a string; undefined if any of them is not
+ * Returns the `length` (at most `cachedStringLengthMax`) bytes at `at` as a string; undefined if any of them is not
  * ASCII.
  */
-export function recentText(b: Buffer, at: number, length: number): string | undefined {
-  const place = placeOf(b, at, length);
-  if (place < 0) return undefined;
-  const met = texts[place] as string;
+export function cachedAsciiString(b: Buffer, at: number, length: number): string | undefined {
+  const slot = slotOf(b, at, length);
+  if (slot < 0) return undefined;
+  const met = texts[slot] as string;
   if (met.length === length && isAt(met, b, at)) return met;
   const text = length <= shortAsciiCharactersMax ? shortAscii(b, at, length) : b.toString("latin1", at, at + length);
-  if (text !== undefined) texts[place] = text;
+  if (text !== undefined) texts[slot] = text;
   return text;
 }
 
 /** Returns -1 if any byte is not ASCII. */
-function placeOf(b: Buffer, at: number, length: number): number {
+function slotOf(b: Buffer, at: number, length: number): number {
   let hash = length;
   let bits = 0;
   for (let index = 0; index < length; index++) {

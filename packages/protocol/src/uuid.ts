@@ -36,11 +36,11 @@ export function uuidFromBytes(buffer: Buffer, at: number): string {
   const d = triple(buffer, at + 9);
   const e = triple(buffer, at + 12);
   const f = buffer[at + 15] as number;
-  const place = (a ^ b ^ c ^ d ^ e ^ f) & (recentIdsMax - 1);
-  const w = place * 6;
+  const slot = (a ^ b ^ c ^ d ^ e ^ f) & (recentIdsMax - 1);
+  const w = slot * 6;
   const words = recentWords;
   const isSame = words[w] === a && words[w + 1] === b && words[w + 2] === c && words[w + 3] === d && words[w + 4] === e;
-  if (isSame && words[w + 5] === f) return recentTexts[place] as string;
+  if (isSame && words[w + 5] === f) return recentTexts[slot] as string;
   const text = textOf(a, b, c, d, e, f);
   words[w] = a;
   words[w + 1] = b;
@@ -48,7 +48,7 @@ export function uuidFromBytes(buffer: Buffer, at: number): string {
   words[w + 3] = d;
   words[w + 4] = e;
   words[w + 5] = f;
-  recentTexts[place] = text;
+  recentTexts[slot] = text;
   return text;
 }
 

@@ -13,7 +13,7 @@ import { arbitraryMessage } from "./arbitrary-messages.ts";
 import { FrameMutator, loadCorpus, SeededNumbers } from "./frame-corpus.ts";
 import { encodeBySchema } from "./schema-encoder.ts";
 
-const wantedPercent = 95;
+const requiredPercent = 95;
 const seed = 20261;
 const samplesPerVersion = 24;
 const mutatedFrames = 300_000;
@@ -122,5 +122,5 @@ for (const file of files.filter((each) => each.uncovered.length > 0)) {
 console.log(
   `decoders: ${branches - uncovered} of ${branches} branches in ${files.length} files, ${percent.toFixed(2)}%`,
 );
-console.log(`(${decodings} decodings; at least ${wantedPercent}% required)`);
-process.exitCode = percent >= wantedPercent && files.length > 280 ? 0 : 1;
+console.log(`(${decodings} decodings; at least ${requiredPercent}% required)`);
+process.exitCode = percent >= requiredPercent && files.length > 280 ? 0 : 1;

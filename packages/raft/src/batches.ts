@@ -15,30 +15,30 @@ export const batchBytesMax = 8 * 1024 * 1024;
 /** This log's batches are never compressed. If one is, at most this much is decompressed. */
 const readOptions = { decompressedBytesMax: batchBytesMax };
 
-export interface BatchPlace {
+export interface BatchPosition {
   readonly baseOffset: number;
   readonly epoch: number;
   readonly timestampMs: number;
 }
 
 /** One batch of the given record values. */
-export function buildDataBatch(place: BatchPlace, values: readonly Buffer[]): Buffer {
+export function buildDataBatch(position: BatchPosition, values: readonly Buffer[]): Buffer {
   return build(
-    place,
+    position,
     false,
-    values.map((value) => ({ timestamp: place.timestampMs, key: null, value })),
+    values.map((value) => ({ timestamp: position.timestampMs, key: null, value })),
   );
 }
 
-export function buildControlBatch(place: BatchPlace, records: readonly ControlRecord[]): Buffer {
+export function buildControlBatch(position: BatchPosition, records: readonly ControlRecord[]): Buffer {
   return build(
-    place,
+    position,
     true,
-    records.map((record) => ({ timestamp: place.timestampMs, ...encodeControlRecord(record) })),
+    records.map((record) => ({ timestamp: position.timestampMs, ...encodeControlRecord(record) })),
   );
 }
 
-function build({ baseOffset, epoch }: BatchPlace, isControl: boolean, records: readonly RecordToWrite[]): Buffer {
+function build({ baseOffset, epoch }: BatchPosition, isControl: boolean, records: readonly RecordToWrite[]): Buffer {
   return buildRecordBatch({ baseOffset, partitionLeaderEpoch: epoch, isControl, records });
 }
 

@@ -5,7 +5,7 @@
  * the log's snapshot at offset 0, after the voters.
  */
 import type { World } from "@samsa/env";
-import { naming } from "./metadata-file-error.ts";
+import { withErrorLocation } from "./metadata-file-error.ts";
 import type { RecordSerde } from "./serde.ts";
 import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.ts";
 import { snapshotFileName } from "./snapshot-name.ts";
@@ -24,7 +24,7 @@ export async function readBootstrapCheckpoint<T>(
     const path = `${metadataDirectory}/${name}`;
     if ((await world.files.status(path)) === undefined) continue;
     const bytes = await world.files.readWhole(path);
-    const records = naming(path, () => decodeSnapshot(bytes, serde).batches.flat());
+    const records = withErrorLocation(path, () => decodeSnapshot(bytes, serde).batches.flat());
     if (records.length > 0) return records;
   }
   return undefined;

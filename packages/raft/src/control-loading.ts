@@ -5,8 +5,8 @@
 import type { Logger } from "@samsa/env";
 import { batchOffsets, batchPositions, decodeControlRecords } from "./batches.ts";
 import type { ControlRecord } from "./control-records.ts";
-import { readBytes } from "./listener-feed.ts";
-import { naming } from "./metadata-file-error.ts";
+import { logReadBytes } from "./listener-feed.ts";
+import { withErrorLocation } from "./metadata-file-error.ts";
 import type { SnapshotId } from "./raft-client.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
 
@@ -39,7 +39,7 @@ export async function* controlRecordsOfLog(
 ): AsyncGenerator<{ offset: number; record: ControlRecord }> {
   for (let nextOffset = startOffset; nextOffset < log.endOffset; ) {
     const batches = await read(log, nextOffset);
-    const found = naming(`${directory}: the batch at offset ${nextOffset}`, () =>
+    const found = withErrorLocation(`${directory}: the batch at offset ${nextOffset}`, () =>
       [...batchPositions(batches)].map((at) => ({
         ...batchOffsets(batches, at),
         records: decodeControlRecords(batches, at),
@@ -56,7 +56,7 @@ export async function* controlRecordsOfLog(
 
 function read(log: ReplicatedLog, offset: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    log.read(offset, readBytes, (error, batches) => {
+    log.read(offset, logReadBytes, (error, batches) => {
       if (error !== undefined) reject(error);
       else if (batches.length === 0) reject(new Error(`the metadata log has no batch at offset ${offset}`));
       else resolve(batches);

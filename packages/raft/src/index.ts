@@ -3,7 +3,6 @@ export { formatMetadataDirectory, type InitialVoter, writeInitialVoters } from "
 export type { QuorumNetwork } from "./quorum/quorum-network.ts";
 export {
   AppendQueueFullError,
-  type AskedAt,
   type CommittedBatch,
   type Endpoint,
   type LeaderAndEpoch,
@@ -11,11 +10,12 @@ export {
   NotLeaderError,
   type QuorumDescription,
   QuorumRefusedError,
+  type QuorumRequestContext,
   type QuorumRequests,
   type RaftClient,
   type RaftListener,
   RecordBatchTooLargeError,
-  type ReplicaFigures,
+  type ReplicaMetrics,
   type ReplicaStatus,
   type SnapshotId,
 } from "./raft-client.ts";

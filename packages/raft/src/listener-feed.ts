@@ -9,14 +9,14 @@
 import { recordBatch } from "@samsa/protocol/records";
 import type { DecodedBatch } from "./batches.ts";
 import { batchPositions, decodeBatch } from "./batches.ts";
-import { naming } from "./metadata-file-error.ts";
+import { withErrorLocation } from "./metadata-file-error.ts";
 import type { CommittedBatch, LeaderAndEpoch, LoadedSnapshot, RaftListener } from "./raft-client.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
 import type { RecordSerde } from "./serde.ts";
 import { snapshotFileName } from "./snapshot-name.ts";
 
 /** Bytes of the log per read. */
-export const readBytes = 1024 * 1024;
+export const logReadBytes = 1024 * 1024;
 
 export type AnnouncedLeader = LeaderAndEpoch & { readonly epochStartOffset: number };
 
@@ -37,7 +37,7 @@ export class ListenerFeed<T> {
   /** Undefined until the listener has been given something. */
   #nextOffset: number | undefined;
   #leader: AnnouncedLeader | undefined;
-  #heardOf: LeaderAndEpoch = { leaderId: -1, epoch: -1 };
+  #announced: LeaderAndEpoch = { leaderId: -1, epoch: -1 };
   /** The name of the last snapshot that was loaded. */
   #snapshotName: string | undefined;
   #reading = false;
@@ -86,7 +86,7 @@ export class ListenerFeed<T> {
       if (snapshot !== undefined) {
         this.#snapshotName = snapshotFileName(snapshot.id);
         const file = `${this.#source.directory}/${this.#snapshotName}`;
-        naming(file, () => this.#listener.handleLoadSnapshot(snapshot));
+        withErrorLocation(file, () => this.#listener.handleLoadSnapshot(snapshot));
       }
       this.#nextOffset = snapshot?.id.offset ?? 0;
       this.#maybeAnnounce();
@@ -97,7 +97,7 @@ export class ListenerFeed<T> {
   }
 
   #readLog(nextOffset: number): void {
-    this.#source.log.read(nextOffset, readBytes, (error, batches) => {
+    this.#source.log.read(nextOffset, logReadBytes, (error, batches) => {
       if (this.#closed) return;
       // The log may have deleted these records meanwhile; then a snapshot covers them.
       if (nextOffset < this.#source.log.startOffset) return this.#continue();
@@ -105,9 +105,9 @@ export class ListenerFeed<T> {
       try {
         for (const at of batchPositions(batches)) {
           const where = this.#batchName(recordBatch.baseOffset(batches, at));
-          const batch = naming(where, () => decodeBatch(batches, at, this.#source.serde));
+          const batch = withErrorLocation(where, () => decodeBatch(batches, at, this.#source.serde));
           if (batch.lastOffset >= this.#source.highWatermark()) break;
-          naming(where, () => this.#hand(from(nextOffset, batch)));
+          withErrorLocation(where, () => this.#hand(from(nextOffset, batch)));
         }
         this.#continue();
       } catch (thrown) {
@@ -137,9 +137,9 @@ export class ListenerFeed<T> {
   #maybeAnnounce(): void {
     if (this.#leader === undefined || this.#closed) return;
     const { leaderId, epoch, epochStartOffset } = this.#leader;
-    const isKnown = epoch === this.#heardOf.epoch && leaderId === this.#heardOf.leaderId;
-    if (isKnown || epoch < this.#heardOf.epoch || (this.#nextOffset ?? 0) <= epochStartOffset) return;
-    this.#heardOf = { leaderId, epoch };
+    const isKnown = epoch === this.#announced.epoch && leaderId === this.#announced.leaderId;
+    if (isKnown || epoch < this.#announced.epoch || (this.#nextOffset ?? 0) <= epochStartOffset) return;
+    this.#announced = { leaderId, epoch };
     this.#listener.handleLeaderChange({ leaderId, epoch });
   }
 }

@@ -13,7 +13,7 @@ class MetadataFileError extends Error {
 }
 
 /** Runs `use` and adds `where` to any error that it throws. */
-export function naming<T>(where: string, use: () => T): T {
+export function withErrorLocation<T>(where: string, use: () => T): T {
   try {
     return use();
   } catch (cause) {

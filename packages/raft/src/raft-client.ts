@@ -97,7 +97,7 @@ export interface Endpoint {
 }
 
 /** Metrics of this replica. */
-export interface ReplicaFigures {
+export interface ReplicaMetrics {
   /** Kafka's name of its role. */
   readonly role: string;
   /** The replica that it voted for in this epoch; -1 if it has not voted. */
@@ -109,7 +109,7 @@ export interface ReplicaFigures {
 
 export interface RaftClient<T> {
   readonly nodeId: number;
-  readonly figures: ReplicaFigures;
+  readonly metrics: ReplicaMetrics;
   readonly leader: LeaderAndEpoch;
   /** The leader's controller listener; undefined if there is no known leader. */
   readonly leaderEndpoint: Pick<Endpoint, "host" | "port"> | undefined;
@@ -149,7 +149,7 @@ export interface RaftClient<T> {
 }
 
 /** What the handler needs to know beyond the request itself. */
-export interface AskedAt {
+export interface QuorumRequestContext {
   /** The listener that received the request. */
   readonly listenerName: string;
   readonly version: number;
@@ -157,15 +157,21 @@ export interface AskedAt {
 
 /** Handles Kafka's requests about the metadata log. */
 export interface QuorumRequests {
-  vote(request: VoteRequest, at: AskedAt): Promise<Encodable<VoteResponse>>;
-  beginQuorumEpoch(request: BeginQuorumEpochRequest, at: AskedAt): Promise<Encodable<BeginQuorumEpochResponse>>;
-  endQuorumEpoch(request: EndQuorumEpochRequest, at: AskedAt): Promise<Encodable<EndQuorumEpochResponse>>;
-  fetch(request: FetchRequest, at: AskedAt): Promise<Encodable<FetchResponse>>;
-  fetchSnapshot(request: FetchSnapshotRequest, at: AskedAt): Promise<Encodable<FetchSnapshotResponse>>;
+  vote(request: VoteRequest, at: QuorumRequestContext): Promise<Encodable<VoteResponse>>;
+  beginQuorumEpoch(
+    request: BeginQuorumEpochRequest,
+    at: QuorumRequestContext,
+  ): Promise<Encodable<BeginQuorumEpochResponse>>;
+  endQuorumEpoch(request: EndQuorumEpochRequest, at: QuorumRequestContext): Promise<Encodable<EndQuorumEpochResponse>>;
+  fetch(request: FetchRequest, at: QuorumRequestContext): Promise<Encodable<FetchResponse>>;
+  fetchSnapshot(request: FetchSnapshotRequest, at: QuorumRequestContext): Promise<Encodable<FetchSnapshotResponse>>;
   addRaftVoter(request: AddRaftVoterRequest): Promise<AddRaftVoterResponse>;
   removeRaftVoter(request: RemoveRaftVoterRequest): Promise<RemoveRaftVoterResponse>;
   describeQuorum(request: DescribeQuorumRequest, version: number): Promise<DescribeQuorumResponse>;
-  updateRaftVoter(request: UpdateRaftVoterRequest, at: AskedAt): Promise<Encodable<UpdateRaftVoterResponse>>;
+  updateRaftVoter(
+    request: UpdateRaftVoterRequest,
+    at: QuorumRequestContext,
+  ): Promise<Encodable<UpdateRaftVoterResponse>>;
   /** For UpdateFeatures. */
   upgradeKraftVersion(
     kraftVersion: number,

@@ -488,9 +488,9 @@ test("a cleanup interrupted between the log and the snapshots is completed by th
 
 test("an unsupported kraft.version and the maximum epoch are rejected before anything is written", async () => {
   const version = { type: "kraftVersion" as const, kraftVersion: 2 };
-  const place = { baseOffset: 0, epoch: 1, timestampMs: 1 };
+  const position = { baseOffset: 0, epoch: 1, timestampMs: 1 };
   const memory = new MemoryWorld();
-  const log = new MemoryLog(memory, buildControlBatch(place, [version]));
+  const log = new MemoryLog(memory, buildControlBatch(position, [version]));
   await assert.rejects(run(memory, log), (error: Error) => {
     assert(error instanceof QuorumRefusedError);
     assert.match(error.message, /kraft\.version 2, but this node supports 0 to 1/);

@@ -10,7 +10,7 @@ import assert from "node:assert";
 import { channel } from "node:diagnostics_channel";
 import type { Timer, World } from "@samsa/env";
 import { AppendPipeline } from "./append-pipeline.ts";
-import { type BatchPlace, batchBytesMax, buildControlBatch, buildDataBatch } from "./batches.ts";
+import { type BatchPosition, batchBytesMax, buildControlBatch, buildDataBatch } from "./batches.ts";
 import { catchUpWithSnapshot, controlRecordsOfLog } from "./control-loading.ts";
 import { controlStateAt, lastKraftVersion } from "./core/control-history.ts";
 import { describeQuorum } from "./core/describe.ts";
@@ -19,11 +19,11 @@ import type { Effect, ElectionTimings, Input, RaftState } from "./core/state.ts"
 import { initialRaftState, nextDeadlineMs, step } from "./core/step.ts";
 import { localVoter, staticVoter } from "./core/voter-set.ts";
 import { type AnnouncedLeader, type FeedSource, ListenerFeed } from "./listener-feed.ts";
-import { naming } from "./metadata-file-error.ts";
+import { withErrorLocation } from "./metadata-file-error.ts";
 import { QuorumMember } from "./quorum/quorum-member.ts";
 import { noNetwork, type QuorumNetwork } from "./quorum/quorum-network.ts";
 import { knownLeader, type Replica } from "./quorum/replica.ts";
-import { Turns } from "./quorum/turns.ts";
+import { SerialQueue } from "./quorum/serial-queue.ts";
 import {
   AppendQueueFullError,
   type CommittedBatch,
@@ -37,7 +37,7 @@ import {
   type RaftClient,
   type RaftListener,
   RecordBatchTooLargeError,
-  type ReplicaFigures,
+  type ReplicaMetrics,
   type SnapshotId,
 } from "./raft-client.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
@@ -111,7 +111,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
   /** Appended but not yet committed; bounded by the pipeline's bytes. */
   #uncommitted: CommittedBatch<T>[] = [];
   readonly #snapshotWrites = new Set<Promise<void>>();
-  readonly #turns = new Turns((error) => this.#fail(error));
+  readonly #queue = new SerialQueue((error) => this.#fail(error));
   /** Undefined before the start. */
   #member: QuorumMember | undefined;
   #deadline: { readonly dueMs: number; readonly timer: Timer } | undefined;
@@ -179,7 +179,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
     return { leaderId: knownLeader(this.#state).leaderId, epoch: this.#state.epoch };
   }
 
-  get figures(): ReplicaFigures {
+  get metrics(): ReplicaMetrics {
     const { role, local } = this.#state;
     const votedId = "votedKey" in role ? (role.votedKey?.id ?? -1) : local.key.id;
     return { role: role.name, votedId, commits: this.#commits, commitMs: this.#commitMs };
@@ -239,7 +239,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
       replica: this,
       quorum,
       readSnapshot: (bytes, id) =>
-        naming(snapshots.path(id), () => decodeSnapshot(bytes, this.#options.serde).controlRecords),
+        withErrorLocation(snapshots.path(id), () => decodeSnapshot(bytes, this.#options.serde).controlRecords),
       writesDone: () => this.#pipeline.idle(),
     });
     await this.apply({ type: "start", election, endOffset: log.endOffset, lastEpoch });
@@ -247,7 +247,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
 
   /** Runs `work` when no other input is being processed, and blocks further ones until it is done. */
   inTurn<Result>(work: () => Result | Promise<Result>): Promise<Result> {
-    return this.#turns.taken(work);
+    return this.#queue.taken(work);
   }
 
   /** Must be called within a turn. */
@@ -277,7 +277,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
     }
     this.#state = state;
     // After the epoch's first batch, which may still wait for the election to be durable.
-    this.#turns.take(() => this.#push(effect, bytes, records));
+    this.#queue.take(() => this.#push(effect, bytes, records));
     return state.endOffset - 1;
   }
 
@@ -291,7 +291,10 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
     batches: Iterable<readonly T[]>,
   ): Promise<void> {
     const snapshots = this.#snapshots;
-    assert(snapshots !== undefined && this.#stopped === undefined, "snapshots can only be taken between start and shutdown");
+    assert(
+      snapshots !== undefined && this.#stopped === undefined,
+      "snapshots can only be taken between start and shutdown",
+    );
     assert(id.offset <= (this.highWatermark ?? 0), "a snapshot must contain only committed records");
     if (snapshots.latest !== undefined && snapshots.latest.offset >= id.offset) return;
     const { kraftVersion, voters } = controlStateAt(this.#state.history, id.offset);
@@ -322,11 +325,11 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
     await this.#opening?.catch(() => {});
     await this.#pipeline.idle();
     this.#take({ type: "resign" });
-    await this.#turns.idle();
+    await this.#queue.idle();
     await this.#member?.farewell(farewellMsMax);
     this.#deadline?.timer.cancel();
     this.#member?.close();
-    await this.#turns.idle();
+    await this.#queue.idle();
     this.#firstCommit?.reject(new Error("the replica was shut down during its startup"));
     await Promise.allSettled(this.#snapshotWrites);
     await this.#cleaning;
@@ -377,7 +380,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
 
   async #decodeSnapshot(snapshots: SnapshotStore, id: SnapshotId): Promise<LoadedSnapshot<T> & DecodedSnapshot<T>> {
     const bytes = await snapshots.read(id);
-    return { id, ...naming(snapshots.path(id), () => decodeSnapshot(bytes, this.#options.serde)) };
+    return { id, ...withErrorLocation(snapshots.path(id), () => decodeSnapshot(bytes, this.#options.serde)) };
   }
 
   async #latestSnapshot(): Promise<LoadedSnapshot<T> | undefined> {
@@ -402,7 +405,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
 
   /** Applies an input that comes from the own log, synchronously if no other is in progress. */
   #take(input: Input): void {
-    this.#turns.take(() => {
+    this.#queue.take(() => {
       const { highWatermark, role } = this.#state;
       const executed = this.#executeAll(this.#step(input));
       if (this.#state.highWatermark !== highWatermark || this.#state.role.name !== role.name)
@@ -459,7 +462,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
   }
 
   #push(
-    { baseOffset, epoch, timestampMs }: BatchPlace,
+    { baseOffset, epoch, timestampMs }: BatchPosition,
     bytes: Buffer,
     records: readonly T[],
     recordCount = records.length,

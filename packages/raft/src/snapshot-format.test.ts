@@ -65,8 +65,8 @@ test("the first batch of a dynamic quorum's log has the same bytes as Kafka's", 
     { type: "kraftVersion", kraftVersion: 1 },
     { type: "voters", voters },
   ]);
-  const place = { baseOffset, epoch, timestampMs: appendTimestampMs };
-  assert.deepEqual(buildControlBatch(place, controlRecords), log.subarray(0, second));
+  const position = { baseOffset, epoch, timestampMs: appendTimestampMs };
+  assert.deepEqual(buildControlBatch(position, controlRecords), log.subarray(0, second));
 });
 
 test("Raft snapshots of any size decode to the records that were encoded", () => {

@@ -30,15 +30,15 @@ export function* encodeSnapshot<T>(
   now: () => number,
 ): Generator<Buffer> {
   let baseOffset = 0;
-  const place = () => ({ baseOffset, epoch: head.epoch, timestampMs: now() });
+  const position = () => ({ baseOffset, epoch: head.epoch, timestampMs: now() });
   const headRecords = recordsOfHead(head);
-  yield buildControlBatch(place(), headRecords);
+  yield buildControlBatch(position(), headRecords);
   baseOffset += headRecords.length;
   for (const values of gathered(batches, serde)) {
-    yield buildDataBatch(place(), values);
+    yield buildDataBatch(position(), values);
     baseOffset += values.length;
   }
-  yield buildControlBatch(place(), [{ type: "snapshotFooter" }]);
+  yield buildControlBatch(position(), [{ type: "snapshotFooter" }]);
 }
 
 function recordsOfHead(head: SnapshotHead): ControlRecord[] {

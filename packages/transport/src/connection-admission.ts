@@ -58,7 +58,7 @@ export class ConnectionCounts {
     }
   }
 
-  offerPlaces(): void {
+  offerSlots(): void {
     for (const listener of this.#listeners) listener.letWaitingIn();
   }
 }
@@ -84,7 +84,7 @@ export class ConnectionAdmission {
     this.#limits = limits;
     this.#counts.connectionsMax = limits.connectionsMax;
     this.#counts.closeExcess();
-    this.#counts.offerPlaces();
+    this.#counts.offerSlots();
   }
 
   /** Why no further connection can be admitted now; undefined if one can. */
@@ -125,7 +125,7 @@ export class ConnectionAdmission {
     counts.total--;
     if (count === 1) counts.byAddress.delete(address);
     else counts.byAddress.set(address, count - 1);
-    counts.offerPlaces();
+    counts.offerSlots();
   }
 }
 

@@ -34,7 +34,7 @@ export interface ApiCodecs<Q, R> {
   readonly response: MessageCodec<R>;
 }
 
-export interface Answer<R> {
+export interface ReceivedResponse<R> {
   readonly message: R;
   /** Contains the message's bytes. The caller owns one reference. */
   readonly frame: SharedBuffer;
@@ -50,7 +50,7 @@ export interface FrameClient {
    * Sends a message and resolves with its response. Rejects with `notWritableCode` if it cannot be encoded, and with
    * ProtocolError if the response cannot be decoded.
    */
-  call<Q, R>(api: ApiCodecs<Q, R>, version: number, message: Encodable<Q>): Promise<Answer<R>>;
+  call<Q, R>(api: ApiCodecs<Q, R>, version: number, message: Encodable<Q>): Promise<ReceivedResponse<R>>;
   /** Resolves with the response frame, including its header but not its length. */
   request(encode: EncodeRequest): Promise<SharedBuffer>;
   /** Sends a request without a response (Produce with acks 0). Resolves when the kernel has accepted its bytes. */
@@ -73,14 +73,14 @@ export function connectForFrames(world: World, options: FrameClientOptions): Pro
 }
 
 /** The code of errors that make retries pointless: the server does not speak Kafka's protocol. */
-export const notAnAnswerCode = "ERR_NOT_AN_ANSWER";
+export const invalidResponseCode = "ERR_NOT_AN_ANSWER";
 /**
  * The code for a request that cannot be encoded in its version. Nothing was sent, and the connection remains usable.
  */
 export const notWritableCode = "ERR_NOT_WRITABLE";
 
-function notAnAnswer(message: string): Error {
-  return Object.assign(new Error(message), { code: notAnAnswerCode });
+function invalidResponse(message: string): Error {
+  return Object.assign(new Error(message), { code: invalidResponseCode });
 }
 
 interface Waiting {
@@ -100,7 +100,7 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
   readonly #waiting: Waiting[] = [];
   #nextCorrelationId = 0;
   #ended = false;
-  #isAnswered = false;
+  #hasResponse = false;
 
   constructor(
     world: World,
@@ -121,12 +121,12 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
 
   #limits(): FrameReaderOptions {
     const { pool, frameBytesMax, firstFrameBytesMax = frameBytesMax } = this.#options;
-    const isAnswered = () => this.#isAnswered;
+    const hasResponse = () => this.#hasResponse;
     return {
       pool,
       scratch: createReadScratch(),
       get frameBytesMax() {
-        return isAnswered() ? frameBytesMax : firstFrameBytesMax;
+        return hasResponse() ? frameBytesMax : firstFrameBytesMax;
       },
     };
   }
@@ -147,18 +147,18 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
     const oldest = this.#waiting[0];
     if (oldest === undefined || frame.bytes.length < 4 || frame.bytes.readInt32BE(0) !== oldest.correlationId) {
       frame.release();
-      this.closed(notAnAnswer("a response does not match any request"));
+      this.closed(invalidResponse("a response does not match any request"));
       return;
     }
     this.#waiting.shift();
-    this.#isAnswered = true;
+    this.#hasResponse = true;
     oldest.resolve(frame);
   }
 
   growing(): undefined {}
 
   refused(reason: string): void {
-    this.closed(notAnAnswer(`closed because of ${reason}`));
+    this.closed(invalidResponse(`closed because of ${reason}`));
   }
 
   closed(error: Error | undefined): void {
@@ -209,7 +209,7 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
     { request, response }: ApiCodecs<Q, R>,
     version: number,
     message: Encodable<Q>,
-  ): Promise<Answer<R>> {
+  ): Promise<ReceivedResponse<R>> {
     const clientId = this.#options.clientId ?? null;
     const frame = await this.#request(writer, (id) => {
       try {
@@ -220,8 +220,8 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
     });
     try {
       const { bodyStart } = decodeResponseHeader(response, version, frame.bytes);
-      const answer = response.decode(new Reader(frame.bytes, bodyStart), version);
-      return { message: answer, frame };
+      const result = response.decode(new Reader(frame.bytes, bodyStart), version);
+      return { message: result, frame };
     } catch (error) {
       frame.release();
       throw error;

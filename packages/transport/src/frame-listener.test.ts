@@ -100,11 +100,11 @@ test("pipelined requests of any size get responses in order, and every buffer re
   const listener = await echo(world);
   const client = await connect(world, listener.port);
   const sizes = Array.from({ length: 200 }, (_, index) => (index % 17 === 0 ? 150_000 : index * 7));
-  const answers = await Promise.all(sizes.map((size, index) => client.request(request(size, index & 0xff))));
-  for (const [index, answer] of answers.entries()) {
-    assert.strictEqual(answer.bytes.length, (sizes[index] ?? 0) + 4);
-    assert.ok(answer.bytes.subarray(4).every((byte) => byte === (index & 0xff)));
-    answer.release();
+  const responses = await Promise.all(sizes.map((size, index) => client.request(request(size, index & 0xff))));
+  for (const [index, response] of responses.entries()) {
+    assert.strictEqual(response.bytes.length, (sizes[index] ?? 0) + 4);
+    assert.ok(response.bytes.subarray(4).every((byte) => byte === (index & 0xff)));
+    response.release();
   }
   client.close();
   await client.over;
@@ -119,11 +119,11 @@ test("the correlation id wraps around after its maximum, and the connection stay
   const client = await connect(world, listener.port);
   const ids: number[] = [];
   for (let count = 0; count < 4; count++) {
-    const answer = await client.request((correlationId) => {
+    const response = await client.request((correlationId) => {
       ids.push(correlationId);
       return request(0, 0)(correlationId);
     });
-    answer.release();
+    response.release();
   }
   assert.deepEqual(ids, [2 ** 31 - 2, 2 ** 31 - 1, -(2 ** 31), -(2 ** 31) + 1]);
   client.close();
@@ -149,9 +149,9 @@ test("an invalid frame closes its connection with one log line, and other connec
   assert.match(logger.lines[0] ?? "", /HTTP/);
   assert.match(logger.lines[1] ?? "", /TLS/);
   assert.match(logger.lines[2] ?? "", /negative/);
-  const answer = await bystander.request(request(10, 1));
-  assert.strictEqual(answer.bytes.length, 14);
-  answer.release();
+  const response = await bystander.request(request(10, 1));
+  assert.strictEqual(response.bytes.length, 14);
+  response.release();
   bystander.close();
   await bystander.over;
   await listener.close();
@@ -188,20 +188,20 @@ test("connections over max.connections wait in arrival order until another one c
   const counts = new ConnectionCounts();
   const listener = await echo(world, { counts, limits: { ...options.limits, connectionsMax: 1 } });
   const clients = [];
-  const answered: number[] = [];
+  const responded: number[] = [];
   for (let index = 0; index < 3; index++) {
     const client = await connect(world, listener.port);
-    const answer = served(client).then(() => answered.push(index));
-    clients.push({ client, answer });
-    if (index === 0) await answer;
+    const response = served(client).then(() => responded.push(index));
+    clients.push({ client, answer: response });
+    if (index === 0) await response;
   }
-  for (const { client, answer } of clients) {
-    await answer;
+  for (const { client, answer: response } of clients) {
+    await response;
     assert.strictEqual(listener.connectionCount, 1);
     client.close();
     await client.over;
   }
-  assert.deepStrictEqual(answered, [0, 1, 2]);
+  assert.deepStrictEqual(responded, [0, 1, 2]);
   await until(() => counts.total === 0);
   await listener.close();
 });
@@ -236,13 +236,13 @@ test("listeners share max.connections, and an inter-broker connection evicts the
   const { clock } = world;
   for (const sinceMs = clock.monotonicMs(); clock.monotonicMs() === sinceMs; ) await nextTurn();
   await served(busier);
-  const answer = served(waits);
+  const response = served(waits);
   const between = await connect(world, brokers.port);
   await served(between);
   await idlest.over;
   assert.strictEqual(clients.connectionCount, 1);
   between.close();
-  await answer;
+  await response;
   assert.strictEqual(clients.connectionCount, 2);
 
   // Both lower and higher limits take effect at once.
@@ -376,7 +376,7 @@ test("a client that reads none of its response counts as idle even while it send
   const whole = async () => {
     const standing = await slowReading(simulation);
     const frame = Buffer.concat(frameOf(Buffer.alloc(10)));
-    for (let asked = 0; asked < 15; asked++) {
+    for (let sent = 0; sent < 15; sent++) {
       standing.connection.write([frame]);
       await sleep(simulation, 5000);
     }

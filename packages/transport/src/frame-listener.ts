@@ -18,7 +18,7 @@ import type {
   WritePart,
 } from "@samsa/env";
 import { ConnectionAdmission, type ConnectionCounts, type ConnectionLimits } from "./connection-admission.ts";
-import { type ConnectionPace, KeptConnections, PacedDoor } from "./connection-pace.ts";
+import { type ConnectionRateLimit, ConnectionThrottle, DelayedCloses } from "./connection-rate-limit.ts";
 import {
   createReadScratch,
   type FrameLimits,
@@ -44,7 +44,7 @@ export interface FrameListenerOptions {
   /** `inter.broker.listener.name` */
   readonly isBetweenBrokers: boolean;
   /** Undefined if the rate of new connections is not limited. */
-  readonly pace?: ConnectionPace | undefined;
+  readonly pace?: ConnectionRateLimit | undefined;
   /** Undefined if the listener has no TLS. */
   readonly tls?: TlsListenerOptions | undefined;
 }
@@ -127,11 +127,11 @@ export async function listenForFrames(
 ): Promise<FrameListener> {
   const connections = new Set<ServerConnection>();
   const waiting = new WaitingConnections();
-  const kept = new KeptConnections(world.clock);
+  const kept = new DelayedCloses(world.clock);
   const letWaitingIn = () => {
     while (fullness() === undefined && waiting.letIn(ownerOf));
   };
-  const door = new PacedDoor(world.clock, options.pace, letWaitingIn);
+  const door = new ConnectionThrottle(world.clock, options.pace, letWaitingIn);
   const fullness = () =>
     door.isShut ? "the rate of new connections exceeds max.connection.creation.rate" : shared.admission.fullness;
   const ownerOf = (connection: Connection): ConnectionOwner => {

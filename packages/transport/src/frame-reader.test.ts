@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { createBufferPool, type SharedBuffer } from "@samsa/env";
 import fc from "fast-check";
-import { createReadScratch, FrameReader, frameBytesAtOnce } from "./frame-reader.ts";
+import { createReadScratch, FrameReader, preallocatedFrameBytesMax } from "./frame-reader.ts";
 
 interface Outcome {
   frames: Buffer[];
@@ -38,8 +38,8 @@ function readThrough(
   for (let read = 0; at < stream.length; read++) {
     const target = reader.buffer();
     assert(target.length > 0);
-    const wanted = readSizes[Math.min(read, readSizes.length - 1)] ?? 1;
-    const count = stream.copy(target, 0, at, at + Math.min(wanted, target.length));
+    const requested = readSizes[Math.min(read, readSizes.length - 1)] ?? 1;
+    const count = stream.copy(target, 0, at, at + Math.min(requested, target.length));
     at += count;
     reader.received(count);
     if (outcome.reason !== undefined) break;
@@ -62,7 +62,7 @@ const bodySize = fc.oneof(
   { weight: 20, arbitrary: fc.integer({ min: 0, max: 40 }) },
   { weight: 20, arbitrary: fc.integer({ min: 0, max: 2000 }) },
   { weight: 20, arbitrary: fc.integer({ min: 16_000, max: 200_000 }) },
-  { weight: 1, arbitrary: fc.constant(2 * frameBytesAtOnce + 1) },
+  { weight: 1, arbitrary: fc.constant(2 * preallocatedFrameBytesMax + 1) },
 );
 
 test("FrameReader gives the same frames however the stream is split, and leaks no buffer", () => {
@@ -128,14 +128,14 @@ test("FrameReader allocates little for a length prefix, and grows the buffer as 
   const pool = createBufferPool({ bytesMax: 0, poison: true });
   const refusedBecause: string[] = [];
   const options = { pool, scratch: createReadScratch(), frameBytesMax: 1 << 27 };
-  const reader = new FrameReader(options, receiverInto([], refusedBecause, 4 * frameBytesAtOnce));
+  const reader = new FrameReader(options, receiverInto([], refusedBecause, 4 * preallocatedFrameBytesMax));
   const stream = framed([Buffer.alloc(100_000_000, 7)]);
   fill(reader, stream.subarray(0, 100));
-  assert.ok(pool.bytesHeld <= frameBytesAtOnce);
-  fill(reader, stream.subarray(100, 2 * frameBytesAtOnce));
-  assert.ok(pool.bytesHeld <= 2 * frameBytesAtOnce);
-  fill(reader, stream.subarray(2 * frameBytesAtOnce, 4 * frameBytesAtOnce + 4));
-  assert.deepStrictEqual(refusedBecause, [`${8 * frameBytesAtOnce} bytes of 7`]);
+  assert.ok(pool.bytesHeld <= preallocatedFrameBytesMax);
+  fill(reader, stream.subarray(100, 2 * preallocatedFrameBytesMax));
+  assert.ok(pool.bytesHeld <= 2 * preallocatedFrameBytesMax);
+  fill(reader, stream.subarray(2 * preallocatedFrameBytesMax, 4 * preallocatedFrameBytesMax + 4));
+  assert.deepStrictEqual(refusedBecause, [`${8 * preallocatedFrameBytesMax} bytes of 7`]);
   reader.stop();
   assert.strictEqual(pool.outstanding, 0);
 });

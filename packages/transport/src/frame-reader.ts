@@ -3,7 +3,7 @@
  *
  * Data is read into a scratch buffer shared by all connections until a frame's length is known; the rest is read
  * directly into the frame's own pooled buffer. After a large frame only a small part of the scratch is used, because
- * the next frame is probably large, too, and data in the scratch must be copied. A frame above `frameBytesAtOnce` gets
+ * the next frame is probably large, too, and data in the scratch must be copied. A frame above `preallocatedFrameBytesMax` gets
  * its memory in doubling steps as its bytes arrive, so that four bytes announcing a hundred megabytes do not allocate
  * them.
  *
@@ -23,7 +23,7 @@ const shortScratchBytes = 512;
 const largeFrameBytes = 16 * 1024;
 const lengthBytes = 4;
 /** Up to this size, a frame's memory is allocated when its length is known. */
-export const frameBytesAtOnce = 2 * 1024 * 1024;
+export const preallocatedFrameBytesMax = 2 * 1024 * 1024;
 
 /** The buffer that any number of connections share for their reads. */
 export interface ReadScratch {
@@ -155,7 +155,7 @@ export class FrameReader {
     const count = Math.min(frameBytes, end - at);
     // At least twice the available bytes, so that there is room for more.
     const frame = this.#options.pool.take(
-      Math.min(frameBytes, Math.max(limits?.bytesAtOnce ?? frameBytesAtOnce, 2 * count)),
+      Math.min(frameBytes, Math.max(limits?.bytesAtOnce ?? preallocatedFrameBytesMax, 2 * count)),
     );
     copyBytes(bytes, at, at + count, frame.bytes, 0);
     this.#expectLarge = frameBytes >= largeFrameBytes;

@@ -1,15 +1,15 @@
 /** Frames over connections, for clients and servers: the layer between sockets and requests. */
 export { ConnectionCounts, type ConnectionLimits } from "./connection-admission.ts";
-export type { ConnectionPace } from "./connection-pace.ts";
+export type { ConnectionRateLimit } from "./connection-rate-limit.ts";
 export {
-  type Answer,
   type ApiCodecs,
   connectForFrames,
   type EncodeRequest,
   type FrameClient,
   type FrameClientOptions,
-  notAnAnswerCode,
+  invalidResponseCode,
   notWritableCode,
+  type ReceivedResponse,
 } from "./frame-client.ts";
 export {
   type FrameConnection,

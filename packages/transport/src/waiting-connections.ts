@@ -39,14 +39,14 @@ export class WaitingConnections {
 
 class WaitingConnection implements ConnectionOwner {
   readonly connection: Connection;
-  readonly #gone: () => void;
+  readonly #onClosed: () => void;
   #owner: ConnectionOwner | undefined;
   /** False during a TLS handshake. */
   #isOpen = false;
 
   constructor(connection: Connection, gone: () => void) {
     this.connection = connection;
-    this.#gone = gone;
+    this.#onClosed = gone;
     connection.pause();
   }
 
@@ -76,7 +76,7 @@ class WaitingConnection implements ConnectionOwner {
   }
 
   closed(error: Error | undefined): void {
-    if (this.#owner === undefined) this.#gone();
+    if (this.#owner === undefined) this.#onClosed();
     else this.#owner.closed(error);
   }
 }

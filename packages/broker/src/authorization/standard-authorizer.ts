@@ -3,7 +3,7 @@
  * The newest image of this node counts; before there is one, only super users are authorized.
  */
 
-import { type AclQuestion, decideByAcls, isAllowedOnAny } from "@samsa/metadata/acls";
+import { type AclRequest, decideByAcls, isAllowedOnAny } from "@samsa/metadata/acls";
 import type { AuthorizerSettings } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { type Acl, AclIndex } from "@samsa/metadata/image";
@@ -59,7 +59,7 @@ export class StandardAuthorizer implements Authorizer {
     return name === null && !decision.isAllowed && isAllowedOnAny(this.#index, question) ? allowedOnAny : decision;
   }
 
-  #decideByAcls(index: AclIndex, question: AclQuestion, name: string): Decision {
+  #decideByAcls(index: AclIndex, question: AclRequest, name: string): Decision {
     const { isAllowed = this.#settings.allowsWithoutAcl, acl } = decideByAcls(index, question, name);
     if (acl !== undefined) return { isAllowed, rule: acl };
     return isAllowed ? defaultAllow : defaultDeny;

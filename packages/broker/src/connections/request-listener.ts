@@ -8,7 +8,7 @@ import type { BufferPool, TlsListenerOptions, World } from "@samsa/env";
 import {
   type ConnectionCounts,
   type ConnectionLimits,
-  type ConnectionPace,
+  type ConnectionRateLimit,
   type FrameListener,
   listenForFrames,
 } from "@samsa/transport";
@@ -41,7 +41,7 @@ export class RequestListener {
       readonly network: NetworkConfig;
       readonly counts: ConnectionCounts;
       readonly isBetweenBrokers: boolean;
-      readonly pace?: ConnectionPace;
+      readonly pace?: ConnectionRateLimit;
       readonly tls?: TlsListenerOptions | undefined;
     },
   ): Promise<void> {

@@ -14,13 +14,13 @@
 import { type BrokerConnection, type ConnectionPurpose, KafkaError } from "@samsa/client/connections";
 import type { Timer, World } from "@samsa/env";
 import {
-  type Ask,
   type Controller,
   type ControllerApi,
   type ControllerApiName,
   type ControllerRequests,
   controllerRequests,
   type RequestContext,
+  type SendRequest,
 } from "@samsa/metadata";
 import { type Encodable, errorCode } from "@samsa/protocol";
 import { envelopeRequest } from "@samsa/protocol/messages/envelope-request";
@@ -71,7 +71,7 @@ export class ControllerChannel {
   readonly controller: ControllerRequests = controllerRequests(
     <Request extends object, Response>(api: ControllerApi<Request, Response>, name: ControllerApiName) => {
       // The function with that name has the types of its table row.
-      const own = () => this.#options.controller.requests[name] as unknown as Ask<Request, Response>;
+      const own = () => this.#options.controller.requests[name] as unknown as SendRequest<Request, Response>;
       return this.#asking(forwardedApi(api, (request, context) => own()(request, context)));
     },
   );

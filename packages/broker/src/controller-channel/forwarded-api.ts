@@ -3,7 +3,7 @@
  * node's.
  */
 import type { ConnectionPurpose } from "@samsa/client/connections";
-import type { Ask, ControllerApi, ControlOperation } from "@samsa/metadata";
+import type { ControllerApi, ControlOperation, SendRequest } from "@samsa/metadata";
 import type { MessageCodec } from "@samsa/protocol";
 
 export interface ForwardedApi<Request, Response> {
@@ -12,7 +12,7 @@ export interface ForwardedApi<Request, Response> {
   /** Creates the response to a request that reached no controller. */
   readonly refuse: ControlOperation<Request, Response>["refuse"];
   /** Calls this node's own controller. */
-  readonly own: Ask<Request, Response>;
+  readonly own: SendRequest<Request, Response>;
   readonly purpose: ConnectionPurpose;
   /** Clients use a change as soon as they have the response, so this node must have its metadata before. */
   readonly isForClients: boolean;
@@ -20,7 +20,7 @@ export interface ForwardedApi<Request, Response> {
 
 export function forwardedApi<Request, Response>(
   { request, response, operation, use }: ControllerApi<Request, Response>,
-  own: Ask<Request, Response>,
+  own: SendRequest<Request, Response>,
 ): ForwardedApi<Request, Response> {
   const isForClients = use === "clients";
   const purpose = use === "clients" || use === "brokers" ? "requests" : use;

@@ -2,7 +2,7 @@
  * Administrative requests about the controllers themselves. The active controller answers them, whichever node receives
  * them.
  */
-import type { Ask } from "@samsa/metadata";
+import type { SendRequest } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import { type AddRaftVoterRequest, addRaftVoterRequest } from "@samsa/protocol/messages/add-raft-voter-request";
 import { type AddRaftVoterResponse, addRaftVoterResponse } from "@samsa/protocol/messages/add-raft-voter-response";
@@ -20,9 +20,9 @@ import type { QuorumRequests } from "@samsa/raft";
 import type { ForwardedApi } from "./forwarded-api.ts";
 
 export interface QuorumAdministration {
-  readonly describeQuorum: Ask<DescribeQuorumRequest, DescribeQuorumResponse>;
-  readonly addRaftVoter: Ask<AddRaftVoterRequest, AddRaftVoterResponse>;
-  readonly removeRaftVoter: Ask<RemoveRaftVoterRequest, RemoveRaftVoterResponse>;
+  readonly describeQuorum: SendRequest<DescribeQuorumRequest, DescribeQuorumResponse>;
+  readonly addRaftVoter: SendRequest<AddRaftVoterRequest, AddRaftVoterResponse>;
+  readonly removeRaftVoter: SendRequest<RemoveRaftVoterRequest, RemoveRaftVoterResponse>;
 }
 
 /** This node's own replica answers, whether it leads or not. `requests` works only after the replica has started. */

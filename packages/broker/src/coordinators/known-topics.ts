@@ -2,7 +2,7 @@
  * Sorts the partitions in a request about a group's offsets. Those that exist and that the client may read go on to the
  * coordinator; the others are refused at once.
  */
-import type { AnsweredTopic } from "@samsa/coordinator";
+import type { TopicResponse } from "@samsa/coordinator";
 import { errorCode, zeroUuid } from "@samsa/protocol";
 import { refusals } from "../authorization/authorizer.ts";
 import { sortByPermission } from "../authorization/permitted-items.ts";
@@ -26,7 +26,7 @@ export interface KnownTopic<Partition> extends NamedTopic<Partition> {
 
 export interface SortedTopics<Partition> {
   readonly known: readonly KnownTopic<Partition>[];
-  readonly refused: readonly AnsweredTopic[];
+  readonly refused: readonly TopicResponse[];
 }
 
 export interface WhoAsks {
@@ -40,7 +40,7 @@ export function sortTopics<Partition extends NamedPartition>(
   { connection, usesTopicIds }: WhoAsks,
 ): SortedTopics<Partition> {
   const known: KnownTopic<Partition>[] = [];
-  const refused: AnsweredTopic[] = [];
+  const refused: TopicResponse[] = [];
   for (const { name: givenName, topicId: givenId = zeroUuid, partitions } of topics) {
     const topic = usesTopicIds ? visible.topics.topicById(givenId) : visible.topics.topic(givenName);
     const name = topic?.name ?? givenName;
@@ -64,11 +64,11 @@ export function sortTopics<Partition extends NamedPartition>(
  * Merges the refused partitions and the coordinator's results into one response, the refused ones first in each topic.
  */
 export function joinAnswers(
-  refused: readonly AnsweredTopic[],
-  answered: readonly AnsweredTopic[],
-): readonly AnsweredTopic[] {
+  refused: readonly TopicResponse[],
+  answered: readonly TopicResponse[],
+): readonly TopicResponse[] {
   if (refused.length === 0) return answered;
-  const joined = new Map<string, AnsweredTopic & { readonly partitions: AnsweredTopic["partitions"][number][] }>();
+  const joined = new Map<string, TopicResponse & { readonly partitions: TopicResponse["partitions"][number][] }>();
   for (const { name, topicId, partitions } of [...refused, ...answered]) {
     // Topics with an unknown id have no name.
     const key = name || topicId;

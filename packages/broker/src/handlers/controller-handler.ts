@@ -3,7 +3,7 @@
  * response come from the controller's own table (`metadata/src/controller/controller-apis.ts`); a handler adds only
  * which versions are served and which cluster operation the client needs.
  */
-import { type Ask, type ControllerApi, type ControllerApiName, controllerApis } from "@samsa/metadata";
+import { type ControllerApi, type ControllerApiName, controllerApis, type SendRequest } from "@samsa/metadata";
 import type { ApiName } from "@samsa/protocol";
 import { clusterResource, type Need } from "../authorization/authorizer.ts";
 import { defineHandler, type Handler } from "./handler.ts";
@@ -28,7 +28,7 @@ export function controllerHandler(api: ControllerApiName, definition: Controller
     refuse: (exchange, { errorCode: code, errorMessage: message }) =>
       operation.refuse(exchange.request, { code, message }),
     async handle(exchange, { controller }) {
-      const ask = controller[api] as unknown as Ask<object, object>;
+      const ask = controller[api] as unknown as SendRequest<object, object>;
       exchange.answer(await ask(exchange.request, exchange.context));
     },
   });

@@ -10,7 +10,7 @@
 import { timingSafeEqual } from "node:crypto";
 import type { World } from "@samsa/env";
 import {
-  isOver,
+  isTokenExpired,
   principalParts,
   type ScramHash,
   scramHashes,
@@ -106,7 +106,8 @@ export function scram(
     const proved = scramHmac(hash, credential.serverKey, signed).toString("base64");
     const answer = Buffer.from(`v=${proved}`);
     if (token === undefined) return { answer, user: credential.name };
-    if (isOver(token, clock.nowMs())) throw new LoginRefusedError(`delegation token ${token.tokenId} has expired`);
+    if (isTokenExpired(token, clock.nowMs()))
+      throw new LoginRefusedError(`delegation token ${token.tokenId} has expired`);
     const { principalName: user } = principalParts(token.owner);
     return { answer, user, endsMs: Number(token.expirationTimestamp), isToken: true };
   };

@@ -15,7 +15,7 @@ import type {
   PartitionLog,
   ReadRequest,
   ReadResult,
-  RemoteBeginning,
+  RemoteStartState,
   SpecialTimestamp,
 } from "@samsa/log";
 import { emptyRead } from "@samsa/log";
@@ -70,7 +70,7 @@ export interface RemoteRecords {
    * Returns how a log continues behind the remote segment with this record. Rejects if it is not known yet, or cannot be
    * read now.
    */
-  beginningBehind(partition: Partition, record: RecordPlace): Promise<Omit<RemoteBeginning, "logStartOffset">>;
+  beginningBehind(partition: Partition, record: RecordPlace): Promise<Omit<RemoteStartState, "logStartOffset">>;
 }
 
 /** The copied segments of a partition. */

@@ -12,7 +12,7 @@
  * - Retention and compaction wait until the image with their settings is visible, because tables set their holds then.
  */
 import type { Logger } from "@samsa/env";
-import { type LogConfig, type LogDirectory, type LogStore, type PartitionLog, someAtOnce } from "@samsa/log";
+import { forEachConcurrently, type LogConfig, type LogDirectory, type LogStore, type PartitionLog } from "@samsa/log";
 import { isTiered } from "@samsa/metadata/configuration";
 import {
   directoryOf,
@@ -300,7 +300,7 @@ export class Partitions {
   ): Promise<void> {
     await Promise.all([this.#deleteLogs(removed), ...underWay]);
     const misplaced: ReplicaDirectory[] = [];
-    await someAtOnce(openedAtOnceMax, missing, async (partition) => {
+    await forEachConcurrently(openedAtOnceMax, missing, async (partition) => {
       const place = await this.#open(partition, image);
       if (place !== undefined) misplaced.push(place);
     });

@@ -6,13 +6,13 @@
  */
 import {
   type ClientQuotasImage,
+  ClientStateCache,
+  type EffectiveQuota,
+  effectiveQuota,
   emptyClientQuotas,
-  type HeldQuota,
-  heldQuota,
-  isLimited,
+  hasQuota,
   type QuotaClient,
   type QuotaKey,
-  RecentNames,
 } from "@samsa/metadata/quotas";
 import { burstSeconds, SampledRate } from "./sampled-rate.ts";
 
@@ -81,7 +81,7 @@ export interface HeldClient {
 
 /** Drops the measured rates when the quota is removed. */
 function limitsOf(image: ClientQuotasImage, key: QuotaKey, before: Limits | undefined): Limits | undefined {
-  return isLimited(image, key) ? new Limits(image, key, before?.rates) : undefined;
+  return hasQuota(image, key) ? new Limits(image, key, before?.rates) : undefined;
 }
 
 class LimitedRate extends SampledRate {
@@ -92,12 +92,12 @@ class LimitedRate extends SampledRate {
 /** The quotas of one kind, until one of them changes. */
 class Limits {
   /** One rate for all clients that share a quota. */
-  readonly rates: RecentNames<LimitedRate>;
+  readonly rates: ClientStateCache<LimitedRate>;
   readonly #image: ClientQuotasImage;
   readonly #key: QuotaKey;
-  readonly #held = new RecentNames<HeldQuota>();
+  readonly #held = new ClientStateCache<EffectiveQuota>();
 
-  constructor(image: ClientQuotasImage, key: QuotaKey, rates = new RecentNames<LimitedRate>()) {
+  constructor(image: ClientQuotasImage, key: QuotaKey, rates = new ClientStateCache<LimitedRate>()) {
     this.#image = image;
     this.#key = key;
     this.rates = rates;
@@ -125,18 +125,18 @@ class Limits {
     });
   }
 
-  #heldBy(client: QuotaClient, nowMs: number): HeldQuota {
+  #heldBy(client: QuotaClient, nowMs: number): EffectiveQuota {
     const { user, clientId } = client;
     const name = `${user.length} ${user}${clientId}`;
-    return this.#held.get(name, nowMs, () => heldQuota(this.#image, this.#key, client) ?? unlimited);
+    return this.#held.get(name, nowMs, () => effectiveQuota(this.#image, this.#key, client) ?? unlimited);
   }
 
-  #rateOf({ sharedBy, limit }: HeldQuota, nowMs: number): SampledRate {
+  #rateOf({ sharedBy, limit }: EffectiveQuota, nowMs: number): SampledRate {
     const rate = this.rates.get(sharedBy, nowMs, newRate);
     rate.limit = limit;
     return rate;
   }
 }
 
-const unlimited: HeldQuota = { limit: Number.POSITIVE_INFINITY, sharedBy: "" };
+const unlimited: EffectiveQuota = { limit: Number.POSITIVE_INFINITY, sharedBy: "" };
 const newRate = () => new LimitedRate();

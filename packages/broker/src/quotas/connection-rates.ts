@@ -5,8 +5,8 @@
 import type { Clock } from "@samsa/env";
 import { hostAddress } from "@samsa/metadata/acls";
 import { type BrokerConfig, listenerLimit } from "@samsa/metadata/configuration";
-import { type ClientQuotasImage, emptyClientQuotas, RecentNames } from "@samsa/metadata/quotas";
-import type { ConnectionPace } from "@samsa/transport";
+import { type ClientQuotasImage, ClientStateCache, emptyClientQuotas } from "@samsa/metadata/quotas";
+import type { ConnectionRateLimit } from "@samsa/transport";
 import { SampledRate } from "./sampled-rate.ts";
 
 const key = "max.connection.creation.rate";
@@ -32,7 +32,7 @@ export class ConnectionRates {
   readonly #listeners = new Map<string, LimitedRate>();
   #image: ClientQuotasImage = emptyClientQuotas;
   #addresses: ReadonlyMap<string | null, number> = new Map();
-  readonly #byAddress = new RecentNames<SampledRate>();
+  readonly #byAddress = new ClientStateCache<SampledRate>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -47,7 +47,7 @@ export class ConnectionRates {
   }
 
   /** If there are several listeners, the inter-broker listener has only its own limit. */
-  ofListener(name: string, isBetweenBrokers: boolean): ConnectionPace {
+  ofListener(name: string, isBetweenBrokers: boolean): ConnectionRateLimit {
     const own = new LimitedRate();
     this.#listeners.set(name, own);
     return {

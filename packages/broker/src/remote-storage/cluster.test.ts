@@ -168,7 +168,7 @@ test("what a killed leader was copying is removed by the next one, and copied ag
   const t = new TieredCluster();
   await t.run(async () => {
     let isStuck = false;
-    t.bucket.troubleOf = ({ kind, key }) => {
+    t.bucket.faultOf = ({ kind, key }) => {
       if (kind !== "put" || !key.endsWith(".indexes") || isStuck) return undefined;
       isStuck = true;
       return "late";
@@ -196,7 +196,7 @@ function assertWhole(segments: readonly string[]): void {
 test("a topic is copied although the store refuses its note", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
-    t.bucket.troubleOf = ({ key }) => (/\d{20}-/.test(key) ? undefined : "refused");
+    t.bucket.faultOf = ({ key }) => (/\d{20}-/.test(key) ? undefined : "refused");
     await t.send(200);
     await t.until(async () => (await t.offset("latest-tiered")) > 150);
   });
@@ -213,7 +213,7 @@ test("a deleted topic's objects are removed, and the metadata topic cannot be de
     const [refused] = await topics.delete(["__remote_log_metadata"]);
     assert.match(refused?.error?.message ?? "", /orders uses remote storage/);
     let refusals = 0;
-    t.bucket.troubleOf = ({ kind }) => (kind === "delete" && refusals++ < 5 ? "refused" : undefined);
+    t.bucket.faultOf = ({ kind }) => (kind === "delete" && refusals++ < 5 ? "refused" : undefined);
     await topics.delete(["orders"]);
     const left = () => [...t.bucket.objects.keys()].filter((key) => !key.startsWith("samsa-brokers/"));
     await t.until(() => left().length === 0);
@@ -351,7 +351,7 @@ test("each broker saves the schemas before it copies a segment, and waits for th
       await producer.send("_schemas", { key, value });
     const saved = () => [...t.bucket.objects].filter(([key]) => key.startsWith("samsa-schemas/"));
     let failures = 3;
-    t.bucket.troubleOf = ({ kind, key }) => {
+    t.bucket.faultOf = ({ kind, key }) => {
       if (key.startsWith("samsa-schemas/")) return failures-- > 0 ? "refused" : undefined;
       if (kind === "put" && key.endsWith(".log")) assert.equal(saved().length, 1);
       return undefined;

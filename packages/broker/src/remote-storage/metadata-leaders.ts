@@ -11,7 +11,7 @@ import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-reques
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import { batchesToFollow } from "@samsa/protocol/records";
+import { batchesUpToEpoch } from "@samsa/protocol/records";
 import { BrokerBatches } from "../other-nodes/broker-batches.ts";
 import type { OtherBrokers } from "../other-nodes/other-brokers.ts";
 
@@ -97,7 +97,7 @@ export class MetadataLeaders {
         const code = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
         // A leader may truncate the last batch.
         if (code === errorCode.NONE)
-          resolve(batchesToFollow(answer?.records ?? Buffer.alloc(0), Number.POSITIVE_INFINITY));
+          resolve(batchesUpToEpoch(answer?.records ?? Buffer.alloc(0), Number.POSITIVE_INFINITY));
         else reject(refusal(code));
       }
     } catch (error) {

@@ -9,7 +9,7 @@ import {
   emptyRead,
   type OffsetForTimestampResult,
   type ReadRequest,
-  type RemoteBeginning,
+  type RemoteStartState,
   type SpecialTimestamp,
 } from "@samsa/log";
 import type { MetadataImage } from "@samsa/metadata/image";
@@ -183,7 +183,7 @@ export class RemoteStorage implements RemoteRecords {
   async beginningBehind(
     partition: Partition,
     { offset, epoch }: RecordPlace,
-  ): Promise<Omit<RemoteBeginning, "logStartOffset">> {
+  ): Promise<Omit<RemoteStartState, "logStartOffset">> {
     const identity = identityOf(partition);
     const remote = await this.#whenLoaded(identity);
     // The leader may have replayed the record of the copy first.

@@ -4,7 +4,7 @@
  * Invariant: a segment is copied after the schemas of its records, unless they have been unavailable for a long time.
  */
 import { type Clock, type Logger, messageOf, type ObjectStore, ObjectStoreError } from "@samsa/env";
-import { SharedWork, TimeSlice } from "@samsa/log";
+import { CoalescedTask, TimeSlice } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { forEachRecord, recordBatch } from "@samsa/protocol/records";
 import { type SavedSchemas, writeSchemas } from "@samsa/tiered";
@@ -39,7 +39,7 @@ const delayMsMax = 120_000;
 
 export class SchemasBackup {
   readonly #options: SchemasBackupOptions;
-  readonly #work = new SharedWork(() => this.#saveIfChanged());
+  readonly #work = new CoalescedTask(() => this.#saveIfChanged());
   #saved: Pick<SavedSchemas, "topicId" | "endOffset"> | undefined;
   #failingSinceMs: number | undefined;
   #loggedProblem: string | undefined;

@@ -221,7 +221,7 @@ export class UpkeepSchedule {
       }
     }
     const isBehind = this.#tasks.areFailing && [...this.figures().values()].some(({ lagSegments }) => lagSegments > 0);
-    void this.#disks.check({ hasTrouble: isBehind });
+    void this.#disks.check({ isFailing: isBehind });
   }
 
   #copy(partition: Partition, known: KnownPartition): void {

@@ -10,7 +10,7 @@ import { backoffMs, type Clock, type Logger, type SharedBuffer } from "@samsa/en
 import type { AppendResult, PartitionLog } from "@samsa/log";
 import { errorByCode, errorCode, type Int64 } from "@samsa/protocol";
 import type { FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
-import { batchesToFollow, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
+import { batchesUpToEpoch, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import type { Partition, RemoteRecords } from "../partitions/partition.ts";
 import type { Position } from "./follower-session.ts";
 import type { LeaderLog } from "./leader-log.ts";
@@ -107,7 +107,7 @@ export class FollowedPartition {
 
   async #takeRecords(data: FetchResponsePartitionData, frame: SharedBuffer): Promise<void> {
     const { log } = this.partition;
-    const batches = batchesToFollow(data.records ?? Buffer.alloc(0), this.leaderEpoch);
+    const batches = batchesUpToEpoch(data.records ?? Buffer.alloc(0), this.leaderEpoch);
     this.#isNewCopy ||= isBlank(log);
     if (!this.#isNewCopy && lacksRecords(batches, log.logEndOffset)) {
       this.#takeTime(() => this.#copyAgain(Number(data.logStartOffset)));

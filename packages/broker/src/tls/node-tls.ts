@@ -9,7 +9,7 @@
 import { messageOf, type TlsListenerOptions, type TlsOptions, type World } from "@samsa/env";
 import { type BrokerConfig, ConfigurationError } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
-import { clientTls, listenerTls, settingsOfListener, storeFiles } from "@samsa/metadata/tls";
+import { clientTls, listenerTls, listenerTlsSettings, storeFiles } from "@samsa/metadata/tls";
 import type { Principal } from "../authorization/authorizer.ts";
 import type { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
@@ -65,7 +65,7 @@ export class NodeTls {
       options.config.listeners
         .filter(({ securityProtocol }) => securityProtocol === "SSL")
         .map(({ name }) => {
-          const rules = settingsOfListener(this.#read, name)("ssl.principal.mapping.rules");
+          const rules = listenerTlsSettings(this.#read, name)("ssl.principal.mapping.rules");
           return [name, certificatePrincipal(rules ?? "DEFAULT")];
         }),
     );
@@ -204,7 +204,7 @@ async function readCertificates({ files }: World, config: Encrypted, broker: Bro
   const { listeners, encryptedAt } = config;
   const own = listeners.filter(({ securityProtocol }) => securityProtocol.endsWith("SSL"));
   const at = async (name: string | undefined) =>
-    name === undefined ? undefined : clientTls(files, settingsOfListener(broker, name));
+    name === undefined ? undefined : clientTls(files, listenerTlsSettings(broker, name));
   const byName = new Map(
     await Promise.all(
       own.map(async (listener) => [listener.name, await listenerTls(files, broker, listener)] as const),
@@ -225,7 +225,7 @@ async function readCertificates({ files }: World, config: Encrypted, broker: Bro
 
 /** The modification times and sizes of the certificates' files. */
 async function stateOfFiles({ files }: World, config: Encrypted, broker: BrokerConfig): Promise<string> {
-  const paths = new Set(encryptedNames(config).flatMap((name) => storeFiles(settingsOfListener(broker, name))));
+  const paths = new Set(encryptedNames(config).flatMap((name) => storeFiles(listenerTlsSettings(broker, name))));
   const states = [...paths].map(async (path) => {
     const status = await files.status(path).catch(() => undefined);
     return `${path} ${status?.modifiedMs} ${status?.size}`;

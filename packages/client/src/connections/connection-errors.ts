@@ -1,5 +1,5 @@
 /** Describes problems with an address, a connection or a request, so that the reader can fix them. */
-import { notAnAnswerCode, notWritableCode } from "@samsa/transport";
+import { invalidResponseCode, notWritableCode } from "@samsa/transport";
 import { KafkaError } from "../kafka-error.ts";
 import { type BrokerAddress, formatBroker } from "./broker-address.ts";
 
@@ -12,7 +12,7 @@ export function failedToAnswer(address: BrokerAddress, api: string, error: unkno
     `${formatBroker(address)} did not respond to ${api}: ${textOf(error)}${hint}`,
     {
       cause: error,
-      retriable: codeOf(error) !== notAnAnswerCode,
+      retriable: codeOf(error) !== invalidResponseCode,
     },
   );
 }

@@ -13,7 +13,7 @@ import {
   decompress,
   endOfBatch,
   type LegacyMessage,
-  type RecordPlace,
+  type RecordCursor,
   readMessageSet,
   recordBatch,
   recordBatchHeaderBytes,
@@ -36,7 +36,7 @@ interface OpenBatch {
   readonly end: number;
   readonly bytes: Buffer;
   readonly bytesEnd: number;
-  readonly place: RecordPlace;
+  readonly place: RecordCursor;
 }
 
 function typeName(type: LegacyMessage["timestampType"]): RawRecord["timestampType"] {

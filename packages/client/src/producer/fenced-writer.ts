@@ -6,7 +6,7 @@
  * Invariant: between the first record after `takeOver` and the next failure, no earlier writer can write.
  */
 import { errorCode } from "@samsa/protocol";
-import { compression, RecordBatchWriter, type Writable } from "@samsa/protocol/records";
+import { compression, RecordBatchWriter, type WritableValue } from "@samsa/protocol/records";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
@@ -20,8 +20,8 @@ export interface FencedWriterOptions extends TopicPartition {
 }
 
 export interface RecordToAppend {
-  readonly key: Writable;
-  readonly value: Writable;
+  readonly key: WritableValue;
+  readonly value: WritableValue;
 }
 
 const initialBytes = 1024;

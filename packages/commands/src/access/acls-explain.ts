@@ -3,7 +3,7 @@
  * decides it. The ACLs are read from the cluster and evaluated as its brokers do.
  */
 import type { Admin } from "@samsa/client";
-import { type AccessDecision, type AccessQuestion, explainAccess, resourcesAsked } from "@samsa/metadata/acls";
+import { type AccessDecision, type AccessQuery, explainAccess, resourcesToCheck } from "@samsa/metadata/acls";
 import { aclResourceType, clusterName, supportedOperations, wildcard } from "@samsa/protocol/acl-codes";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -30,8 +30,10 @@ export async function explain(
       `${resourceType} does not support the operation ${does}; expected one of: ${supportedOperations[resourceType].join(", ")}`,
     );
   const principal = principalOf(user);
-  const question: AccessQuestion = { ...resource, principal, operation, host: options.host };
-  const lists = await Promise.all(resourcesAsked(question).map((each) => acls.list({ ...each, patternType: "MATCH" })));
+  const question: AccessQuery = { ...resource, principal, operation, host: options.host };
+  const lists = await Promise.all(
+    resourcesToCheck(question).map((each) => acls.list({ ...each, patternType: "MATCH" })),
+  );
   const answer = explainAccess(lists.flat(), question);
   const { elsewhere, ...asked } = answer;
   const action = `${operation} ${resourceType} ${resourceName}`;

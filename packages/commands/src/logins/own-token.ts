@@ -1,7 +1,7 @@
 /** Obtains the OAUTHBEARER token with which a node or a command logs in to a broker. */
 import { readFile } from "node:fs/promises";
 import type { KafkaOptions } from "@samsa/client";
-import type { OwnLogin, TokenServer, TokenSource, UnsignedToken } from "@samsa/metadata/configuration";
+import type { NodeLogin, TokenServer, TokenSource, UnsignedToken } from "@samsa/metadata/configuration";
 import { askWeb } from "./ask-web.ts";
 
 type SaslOptions = Exclude<KafkaOptions["sasl"], undefined>;
@@ -11,7 +11,7 @@ const usualTimeoutMs = 10_000;
 /** A token is reused until this share of its lifetime has passed. */
 const usedShare = 0.8;
 
-export function saslOptionsOf(login: OwnLogin): SaslOptions {
+export function saslOptionsOf(login: NodeLogin): SaslOptions {
   if (login.mechanism !== "OAUTHBEARER") return login;
   const { source } = login;
   return { mechanism: "OAUTHBEARER", token: tokenFrom(source), extensions: Object.fromEntries(source.extensions) };

@@ -1,5 +1,5 @@
 /** Reads KAFKA_OPTS: options for a JVM, some of which configure the files and URLs for logins. */
-import { allowedPlacesKeys } from "@samsa/metadata/configuration";
+import { allowedLocationKeys } from "@samsa/metadata/configuration";
 
 /** Returns the value of `-DNAME=VALUE`; undefined if it is not set. */
 export function javaProperty(javaOptions: string, name: string): string | undefined {
@@ -13,7 +13,7 @@ export function withAllowedPlaces(
   settings: ReadonlyMap<string, string>,
   javaOptions = "",
 ): ReadonlyMap<string, string> {
-  const pairs = allowedPlacesKeys.map((key) => [key, javaProperty(javaOptions, key)] as const);
+  const pairs = allowedLocationKeys.map((key) => [key, javaProperty(javaOptions, key)] as const);
   const said = pairs.filter((pair): pair is [string, string] => pair[1] !== undefined);
   return new Map([...said, ...settings]);
 }

@@ -1,6 +1,6 @@
 /** The requests and responses in transit between the hosts, decoded from the bytes in the simulated network. */
 import { clientPort, controllerPort } from "@samsa/broker/simulated";
-import type { Item, NetworkObserver, Way } from "@samsa/env/simulated";
+import type { ConnectionDirection, NetworkObserver, PipeItem } from "@samsa/env/simulated";
 import { apis } from "@samsa/protocol";
 import { carriedValues } from "./carried-values.ts";
 import type { ShownMessage } from "./frame.ts";
@@ -21,7 +21,7 @@ export class MessagesUnderWay implements NetworkObserver {
   readonly #begun = new Map<string, Buffer>();
   /** Requests without a response, by client address and correlation id. */
   readonly #asked = new Map<string, Asked>();
-  readonly #messages = new Map<Item, readonly ShownMessage[]>();
+  readonly #messages = new Map<PipeItem, readonly ShownMessage[]>();
   #count = 0;
 
   constructor(nowMs: () => number) {
@@ -32,7 +32,7 @@ export class MessagesUnderWay implements NetworkObserver {
     return [...this.#messages.values()].flat();
   }
 
-  sent(item: Item, way: Way, arrivesMs: number): void {
+  sent(item: PipeItem, way: ConnectionDirection, arrivesMs: number): void {
     if (item.kind !== "data") return;
     const contents: readonly Content[] = this.#messages.get(item) ?? this.#read(item.bytes, way);
     const times = { sentMs: this.#nowMs(), arrivesMs, isHeld: false };
@@ -43,7 +43,7 @@ export class MessagesUnderWay implements NetworkObserver {
       );
   }
 
-  held(item: Item): void {
+  held(item: PipeItem): void {
     const messages = this.#messages.get(item) ?? [];
     this.#messages.set(
       item,
@@ -51,12 +51,12 @@ export class MessagesUnderWay implements NetworkObserver {
     );
   }
 
-  over(item: Item): void {
+  over(item: PipeItem): void {
     this.#messages.delete(item);
   }
 
   /** Returns the messages that are complete with these bytes. */
-  #read(bytes: Buffer, way: Way): Content[] {
+  #read(bytes: Buffer, way: ConnectionDirection): Content[] {
     const direction = `${way.from}:${way.fromPort} ${way.to}:${way.toPort}`;
     let left = Buffer.concat([this.#begun.get(direction) ?? Buffer.alloc(0), bytes]);
     const contents: Content[] = [];
@@ -71,7 +71,7 @@ export class MessagesUnderWay implements NetworkObserver {
     return contents;
   }
 
-  #readFrame(frame: Buffer, way: Way): Content | undefined {
+  #readFrame(frame: Buffer, way: ConnectionDirection): Content | undefined {
     const isRequest = way.toPort === clientPort || way.toPort === controllerPort;
     const asked = isRequest ? this.#request(frame, way) : this.#response(frame, way);
     if (asked === undefined) return undefined;
@@ -80,7 +80,7 @@ export class MessagesUnderWay implements NetworkObserver {
     return { id: ++this.#count, from: way.from, to: way.to, api: asked.api, isRequest, values };
   }
 
-  #request(frame: Buffer, way: Way): Asked | undefined {
+  #request(frame: Buffer, way: ConnectionDirection): Asked | undefined {
     const facts = apis.find(({ key }) => key === frame.readInt16BE());
     if (facts === undefined) return undefined;
     const asked = { api: kafkaName(facts.name), version: frame.readInt16BE(2) };
@@ -88,7 +88,7 @@ export class MessagesUnderWay implements NetworkObserver {
     return asked;
   }
 
-  #response(frame: Buffer, way: Way): Asked | undefined {
+  #response(frame: Buffer, way: ConnectionDirection): Asked | undefined {
     const request = `${way.to}:${way.toPort} ${frame.readInt32BE()}`;
     const asked = this.#asked.get(request);
     this.#asked.delete(request);

@@ -9,7 +9,7 @@
 import { errorCode } from "@samsa/protocol";
 import type { GroupMetadataValue } from "@samsa/protocol/messages/group-metadata-value";
 import type { JoinGroupRequestProtocol } from "@samsa/protocol/messages/join-group-request";
-import type { Group, MemberClaim } from "../groups/group.ts";
+import type { Group, MemberIdentity } from "../groups/group.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import { type ClassicMember, memberOf, metadataFor } from "./classic-member.ts";
 import { subscribedTopics } from "./subscribed-topics.ts";
@@ -154,7 +154,7 @@ export class ClassicGroup implements Group {
     return this.members.has(memberId) ? errorCode.NONE : errorCode.UNKNOWN_MEMBER_ID;
   }
 
-  checkCommit({ memberId, instanceId, epoch, isTransactional }: MemberClaim): number {
+  checkCommit({ memberId, instanceId, epoch, isTransactional }: MemberIdentity): number {
     if (epoch < 0 && this.stateName === "Empty") return errorCode.NONE;
     if (epoch >= 0 || memberId !== "" || instanceId !== null) {
       const error = this.checkMember(memberId, instanceId);

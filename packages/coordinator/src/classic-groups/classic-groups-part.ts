@@ -2,7 +2,7 @@
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupStatePart } from "../groups/group-state-part.ts";
 import { ClassicGroup } from "./classic-group.ts";
-import { keepSession, rebalanceByItself } from "./rebalance.ts";
+import { rebalanceWithoutRequest, renewSession } from "./rebalance.ts";
 
 export const classicGroupsPart: GroupStatePart = {
   replay: {
@@ -27,6 +27,6 @@ export const classicGroupsPart: GroupStatePart = {
  * rebalances, and keeps the members that join first.
  */
 function goOn(state: GroupState, group: ClassicGroup): void {
-  for (const member of group.members.values()) keepSession(state, group, member);
-  if (group.memberCount > state.settings().classicMembersMax) rebalanceByItself(state, group);
+  for (const member of group.members.values()) renewSession(state, group, member);
+  if (group.memberCount > state.settings().classicMembersMax) rebalanceWithoutRequest(state, group);
 }

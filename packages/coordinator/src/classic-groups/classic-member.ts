@@ -8,8 +8,8 @@ import type { JoinGroupRequestProtocol } from "@samsa/protocol/messages/join-gro
 import type { JoinGroupResponse } from "@samsa/protocol/messages/join-group-response";
 import type { SyncGroupResponse } from "@samsa/protocol/messages/sync-group-response";
 
-export type JoinAnswer = Encodable<JoinGroupResponse>;
-export type SyncAnswer = Encodable<SyncGroupResponse>;
+export type JoinResponse = Encodable<JoinGroupResponse>;
+export type SyncResponse = Encodable<SyncGroupResponse>;
 
 export interface ClassicMember {
   readonly id: string;
@@ -23,9 +23,9 @@ export interface ClassicMember {
   protocols: readonly JoinGroupRequestProtocol[];
   assignment: Buffer;
   /** Responds to the JoinGroup that waits for other members. */
-  joined: ((answer: JoinAnswer) => void) | undefined;
+  joined: ((response: JoinResponse) => void) | undefined;
   /** Responds to the SyncGroup that waits for the leader's assignment. */
-  synced: ((answer: SyncAnswer) => void) | undefined;
+  synced: ((response: SyncResponse) => void) | undefined;
   /** Whether the member has not completed a join yet. */
   isNew: boolean;
 }

@@ -5,26 +5,26 @@ import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorResult, RequestContext } from "../runtime/coordinator-operation.ts";
 import type { ClassicGroup } from "./classic-group.ts";
-import type { ClassicMember, JoinAnswer } from "./classic-member.ts";
+import type { ClassicMember, JoinResponse } from "./classic-member.ts";
 import { refusedJoin } from "./member-responses.ts";
 import { rebalance } from "./rebalance.ts";
 
-export interface Joining {
+export interface JoinContext {
   readonly state: GroupState;
   readonly group: ClassicGroup;
   readonly request: JoinGroupRequest;
   readonly context: RequestContext;
 }
 
-export type JoinResult = CoordinatorResult<GroupRecord, JoinAnswer>;
+export type JoinResult = CoordinatorResult<GroupRecord, JoinResponse>;
 
-export function refused(error: number, memberId: string): JoinResult {
+export function joinFailure(error: number, memberId: string): JoinResult {
   return { records: [], response: refusedJoin(error, memberId) };
 }
 
 /** Updates the member from the request, and responds when all members have joined. */
-export function waitForOthers({ state, group, request }: Joining, member: ClassicMember): JoinResult {
-  const { promise, resolve } = Promise.withResolvers<JoinAnswer>();
+export function awaitJoinPhase({ state, group, request }: JoinContext, member: ClassicMember): JoinResult {
+  const { promise, resolve } = Promise.withResolvers<JoinResponse>();
   // The member has sent JoinGroup again while the first request may still be waiting.
   member.joined?.(refusedJoin(errorCode.REBALANCE_IN_PROGRESS, member.id));
   member.joined = resolve;

@@ -1,12 +1,12 @@
 /** The JoinGroup and SyncGroup responses for members of a classic group that is ready. */
 import { errorCode } from "@samsa/protocol";
 import type { ClassicGroup } from "./classic-group.ts";
-import { type ClassicMember, type JoinAnswer, metadataFor, type SyncAnswer } from "./classic-member.ts";
+import { type ClassicMember, type JoinResponse, metadataFor, type SyncResponse } from "./classic-member.ts";
 
 export const unknownMemberId = "";
 
 /** Only the leader gets the list of members, since it assigns the partitions. */
-export function joinedResponse(group: ClassicGroup, member: ClassicMember): JoinAnswer {
+export function joinedResponse(group: ClassicGroup, member: ClassicMember): JoinResponse {
   const isLeader = group.leader === member.id;
   const members = Array.from(isLeader ? group.members.values() : [], (each) => ({
     memberId: each.id,
@@ -16,11 +16,11 @@ export function joinedResponse(group: ClassicGroup, member: ClassicMember): Join
   return { errorCode: errorCode.NONE, ...generationOf(group), memberId: member.id, members };
 }
 
-export function refusedJoin(error: number, memberId: string): JoinAnswer {
+export function refusedJoin(error: number, memberId: string): JoinResponse {
   return { errorCode: error, memberId, generationId: -1, protocolName: null };
 }
 
-export function syncedResponse({ protocolType, protocol }: ClassicGroup, { assignment }: ClassicMember): SyncAnswer {
+export function syncedResponse({ protocolType, protocol }: ClassicGroup, { assignment }: ClassicMember): SyncResponse {
   return { errorCode: errorCode.NONE, protocolType, protocolName: protocol, assignment };
 }
 

@@ -18,7 +18,7 @@ export function rebalance(state: GroupState, group: ClassicGroup): GroupRecord[]
 }
 
 /** Like `rebalance`, but for when no request waits for the result. */
-export function rebalanceByItself(state: GroupState, group: ClassicGroup): void {
+export function rebalanceWithoutRequest(state: GroupState, group: ClassicGroup): void {
   state.services.perform(() => ({ records: rebalance(state, group), response: undefined }));
 }
 
@@ -28,7 +28,7 @@ function completeIfAllJoined(state: GroupState, group: ClassicGroup): GroupRecor
 }
 
 /** Renews the member's session for `timeoutMs`. */
-export function keepSession(
+export function renewSession(
   state: GroupState,
   group: ClassicGroup,
   member: { readonly id: string; readonly sessionTimeoutMs: number },
@@ -60,12 +60,12 @@ function removeAfterTimeout(
 }
 
 /** Responds to all members that wait for their assignment. */
-export function answerSyncs(state: GroupState, group: ClassicGroup, error: number): void {
+export function respondToSyncs(state: GroupState, group: ClassicGroup, error: number): void {
   for (const member of group.members.values()) {
     if (member.synced === undefined) continue;
     member.synced(error === errorCode.NONE ? syncedResponse(group, member) : { errorCode: error });
     member.synced = undefined;
-    keepSession(state, group, member);
+    renewSession(state, group, member);
   }
 }
 
@@ -78,7 +78,7 @@ export function hasSynced(state: GroupState, group: ClassicGroup, memberId: stri
 function prepare(state: GroupState, group: ClassicGroup): GroupRecord[] {
   if (group.stateName === "CompletingRebalance") {
     for (const member of group.members.values()) member.assignment = noBytes;
-    answerSyncs(state, group, errorCode.REBALANCE_IN_PROGRESS);
+    respondToSyncs(state, group, errorCode.REBALANCE_IN_PROGRESS);
   }
   group.pendingSyncs.clear();
   state.services.cancel(syncKey(group.id));
@@ -144,7 +144,7 @@ function beginGeneration(state: GroupState, group: ClassicGroup): void {
     member.joined?.(joinedResponse(group, member));
     member.joined = undefined;
     member.isNew = false;
-    keepSession(state, group, member);
+    renewSession(state, group, member);
     group.pendingSyncs.add(member.id);
   }
   later(state, group, { key: syncKey(group.id), delayMs: group.rebalanceTimeoutMs }, () => expireSyncs(state, group));

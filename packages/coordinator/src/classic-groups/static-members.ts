@@ -4,9 +4,9 @@
  */
 import { errorCode } from "@samsa/protocol";
 import type { ClassicMember } from "./classic-member.ts";
-import { type Joining, type JoinResult, updateMember, waitForOthers } from "./joining.ts";
+import { awaitJoinPhase, type JoinContext, type JoinResult, updateMember } from "./joining.ts";
 import { joinedResponse, refusedJoin } from "./member-responses.ts";
-import { keepSession, rebalanceByItself, removeMember } from "./rebalance.ts";
+import { rebalanceWithoutRequest, removeMember, renewSession } from "./rebalance.ts";
 
 /**
  * From this version on, the leader can be told to skip the assignment (KIP-814). In older versions the response must
@@ -14,14 +14,14 @@ import { keepSession, rebalanceByItself, removeMember } from "./rebalance.ts";
  */
 const skipAssignmentVersion = 9;
 
-export function replaceStaticMember(joining: Joining, present: ClassicMember, memberId: string): JoinResult {
+export function replaceStaticMember(joining: JoinContext, present: ClassicMember, memberId: string): JoinResult {
   const { state, group, request, context } = joining;
   const leaderBefore = group.leader ?? "";
-  const member = takePlace(joining, present, memberId);
-  keepSession(state, group, member);
-  if (group.stateName !== "Stable") return waitForOthers(joining, member);
+  const member = replaceMember(joining, present, memberId);
+  renewSession(state, group, member);
+  if (group.stateName !== "Stable") return awaitJoinPhase(joining, member);
   updateMember(member, request);
-  if (group.selectProtocol() !== group.protocol) return waitForOthers(joining, member);
+  if (group.selectProtocol() !== group.protocol) return awaitJoinPhase(joining, member);
   const joined = joinedResponse(group, member);
   return {
     records: [group.recorded()],
@@ -29,11 +29,11 @@ export function replaceStaticMember(joining: Joining, present: ClassicMember, me
       context.apiVersion >= skipAssignmentVersion
         ? { ...joined, skipAssignment: group.leader === memberId }
         : { ...joined, leader: leaderBefore, members: [] },
-    refused: () => rebalanceByItself(state, group),
+    refused: () => rebalanceWithoutRequest(state, group),
   };
 }
 
-function takePlace({ state, group }: Joining, present: ClassicMember, id: string): ClassicMember {
+function replaceMember({ state, group }: JoinContext, present: ClassicMember, id: string): ClassicMember {
   const [isLeader, isPendingSync] = [group.leader === present.id, group.pendingSyncs.has(present.id)];
   present.joined?.(refusedJoin(errorCode.FENCED_INSTANCE_ID, present.id));
   present.synced?.({ errorCode: errorCode.FENCED_INSTANCE_ID });

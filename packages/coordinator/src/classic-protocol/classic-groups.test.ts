@@ -2,11 +2,11 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
-import type { JoinAnswer } from "../classic-groups/classic-member.ts";
+import type { JoinResponse } from "../classic-groups/classic-member.ts";
 import { GroupState } from "../group-coordinator/group-state.ts";
 import { groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
-import { CoordinatorBed } from "../runtime/test-bed.ts";
+import { CoordinatorTestBed } from "../runtime/test-bed.ts";
 import { joinGroup } from "./join-group.ts";
 import { syncGroup } from "./sync-group.ts";
 
@@ -18,7 +18,7 @@ const settings = {
 
 async function bedWith(current: Partial<GroupSettings> = settings) {
   const createState = (services: GroupState["services"]) => new GroupState(services, () => current as GroupSettings);
-  const bed = new CoordinatorBed({ serde: groupRecordSerde, createState, operations: {} });
+  const bed = new CoordinatorTestBed({ serde: groupRecordSerde, createState, operations: {} });
   await bed.pass();
   return bed;
 }
@@ -29,12 +29,12 @@ const timeouts = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 30_000 };
 const who = { memberId: "", groupInstanceId: null, reason: null };
 const protocols = [{ name: "range", metadata: Buffer.alloc(0) }];
 
-function join(bed: Bed, groupId: string, { memberId = "", apiVersion = 3 } = {}): Promise<JoinAnswer> {
+function join(bed: Bed, groupId: string, { memberId = "", apiVersion = 3 } = {}): Promise<JoinResponse> {
   const request = { ...timeouts, ...who, groupId, memberId, protocolType: "consumer", protocols };
   return bed.run(joinGroup, request, { apiVersion });
 }
 
-function sync(bed: Bed, groupId: string, { memberId = "", generationId = -1 }: JoinAnswer, assignment: Buffer) {
+function sync(bed: Bed, groupId: string, { memberId = "", generationId = -1 }: JoinResponse, assignment: Buffer) {
   const member = { groupId, memberId, generationId, groupInstanceId: null, protocolType: null, protocolName: null };
   return bed.run(syncGroup, { ...member, assignments: [{ memberId, assignment }] });
 }
@@ -44,10 +44,10 @@ test("a SyncGroup assignment that the log rejects fails only that request, and t
   const [first, other] = [join(bed, "g"), join(bed, "h")];
   await bed.pass();
   const tooLarge = sync(bed, "g", await first, Buffer.alloc(bed.log.batchBytesMax));
-  const answered = sync(bed, "h", await other, Buffer.from("all"));
+  const responded = sync(bed, "h", await other, Buffer.from("all"));
   await bed.pass();
   assert.equal((await tooLarge).errorCode, errorCode.UNKNOWN_SERVER_ERROR);
-  assert.equal((await answered).errorCode, errorCode.NONE);
+  assert.equal((await responded).errorCode, errorCode.NONE);
   const [logged] = bed.errors;
   assert.match(logged?.message ?? "", /message\.max\.bytes/);
   assert.deepEqual([logged?.key, logged?.bytesMax], ['{"group":"g"}', bed.log.batchBytesMax]);
@@ -73,19 +73,19 @@ test("a classic group above group.max.size rebalances when it is loaded", async 
   await bed.pass();
   const again = joined.map(({ memberId = "" }) => join(bed, "g", { memberId }));
   await bed.pass(timeouts.rebalanceTimeoutMs);
-  const errors = (await Promise.all(again)).map((answer) => answer.errorCode);
+  const errors = (await Promise.all(again)).map((response) => response.errorCode);
   assert.deepEqual(errors, [errorCode.NONE, errorCode.GROUP_MAX_SIZE_REACHED]);
 });
 
 test("pending member ids are limited, and are released when their sessions expire", async () => {
   const bed = await bedWith();
-  const ask = async () => (await join(bed, "g", { apiVersion: 9 })).errorCode;
-  const first = ask();
+  const send = async () => (await join(bed, "g", { apiVersion: 9 })).errorCode;
+  const first = send();
   await bed.pass();
   assert.equal(await first, errorCode.MEMBER_ID_REQUIRED);
   let error = await first;
-  while (error === errorCode.MEMBER_ID_REQUIRED) error = await ask();
+  while (error === errorCode.MEMBER_ID_REQUIRED) error = await send();
   assert.equal(error, errorCode.GROUP_MAX_SIZE_REACHED);
   await bed.pass(timeouts.sessionTimeoutMs);
-  assert.equal(await ask(), errorCode.MEMBER_ID_REQUIRED);
+  assert.equal(await send(), errorCode.MEMBER_ID_REQUIRED);
 });

@@ -3,11 +3,15 @@ import { errorCode } from "@samsa/protocol";
 import type { HeartbeatRequest } from "@samsa/protocol/messages/heartbeat-request";
 import type { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import { setDeadline, setFirstDeadline } from "../consumer-groups/members/member-deadlines.ts";
-import { findSpeaker, hasToRejoin } from "../consumer-groups/migration/classic-member.ts";
+import { findClassicProtocolMember, hasToRejoin } from "../consumer-groups/migration/classic-member.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 
-export function beatInConsumerGroup(state: GroupState, group: ConsumerGroup, request: HeartbeatRequest): number {
-  const member = findSpeaker(group, request);
+export function classicHeartbeatInConsumerGroup(
+  state: GroupState,
+  group: ConsumerGroup,
+  request: HeartbeatRequest,
+): number {
+  const member = findClassicProtocolMember(group, request);
   if (typeof member === "number") return member;
   const name = { groupId: group.id, memberId: member.id };
   setDeadline(state, "session", name, member.classic.sessionTimeoutMs);

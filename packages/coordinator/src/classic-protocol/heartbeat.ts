@@ -3,16 +3,16 @@ import { type Encodable, errorCode } from "@samsa/protocol";
 import type { HeartbeatRequest } from "@samsa/protocol/messages/heartbeat-request";
 import type { HeartbeatResponse } from "@samsa/protocol/messages/heartbeat-response";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
-import { keepSession } from "../classic-groups/rebalance.ts";
+import { renewSession } from "../classic-groups/rebalance.ts";
 import { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { beatInConsumerGroup } from "./heartbeat-to-consumer-group.ts";
+import { classicHeartbeatInConsumerGroup } from "./heartbeat-to-consumer-group.ts";
 
-type Answer = Encodable<HeartbeatResponse>;
+type Response = Encodable<HeartbeatResponse>;
 
-export const heartbeat: CoordinatorOperation<GroupState, GroupRecord, HeartbeatRequest, Answer> = {
+export const heartbeat: CoordinatorOperation<GroupState, GroupRecord, HeartbeatRequest, Response> = {
   handle: (state, request) => ({ records: [], response: { errorCode: beat(state, request) } }),
   // While the group is loading, the member can ignore the error: its session is renewed after the load.
   refuse: (_request, error) => ({
@@ -23,12 +23,12 @@ export const heartbeat: CoordinatorOperation<GroupState, GroupRecord, HeartbeatR
 function beat(state: GroupState, request: HeartbeatRequest): number {
   const { groupId, memberId, groupInstanceId, generationId } = request;
   const group = state.groups.get(groupId);
-  if (group instanceof ConsumerGroup) return beatInConsumerGroup(state, group, request);
+  if (group instanceof ConsumerGroup) return classicHeartbeatInConsumerGroup(state, group, request);
   if (!(group instanceof ClassicGroup)) return errorCode.UNKNOWN_MEMBER_ID;
   const error = group.checkMember(memberId, groupInstanceId);
   const member = group.members.get(memberId);
   if (member === undefined || error !== errorCode.NONE) return error;
   if (generationId !== group.generation) return errorCode.ILLEGAL_GENERATION;
-  keepSession(state, group, member);
+  renewSession(state, group, member);
   return group.stateName === "PreparingRebalance" ? errorCode.REBALANCE_IN_PROGRESS : errorCode.NONE;
 }

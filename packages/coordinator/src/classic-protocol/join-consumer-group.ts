@@ -5,15 +5,15 @@
  */
 import { errorCode, randomUuid } from "@samsa/protocol";
 import type { JoinGroupRequest } from "@samsa/protocol/messages/join-group-request";
-import type { JoinAnswer } from "../classic-groups/classic-member.ts";
-import { type JoinResult, refused } from "../classic-groups/joining.ts";
+import type { JoinResponse } from "../classic-groups/classic-member.ts";
+import { type JoinResult, joinFailure } from "../classic-groups/joining.ts";
 import { unknownMemberId } from "../classic-groups/member-responses.ts";
 import type { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import type { ConsumerMember } from "../consumer-groups/members/consumer-member.ts";
-import { liftDeadline, setDeadline } from "../consumer-groups/members/member-deadlines.ts";
+import { cancelDeadline, setDeadline } from "../consumer-groups/members/member-deadlines.ts";
 import { type MemberUpdate, updateMember, updateSubscription } from "../consumer-groups/members/update-member.ts";
-import { downgradeGroup, speakClassicOnly } from "../consumer-groups/migration/downgrade-group.ts";
-import { membersWith } from "../consumer-groups/target-assignment.ts";
+import { allUseClassicProtocol, downgradeGroup } from "../consumer-groups/migration/downgrade-group.ts";
+import { membersIncluding } from "../consumer-groups/target-assignment.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import { isError } from "../groups/api-error.ts";
 import { GroupChange } from "../groups/group-change.ts";
@@ -31,15 +31,15 @@ export function joinConsumerGroup(
 ): JoinResult {
   const isNew = request.memberId === unknownMemberId;
   const error = joinError(state, group, request);
-  if (error !== errorCode.NONE) return refused(error, request.memberId);
+  if (error !== errorCode.NONE) return joinFailure(error, request.memberId);
   const memberId = isNew ? randomUuid(state.services.random.bytes(16)) : request.memberId;
   if (isNew && request.groupInstanceId === null && context.apiVersion >= knownMemberIdVersion) {
-    return refused(errorCode.MEMBER_ID_REQUIRED, memberId);
+    return joinFailure(errorCode.MEMBER_ID_REQUIRED, memberId);
   }
   const change = new GroupChange();
   const before = joiningMember(state, group, request, memberId, change);
   const member = typeof before === "number" ? before : withHeartbeat(before, request, context);
-  if (typeof before === "number" || typeof member === "number") return refused(Number(member), request.memberId);
+  if (typeof before === "number" || typeof member === "number") return joinFailure(Number(member), request.memberId);
   const owned = ownedPartitions(state, request);
   const update = { state, group, before, member, owned, mayDescribe: () => true };
   return isLastToChange(state, group, member) ? downgrade(update) : join(update, change);
@@ -48,7 +48,7 @@ export function joinConsumerGroup(
 /** Whether this member was the last one with the new protocol, and now rejoins with the classic one. */
 function isLastToChange(state: GroupState, group: ConsumerGroup, member: ConsumerMember): boolean {
   const present = member.instanceId === null ? undefined : group.memberOfInstance(member.instanceId);
-  return present?.classic === null && speakClassicOnly(state, membersWith(group, member));
+  return present?.classic === null && allUseClassicProtocol(state, membersIncluding(group, member));
 }
 
 /** Downgrades the consumer group to a classic group, so the records of the member's update are not needed. */
@@ -57,17 +57,17 @@ function downgrade(update: MemberUpdate): JoinResult {
   const subscription = updateSubscription(update, new GroupChange());
   const needsRebalance = isError(subscription) || group.target.epoch < subscription.groupEpoch;
   const change = new GroupChange();
-  downgradeGroup(state, group, { members: membersWith(group, member), needsRebalance }, change);
+  downgradeGroup(state, group, { members: membersIncluding(group, member), needsRebalance }, change);
   return change.result(joined(member, needsRebalance ? member.epoch : group.epoch));
 }
 
 function join(update: MemberUpdate, change: GroupChange): JoinResult {
   const { state, group, member } = update;
   const updated = updateMember(update, change);
-  if (isError(updated)) return refused(updated.code, member.id);
+  if (isError(updated)) return joinFailure(updated.code, member.id);
   const name = { groupId: group.id, memberId: member.id };
   change.whenAppended(() => {
-    liftDeadline(state, "join", name);
+    cancelDeadline(state, "join", name);
     setDeadline(state, "session", name, member.classic?.sessionTimeoutMs ?? 0);
     setDeadline(state, "sync", name, member.rebalanceTimeoutMs);
   });
@@ -75,7 +75,7 @@ function join(update: MemberUpdate, change: GroupChange): JoinResult {
 }
 
 /** There is no leader, because the coordinator assigns. */
-function joined({ id, classic }: ConsumerMember, generationId: number): JoinAnswer {
+function joined({ id, classic }: ConsumerMember, generationId: number): JoinResponse {
   const protocolName = classic?.supportedProtocols[0]?.name ?? null;
   return { errorCode: errorCode.NONE, memberId: id, generationId, protocolType: "consumer", protocolName };
 }

@@ -4,11 +4,11 @@
 import { errorCode } from "@samsa/protocol";
 import type { JoinGroupRequest } from "@samsa/protocol/messages/join-group-request";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
-import { type JoinAnswer, noBytes } from "../classic-groups/classic-member.ts";
-import { type Joining, type JoinResult, refused, waitForOthers } from "../classic-groups/joining.ts";
+import { type JoinResponse, noBytes } from "../classic-groups/classic-member.ts";
+import { awaitJoinPhase, type JoinContext, type JoinResult, joinFailure } from "../classic-groups/joining.ts";
 import { joinedResponse, refusedJoin, unknownMemberId } from "../classic-groups/member-responses.ts";
 import { newMemberId } from "../classic-groups/new-member-id.ts";
-import { keepSession, removeMember } from "../classic-groups/rebalance.ts";
+import { removeMember, renewSession } from "../classic-groups/rebalance.ts";
 import { replaceStaticMember } from "../classic-groups/static-members.ts";
 import { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
@@ -26,7 +26,7 @@ const pendingJoinsMax = 10_000;
 /** The longest time that a new member whose client is gone can delay a rebalance. */
 const newMemberJoinTimeoutMs = 5 * 60_000;
 
-export const joinGroup: CoordinatorOperation<GroupState, GroupRecord, JoinGroupRequest, JoinAnswer> = {
+export const joinGroup: CoordinatorOperation<GroupState, GroupRecord, JoinGroupRequest, JoinResponse> = {
   handle(state, request, context) {
     const { groupId, memberId } = request;
     const group = state.groups.get(groupId);
@@ -35,9 +35,9 @@ export const joinGroup: CoordinatorOperation<GroupState, GroupRecord, JoinGroupR
       return joinConsumerGroup(state, group, request, context);
     }
     if (group !== undefined && (group.memberCount > 0 || group.type === "share")) {
-      return refused(errorCode.INCONSISTENT_GROUP_PROTOCOL, unknownMemberId);
+      return joinFailure(errorCode.INCONSISTENT_GROUP_PROTOCOL, unknownMemberId);
     }
-    if (memberId !== unknownMemberId) return refused(errorCode.UNKNOWN_MEMBER_ID, memberId);
+    if (memberId !== unknownMemberId) return joinFailure(errorCode.UNKNOWN_MEMBER_ID, memberId);
     return joinNewGroup(state, request, context);
   },
   refuse: ({ memberId }, error) => refusedJoin(error, memberId),
@@ -48,7 +48,7 @@ function joinNewGroup(state: GroupState, request: JoinGroupRequest, context: Req
   const { groupId } = request;
   const group = new ClassicGroup(groupId);
   group.enter("Empty", state.services.nowMs());
-  const { promise, resolve } = Promise.withResolvers<JoinAnswer>();
+  const { promise, resolve } = Promise.withResolvers<JoinResponse>();
   return {
     records: [...(state.groups.get(groupId)?.deletionRecords() ?? []), group.recorded()],
     response: promise,
@@ -61,19 +61,19 @@ function joinNewGroup(state: GroupState, request: JoinGroupRequest, context: Req
   };
 }
 
-function join(joining: Joining): JoinResult {
+function join(joining: JoinContext): JoinResult {
   const { group, request } = joining;
   const { memberId, protocolType, protocols } = request;
   if (!hasRoom(joining)) {
     removeMember(joining.state, group, memberId);
-    return refused(errorCode.GROUP_MAX_SIZE_REACHED, unknownMemberId);
+    return joinFailure(errorCode.GROUP_MAX_SIZE_REACHED, unknownMemberId);
   }
-  if (!group.supports(protocolType, protocols)) return refused(errorCode.INCONSISTENT_GROUP_PROTOCOL, memberId);
+  if (!group.supports(protocolType, protocols)) return joinFailure(errorCode.INCONSISTENT_GROUP_PROTOCOL, memberId);
   if (memberId === unknownMemberId) return joinAsNew(joining);
   return group.pendingJoins.has(memberId) ? addMember(joining, memberId) : joinAgain(joining);
 }
 
-function hasRoom({ state, group, request: { memberId } }: Joining): boolean {
+function hasRoom({ state, group, request: { memberId } }: JoinContext): boolean {
   const { classicMembersMax } = state.settings();
   const member = group.members.get(memberId);
   switch (group.stateName) {
@@ -91,7 +91,7 @@ function joinedCount(group: ClassicGroup): number {
   return [...group.members.values()].filter(({ joined }) => joined !== undefined).length;
 }
 
-function joinAsNew(joining: Joining): JoinResult {
+function joinAsNew(joining: JoinContext): JoinResult {
   const { state, group, request, context } = joining;
   const memberId = newMemberId(request.groupInstanceId ?? context.clientId, state.services.random);
   if (request.groupInstanceId !== null) {
@@ -99,13 +99,13 @@ function joinAsNew(joining: Joining): JoinResult {
     return present === undefined ? addMember(joining, memberId) : replaceStaticMember(joining, present, memberId);
   }
   if (context.apiVersion < knownMemberIdVersion) return addMember(joining, memberId);
-  if (group.pendingJoins.size >= pendingJoinsMax) return refused(errorCode.GROUP_MAX_SIZE_REACHED, unknownMemberId);
+  if (group.pendingJoins.size >= pendingJoinsMax) return joinFailure(errorCode.GROUP_MAX_SIZE_REACHED, unknownMemberId);
   group.pendingJoins.add(memberId);
-  keepSession(state, group, { id: memberId, sessionTimeoutMs: request.sessionTimeoutMs });
-  return refused(errorCode.MEMBER_ID_REQUIRED, memberId);
+  renewSession(state, group, { id: memberId, sessionTimeoutMs: request.sessionTimeoutMs });
+  return joinFailure(errorCode.MEMBER_ID_REQUIRED, memberId);
 }
 
-function addMember(joining: Joining, id: string): JoinResult {
+function addMember(joining: JoinContext, id: string): JoinResult {
   const { state, group, request, context } = joining;
   const { groupInstanceId: instanceId, protocolType, protocols, rebalanceTimeoutMs, sessionTimeoutMs } = request;
   const { clientId, clientHost } = context;
@@ -114,22 +114,22 @@ function addMember(joining: Joining, id: string): JoinResult {
   const member = { id, instanceId, clientId, clientHost, ...timeouts, protocols, assignment: noBytes, ...waiting };
   if (group.stateName === "PreparingRebalance" && group.isInitialRebalance) group.hasNewMember = true;
   group.add(member, protocolType);
-  keepSession(state, group, member, newMemberJoinTimeoutMs);
-  return waitForOthers(joining, member);
+  renewSession(state, group, member, newMemberJoinTimeoutMs);
+  return awaitJoinPhase(joining, member);
 }
 
-function joinAgain(joining: Joining): JoinResult {
+function joinAgain(joining: JoinContext): JoinResult {
   const { group, request } = joining;
   const { memberId, groupInstanceId, protocols } = request;
   const error = group.checkMember(memberId, groupInstanceId);
   const member = group.members.get(memberId);
-  if (member === undefined || error !== errorCode.NONE) return refused(error, memberId);
+  if (member === undefined || error !== errorCode.NONE) return joinFailure(error, memberId);
   const hasChanged = !isSame(member.protocols, protocols);
   // Either the response to the first JoinGroup was lost, or a follower checks for changes.
   const isMissed = group.stateName === "CompletingRebalance" && !hasChanged;
   const isFollower = group.stateName === "Stable" && !hasChanged && group.leader !== memberId;
   if (isMissed || isFollower) return { records: [], response: joinedResponse(group, member) };
-  return waitForOthers(joining, member);
+  return awaitJoinPhase(joining, member);
 }
 
 type Protocols = JoinGroupRequest["protocols"];

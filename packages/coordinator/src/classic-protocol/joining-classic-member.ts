@@ -10,14 +10,14 @@ import { findMember } from "../consumer-groups/migration/classic-member.ts";
 import { readSubscription } from "../consumer-groups/migration/consumer-protocol.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupChange } from "../groups/group-change.ts";
-import { fullError } from "../groups/named-group.ts";
+import { groupFullError } from "../groups/group-lookup.ts";
 import type { TopicPartitions } from "../groups/partition-epochs.ts";
 import type { RequestContext } from "../runtime/coordinator-operation.ts";
 
 export function joinError(state: GroupState, group: ConsumerGroup, request: JoinGroupRequest): number {
   const { memberId, protocolType, protocols } = request;
   if (state.settings().migrationPolicy === "disabled") return errorCode.INCONSISTENT_GROUP_PROTOCOL;
-  const full = fullError(group, state.settings().consumerMembersMax, memberId);
+  const full = groupFullError(group, state.settings().consumerMembersMax, memberId);
   if (full !== undefined) return full.code;
   const isShared = protocols.some(({ name }) => isCommon(group, name));
   return protocolType === "consumer" && isShared ? errorCode.NONE : errorCode.INCONSISTENT_GROUP_PROTOCOL;

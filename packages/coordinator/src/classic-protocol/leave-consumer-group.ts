@@ -10,7 +10,7 @@ import { GroupChange } from "../groups/group-change.ts";
 
 export function leaveConsumerGroup(state: GroupState, group: ConsumerGroup, { members }: LeaveGroupRequest) {
   const leaving = new Set<ConsumerMember>();
-  const answered = members.map((identity) => {
+  const responded = members.map((identity) => {
     const { memberId, groupInstanceId } = identity;
     const member = leavingMember(group, identity);
     if (typeof member !== "number") leaving.add(member);
@@ -18,7 +18,7 @@ export function leaveConsumerGroup(state: GroupState, group: ConsumerGroup, { me
   });
   const change = new GroupChange();
   removeMembers(state, group, leaving, change);
-  return change.result({ members: answered });
+  return change.result({ members: responded });
 }
 
 /** An administrator only knows the instance id. */

@@ -4,30 +4,30 @@ import type { LeaveGroupRequest, LeaveGroupRequestMemberIdentity } from "@samsa/
 import type { LeaveGroupResponse } from "@samsa/protocol/messages/leave-group-response";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
 import { unknownMemberId } from "../classic-groups/member-responses.ts";
-import { rebalance, rebalanceByItself, removeMember } from "../classic-groups/rebalance.ts";
+import { rebalance, rebalanceWithoutRequest, removeMember } from "../classic-groups/rebalance.ts";
 import { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { leaveConsumerGroup } from "./leave-consumer-group.ts";
 
-type Answer = Encodable<LeaveGroupResponse>;
+type Response = Encodable<LeaveGroupResponse>;
 
-export const leaveGroup: CoordinatorOperation<GroupState, GroupRecord, LeaveGroupRequest, Answer> = {
+export const leaveGroup: CoordinatorOperation<GroupState, GroupRecord, LeaveGroupRequest, Response> = {
   handle(state, request) {
     const { groupId, members } = request;
     const group = state.groups.get(groupId);
     if (group instanceof ConsumerGroup) return leaveConsumerGroup(state, group, request);
-    const answered = members.map((member) => ({
+    const responded = members.map((member) => ({
       memberId: member.memberId,
       groupInstanceId: member.groupInstanceId,
       errorCode: group instanceof ClassicGroup ? leave(state, group, member) : errorCode.UNKNOWN_MEMBER_ID,
     }));
-    const response = { members: answered };
-    const hasChanged = answered.some((member) => member.errorCode === errorCode.NONE);
+    const response = { members: responded };
+    const hasChanged = responded.some((member) => member.errorCode === errorCode.NONE);
     if (!hasChanged || !(group instanceof ClassicGroup) || group.stateName === "Empty")
       return { records: [], response };
-    return { records: rebalance(state, group), response, refused: () => rebalanceByItself(state, group) };
+    return { records: rebalance(state, group), response, refused: () => rebalanceWithoutRequest(state, group) };
   },
   refuse: (_request, error) => ({ errorCode: error }),
 };

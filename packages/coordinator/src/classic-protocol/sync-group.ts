@@ -5,16 +5,16 @@
 import { errorCode } from "@samsa/protocol";
 import type { SyncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
-import { type ClassicMember, noBytes, type SyncAnswer } from "../classic-groups/classic-member.ts";
+import { type ClassicMember, noBytes, type SyncResponse } from "../classic-groups/classic-member.ts";
 import { syncedResponse } from "../classic-groups/member-responses.ts";
-import { answerSyncs, hasSynced, rebalanceByItself } from "../classic-groups/rebalance.ts";
+import { hasSynced, rebalanceWithoutRequest, respondToSyncs } from "../classic-groups/rebalance.ts";
 import { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import { syncWithConsumerGroup } from "./sync-with-consumer-group.ts";
 
-export const syncGroup: CoordinatorOperation<GroupState, GroupRecord, SyncGroupRequest, SyncAnswer> = {
+export const syncGroup: CoordinatorOperation<GroupState, GroupRecord, SyncGroupRequest, SyncResponse> = {
   handle(state, request) {
     const { groupId, memberId } = request;
     const group = state.groups.get(groupId);
@@ -48,8 +48,8 @@ function errorOf(group: unknown, request: SyncGroupRequest): number {
   return group.stateName === "PreparingRebalance" ? errorCode.REBALANCE_IN_PROGRESS : errorCode.NONE;
 }
 
-function waitForLeader(member: ClassicMember): Promise<SyncAnswer> {
-  const { promise, resolve } = Promise.withResolvers<SyncAnswer>();
+function waitForLeader(member: ClassicMember): Promise<SyncResponse> {
+  const { promise, resolve } = Promise.withResolvers<SyncResponse>();
   // The member has sent SyncGroup again while the first request may still be waiting.
   member.synced?.({ errorCode: errorCode.REBALANCE_IN_PROGRESS });
   member.synced = resolve;
@@ -60,14 +60,14 @@ function assign(
   state: GroupState,
   group: ClassicGroup,
   { assignments }: SyncGroupRequest,
-): Omit<CoordinatorResult<GroupRecord, SyncAnswer>, "response"> {
+): Omit<CoordinatorResult<GroupRecord, SyncResponse>, "response"> {
   const byMember = new Map(assignments.map(({ memberId, assignment }) => [memberId, assignment]));
   return {
     records: [group.recorded(({ id }) => byMember.get(id) ?? noBytes)],
-    appended: () => answerSyncs(state, group, errorCode.NONE),
+    appended: () => respondToSyncs(state, group, errorCode.NONE),
     refused: (error) => {
-      answerSyncs(state, group, error);
-      rebalanceByItself(state, group);
+      respondToSyncs(state, group, error);
+      rebalanceWithoutRequest(state, group);
     },
   };
 }

@@ -4,17 +4,21 @@
  */
 import { errorCode } from "@samsa/protocol";
 import type { SyncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
-import type { SyncAnswer } from "../classic-groups/classic-member.ts";
+import type { SyncResponse } from "../classic-groups/classic-member.ts";
 import { noBytes } from "../classic-groups/classic-member.ts";
 import type { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import { memberState } from "../consumer-groups/members/consumer-member.ts";
-import { liftDeadline, setDeadline, setFirstDeadline } from "../consumer-groups/members/member-deadlines.ts";
-import { type ClassicSpeaker, findSpeaker } from "../consumer-groups/migration/classic-member.ts";
+import { cancelDeadline, setDeadline, setFirstDeadline } from "../consumer-groups/members/member-deadlines.ts";
+import { type ClassicProtocolMember, findClassicProtocolMember } from "../consumer-groups/migration/classic-member.ts";
 import { writeAssignment } from "../consumer-groups/migration/consumer-protocol.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 
-export function syncWithConsumerGroup(state: GroupState, group: ConsumerGroup, request: SyncGroupRequest): SyncAnswer {
-  const member = findSpeaker(group, request);
+export function syncWithConsumerGroup(
+  state: GroupState,
+  group: ConsumerGroup,
+  request: SyncGroupRequest,
+): SyncResponse {
+  const member = findClassicProtocolMember(group, request);
   if (typeof member === "number") return { errorCode: member };
   if (!speaks(member, request)) return { errorCode: errorCode.INCONSISTENT_GROUP_PROTOCOL };
   const name = { groupId: group.id, memberId: member.id };
@@ -22,7 +26,7 @@ export function syncWithConsumerGroup(state: GroupState, group: ConsumerGroup, r
     setFirstDeadline(state, "join", name, member.rebalanceTimeoutMs);
     return { errorCode: errorCode.REBALANCE_IN_PROGRESS };
   }
-  liftDeadline(state, "sync", name);
+  cancelDeadline(state, "sync", name);
   setDeadline(state, "session", name, member.classic.sessionTimeoutMs);
   const subscription = member.classic.supportedProtocols[0]?.metadata ?? noBytes;
   return {
@@ -33,7 +37,7 @@ export function syncWithConsumerGroup(state: GroupState, group: ConsumerGroup, r
   };
 }
 
-function speaks({ classic }: ClassicSpeaker, { protocolType, protocolName }: SyncGroupRequest): boolean {
+function speaks({ classic }: ClassicProtocolMember, { protocolType, protocolName }: SyncGroupRequest): boolean {
   const isType = protocolType === null || protocolType === "consumer";
   return isType && (protocolName === null || protocolName === classic.supportedProtocols[0]?.name);
 }

@@ -6,7 +6,7 @@ import type {
 } from "@samsa/protocol/messages/consumer-group-describe-response";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import { noAssignment } from "../groups/assignment.ts";
-import { describesGroups } from "../groups/group-description.ts";
+import { describeGroupsOperation } from "../groups/group-description.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { ConsumerGroup } from "./consumer-group.ts";
@@ -20,7 +20,7 @@ export const consumerGroupDescribe: CoordinatorOperation<
   GroupRecord,
   string,
   ConsumerGroupDescribeResponseDescribedGroup
-> = describesGroups(ConsumerGroup, "consumer", { assignorName: "", members: [] }, (group, state) => ({
+> = describeGroupsOperation(ConsumerGroup, "consumer", { assignorName: "", members: [] }, (group, state) => ({
   assignorName: preferredAssignor(group.members.values(), state.settings().consumerAssignors),
   members: Array.from(group.members.values(), (member) => describedMember(state, group, member)),
 }));

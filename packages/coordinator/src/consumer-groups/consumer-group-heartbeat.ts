@@ -12,11 +12,11 @@ import type { GroupRecord } from "../groups/group-record.ts";
 import { memberEpoch } from "../groups/members/member-epoch.ts";
 import { isEqual, topicPartitions } from "../groups/partition-epochs.ts";
 import type { CoordinatorOperation, CoordinatorResult, RequestContext } from "../runtime/coordinator-operation.ts";
-import { formError, unknownAssignor } from "./heartbeat-form.ts";
 import { leaveGroup } from "./leave-consumer-group.ts";
 import { findGroup, findMember, withHeartbeat } from "./members/heartbeating-member.ts";
 import { setDeadline } from "./members/member-deadlines.ts";
 import { updateMember } from "./members/update-member.ts";
+import { unknownAssignor, validateHeartbeat } from "./validate-heartbeat.ts";
 
 type Result = CoordinatorResult<GroupRecord, ConsumerGroupHeartbeatResponse>;
 
@@ -28,11 +28,11 @@ export const consumerGroupHeartbeat: CoordinatorOperation<
 > = {
   handle(state, request, context) {
     const error =
-      formError(request, context.apiVersion) ?? unknownAssignor(request, state.settings().consumerAssignors);
+      validateHeartbeat(request, context.apiVersion) ?? unknownAssignor(request, state.settings().consumerAssignors);
     const result = error ?? (isLeaving(request) ? leaveGroup(state, request) : heartbeat(state, request, context));
     return isError(result) ? { records: [], response: refused(result) } : result;
   },
-  refuse: (request, code, { apiVersion }) => refused(formError(request, apiVersion) ?? { code, message: null }),
+  refuse: (request, code, { apiVersion }) => refused(validateHeartbeat(request, apiVersion) ?? { code, message: null }),
 };
 
 function isLeaving({ memberEpoch: epoch }: ConsumerGroupHeartbeatRequest): boolean {

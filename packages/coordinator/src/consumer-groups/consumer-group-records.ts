@@ -64,16 +64,16 @@ export function regexRecord(groupId: string, regularExpression: string, resolved
   return { type: "ConsumerGroupRegularExpression", key: { groupId, regularExpression }, value };
 }
 
-export function withoutRegexRecord(groupId: string, regularExpression: string): ConsumerGroupRecord {
+export function regexTombstone(groupId: string, regularExpression: string): ConsumerGroupRecord {
   return { type: "ConsumerGroupRegularExpression", key: { groupId, regularExpression }, value: null };
 }
 
 /** Kafka before 4.1 wrote this record; the metadata hash has replaced it. */
-export function withoutPartitionMetadataRecord(groupId: string): ConsumerGroupRecord {
+export function partitionMetadataTombstone(groupId: string): ConsumerGroupRecord {
   return { type: "ConsumerGroupPartitionMetadata", key: { groupId }, value: null };
 }
 
-export function withoutMemberRecords(groupId: string, memberId: string): ConsumerGroupRecord[] {
+export function memberTombstones(groupId: string, memberId: string): ConsumerGroupRecord[] {
   const key = { groupId, memberId };
   return [
     { type: "ConsumerGroupCurrentMemberAssignment", key, value: null },
@@ -82,7 +82,7 @@ export function withoutMemberRecords(groupId: string, memberId: string): Consume
   ];
 }
 
-export function withoutGroupRecords(
+export function groupTombstones(
   groupId: string,
   memberIds: readonly string[],
   regexes: readonly string[],
@@ -98,8 +98,8 @@ export function withoutGroupRecords(
     ...ofMembers("ConsumerGroupTargetAssignmentMember"),
     { type: "ConsumerGroupTargetAssignmentMetadata", key: { groupId }, value: null },
     ...ofMembers("ConsumerGroupMemberMetadata"),
-    ...regexes.map((regex) => withoutRegexRecord(groupId, regex)),
-    withoutPartitionMetadataRecord(groupId),
+    ...regexes.map((regex) => regexTombstone(groupId, regex)),
+    partitionMetadataTombstone(groupId),
     { type: "ConsumerGroupMetadata", key: { groupId }, value: null },
   ];
 }

@@ -8,7 +8,7 @@ import { isSameSet } from "../groups/assignment.ts";
 import type { CommittedTopic } from "../groups/group.ts";
 import { HeartbeatGroup } from "../groups/heartbeat-group.ts";
 import { noPartitions } from "../groups/partition-epochs.ts";
-import { type ConsumerGroupRecord, withoutGroupRecords } from "./consumer-group-records.ts";
+import { type ConsumerGroupRecord, groupTombstones } from "./consumer-group-records.ts";
 import {
   type ConsumerMember,
   isReconciled,
@@ -83,7 +83,7 @@ export class ConsumerGroup extends HeartbeatGroup<ConsumerMember> {
   }
 
   deletionRecords(): ConsumerGroupRecord[] {
-    return withoutGroupRecords(this.id, [...this.members.keys()], [...this.regexes.keys()]);
+    return groupTombstones(this.id, [...this.members.keys()], [...this.regexes.keys()]);
   }
 
   #replayMember(
@@ -118,9 +118,9 @@ export class ConsumerGroup extends HeartbeatGroup<ConsumerMember> {
     this.#subscribed = undefined;
   }
 
-  protected override put(said: ConsumerMember): void {
-    if (!isSameSet(said.topicNames, this.#topicNames)) this.#topicNames = said.topicNames;
-    const member = { ...said, topicNames: this.#topicNames };
+  protected override put(fields: ConsumerMember): void {
+    if (!isSameSet(fields.topicNames, this.#topicNames)) this.#topicNames = fields.topicNames;
+    const member = { ...fields, topicNames: this.#topicNames };
     const before = this.members.get(member.id);
     if (before !== undefined) this.#countRegex(before, -1);
     super.put(member);

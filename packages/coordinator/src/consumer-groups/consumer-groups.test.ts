@@ -21,14 +21,14 @@ import { GroupState } from "../group-coordinator/group-state.ts";
 import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { CoordinatorBed, type StoryOperation } from "../runtime/test-bed.ts";
+import { CoordinatorTestBed, type TranscriptOperation } from "../runtime/test-bed.ts";
 import { consumerGroupDescribe } from "./consumer-group-describe.ts";
 import { consumerGroupHeartbeat } from "./consumer-group-heartbeat.ts";
 
 type Operation<Request> = CoordinatorOperation<GroupState, GroupRecord, Request, unknown>;
 
-function story<Request>(request: MessageCodec<Request>, operation: Operation<Request>) {
-  return { operation, request } as unknown as StoryOperation<GroupState, GroupRecord>;
+function transcript<Request>(request: MessageCodec<Request>, operation: Operation<Request>) {
+  return { operation, request } as unknown as TranscriptOperation<GroupState, GroupRecord>;
 }
 
 const describeFirst: Operation<ConsumerGroupDescribeRequest> = {
@@ -37,12 +37,12 @@ const describeFirst: Operation<ConsumerGroupDescribeRequest> = {
 };
 
 const operations = {
-  JoinGroup: story(joinGroupRequest, joinGroup),
-  SyncGroup: story(syncGroupRequest, syncGroup),
-  Heartbeat: story(heartbeatRequest, classicHeartbeat),
-  LeaveGroup: story(leaveGroupRequest, leaveGroup),
-  heartbeat: story(consumerGroupHeartbeatRequest, consumerGroupHeartbeat),
-  describe: story(consumerGroupDescribeRequest, describeFirst),
+  JoinGroup: transcript(joinGroupRequest, joinGroup),
+  SyncGroup: transcript(syncGroupRequest, syncGroup),
+  Heartbeat: transcript(heartbeatRequest, classicHeartbeat),
+  LeaveGroup: transcript(leaveGroupRequest, leaveGroup),
+  heartbeat: transcript(consumerGroupHeartbeatRequest, consumerGroupHeartbeat),
+  describe: transcript(consumerGroupDescribeRequest, describeFirst),
 };
 
 const defaults: GroupSettings = {
@@ -72,9 +72,9 @@ const defaults: GroupSettings = {
   consumerGroup: () => ({ sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 1000 }),
 };
 
-function bed(): CoordinatorBed<GroupState, GroupRecord> {
+function bed(): CoordinatorTestBed<GroupState, GroupRecord> {
   let settings = defaults;
-  return new CoordinatorBed<GroupState, GroupRecord>({
+  return new CoordinatorTestBed<GroupState, GroupRecord>({
     serde: groupRecordSerde,
     createState: (services) => new GroupState(services, () => settings),
     operations,

@@ -5,9 +5,9 @@ import type { ConsumerGroupHeartbeatResponse } from "@samsa/protocol/messages/co
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import { type ApiError, isError } from "../groups/api-error.ts";
 import { GroupChange } from "../groups/group-change.ts";
+import { groupOrError, memberOrError } from "../groups/group-lookup.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import { memberEpoch } from "../groups/members/member-epoch.ts";
-import { namedGroup, namedMember } from "../groups/named-group.ts";
 import { noPartitions, withEpoch } from "../groups/partition-epochs.ts";
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import { ConsumerGroup } from "./consumer-group.ts";
@@ -21,7 +21,7 @@ export function leaveGroup(
   request: ConsumerGroupHeartbeatRequest,
 ): CoordinatorResult<GroupRecord, ConsumerGroupHeartbeatResponse> | ApiError {
   const { groupId, memberId, memberEpoch: epoch } = request;
-  const group = namedGroup(state, groupId, ConsumerGroup, "consumer");
+  const group = groupOrError(state, groupId, ConsumerGroup, "consumer");
   if (isError(group)) return group;
   const member = leavingMember(group, request);
   if (isError(member)) return member;
@@ -43,7 +43,7 @@ function leavingMember(
   group: ConsumerGroup,
   { memberId, instanceId }: ConsumerGroupHeartbeatRequest,
 ): ConsumerMember | ApiError {
-  if (instanceId === null) return namedMember(group, memberId);
+  if (instanceId === null) return memberOrError(group, memberId);
   const member = group.memberOfInstance(instanceId);
   return member === undefined ? unknownInstance(instanceId) : (fencedInstance(member, memberId) ?? member);
 }

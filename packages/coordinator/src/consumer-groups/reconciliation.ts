@@ -3,14 +3,14 @@
  * others have released.
  */
 import type { Assignment } from "../groups/assignment.ts";
+import { type AssignmentChanges, assignmentChanges } from "../groups/assignment-changes.ts";
 import {
   includesAny,
-  merged,
+  mergePartitionEpochs,
   noPartitions,
   type PartitionEpochs,
   type TopicPartitions,
 } from "../groups/partition-epochs.ts";
-import { type WorkChanges, workChanges } from "../groups/work-changes.ts";
 import { type ConsumerMember, memberState } from "./members/consumer-member.ts";
 
 export interface Target {
@@ -29,18 +29,18 @@ export interface Reconciliation {
 }
 
 /** Returns undefined if the member's state is unknown and it does not report an empty assignment. */
-export function reconciled(member: ConsumerMember, how: Reconciliation): ConsumerMember | undefined {
-  const { target, hasSubscriptionChanged, owned } = how;
-  const unsubscribed = (): ConsumerMember => (hasSubscriptionChanged ? withoutUnread(member, how) : member);
+export function reconcileMember(member: ConsumerMember, options: Reconciliation): ConsumerMember | undefined {
+  const { target, hasSubscriptionChanged, owned } = options;
+  const unsubscribed = (): ConsumerMember => (hasSubscriptionChanged ? withoutUnread(member, options) : member);
   switch (member.state) {
     case memberState.stable:
-      return member.epoch === target.epoch ? unsubscribed() : next(member, how);
+      return member.epoch === target.epoch ? unsubscribed() : next(member, options);
     case memberState.unrevoked:
-      return holdsAny(member.revoking, owned) ? unsubscribed() : next(member, how);
+      return holdsAny(member.revoking, owned) ? unsubscribed() : next(member, options);
     case memberState.unreleased:
-      return next(member, how);
+      return next(member, options);
     default:
-      return owned?.length === 0 ? next(member, how) : undefined;
+      return owned?.length === 0 ? next(member, options) : undefined;
   }
 }
 
@@ -63,9 +63,9 @@ function withoutUnread(member: ConsumerMember, { readsTopic, owned }: Reconcilia
   return holdsAny(revoking, owned) ? { ...updated, state: memberState.unrevoked, revoking } : updated;
 }
 
-function next(member: ConsumerMember, how: Reconciliation): ConsumerMember {
-  const { target, owned } = how;
-  const { kept, revoked, gained, isWaiting } = changesOf(member, how);
+function next(member: ConsumerMember, options: Reconciliation): ConsumerMember {
+  const { target, owned } = options;
+  const { kept, revoked, gained, isWaiting } = changesOf(member, options);
   if (revoked.size > 0 && holdsAny(revoked, owned)) {
     const { epoch } = member;
     return { ...member, previousEpoch: epoch, state: memberState.unrevoked, assigned: kept, revoking: revoked };
@@ -75,14 +75,14 @@ function next(member: ConsumerMember, how: Reconciliation): ConsumerMember {
     epoch: target.epoch,
     previousEpoch: member.epoch,
     state: isWaiting ? memberState.unreleased : memberState.stable,
-    assigned: merged(kept, gained),
+    assigned: mergePartitionEpochs(kept, gained),
     revoking: noPartitions,
   };
 }
 
-function changesOf(member: ConsumerMember, { target, readsTopic, isOwned }: Reconciliation): WorkChanges {
-  const wanted = new Map([...target.assignment].filter(([topicId]) => readsTopic(topicId)));
-  return workChanges(member.assigned, wanted, {
+function changesOf(member: ConsumerMember, { target, readsTopic, isOwned }: Reconciliation): AssignmentChanges {
+  const requested = new Map([...target.assignment].filter(([topicId]) => readsTopic(topicId)));
+  return assignmentChanges(member.assigned, requested, {
     epoch: target.epoch,
     // A member can keep partitions that it is about to revoke itself.
     isFree: (topicId, partition) =>

@@ -3,7 +3,7 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import { type Assignment, isSameAssignment, noAssignment } from "../groups/assignment.ts";
 import type { GroupChange } from "../groups/group-change.ts";
-import { isTargetDue, recordTarget, type TargetForm } from "../groups/group-target.ts";
+import { isTargetDue, recordTarget, type TargetAssignmentFormat } from "../groups/group-target.ts";
 import type { Assignor, MemberToAssign } from "./assignors/assignor.ts";
 import { rangeAssignor } from "./assignors/range-assignor.ts";
 import { uniformAssignor } from "./assignors/uniform-assignor.ts";
@@ -18,7 +18,7 @@ const assignors: ReadonlyMap<string, Assignor> = new Map([
   ["range", rangeAssignor],
 ]);
 
-const form: TargetForm<Assignment> = {
+const form: TargetAssignmentFormat<Assignment> = {
   nothing: noAssignment,
   isSame: isSameAssignment,
   ofMember: targetRecord,
@@ -39,14 +39,14 @@ export function targetFor(where: MemberInGroup, groupEpoch: number, change: Grou
   const { assignmentIntervalMs } = state.settings().consumerGroup(group.id);
   if (target.epoch >= groupEpoch || !isTargetDue(state, group, assignmentIntervalMs))
     return { epoch: target.epoch, assignment: targetOf(group, member) };
-  const members = membersWith(group, member);
+  const members = membersIncluding(group, member);
   const assignment = assign(where, members);
   recordTarget(state, group, { epoch: groupEpoch, members, assignment }, form, change);
   return { epoch: groupEpoch, assignment: assignment.get(member.id) ?? noAssignment };
 }
 
 /** Returns the group's members, including the updated one. */
-export function membersWith(group: ConsumerGroup, member: ConsumerMember): ConsumerMember[] {
+export function membersIncluding(group: ConsumerGroup, member: ConsumerMember): ConsumerMember[] {
   const others = [...group.members.values()].filter(({ id, instanceId }) => {
     return id !== member.id && (instanceId === null || instanceId !== member.instanceId);
   });

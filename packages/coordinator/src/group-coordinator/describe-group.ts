@@ -6,8 +6,8 @@ import { type Encodable, errorCode } from "@samsa/protocol";
 import type { DescribeGroupsResponseDescribedGroup } from "@samsa/protocol/messages/describe-groups-response";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
 import { metadataFor, noBytes } from "../classic-groups/classic-member.ts";
+import { groupNotFoundError } from "../groups/group-lookup.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
-import { missingGroup } from "../groups/named-group.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import type { GroupState } from "./group-state.ts";
 
@@ -22,7 +22,7 @@ export const describeGroup: CoordinatorOperation<GroupState, GroupRecord, string
     if (group instanceof ClassicGroup) return { records: [], response: described(group) };
     const dead = { groupId, groupState: "Dead", errorCode: errorCode.NONE };
     if (apiVersion < missingGroupVersion) return { records: [], response: dead };
-    const { code, message } = missingGroup(groupId, group, "classic");
+    const { code, message } = groupNotFoundError(groupId, group, "classic");
     return { records: [], response: { ...dead, errorCode: code, errorMessage: message } };
   },
   refuse: (groupId, error) => ({ groupId, errorCode: error }),

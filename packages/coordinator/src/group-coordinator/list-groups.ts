@@ -28,6 +28,6 @@ export const listGroups: CoordinatorOperation<GroupState, GroupRecord, ListGroup
 };
 
 function filterOf(names: readonly string[]): (name: string) => boolean {
-  const wanted = new Set(names.map((name) => name.toLowerCase()));
-  return (name) => wanted.size === 0 || wanted.has(name.toLowerCase());
+  const requested = new Set(names.map((name) => name.toLowerCase()));
+  return (name) => requested.size === 0 || requested.has(name.toLowerCase());
 }

@@ -12,12 +12,12 @@ import type { ShareGroupHeartbeatResponse } from "@samsa/protocol/messages/share
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
 import { alterOffsets, withFailures } from "../share-groups/offsets/alter-offsets.ts";
-import { deleteOffsets, noteDeletedOffsets } from "../share-groups/offsets/delete-offsets.ts";
+import { deleteOffsets, recordDeletedOffsets } from "../share-groups/offsets/delete-offsets.ts";
 import { shareGroupHeartbeat } from "../share-groups/share-group-heartbeat.ts";
 import { beginDeletion } from "../share-groups/states/begin-deletion.ts";
-import { begunPartitions } from "../share-groups/states/begun-partitions.ts";
 import type { NewState } from "../share-groups/states/initialize-missing.ts";
-import { noteNewStates } from "../share-groups/states/note-new-states.ts";
+import { initializedPartitions } from "../share-groups/states/initialized-partitions.ts";
+import { recordInitializedStates } from "../share-groups/states/record-initialized-states.ts";
 import type { SharePartitionKey, ShareStateStore, ShareStateSummary } from "../share-state/share-state-store.ts";
 import { deleteGroup } from "./delete-group.ts";
 import type { GroupState } from "./group-state.ts";
@@ -95,10 +95,15 @@ export class ShareGroupRequests {
     const deletions = topics.map(async ({ topicId, topicName, states }) => {
       return { topicId, topicName, errorCode: await this.#deleteStates(states), errorMessage: null };
     });
-    const answered = await Promise.all(deletions);
-    const deleted = answered.filter((topic) => topic.errorCode === errorCode.NONE).map(({ topicId }) => topicId);
-    const error = await this.#groups.run(groupId, noteDeletedOffsets, { groupId, topicIds: new Set(deleted) }, context);
-    return { ...response, errorCode: error, responses: [...answered, ...response.responses] };
+    const responded = await Promise.all(deletions);
+    const deleted = responded.filter((topic) => topic.errorCode === errorCode.NONE).map(({ topicId }) => topicId);
+    const error = await this.#groups.run(
+      groupId,
+      recordDeletedOffsets,
+      { groupId, topicIds: new Set(deleted) },
+      context,
+    );
+    return { ...response, errorCode: error, responses: [...responded, ...response.responses] };
   }
 
   /** Returns the group's offsets. Null: for all partitions that have been initialized. */
@@ -107,7 +112,7 @@ export class ShareGroupRequests {
     named: readonly SharePartitionKey[] | null,
     context: RequestContext,
   ): Promise<DescribedShareOffsets> {
-    const begun = named === null ? await this.#groups.run(groupId, begunPartitions, groupId, context) : undefined;
+    const begun = named === null ? await this.#groups.run(groupId, initializedPartitions, groupId, context) : undefined;
     const summaries = (begun?.partitions ?? named ?? []).map(async (key) => {
       return { key, summary: await this.#states.readSummary(key, anyLeaderEpoch) };
     });
@@ -133,7 +138,7 @@ export class ShareGroupRequests {
     };
     await Promise.all(newStates.map(make));
     const made = newStates.filter((state) => !failures.has(state));
-    await this.#groups.run(groupId, noteNewStates, { groupId, made, failed: [...failures.keys()] }, context);
+    await this.#groups.run(groupId, recordInitializedStates, { groupId, made, failed: [...failures.keys()] }, context);
     return failures;
   }
 }

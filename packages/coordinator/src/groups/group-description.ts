@@ -4,8 +4,8 @@ import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { type ApiError, isError } from "./api-error.ts";
 import type { Group } from "./group.ts";
+import { type GroupConstructor, groupOrError } from "./group-lookup.ts";
 import type { GroupRecord } from "./group-record.ts";
-import { type KindOfGroup, namedGroup } from "./named-group.ts";
 
 export interface GroupDescription {
   errorCode: number;
@@ -26,8 +26,8 @@ interface GroupWithEpochs extends Group {
 const unknownOperations = -(2 ** 31);
 
 /** `nothing`: the details for an error response. */
-export function describesGroups<Kind extends GroupWithEpochs, Details extends object>(
-  kind: KindOfGroup<Kind>,
+export function describeGroupsOperation<Kind extends GroupWithEpochs, Details extends object>(
+  kind: GroupConstructor<Kind>,
   type: Kind["type"],
   nothing: NoInfer<Details>,
   detailsOf: (group: Kind, state: GroupState) => Details,
@@ -44,7 +44,7 @@ export function describesGroups<Kind extends GroupWithEpochs, Details extends ob
   });
   return {
     handle(state, groupId) {
-      const group = namedGroup(state, groupId, kind, type);
+      const group = groupOrError(state, groupId, kind, type);
       if (isError(group)) return { records: [], response: refused(groupId, group) };
       const response = {
         errorCode: errorCode.NONE,

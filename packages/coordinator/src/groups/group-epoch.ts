@@ -25,14 +25,14 @@ export interface SubscribedTopics {
 export function updateGroupEpoch(
   state: GroupState,
   group: GroupWithTopics,
-  { isNews, topicNames }: SubscribedTopics,
+  { isNews: hasChanged, topicNames }: SubscribedTopics,
   epochRecord: (groupId: string, epoch: number, metadataHash: Int64) => GroupRecord,
   change: GroupChange,
 ): number {
   const image = state.services.image();
-  if (!isNews && group.checkedTopics === image.topics) return group.epoch;
+  if (!hasChanged && group.checkedTopics === image.topics) return group.epoch;
   const hash = metadataHash(topicNames(), image);
-  const isRaised = isNews || hash !== group.metadataHash;
+  const isRaised = hasChanged || hash !== group.metadataHash;
   const epoch = isRaised ? group.epoch + 1 : group.epoch;
   if (isRaised) change.records.push(epochRecord(group.id, epoch, hash));
   change.whenAppended(() => {

@@ -16,7 +16,7 @@ interface GroupWithTarget<Work> extends Group {
 }
 
 /** How a type of group compares and records target assignments. */
-export interface TargetForm<Work> {
+export interface TargetAssignmentFormat<Work> {
   readonly nothing: Work;
   isSame(a: Work, b: Work): boolean;
   ofMember(groupId: string, memberId: string, work: Work): GroupRecord;
@@ -41,7 +41,7 @@ export function recordTarget<Work>(
   state: GroupState,
   group: GroupWithTarget<Work>,
   { epoch, members, assignment }: NewTarget<Work>,
-  form: TargetForm<Work>,
+  form: TargetAssignmentFormat<Work>,
   change: GroupChange,
 ): void {
   for (const { id } of inHashOrder(members, ({ id }) => javaHash(id))) {

@@ -5,7 +5,7 @@ import type { GroupRecord } from "./group-record.ts";
  * The member that commits or fetches offsets, as the request identifies it. In a request from outside the group, the
  * member id is empty and the epoch negative.
  */
-export interface MemberClaim {
+export interface MemberIdentity {
   readonly memberId: string;
   readonly instanceId: string | null;
   /** The generation in a classic group, the member epoch in others. */
@@ -30,9 +30,9 @@ export interface Group {
   readonly protocolType: string;
   readonly memberCount: number;
   /** Returns the error code if that member cannot commit these offsets, or NONE. */
-  checkCommit(member: MemberClaim, topics: readonly CommittedTopic[]): number;
+  checkCommit(member: MemberIdentity, topics: readonly CommittedTopic[]): number;
   /** Returns the error code if that member cannot fetch the committed offsets, or NONE. */
-  checkFetch(member: MemberClaim): number;
+  checkFetch(member: MemberIdentity): number;
   /** Returns the error code if the group's offsets cannot be deleted, or NONE. */
   checkOffsetDelete(): number;
   /** Returns the error code if the group cannot be deleted, or NONE. */

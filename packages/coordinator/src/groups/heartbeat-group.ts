@@ -10,7 +10,7 @@
  * member gets it until the member confirms its release or is removed.
  */
 import { errorCode, type Int64 } from "@samsa/protocol";
-import type { CommittedTopic, Group, MemberClaim } from "./group.ts";
+import type { CommittedTopic, Group, MemberIdentity } from "./group.ts";
 import type { GroupRecord } from "./group-record.ts";
 import { memberEpoch } from "./members/member-epoch.ts";
 
@@ -88,7 +88,7 @@ export abstract class HeartbeatGroup<Member extends HeartbeatMember> implements 
     return "Stable";
   }
 
-  checkCommit(claim: MemberClaim, topics: readonly CommittedTopic[]): number {
+  checkCommit(claim: MemberIdentity, topics: readonly CommittedTopic[]): number {
     const { memberId, instanceId, epoch, apiVersion, isTransactional } = claim;
     if (epoch < 0 && this.members.size === 0) return errorCode.NONE;
     if (isTransactional && epoch === -1 && memberId === "" && instanceId === null) return errorCode.NONE;
@@ -101,7 +101,7 @@ export abstract class HeartbeatGroup<Member extends HeartbeatMember> implements 
     return isCurrent ? errorCode.NONE : this.#staleError(member);
   }
 
-  checkFetch({ memberId, epoch }: MemberClaim): number {
+  checkFetch({ memberId, epoch }: MemberIdentity): number {
     if (memberId === "" && epoch < 0) return errorCode.NONE;
     const member = this.members.get(memberId);
     if (member === undefined) return errorCode.UNKNOWN_MEMBER_ID;

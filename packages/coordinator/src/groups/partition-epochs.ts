@@ -81,7 +81,7 @@ export function includesAny(partitions: PartitionEpochs, owned: readonly TopicPa
   });
 }
 
-export function merged(a: PartitionEpochs, b: PartitionEpochs): PartitionEpochs {
+export function mergePartitionEpochs(a: PartitionEpochs, b: PartitionEpochs): PartitionEpochs {
   const both = new Map(a);
   for (const [topicId, partitions] of b) both.set(topicId, new Map([...(a.get(topicId) ?? []), ...partitions]));
   return both;

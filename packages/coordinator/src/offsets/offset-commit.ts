@@ -7,7 +7,7 @@ import { memberHasCommitted } from "../classic-groups/member-has-committed.ts";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { type AnsweredTopic, noExpiry, recordsOf, refusedTopics, type TopicToCommit } from "./topics-to-commit.ts";
+import { noExpiry, recordsOf, refusedTopics, type TopicResponse, type TopicToCommit } from "./topics-to-commit.ts";
 
 export interface OffsetsToCommit {
   readonly groupId: string;
@@ -22,7 +22,7 @@ export interface OffsetsToCommit {
 /** From this version on, clients know the error code for a missing group. */
 const missingGroupVersion = 9;
 
-export const offsetCommit: CoordinatorOperation<GroupState, GroupRecord, OffsetsToCommit, AnsweredTopic[]> = {
+export const offsetCommit: CoordinatorOperation<GroupState, GroupRecord, OffsetsToCommit, TopicResponse[]> = {
   handle(state, request, context) {
     const { groupId, topics, retentionTimeMs, memberId } = request;
     const error = checkCommit(state, request, context);

@@ -4,7 +4,7 @@ import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { tombstone } from "./offset-tombstones.ts";
-import type { AnsweredTopic } from "./topics-to-commit.ts";
+import type { TopicResponse } from "./topics-to-commit.ts";
 
 export interface OffsetsToDelete {
   readonly groupId: string;
@@ -17,7 +17,7 @@ export interface OffsetsToDelete {
 
 export interface DeletedOffsets {
   readonly errorCode: number;
-  readonly topics: readonly AnsweredTopic[];
+  readonly topics: readonly TopicResponse[];
 }
 
 export const offsetDelete: CoordinatorOperation<GroupState, GroupRecord, OffsetsToDelete, DeletedOffsets> = {
@@ -26,7 +26,7 @@ export const offsetDelete: CoordinatorOperation<GroupState, GroupRecord, Offsets
     const error = group?.checkOffsetDelete() ?? errorCode.GROUP_ID_NOT_FOUND;
     if (group === undefined || error !== errorCode.NONE) return { records: [], response: refused(error) };
     const records: GroupRecord[] = [];
-    const answered = topics.map(({ name, topicId, partitions }) => {
+    const responded = topics.map(({ name, topicId, partitions }) => {
       const isInUse = group.isSubscribedTo(name);
       const partitionError = isInUse ? errorCode.GROUP_SUBSCRIBED_TO_TOPIC : errorCode.NONE;
       return {
@@ -40,7 +40,7 @@ export const offsetDelete: CoordinatorOperation<GroupState, GroupRecord, Offsets
         }),
       };
     });
-    return { records, response: { errorCode: errorCode.NONE, topics: answered }, isDivisible: true };
+    return { records, response: { errorCode: errorCode.NONE, topics: responded }, isDivisible: true };
   },
   refuse: (_request, error) => refused(error),
 };

@@ -46,11 +46,11 @@ export const offsetFetch: CoordinatorOperation<GroupState, GroupRecord, OffsetsT
     }));
     return { records: [], response: { errorCode: errorCode.NONE, topics } };
   },
-  refuse: (_request, error) => ({ errorCode: asTold(error), topics: [] }),
+  refuse: (_request, error) => ({ errorCode: asReported(error), topics: [] }),
 };
 
 /** Consumers before Kafka 3.9 only look for the new coordinator on this error code. */
-function asTold(error: number): number {
+function asReported(error: number): number {
   return error === errorCode.COORDINATOR_NOT_AVAILABLE ? errorCode.NOT_COORDINATOR : error;
 }
 

@@ -20,7 +20,7 @@ interface PartitionToCommit {
   readonly committedMetadata: string | null;
 }
 
-export interface AnsweredTopic {
+export interface TopicResponse {
   readonly name: string;
   readonly topicId: string;
   readonly partitions: readonly { readonly partitionIndex: number; readonly errorCode: number }[];
@@ -34,11 +34,11 @@ export function recordsOf(
   group: string,
   topics: readonly TopicToCommit[],
   expireTimestampMs = noExpiry,
-): { readonly records: GroupRecord[]; readonly topics: AnsweredTopic[] } {
+): { readonly records: GroupRecord[]; readonly topics: TopicResponse[] } {
   const { offsetMetadataBytesMax } = settings();
   const commitTimestamp = services.nowMs();
   const records: GroupRecord[] = [];
-  const answered = topics.map(({ name, topicId, partitions }) => ({
+  const responded = topics.map(({ name, topicId, partitions }) => ({
     name,
     topicId,
     partitions: partitions.map(({ partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata }) => {
@@ -61,7 +61,7 @@ export function recordsOf(
       return { partitionIndex, errorCode: errorCode.NONE };
     }),
   }));
-  return { records, topics: answered };
+  return { records, topics: responded };
 }
 
 export function refusedTopics(
@@ -71,7 +71,7 @@ export function refusedTopics(
     readonly partitions: readonly { readonly partitionIndex: number }[];
   }[],
   error: number,
-): AnsweredTopic[] {
+): TopicResponse[] {
   return topics.map(({ name, topicId = zeroUuid, partitions }) => ({
     name,
     topicId,

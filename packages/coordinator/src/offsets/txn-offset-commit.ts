@@ -6,7 +6,7 @@ import { errorCode, type Int64 } from "@samsa/protocol";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { type AnsweredTopic, recordsOf, refusedTopics, type TopicToCommit } from "./topics-to-commit.ts";
+import { recordsOf, refusedTopics, type TopicResponse, type TopicToCommit } from "./topics-to-commit.ts";
 
 export interface TransactionOffsets {
   readonly producerId: Int64;
@@ -18,7 +18,7 @@ export interface TransactionOffsets {
   readonly topics: readonly TopicToCommit[];
 }
 
-export const txnOffsetCommit: CoordinatorOperation<GroupState, GroupRecord, TransactionOffsets, AnsweredTopic[]> = {
+export const txnOffsetCommit: CoordinatorOperation<GroupState, GroupRecord, TransactionOffsets, TopicResponse[]> = {
   handle(state, request, context) {
     const { groupId, topics, producerId, producerEpoch } = request;
     const error = checkCommit(state, request, context);

@@ -8,7 +8,7 @@ import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "./coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState, Producer, ReplayContext } from "./coordinator-state.ts";
 import type { RecordSerde } from "./record-serde.ts";
-import { CoordinatorBed } from "./test-bed.ts";
+import { CoordinatorTestBed } from "./test-bed.ts";
 
 const serde: RecordSerde<string> = {
   encode: (record) => ({ key: Buffer.from("text"), value: Buffer.from(record) }),
@@ -38,20 +38,20 @@ class Texts implements CoordinatorState<string> {
   metadataChanged(): void {}
 }
 
-type Answer = readonly string[] | number;
+type Response = readonly string[] | number;
 
-const write: CoordinatorOperation<Texts, string, string, Answer> = {
+const write: CoordinatorOperation<Texts, string, string, Response> = {
   handle: (state, text) => ({ records: [text], response: [...state.all, text] }),
   refuse: (_text, error) => error,
 };
 
-const read: CoordinatorOperation<Texts, string, void, Answer> = {
+const read: CoordinatorOperation<Texts, string, void, Response> = {
   handle: (state) => ({ records: [], response: [...state.all] }),
   refuse: (_request, error) => error,
 };
 
-function bed(options: { readonly needsCommittedLog?: boolean } = {}): CoordinatorBed<Texts, string> {
-  return new CoordinatorBed({ serde, createState: (services) => new Texts(services), operations: {}, ...options });
+function bed(options: { readonly needsCommittedLog?: boolean } = {}): CoordinatorTestBed<Texts, string> {
+  return new CoordinatorTestBed({ serde, createState: (services) => new Texts(services), operations: {}, ...options });
 }
 
 test("a coordinator rejects requests while it loads its partition, and then serves the loaded state", async () => {
@@ -69,29 +69,29 @@ test("a coordinator rejects requests while it loads its partition, and then serv
 test("a coordinator's response waits until the state that it reflects is committed, also for a read", async () => {
   const coordinator = bed();
   await coordinator.pass();
-  const answers: Answer[] = [];
-  void coordinator.run(write, "a").then((answer) => answers.push(answer));
-  void coordinator.run(read, undefined).then((answer) => answers.push(answer));
+  const responses: Response[] = [];
+  void coordinator.run(write, "a").then((response) => responses.push(response));
+  void coordinator.run(read, undefined).then((response) => responses.push(response));
   await undefined;
-  assert.deepStrictEqual(answers, []);
+  assert.deepStrictEqual(responses, []);
   await coordinator.pass();
-  assert.deepStrictEqual(answers, [["a"], ["a"]]);
+  assert.deepStrictEqual(responses, [["a"], ["a"]]);
 });
 
 test("a coordinator request fails if its records are not replicated within the commit timeout", async () => {
   const coordinator = bed();
   await coordinator.pass();
   coordinator.log.isAlone = true;
-  const answers: Answer[] = [];
-  void coordinator.run(write, "a").then((answer) => answers.push(answer));
+  const responses: Response[] = [];
+  void coordinator.run(write, "a").then((response) => responses.push(response));
   await coordinator.pass(3000);
-  void coordinator.run(read, undefined).then((answer) => answers.push(answer));
+  void coordinator.run(read, undefined).then((response) => responses.push(response));
   await coordinator.pass(1900);
-  assert.deepStrictEqual(answers, []);
+  assert.deepStrictEqual(responses, []);
   await coordinator.pass(200);
-  assert.deepStrictEqual(answers, [errorCode.COORDINATOR_NOT_AVAILABLE]);
+  assert.deepStrictEqual(responses, [errorCode.COORDINATOR_NOT_AVAILABLE]);
   await coordinator.pass(3000);
-  assert.deepStrictEqual(answers, [errorCode.COORDINATOR_NOT_AVAILABLE, errorCode.COORDINATOR_NOT_AVAILABLE]);
+  assert.deepStrictEqual(responses, [errorCode.COORDINATOR_NOT_AVAILABLE, errorCode.COORDINATOR_NOT_AVAILABLE]);
 });
 
 test("a new coordinator loads uncommitted records and serves requests without waiting for their commit", async () => {
@@ -126,7 +126,7 @@ test("an append that the log rejects fails only its request, and the coordinator
   coordinator.log.refusal = errorCode.NOT_ENOUGH_REPLICAS;
   assert.strictEqual(await coordinator.run(write, "b"), errorCode.COORDINATOR_NOT_AVAILABLE);
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["a"]);
-  const ownWork: CoordinatorOperation<Texts, string, void, Answer> = {
+  const ownWork: CoordinatorOperation<Texts, string, void, Response> = {
     handle: ({ services }) => {
       services.perform(() => ({ records: ["own"], response: undefined }));
       return { records: [], response: [] };
@@ -145,9 +145,9 @@ test("a failed coordinator write is rolled back, and the requests that waited fo
   const coordinator = bed();
   await coordinator.pass();
   coordinator.log.failing = errorCode.KAFKA_STORAGE_ERROR;
-  const answer = coordinator.run(write, "lost");
+  const response = coordinator.run(write, "lost");
   await coordinator.pass();
-  assert.strictEqual(await answer, errorCode.NOT_COORDINATOR);
+  assert.strictEqual(await response, errorCode.NOT_COORDINATOR);
   assert.deepStrictEqual(await coordinator.run(read, undefined), []);
 });
 
@@ -162,19 +162,19 @@ test("a coordinator rejects records that its log cannot accept, without affectin
 test("a coordinator request that waits for other requests fails when leadership is lost", async () => {
   const coordinator = bed();
   await coordinator.pass();
-  const never: CoordinatorOperation<Texts, string, void, Answer> = {
+  const never: CoordinatorOperation<Texts, string, void, Response> = {
     handle: () => ({ records: [], response: new Promise(() => {}) }),
     refuse: (_request, error) => error,
   };
-  const answer = coordinator.run(never, undefined);
+  const response = coordinator.run(never, undefined);
   coordinator.runtime.close();
-  assert.strictEqual(await answer, errorCode.NOT_COORDINATOR);
+  assert.strictEqual(await response, errorCode.NOT_COORDINATOR);
 });
 
 test("a coordinator timer writes records, is replaced by one with the same key, and is canceled on resignation", async () => {
   const coordinator = bed();
   await coordinator.pass();
-  const schedule: CoordinatorOperation<Texts, string, string, Answer> = {
+  const schedule: CoordinatorOperation<Texts, string, string, Response> = {
     handle: (state, text) => {
       state.services.schedule("timer", 100, () => ({ records: [text], response: undefined }));
       return { records: [], response: [] };
@@ -198,7 +198,7 @@ test("a coordinator applies transactional records at their commit marker, both l
   const coordinator = bed();
   await coordinator.pass();
   const producer = { producerId: 7, producerEpoch: 0 };
-  const offer: CoordinatorOperation<Texts, string, string, Answer> = {
+  const offer: CoordinatorOperation<Texts, string, string, Response> = {
     handle: (_state, text) => ({ records: [text], response: [], producer }),
     refuse: (_text, error) => error,
   };
@@ -218,29 +218,29 @@ test("a coordinator applies transactional records at their commit marker, both l
 test("the commit of a transaction marker does not release the responses for later records", async () => {
   const coordinator = bed();
   await coordinator.pass();
-  const answers: Answer[] = [];
-  void coordinator.run(write, "behind").then((answer) => answers.push(answer));
+  const responses: Response[] = [];
+  void coordinator.run(write, "behind").then((response) => responses.push(response));
   // It was appended earlier, so it is written first.
   coordinator.runtime.markerWritten(0, { producerId: 7, producerEpoch: 0 }, true)();
   await undefined;
-  assert.deepStrictEqual(answers, []);
+  assert.deepStrictEqual(responses, []);
   await coordinator.pass();
-  assert.deepStrictEqual(answers, [["behind"]]);
+  assert.deepStrictEqual(responses, [["behind"]]);
 });
 
 test("a response that depends on a transaction marker waits for that marker's commit only", async () => {
   const coordinator = bed();
   await coordinator.pass();
-  const answers: Answer[] = [];
+  const responses: Response[] = [];
   const committed = coordinator.runtime.markerWritten(0, { producerId: 7, producerEpoch: 0 }, true);
-  void coordinator.run(read, undefined).then((answer) => answers.push(answer));
+  void coordinator.run(read, undefined).then((response) => responses.push(response));
   const later = coordinator.runtime.markerWritten(0, { producerId: 8, producerEpoch: 0 }, true);
   void coordinator.run(write, "text");
   await coordinator.pass();
-  assert.deepStrictEqual(answers, []);
+  assert.deepStrictEqual(responses, []);
   committed();
   await coordinator.pass();
-  assert.deepStrictEqual(answers, [[]]);
+  assert.deepStrictEqual(responses, [[]]);
   later();
 });
 

@@ -13,7 +13,7 @@ import { buildRecordBatch, type Compression } from "@samsa/protocol/records";
 import type { CoordinatorLog } from "./coordinator-log.ts";
 import type { CoordinatorOperation, CoordinatorResult, RequestContext } from "./coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState, Producer } from "./coordinator-state.ts";
-import { loadLog, unavailability } from "./load-log.ts";
+import { coordinatorErrorOf, loadLog } from "./load-log.ts";
 import type { RecordSerde } from "./record-serde.ts";
 
 export interface ShardOptions<State, Record> {
@@ -120,9 +120,9 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
     return new Promise((resolve, reject) => {
       const refuse = (reason: number): void => resolve(operation.refuse(request, reason, context));
       life.pending.add(refuse);
-      const answer = (answered: Response): void => {
+      const result = (responded: Response): void => {
         const done = (): void => {
-          if (life.pending.delete(refuse)) resolve(answered);
+          if (life.pending.delete(refuse)) resolve(responded);
         };
         // There are too few replicas in sync. The records may still be committed later; a repeated request then gets
         // the result.
@@ -131,8 +131,8 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
         };
         this.#whenCommitted(life, done, late);
       };
-      if (response instanceof Promise) response.then(answer, reject);
-      else answer(response);
+      if (response instanceof Promise) response.then(result, reject);
+      else result(response);
     });
   }
 
@@ -212,7 +212,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
   /** Loads the state again from the log, which may lack records that were replayed. */
   #startOver(error: number): void {
     this.#options.logger.warn("A coordinator's write failed; loading its partition again", { error });
-    this.#end(unavailability(error));
+    this.#end(coordinatorErrorOf(error));
     this.#begin();
   }
 
@@ -225,7 +225,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
       const batches = isRefused ? undefined : this.#batchesOf(records, producer, result.isDivisible === true);
       if (batches === undefined) {
         // The client sent no batch itself, so the log's size limit would mean nothing to it.
-        const error = isRefused ? unavailability(refusal) : tooLarge;
+        const error = isRefused ? coordinatorErrorOf(refusal) : tooLarge;
         result.refused?.(error);
         return error;
       }
@@ -284,7 +284,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
   /** One timer is enough, since the responses expire in order. */
   #watchCommits(life: Life<State>, dueMs: number): void {
     const { clock } = this.#options;
-    const look = (): void => {
+    const check = (): void => {
       life.commitTimer = undefined;
       const nowMs = clock.monotonicMs();
       const isLate = (each: WaitingForCommit): boolean => each.dueMs <= nowMs;
@@ -294,7 +294,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
       const next = life.waiting.find((each) => each.late !== undefined)?.dueMs;
       if (next !== undefined && this.#life === life) this.#watchCommits(life, next);
     };
-    life.commitTimer ??= clock.setTimer(Math.max(1, dueMs - clock.monotonicMs()), look, { background: true });
+    life.commitTimer ??= clock.setTimer(Math.max(1, dueMs - clock.monotonicMs()), check, { background: true });
   }
 
   /** Returns undefined if the records do not fit. */

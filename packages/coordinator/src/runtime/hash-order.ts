@@ -19,12 +19,12 @@ export function inHashOrder<Value>(
   hash: (value: Value) => number,
   table: HashTable = "filled",
   /** The number of entries that the table was created for. */
-  bucketsWanted = bucketsMin,
+  bucketsNeeded = bucketsMin,
 ): Value[] {
   const entries = Array.from(values, (value) => ({ value, hash: spread(hash(value)) }));
   const room = entries.length + (table === "copied" ? 1 : 0);
   let buckets = 1;
-  while (buckets < bucketsWanted || room > buckets * loadFactor) buckets *= 2;
+  while (buckets < bucketsNeeded || room > buckets * loadFactor) buckets *= 2;
   entries.sort((a, b) => (a.hash & (buckets - 1)) - (b.hash & (buckets - 1)));
   return entries.map(({ value }) => value);
 }

@@ -73,7 +73,7 @@ function copied(bytes: Buffer | null): Buffer | null {
  * Returns the error that clients get when the log refused or lost an append. It makes them look for the coordinator
  * again.
  */
-export function unavailability(error: number): number {
+export function coordinatorErrorOf(error: number): number {
   switch (error) {
     case errorCode.NOT_LEADER_OR_FOLLOWER:
     case errorCode.KAFKA_STORAGE_ERROR:

@@ -93,7 +93,7 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
 }
 
 /** An operation with the codec of its request, so that stories can omit fields. */
-export interface StoryOperation<State, Record> {
+export interface TranscriptOperation<State, Record> {
   // The table's operations have different request types.
   readonly operation: CoordinatorOperation<State, Record, never, unknown>;
   readonly request: MessageCodec<unknown>;
@@ -102,38 +102,38 @@ export interface StoryOperation<State, Record> {
 }
 
 /** A request that involves several operations. */
-export interface StoryRequest {
-  readonly ask: (request: never, context: RequestContext) => Promise<unknown>;
+export interface TranscriptRequest {
+  readonly send: (request: never, context: RequestContext) => Promise<unknown>;
   readonly request: MessageCodec<unknown>;
   /** Defaults to the codec's highest version. */
   readonly version?: number;
 }
 
-export interface BedOptions<State, Record> {
+export interface TestBedOptions<State, Record> {
   readonly serde: RecordSerde<Record>;
   readonly createState: (services: CoordinatorServices<Record>) => State;
   readonly needsCommittedLog?: boolean;
-  readonly operations: { readonly [name: string]: StoryOperation<State, Record> | StoryRequest };
+  readonly operations: { readonly [name: string]: TranscriptOperation<State, Record> | TranscriptRequest };
   /** Returns the metadata apart from the story's topics. */
   readonly image?: () => MetadataImage;
   /** Commands that change something outside the coordinator; the argument is the parsed JSON after the command. */
   readonly commands?: { readonly [name: string]: (argument: never) => void };
 }
 
-export class CoordinatorBed<State extends CoordinatorState<Record>, Record> {
+export class CoordinatorTestBed<State extends CoordinatorState<Record>, Record> {
   readonly simulation = createSimulation({ seed: 1 });
   readonly log: MemoryCoordinatorLog;
   /** The logged errors, with their fields. */
   readonly errors: { readonly message: string; readonly [field: string]: unknown }[] = [];
   readonly runtime: CoordinatorRuntime<State, Record>;
-  readonly #options: BedOptions<State, Record>;
+  readonly #options: TestBedOptions<State, Record>;
   readonly #outcomes: string[] = [];
   /** Label → member id. */
   readonly #memberIds = new Map<string, string>();
   #image: MetadataImage | undefined;
-  #batchesTold = 0;
+  #batchesPrinted = 0;
 
-  constructor(options: BedOptions<State, Record>) {
+  constructor(options: TestBedOptions<State, Record>) {
     this.#options = options;
     const { clock, random, logger } = this.simulation.world("broker");
     const error: Logger["error"] = (message, fields) => void this.errors.push({ message, ...fields });
@@ -191,10 +191,10 @@ export class CoordinatorBed<State extends CoordinatorState<Record>, Record> {
   }
 
   /** Runs the story, and returns it with the actual results. */
-  async play(story: string): Promise<string> {
+  async play(transcript: string): Promise<string> {
     await this.pass();
     const played: string[] = [];
-    for (const line of story.split("\n").filter((each) => !each.startsWith("  "))) {
+    for (const line of transcript.split("\n").filter((each) => !each.startsWith("  "))) {
       played.push(line);
       if (line !== "" && !line.startsWith("#")) await this.#do(line);
       played.push(...this.#takeOutcomes().map((outcome) => this.#withLabels(outcome)));
@@ -222,17 +222,17 @@ export class CoordinatorBed<State extends CoordinatorState<Record>, Record> {
   }
 
   #send(name: string, [label = "", ...words]: readonly string[]): void {
-    const [api = "", asked] = name.split("/");
+    const [api = "", requested] = name.split("/");
     const found = this.#options.operations[api];
     assert(found !== undefined, `no such command: ${name}`);
     const { request: codec } = found;
-    const version = asked === undefined ? (found.version ?? codec.highestVersion) : Number(asked);
+    const version = requested === undefined ? (found.version ?? codec.highestVersion) : Number(requested);
     const json = words.join(" ").replace(/\$(\w+)/g, (text, known: string) => this.#memberIds.get(known) ?? text);
     const given = json === "" ? {} : JSON.parse(json, asBytes);
     const request = decodeMessage(codec, version, encodeMessage(codec, version, given)) as never;
     const context = { apiVersion: version, clientId: label, clientHost: "/127.0.0.1" };
-    const answer = "ask" in found ? found.ask(request, context) : this.run(found.operation, request, context);
-    void answer.then((response) => {
+    const response = "send" in found ? found.send(request, context) : this.run(found.operation, request, context);
+    void response.then((response) => {
       const memberId = (response as { readonly memberId?: string } | undefined)?.memberId;
       if (memberId) this.#memberIds.set(label, memberId);
       this.#outcomes.push(`  ${label} ${JSON.stringify(response, asText)}`);
@@ -240,8 +240,8 @@ export class CoordinatorBed<State extends CoordinatorState<Record>, Record> {
   }
 
   #takeOutcomes(): string[] {
-    const records = this.log.batches.slice(this.#batchesTold).flatMap((batch) => this.#recordsOf(batch));
-    this.#batchesTold = this.log.batches.length;
+    const records = this.log.batches.slice(this.#batchesPrinted).flatMap((batch) => this.#recordsOf(batch));
+    this.#batchesPrinted = this.log.batches.length;
     return [...records, ...this.#outcomes.splice(0)];
   }
 

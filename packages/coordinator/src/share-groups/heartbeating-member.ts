@@ -3,14 +3,14 @@ import { errorCode } from "@samsa/protocol";
 import type { ShareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-group-heartbeat-request";
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import { type ApiError, isError } from "../groups/api-error.ts";
+import { groupFullError, groupNotFoundError, memberOrError } from "../groups/group-lookup.ts";
 import { memberEpoch } from "../groups/members/member-epoch.ts";
-import { fullError, missingGroup, namedMember } from "../groups/named-group.ts";
 import type { RequestContext } from "../runtime/coordinator-operation.ts";
 import { ShareGroup } from "./share-group.ts";
 import { newMember, type ShareMember } from "./share-member.ts";
 
 /** Validates the parts of the request that do not depend on the group. */
-export function formError(request: ShareGroupHeartbeatRequest): ApiError | undefined {
+export function validateHeartbeat(request: ShareGroupHeartbeatRequest): ApiError | undefined {
   const { memberEpoch: epoch, subscribedTopicNames: names } = request;
   if (request.memberId.trim() === "") return invalid("MemberId can't be empty.");
   if (request.groupId.trim() === "") return invalid("GroupId can't be empty.");
@@ -29,8 +29,8 @@ export function findGroup(state: GroupState, request: ShareGroupHeartbeatRequest
   const { groupId, memberId, memberEpoch: epoch } = request;
   const present = state.groups.get(groupId);
   if (present === undefined && epoch === memberEpoch.joining) return new ShareGroup(groupId);
-  if (!(present instanceof ShareGroup)) return missingGroup(groupId, present, "share", "Share group");
-  return fullError(present, state.settings().shareMembersMax, memberId) ?? present;
+  if (!(present instanceof ShareGroup)) return groupNotFoundError(groupId, present, "share", "Share group");
+  return groupFullError(present, state.settings().shareMembersMax, memberId) ?? present;
 }
 
 export function findMember(
@@ -38,7 +38,7 @@ export function findMember(
   { memberId, memberEpoch: epoch }: ShareGroupHeartbeatRequest,
 ): ShareMember | ApiError {
   if (epoch === memberEpoch.joining) return group.members.get(memberId) ?? newMember(memberId);
-  const member = namedMember(group, memberId);
+  const member = memberOrError(group, memberId);
   return isError(member) ? member : (epochError(member, epoch) ?? member);
 }
 

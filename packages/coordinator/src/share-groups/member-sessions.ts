@@ -4,10 +4,10 @@ import { GroupChange } from "../groups/group-change.ts";
 import { cancelTimers, timerKey } from "../groups/members/member-timers.ts";
 import { metadataHash } from "../groups/metadata-hash.ts";
 import { ShareGroup } from "./share-group.ts";
-import { epochRecord, withoutMemberRecords } from "./share-group-records.ts";
+import { epochRecord, memberTombstones } from "./share-group-records.ts";
 import type { ShareMember } from "./share-member.ts";
 
-export function setSession(state: GroupState, groupId: string, memberId: string): void {
+export function setSessionTimeout(state: GroupState, groupId: string, memberId: string): void {
   const { services, groups, settings } = state;
   const { sessionTimeoutMs } = settings().shareGroup(groupId);
   services.schedule(timerKey("session", { groupId, memberId }), sessionTimeoutMs, () => {
@@ -29,6 +29,6 @@ export function removeMember(state: GroupState, group: ShareGroup, member: Share
   const staying = [...group.members.values()].filter(({ id }) => id !== member.id);
   const topicNames = new Set(staying.flatMap((each) => [...each.topicNames]));
   const hash = metadataHash(topicNames, state.services.image());
-  change.records.push(...withoutMemberRecords(group.id, member.id), epochRecord(group.id, group.epoch + 1, hash));
+  change.records.push(...memberTombstones(group.id, member.id), epochRecord(group.id, group.epoch + 1, hash));
   change.whenAppended(() => cancelTimers(state, { groupId: group.id, memberId: member.id }));
 }

@@ -4,7 +4,7 @@ import type {
   ShareGroupDescribeResponseMember,
 } from "@samsa/protocol/messages/share-group-describe-response";
 import type { GroupState } from "../group-coordinator/group-state.ts";
-import { describesGroups } from "../groups/group-description.ts";
+import { describeGroupsOperation } from "../groups/group-description.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import { topicPartitions } from "../groups/partition-epochs.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
@@ -12,7 +12,7 @@ import { ShareGroup } from "./share-group.ts";
 import type { ShareMember } from "./share-member.ts";
 
 export const shareGroupDescribe: CoordinatorOperation<GroupState, GroupRecord, string, DescribedGroup> =
-  describesGroups(ShareGroup, "share", { assignorName: "", members: [] }, (group, state) => ({
+  describeGroupsOperation(ShareGroup, "share", { assignorName: "", members: [] }, (group, state) => ({
     assignorName: "simple",
     members: Array.from(group.members.values(), (member) => describedMember(state, member)),
   }));

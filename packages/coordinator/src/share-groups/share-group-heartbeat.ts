@@ -6,18 +6,18 @@ import type { GroupState } from "../group-coordinator/group-state.ts";
 import { type ApiError, isError } from "../groups/api-error.ts";
 import { isSameAssignment } from "../groups/assignment.ts";
 import { GroupChange } from "../groups/group-change.ts";
+import { groupOrError, memberOrError } from "../groups/group-lookup.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import { memberEpoch } from "../groups/members/member-epoch.ts";
-import { namedGroup, namedMember } from "../groups/named-group.ts";
 import { topicPartitions } from "../groups/partition-epochs.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { findGroup, findMember, formError, withHeartbeat } from "./heartbeating-member.ts";
-import { removeMember, setSession } from "./member-sessions.ts";
+import { findGroup, findMember, validateHeartbeat, withHeartbeat } from "./heartbeating-member.ts";
+import { removeMember, setSessionTimeout } from "./member-sessions.ts";
 import { ShareGroup } from "./share-group.ts";
 import { initializeMissing, type NewState } from "./states/initialize-missing.ts";
 import { updateMember } from "./update-member.ts";
 
-export interface ShareHeartbeatAnswer {
+export interface ShareHeartbeatResponse {
   readonly response: ShareGroupHeartbeatResponse;
   /** The state that the share coordinator must initialize. */
   readonly newStates: readonly NewState[];
@@ -27,26 +27,27 @@ export const shareGroupHeartbeat: CoordinatorOperation<
   GroupState,
   GroupRecord,
   ShareGroupHeartbeatRequest,
-  ShareHeartbeatAnswer
+  ShareHeartbeatResponse
 > = {
   handle(state, request, context) {
     const change = new GroupChange();
     const isLeaving = request.memberEpoch === memberEpoch.leaving;
-    const answer =
-      formError(request) ?? (isLeaving ? leave(state, request, change) : heartbeat(state, request, context, change));
-    return isError(answer) ? { records: [], response: refused(answer) } : change.result(answer);
+    const response =
+      validateHeartbeat(request) ??
+      (isLeaving ? leave(state, request, change) : heartbeat(state, request, context, change));
+    return isError(response) ? { records: [], response: refused(response) } : change.result(response);
   },
-  refuse: (request, code) => refused(formError(request) ?? { code, message: null }),
+  refuse: (request, code) => refused(validateHeartbeat(request) ?? { code, message: null }),
 };
 
 function leave(
   state: GroupState,
   { groupId, memberId, memberEpoch: epoch }: ShareGroupHeartbeatRequest,
   change: GroupChange,
-): ShareHeartbeatAnswer | ApiError {
-  const group = namedGroup(state, groupId, ShareGroup, "share");
+): ShareHeartbeatResponse | ApiError {
+  const group = groupOrError(state, groupId, ShareGroup, "share");
   if (isError(group)) return group;
-  const member = namedMember(group, memberId);
+  const member = memberOrError(group, memberId);
   if (isError(member)) return member;
   removeMember(state, group, member, change);
   return { response: { ...nothing, memberId, memberEpoch: epoch }, newStates: [] };
@@ -57,7 +58,7 @@ function heartbeat(
   request: ShareGroupHeartbeatRequest,
   context: RequestContext,
   change: GroupChange,
-): ShareHeartbeatAnswer | ApiError {
+): ShareHeartbeatResponse | ApiError {
   const group = findGroup(state, request);
   if (isError(group)) return group;
   const before = findMember(group, request);
@@ -66,7 +67,7 @@ function heartbeat(
   const topicNames = group.topicNamesWith(member);
   const updated = updateMember({ state, group, before, member, topicNames }, change);
   const newStates = initializeMissing(state, group, { epoch: updated.groupEpoch, topicNames }, change);
-  change.whenAppended(() => setSession(state, group.id, member.id));
+  change.whenAppended(() => setSessionTimeout(state, group.id, member.id));
   const { assigned } = updated.member;
   // A member sends all fields if it may have missed a response.
   const sendsAssignment = request.subscribedTopicNames !== null || !isSameAssignment(before.assigned, assigned);
@@ -92,6 +93,6 @@ const nothing: ShareGroupHeartbeatResponse = {
   assignment: null,
 };
 
-function refused({ code, message }: ApiError): ShareHeartbeatAnswer {
+function refused({ code, message }: ApiError): ShareHeartbeatResponse {
   return { response: { ...nothing, errorCode: code, errorMessage: message }, newStates: [] };
 }

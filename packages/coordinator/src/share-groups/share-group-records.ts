@@ -47,7 +47,7 @@ export function currentAssignmentRecord(groupId: string, member: ShareMember): S
   };
 }
 
-export function withoutMemberRecords(groupId: string, memberId: string): ShareGroupRecord[] {
+export function memberTombstones(groupId: string, memberId: string): ShareGroupRecord[] {
   const key = { groupId, memberId };
   return [
     { type: "ShareGroupCurrentMemberAssignment", key, value: null },
@@ -56,7 +56,7 @@ export function withoutMemberRecords(groupId: string, memberId: string): ShareGr
   ];
 }
 
-export function withoutGroupRecords(groupId: string): ShareGroupRecord[] {
+export function groupTombstones(groupId: string): ShareGroupRecord[] {
   return [
     { type: "ShareGroupTargetAssignmentMetadata", key: { groupId }, value: null },
     { type: "ShareGroupStatePartitionMetadata", key: { groupId }, value: null },

@@ -13,7 +13,7 @@ import { type Assignment, isSameSet, noAssignment } from "../groups/assignment.t
 import type { Group } from "../groups/group.ts";
 import { firstEpoch, noTarget } from "../groups/heartbeat-group.ts";
 import { memberEpoch } from "../groups/members/member-epoch.ts";
-import { type ShareGroupRecord, withoutGroupRecords, withoutMemberRecords } from "./share-group-records.ts";
+import { groupTombstones, memberTombstones, type ShareGroupRecord } from "./share-group-records.ts";
 import { assignmentOf, newMember, type ShareMember, withAssignment, withMetadata } from "./share-member.ts";
 import { fromRecord, type StateTopics } from "./states/state-topics.ts";
 
@@ -119,8 +119,8 @@ export class ShareGroup implements Group {
   }
 
   deletionRecords(): ShareGroupRecord[] {
-    const ofMembers = [...this.members.keys()].flatMap((memberId) => withoutMemberRecords(this.id, memberId));
-    return [...ofMembers, ...withoutGroupRecords(this.id)];
+    const ofMembers = [...this.members.keys()].flatMap((memberId) => memberTombstones(this.id, memberId));
+    return [...ofMembers, ...groupTombstones(this.id)];
   }
 
   #replayMember(

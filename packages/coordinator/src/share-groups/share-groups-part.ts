@@ -1,7 +1,7 @@
 /** Share groups in the state of a partition. */
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupStatePart } from "../groups/group-state-part.ts";
-import { setSession } from "./member-sessions.ts";
+import { setSessionTimeout } from "./member-sessions.ts";
 import { ShareGroup } from "./share-group.ts";
 import type { ShareGroupRecord } from "./share-group-records.ts";
 import { forgetDeletedTopics } from "./states/deleted-topics.ts";
@@ -30,7 +30,7 @@ export const shareGroupsPart: GroupStatePart = {
   loaded(state) {
     for (const group of state.groups.values()) {
       if (!(group instanceof ShareGroup)) continue;
-      for (const memberId of group.members.keys()) setSession(state, group.id, memberId);
+      for (const memberId of group.members.keys()) setSessionTimeout(state, group.id, memberId);
     }
     forgetDeletedTopics(state);
   },

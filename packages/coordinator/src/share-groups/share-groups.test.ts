@@ -26,21 +26,21 @@ import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
 import { offsetCommit } from "../offsets/offset-commit.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { CoordinatorBed, type StoryOperation, type StoryRequest } from "../runtime/test-bed.ts";
+import { CoordinatorTestBed, type TranscriptOperation, type TranscriptRequest } from "../runtime/test-bed.ts";
 import { shareGroupDescribe } from "./share-group-describe.ts";
 import { MemoryShareStates } from "./share-state-bed.ts";
 
 type Operation<Request> = CoordinatorOperation<GroupState, GroupRecord, Request, unknown>;
 
-function story<Request>(request: MessageCodec<Request>, operation: Operation<Request>) {
-  return { operation, request } as unknown as StoryOperation<GroupState, GroupRecord>;
+function transcript<Request>(request: MessageCodec<Request>, operation: Operation<Request>) {
+  return { operation, request } as unknown as TranscriptOperation<GroupState, GroupRecord>;
 }
 
-function asked<Request>(
+function requestOperation<Request>(
   request: MessageCodec<Request>,
-  ask: (request: Request, context: RequestContext) => Promise<unknown>,
+  send: (request: Request, context: RequestContext) => Promise<unknown>,
 ) {
-  return { ask, request } as unknown as StoryRequest;
+  return { send, request } as unknown as TranscriptRequest;
 }
 
 const describeFirst: Operation<ShareGroupDescribeRequest> = {
@@ -60,7 +60,7 @@ const settings = {
   shareGroup: () => ({ sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 1000 }),
 } as unknown as GroupSettings;
 
-function bed(): CoordinatorBed<GroupState, GroupRecord> {
+function bed(): CoordinatorTestBed<GroupState, GroupRecord> {
   const states = new MemoryShareStates();
   const groups = new ShareGroupRequests(
     { run: (_groupId, operation, request, context) => made.run(operation, request, context) },
@@ -68,19 +68,23 @@ function bed(): CoordinatorBed<GroupState, GroupRecord> {
   );
   const deleteFirst = ({ groupsNames: [groupId = ""] }: DeleteGroupsRequest, context: RequestContext) =>
     groups.deleteGroup(groupId, context).then((error) => ({ errorCode: error }));
-  const made = new CoordinatorBed<GroupState, GroupRecord>({
+  const made = new CoordinatorTestBed<GroupState, GroupRecord>({
     serde: groupRecordSerde,
     createState: (services) => new GroupState(services, () => settings),
     operations: {
-      JoinGroup: story(joinGroupRequest, joinGroup),
-      ConsumerGroupHeartbeat: story(consumerGroupHeartbeatRequest, consumerGroupHeartbeat),
-      OffsetCommit: story(offsetCommitRequest, offsetCommit as unknown as Operation<unknown>),
-      ListGroups: story(listGroupsRequest, listGroups),
-      DeleteGroups: asked(deleteGroupsRequest, deleteFirst),
-      heartbeat: asked(shareGroupHeartbeatRequest, (request, context) => groups.heartbeat(request, context)),
-      describe: story(shareGroupDescribeRequest, describeFirst),
-      alter: asked(alterShareGroupOffsetsRequest, (request, context) => groups.alterOffsets(request, context)),
-      delete: asked(deleteShareGroupOffsetsRequest, (request, context) => groups.deleteOffsets(request, context)),
+      JoinGroup: transcript(joinGroupRequest, joinGroup),
+      ConsumerGroupHeartbeat: transcript(consumerGroupHeartbeatRequest, consumerGroupHeartbeat),
+      OffsetCommit: transcript(offsetCommitRequest, offsetCommit as unknown as Operation<unknown>),
+      ListGroups: transcript(listGroupsRequest, listGroups),
+      DeleteGroups: requestOperation(deleteGroupsRequest, deleteFirst),
+      heartbeat: requestOperation(shareGroupHeartbeatRequest, (request, context) => groups.heartbeat(request, context)),
+      describe: transcript(shareGroupDescribeRequest, describeFirst),
+      alter: requestOperation(alterShareGroupOffsetsRequest, (request, context) =>
+        groups.alterOffsets(request, context),
+      ),
+      delete: requestOperation(deleteShareGroupOffsetsRequest, (request, context) =>
+        groups.deleteOffsets(request, context),
+      ),
     },
     commands: {
       "share-coordinator": ({ isThere }: { readonly isThere: boolean }) => {

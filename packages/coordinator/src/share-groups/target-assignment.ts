@@ -2,15 +2,15 @@
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import { type Assignment, isSameAssignment, isSameSet, noAssignment } from "../groups/assignment.ts";
 import type { GroupChange } from "../groups/group-change.ts";
-import { isTargetDue, recordTarget, type TargetForm } from "../groups/group-target.ts";
+import { isTargetDue, recordTarget, type TargetAssignmentFormat } from "../groups/group-target.ts";
 import { inHashOrder } from "../runtime/hash-order.ts";
 import { javaHash } from "../runtime/java-hash.ts";
-import { assignSimply } from "./assignor/simple-assignor.ts";
+import { simpleAssignment } from "./assignor/simple-assignor.ts";
 import type { ShareGroup } from "./share-group.ts";
 import { targetEpochRecord, targetRecord } from "./share-group-records.ts";
 import type { ShareMember } from "./share-member.ts";
 
-const form: TargetForm<Assignment> = {
+const form: TargetAssignmentFormat<Assignment> = {
   nothing: noAssignment,
   isSame: isSameAssignment,
   ofMember: targetRecord,
@@ -45,7 +45,7 @@ export function targetFor(where: MemberInGroup, groupEpoch: number, change: Grou
 function assign({ state, group }: MemberInGroup, members: readonly ShareMember[]): ReadonlyMap<string, Assignment> {
   const { topics } = state.services.image();
   const [first] = members;
-  return assignSimply({
+  return simpleAssignment({
     members: members.map(({ id, topicNames }) => {
       const inOrder = inHashOrder(topicNames, javaHash, "copied");
       const topicIds = new Set(inOrder.flatMap((name) => topics.topic(name)?.id ?? []));

@@ -27,7 +27,7 @@ export function updateMember(update: MemberUpdate, change: GroupChange): Updated
   const target = targetFor(update, groupEpoch, change);
   const isAtTarget = member.epoch === target.epoch;
   if (isAtTarget && groupEpoch === group.epoch) return { member, groupEpoch };
-  const assigned = whatItReads(update, target.assignment);
+  const assigned = subscriptionOf(update, target.assignment);
   if (isAtTarget && isSameAssignment(assigned, member.assigned)) return { member, groupEpoch };
   const epochs = isAtTarget ? {} : { epoch: target.epoch, previousEpoch: member.epoch };
   const next = { ...member, ...epochs, assigned };
@@ -37,12 +37,12 @@ export function updateMember(update: MemberUpdate, change: GroupChange): Updated
 
 function updateEpoch({ state, group, before, member, topicNames }: MemberUpdate, change: GroupChange): number {
   const isUpToDate = group.target.epoch >= group.epoch;
-  const isNews = !isSameSet(before.topicNames, member.topicNames) || (isUpToDate && group.hasUnassigned);
-  return updateGroupEpoch(state, group, { isNews, topicNames: () => topicNames }, epochRecord, change);
+  const hasChanged = !isSameSet(before.topicNames, member.topicNames) || (isUpToDate && group.hasUnassigned);
+  return updateGroupEpoch(state, group, { isNews: hasChanged, topicNames: () => topicNames }, epochRecord, change);
 }
 
 /** Omits unsubscribed topics: the target may be older than the member's newest subscription. */
-function whatItReads({ state, member }: MemberUpdate, target: Assignment): Assignment {
+function subscriptionOf({ state, member }: MemberUpdate, target: Assignment): Assignment {
   const { topics } = state.services.image();
   return new Map([...target].filter(([topicId]) => member.topicNames.has(topics.topicById(topicId)?.name ?? "")));
 }

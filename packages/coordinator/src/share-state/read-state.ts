@@ -4,7 +4,7 @@ import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import type { ShareState } from "./share-state.ts";
 import type { ShareStateRecord } from "./share-state-record.ts";
 import type { SharePartitionKey, StoredShareState } from "./share-state-store.ts";
-import { changeOf, leaderObjection } from "./write-state.ts";
+import { leaderEpochError, stateChangeRecord } from "./write-state.ts";
 
 export interface ShareStateRead extends SharePartitionKey {
   readonly leaderEpoch: number;
@@ -15,14 +15,14 @@ type Operation = CoordinatorOperation<ShareState, ShareStateRecord, ShareStateRe
 export const readShareState: Operation = {
   handle(state, request) {
     const { leaderEpoch } = request;
-    const error = leaderEpoch < 0 ? errorCode.INVALID_REQUEST : leaderObjection(state, request);
+    const error = leaderEpoch < 0 ? errorCode.INVALID_REQUEST : leaderEpochError(state, request);
     const found = state.get(request);
     if (error !== errorCode.NONE || found === undefined) return { records: [], response: unreadShareState(error) };
     const { stateEpoch, startOffset, finishedCount, batches } = found;
     const isNewLeader = leaderEpoch !== found.highestLeaderEpoch;
     const taken = { leaderEpoch, startOffset, finishedCount, batches: [] };
     return {
-      records: isNewLeader ? [changeOf(state, found, taken)] : [],
+      records: isNewLeader ? [stateChangeRecord(state, found, taken)] : [],
       response: { errorCode: errorCode.NONE, stateEpoch, startOffset, batches },
     };
   },

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import type { MessageCodec } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { CoordinatorBed, type StoryOperation } from "../runtime/test-bed.ts";
+import { CoordinatorTestBed, type TranscriptOperation } from "../runtime/test-bed.ts";
 import { deleteShareState } from "./delete-state.ts";
 import { initializeShareState } from "./initialize-state.ts";
 import { readShareState } from "./read-state.ts";
@@ -29,9 +29,9 @@ const request: MessageCodec<unknown> = {
 type Operation<Request, Response> = CoordinatorOperation<ShareState, ShareStateRecord, Request, Response>;
 
 /** Shows error codes as names. */
-function story<Request, Response>(
+function transcript<Request, Response>(
   operation: Operation<Request, Response>,
-): StoryOperation<ShareState, ShareStateRecord> {
+): TranscriptOperation<ShareState, ShareStateRecord> {
   const formatted = (response: unknown) => (typeof response === "number" ? { errorCode: response } : response);
   const whole: Operation<Request, unknown> = {
     handle(state, given, context) {
@@ -44,15 +44,15 @@ function story<Request, Response>(
 }
 
 const operations = {
-  initialize: story(initializeShareState),
-  read: story(readShareState),
-  summary: story(readShareStateSummary),
-  write: story(writeShareState),
-  delete: story(deleteShareState),
+  initialize: transcript(initializeShareState),
+  read: transcript(readShareState),
+  summary: transcript(readShareStateSummary),
+  write: transcript(writeShareState),
+  delete: transcript(deleteShareState),
 };
 
-function bed(): CoordinatorBed<ShareState, ShareStateRecord> {
-  const coordinator = new CoordinatorBed<ShareState, ShareStateRecord>({
+function bed(): CoordinatorTestBed<ShareState, ShareStateRecord> {
+  const coordinator = new CoordinatorTestBed<ShareState, ShareStateRecord>({
     serde: shareStateRecordSerde,
     needsCommittedLog: true,
     createState: (services) =>
@@ -70,10 +70,10 @@ const stories = join(import.meta.dirname, "testdata");
 for (const file of readdirSync(stories)) {
   test(file.replace(".txt", "").replaceAll("-", " "), async () => {
     const path = join(stories, file);
-    const story = readFileSync(path, "utf8");
-    const played = await bed().play(story);
+    const transcript = readFileSync(path, "utf8");
+    const played = await bed().play(transcript);
     if (process.env.SAMSA_RECORD === "1") writeFileSync(path, played);
-    else assert.equal(played, story);
+    else assert.equal(played, transcript);
   });
 }
 

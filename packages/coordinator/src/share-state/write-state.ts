@@ -2,7 +2,7 @@
 import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { combinedBatches } from "./combined-batches.ts";
-import { laterStart, type SharePartitionState, snapshotOf } from "./share-partition-state.ts";
+import { laterStartOffset, type SharePartitionState, snapshotOf } from "./share-partition-state.ts";
 import type { ShareState } from "./share-state.ts";
 import { fromShareStateBatches, type ShareStateRecord } from "./share-state-record.ts";
 import type { SharePartitionKey, ShareStateUpdate } from "./share-state-store.ts";
@@ -13,17 +13,17 @@ export interface ShareStateWrite extends SharePartitionKey, ShareStateUpdate {}
 export const writeShareState: CoordinatorOperation<ShareState, ShareStateRecord, ShareStateWrite, number> = {
   handle(state, request) {
     const before = state.get(request);
-    const error = leaderObjection(state, request, request.stateEpoch);
+    const error = leaderEpochError(state, request, request.stateEpoch);
     if (error !== errorCode.NONE || before === undefined) return { records: [], response: error };
     // The leader epoch only changes when a leader reads the state.
     const { leaderEpoch } = before;
-    return { records: [changeOf(state, before, { ...request, leaderEpoch })], response: errorCode.NONE };
+    return { records: [stateChangeRecord(state, before, { ...request, leaderEpoch })], response: errorCode.NONE };
   },
   refuse: (_request, error) => error,
 };
 
 /** Returns the error code for a fenced leader or an invalid request. An epoch of -1 is not checked. */
-export function leaderObjection(
+export function leaderEpochError(
   state: ShareState,
   request: SharePartitionKey & { readonly leaderEpoch: number },
   stateEpoch = -1,
@@ -37,13 +37,13 @@ export function leaderObjection(
 }
 
 /** Returns an update, or a snapshot if there have been enough updates. */
-export function changeOf(
+export function stateChangeRecord(
   { services, outside }: ShareState,
   before: SharePartitionState,
   { startOffset, finishedCount, leaderEpoch, batches }: Omit<ShareStateUpdate, "stateEpoch">,
 ): ShareStateRecord {
   if (before.updates >= outside.settings().updatesPerSnapshot) {
-    const start = laterStart(before, startOffset);
+    const start = laterStartOffset(before, startOffset);
     const nowMs = services.nowMs();
     return snapshotOf({
       ...before,

@@ -3,7 +3,7 @@ import type { StreamsGroupHeartbeatRequest } from "@samsa/protocol/messages/stre
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import { type ApiError, isError } from "../groups/api-error.ts";
 import type { GroupChange } from "../groups/group-change.ts";
-import { namedGroup, namedMember } from "../groups/named-group.ts";
+import { groupOrError, memberOrError } from "../groups/group-lookup.ts";
 import { removeMember } from "./members/remove-member.ts";
 import { StreamsGroup } from "./streams-group.ts";
 
@@ -13,9 +13,9 @@ export function leaveStreamsGroup(
   { groupId, memberId, shutdownApplication }: StreamsGroupHeartbeatRequest,
   change: GroupChange,
 ): ApiError | undefined {
-  const group = namedGroup(state, groupId, StreamsGroup, "streams");
+  const group = groupOrError(state, groupId, StreamsGroup, "streams");
   if (isError(group)) return group;
-  const member = namedMember(group, memberId);
+  const member = memberOrError(group, memberId);
   if (isError(member)) return member;
   removeMember(state, group, member, change);
   change.whenAppended(() => {

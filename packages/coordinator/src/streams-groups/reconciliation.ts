@@ -2,11 +2,12 @@
  * Moves a member from its current to its target tasks: it first revokes tasks, and then gets those that others have
  * released.
  */
-import { merged } from "../groups/partition-epochs.ts";
-import { type WorkChanges, workChanges } from "../groups/work-changes.ts";
+
+import { type AssignmentChanges, assignmentChanges } from "../groups/assignment-changes.ts";
+import { mergePartitionEpochs } from "../groups/partition-epochs.ts";
 import { memberState, type StreamsMember } from "./members/streams-member.ts";
 import type { TaskOwners } from "./task-owners.ts";
-import { type HeldTasks, includesAny, isEmpty, noHeldTasks, type TaskKind, type Tasks, taskKinds } from "./tasks.ts";
+import { includesAny, isEmpty, noOwnedTasks, type OwnedTasks, type TaskKind, type Tasks, taskKinds } from "./tasks.ts";
 
 export interface Target {
   readonly epoch: number;
@@ -21,34 +22,34 @@ export interface Reconciliation {
 }
 
 /** Returns undefined if the member's state is unknown and it does not report an empty assignment. */
-export function reconciled(member: StreamsMember, how: Reconciliation): StreamsMember | undefined {
-  const { target, owned } = how;
+export function reconcileMember(member: StreamsMember, options: Reconciliation): StreamsMember | undefined {
+  const { target, owned } = options;
   switch (member.state) {
     case memberState.stable:
-      return member.epoch === target.epoch ? member : next(member, member.epoch, how);
+      return member.epoch === target.epoch ? member : next(member, member.epoch, options);
     case memberState.unrevoked:
-      return holdsAny(member.revoking, owned) ? member : next(member, member.epoch + 1, how);
+      return holdsAny(member.revoking, owned) ? member : next(member, member.epoch + 1, options);
     case memberState.unreleased:
-      return next(member, member.epoch, how);
+      return next(member, member.epoch, options);
     default:
-      return owned !== null && isEmpty(owned) ? next(member, target.epoch, how) : undefined;
+      return owned !== null && isEmpty(owned) ? next(member, target.epoch, options) : undefined;
   }
 }
 
 /** If the member does not report its tasks, it may still have them. */
-function holdsAny(tasks: HeldTasks, owned: Tasks | null): boolean {
+function holdsAny(tasks: OwnedTasks, owned: Tasks | null): boolean {
   return owned === null || includesAny(owned, tasks);
 }
 
 /** `epoch`: the member's epoch while it still has tasks to revoke. */
-function next(member: StreamsMember, epoch: number, how: Reconciliation): StreamsMember {
-  const { target, owned } = how;
+function next(member: StreamsMember, epoch: number, options: Reconciliation): StreamsMember {
+  const { target, owned } = options;
   const changes = {
-    active: changesOf("active", member, how),
-    standby: changesOf("standby", member, how),
-    warmup: changesOf("warmup", member, how),
+    active: changesOf("active", member, options),
+    standby: changesOf("standby", member, options),
+    warmup: changesOf("warmup", member, options),
   };
-  const each = (part: "kept" | "revoked" | "gained"): HeldTasks => ({
+  const each = (part: "kept" | "revoked" | "gained"): OwnedTasks => ({
     active: changes.active[part],
     standby: changes.standby[part],
     warmup: changes.warmup[part],
@@ -65,12 +66,12 @@ function next(member: StreamsMember, epoch: number, how: Reconciliation): Stream
     previousEpoch: member.epoch,
     state: isWaiting ? memberState.unreleased : memberState.stable,
     assigned: mergedTasks(each("kept"), each("gained")),
-    revoking: noHeldTasks,
+    revoking: noOwnedTasks,
   };
 }
 
-function changesOf(kind: TaskKind, member: StreamsMember, { target, owners }: Reconciliation): WorkChanges {
-  return workChanges(member.assigned[kind], target.tasks[kind], {
+function changesOf(kind: TaskKind, member: StreamsMember, { target, owners }: Reconciliation): AssignmentChanges {
+  return assignmentChanges(member.assigned[kind], target.tasks[kind], {
     epoch: kind === "active" ? target.epoch : 0,
     isFree: (subtopologyId, partition) => isFree(kind, member.processId, owners, subtopologyId, partition),
   });
@@ -88,10 +89,10 @@ function isFree(
   return !owners.isAt(processId, taskKinds, subtopologyId, partition);
 }
 
-function mergedTasks(a: HeldTasks, b: HeldTasks): HeldTasks {
+function mergedTasks(a: OwnedTasks, b: OwnedTasks): OwnedTasks {
   return {
-    active: merged(a.active, b.active),
-    standby: merged(a.standby, b.standby),
-    warmup: merged(a.warmup, b.warmup),
+    active: mergePartitionEpochs(a.active, b.active),
+    standby: mergePartitionEpochs(a.standby, b.standby),
+    warmup: mergePartitionEpochs(a.warmup, b.warmup),
   };
 }

@@ -5,7 +5,7 @@ import type {
   StreamsGroupDescribeResponseTopology,
 } from "@samsa/protocol/messages/streams-group-describe-response";
 import type { GroupState } from "../group-coordinator/group-state.ts";
-import { describesGroups, type GroupDescription } from "../groups/group-description.ts";
+import { describeGroupsOperation, type GroupDescription } from "../groups/group-description.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import type { StreamsMember } from "./members/streams-member.ts";
@@ -17,7 +17,7 @@ import { type Subtopology, sortedSubtopologies, type Topology } from "./topology
 const noDescription = { topologyDescription: null, topologyDescriptionStatus: 0 };
 
 export const streamsGroupDescribe: CoordinatorOperation<GroupState, GroupRecord, string, DescribedGroup> =
-  describesGroups(
+  describeGroupsOperation(
     StreamsGroup,
     "streams",
     { ...noDescription, topology: null, members: [], assignorName: null },

@@ -13,20 +13,20 @@ import type { GroupRecord } from "../groups/group-record.ts";
 import { memberEpoch } from "../groups/members/member-epoch.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
 import { endpointPartitions } from "./endpoint-partitions.ts";
-import { formError } from "./heartbeat-form.ts";
 import { leaveStreamsGroup } from "./leave-streams-group.ts";
 import { findGroup, findMember, withHeartbeat } from "./members/heartbeating-member.ts";
-import { setSession } from "./members/member-deadlines.ts";
+import { setSessionTimeout } from "./members/member-deadlines.ts";
 import { isSameMetadata, type StreamsMember } from "./members/streams-member.ts";
 import { type MemberUpdate, reconcile, targetFor, updateEpoch } from "./members/update-member.ts";
 import { type GroupStatus, statusCode } from "./statuses.ts";
 import type { StreamsGroup } from "./streams-group.ts";
 import { memberRecord } from "./streams-group-records.ts";
-import { fromLists, isSameHeldTasks, isSameTasks, type Tasks, toLists } from "./tasks.ts";
+import { fromLists, isSameOwnedTasks, isSameTasks, type Tasks, toLists } from "./tasks.ts";
 import type { ConfiguredTopology } from "./topology/configured-topology.ts";
 import { updateTopology } from "./topology/update-topology.ts";
+import { validateHeartbeat } from "./validate-heartbeat.ts";
 
-export interface StreamsHeartbeatAnswer {
+export interface StreamsHeartbeatResponse {
   readonly response: StreamsGroupHeartbeatResponse;
   /** Missing internal topics, which the broker creates if the client is authorized. */
   readonly topicsToCreate: readonly CreateTopicsRequestCreatableTopic[];
@@ -36,24 +36,24 @@ export const streamsGroupHeartbeat: CoordinatorOperation<
   GroupState,
   GroupRecord,
   StreamsGroupHeartbeatRequest,
-  StreamsHeartbeatAnswer
+  StreamsHeartbeatResponse
 > = {
   handle(state, request, context) {
-    const error = formError(request);
+    const error = validateHeartbeat(request);
     if (error !== undefined) return { records: [], response: refused(error) };
     const change = new GroupChange();
     const isLeaving = request.memberEpoch === memberEpoch.leaving;
-    const answer = isLeaving ? leave(state, request, change) : heartbeat(state, request, context, change);
-    return isError(answer) ? { records: [], response: refused(answer) } : change.result(answer);
+    const response = isLeaving ? leave(state, request, change) : heartbeat(state, request, context, change);
+    return isError(response) ? { records: [], response: refused(response) } : change.result(response);
   },
-  refuse: (request, code) => refused(formError(request) ?? { code, message: null }),
+  refuse: (request, code) => refused(validateHeartbeat(request) ?? { code, message: null }),
 };
 
 function leave(
   state: GroupState,
   request: StreamsGroupHeartbeatRequest,
   change: GroupChange,
-): StreamsHeartbeatAnswer | ApiError {
+): StreamsHeartbeatResponse | ApiError {
   const { memberId, memberEpoch: epoch } = request;
   const response = { ...nothing, memberId, memberEpoch: epoch };
   return leaveStreamsGroup(state, request, change) ?? { response, topicsToCreate: [] };
@@ -64,26 +64,27 @@ function heartbeat(
   request: StreamsGroupHeartbeatRequest,
   context: RequestContext,
   change: GroupChange,
-): StreamsHeartbeatAnswer | ApiError {
+): StreamsHeartbeatResponse | ApiError {
   const group = findGroup(state, request, change);
   if (isError(group)) return group;
   const owned = ownedOf(request);
   const before = findMember(group, request, owned);
   if (isError(before)) return before;
   const member = withHeartbeat(before, request, context);
-  const isNews = !group.members.has(member.id) || !isSameMetadata(before, member);
-  if (isNews) change.records.push(memberRecord(group.id, member));
+  const hasChanged = !group.members.has(member.id) || !isSameMetadata(before, member);
+  if (hasChanged) change.records.push(memberRecord(group.id, member));
   const updated = updateTopology(state, group, request.topology, change);
   if (isError(updated)) return updated;
   const error = unknownTask(updated.configured, owned);
   if (error !== undefined) return error;
-  const update: MemberUpdate = { state, group, member, isNews, ...updated };
+  const update: MemberUpdate = { state, group, member, isNews: hasChanged, ...updated };
   const statuses = staleStatus(group, member);
   const target = targetFor(update, updateEpoch(update, change), statuses, change);
   const next = reconcile(update, target, owned, change);
   if (isError(next)) return next;
-  change.whenAppended(() => setSession(state, group.id, member.id));
-  const hasOtherTasks = request.memberEpoch === memberEpoch.joining || !isSameHeldTasks(before.assigned, next.assigned);
+  change.whenAppended(() => setSessionTimeout(state, group.id, member.id));
+  const hasOtherTasks =
+    request.memberEpoch === memberEpoch.joining || !isSameOwnedTasks(before.assigned, next.assigned);
   if (updated.configured.status !== undefined) statuses.push(updated.configured.status);
   statuses.push(...shutdownStatus(group, request, change));
   const settings = state.settings().streamsGroup(group.id);
@@ -145,12 +146,12 @@ function shutdownStatus(
   { memberId, shutdownApplication }: StreamsGroupHeartbeatRequest,
   change: GroupChange,
 ): GroupStatus[] {
-  const asking = group.shutdownMemberId ?? (shutdownApplication ? memberId : undefined);
-  if (asking === undefined) return [];
+  const requester = group.shutdownMemberId ?? (shutdownApplication ? memberId : undefined);
+  if (requester === undefined) return [];
   change.whenAppended(() => {
-    group.shutdownMemberId = asking;
+    group.shutdownMemberId = requester;
   });
-  const statusDetail = `Streams group member ${asking} encountered a fatal error and requested a shutdown for the entire application.`;
+  const statusDetail = `Streams group member ${requester} encountered a fatal error and requested a shutdown for the entire application.`;
   return [{ statusCode: statusCode.SHUTDOWN_APPLICATION, statusDetail }];
 }
 
@@ -195,6 +196,6 @@ const nothing: StreamsGroupHeartbeatResponse = {
   partitionsByUserEndpoint: null,
 };
 
-function refused({ code, message }: ApiError): StreamsHeartbeatAnswer {
+function refused({ code, message }: ApiError): StreamsHeartbeatResponse {
   return { response: { ...nothing, errorCode: code, errorMessage: message }, topicsToCreate: [] };
 }

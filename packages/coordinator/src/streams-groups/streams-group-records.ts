@@ -2,7 +2,7 @@
 import type { Int64 } from "@samsa/protocol";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { StreamsMember } from "./members/streams-member.ts";
-import { type HeldTasks, type Tasks, taskIds, toLists } from "./tasks.ts";
+import { type OwnedTasks, type Tasks, taskIds, toLists } from "./tasks.ts";
 import type { Topology } from "./topology/topology.ts";
 
 export type StreamsGroupRecord = Extract<GroupRecord, { type: `StreamsGroup${string}` }>;
@@ -10,11 +10,20 @@ export type StreamsGroupRecord = Extract<GroupRecord, { type: `StreamsGroup${str
 export function memberRecord(groupId: string, member: StreamsMember): StreamsGroupRecord {
   const { instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs, topologyEpoch, processId, userEndpoint } =
     member;
-  const said = { instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs, topologyEpoch, processId, userEndpoint };
+  const fields = {
+    instanceId,
+    rackId,
+    clientId,
+    clientHost,
+    rebalanceTimeoutMs,
+    topologyEpoch,
+    processId,
+    userEndpoint,
+  };
   return {
     type: "StreamsGroupMemberMetadata",
     key: { groupId, memberId: member.id },
-    value: { ...said, clientTags: entriesOf(member.clientTags) },
+    value: { ...fields, clientTags: entriesOf(member.clientTags) },
   };
 }
 
@@ -76,8 +85,8 @@ export function currentAssignmentRecord(groupId: string, member: StreamsMember):
 }
 
 /** Only active tasks are recorded with their assignment epochs. */
-function recorded({ active, standby, warmup }: HeldTasks) {
-  const withoutEpochs = (tasks: HeldTasks["standby"]) =>
+function recorded({ active, standby, warmup }: OwnedTasks) {
+  const withoutEpochs = (tasks: OwnedTasks["standby"]) =>
     taskIds(tasks).map((ids) => ({ ...ids, assignmentEpochs: null }));
   return {
     active: taskIds(active).map(({ subtopologyId, partitions }) => ({
@@ -90,7 +99,7 @@ function recorded({ active, standby, warmup }: HeldTasks) {
   };
 }
 
-export function withoutMemberRecords(groupId: string, memberId: string): StreamsGroupRecord[] {
+export function memberTombstones(groupId: string, memberId: string): StreamsGroupRecord[] {
   const key = { groupId, memberId };
   return [
     { type: "StreamsGroupCurrentMemberAssignment", key, value: null },
@@ -100,7 +109,7 @@ export function withoutMemberRecords(groupId: string, memberId: string): Streams
 }
 
 /** Returns the tombstones of a group, without those of its members. */
-export function withoutGroupRecords(groupId: string): StreamsGroupRecord[] {
+export function groupTombstones(groupId: string): StreamsGroupRecord[] {
   return [
     { type: "StreamsGroupTargetAssignmentMetadata", key: { groupId }, value: null },
     { type: "StreamsGroupMetadata", key: { groupId }, value: null },

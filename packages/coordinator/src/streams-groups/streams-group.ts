@@ -13,9 +13,9 @@ import {
   withAssignment,
   withMetadata,
 } from "./members/streams-member.ts";
-import { type StreamsGroupRecord, withoutGroupRecords, withoutMemberRecords } from "./streams-group-records.ts";
+import { groupTombstones, memberTombstones, type StreamsGroupRecord } from "./streams-group-records.ts";
 import { TaskOwners } from "./task-owners.ts";
-import { fromLists, noHeldTasks, type Tasks } from "./tasks.ts";
+import { fromLists, noOwnedTasks, type Tasks } from "./tasks.ts";
 import type { ConfiguredTopology } from "./topology/configured-topology.ts";
 import { subtopologyBySource, type Topology } from "./topology/topology.ts";
 
@@ -75,8 +75,8 @@ export class StreamsGroup extends HeartbeatGroup<StreamsMember> {
   }
 
   deletionRecords(): StreamsGroupRecord[] {
-    const ofMembers = [...this.members.keys()].flatMap((memberId) => withoutMemberRecords(this.id, memberId));
-    return [...ofMembers, ...withoutGroupRecords(this.id)];
+    const ofMembers = [...this.members.keys()].flatMap((memberId) => memberTombstones(this.id, memberId));
+    return [...ofMembers, ...groupTombstones(this.id)];
   }
 
   protected override isReconciled(member: StreamsMember, targetEpoch: number): boolean {
@@ -115,7 +115,7 @@ export class StreamsGroup extends HeartbeatGroup<StreamsMember> {
   }
 
   protected override withoutWork(member: StreamsMember): StreamsMember {
-    return { ...member, assigned: noHeldTasks, revoking: noHeldTasks };
+    return { ...member, assigned: noOwnedTasks, revoking: noOwnedTasks };
   }
 
   protected override remove(member: StreamsMember): void {

@@ -2,7 +2,7 @@
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupStatePart } from "../groups/group-state-part.ts";
 import { cancelInitialDelay } from "./initial-delay.ts";
-import { setRevocationDeadline, setSession } from "./members/member-deadlines.ts";
+import { setRevocationDeadline, setSessionTimeout } from "./members/member-deadlines.ts";
 import { memberState } from "./members/streams-member.ts";
 import { StreamsGroup } from "./streams-group.ts";
 import type { StreamsGroupRecord } from "./streams-group-records.ts";
@@ -37,7 +37,7 @@ export const streamsGroupsPart: GroupStatePart = {
 
 function setDeadlines(state: GroupState, group: StreamsGroup): void {
   for (const member of group.members.values()) {
-    setSession(state, group.id, member.id);
+    setSessionTimeout(state, group.id, member.id);
     if (member.state === memberState.unrevoked) setRevocationDeadline(state, group.id, member);
   }
 }

@@ -21,14 +21,14 @@ import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings, StreamsGroupSettings } from "../groups/group-settings.ts";
 import { offsetCommit } from "../offsets/offset-commit.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { CoordinatorBed, type StoryOperation } from "../runtime/test-bed.ts";
+import { CoordinatorTestBed, type TranscriptOperation } from "../runtime/test-bed.ts";
 import { streamsGroupDescribe } from "./streams-group-describe.ts";
 import { streamsGroupHeartbeat } from "./streams-group-heartbeat.ts";
 
 type Operation<Request> = CoordinatorOperation<GroupState, GroupRecord, Request, unknown>;
 
-function story<Request>(request: MessageCodec<Request>, operation: Operation<Request>) {
-  return { operation, request } as unknown as StoryOperation<GroupState, GroupRecord>;
+function transcript<Request>(request: MessageCodec<Request>, operation: Operation<Request>) {
+  return { operation, request } as unknown as TranscriptOperation<GroupState, GroupRecord>;
 }
 
 const describeFirst: Operation<StreamsGroupDescribeRequest> = {
@@ -37,12 +37,12 @@ const describeFirst: Operation<StreamsGroupDescribeRequest> = {
 };
 
 const operations = {
-  JoinGroup: story(joinGroupRequest, joinGroup),
-  LeaveGroup: story(leaveGroupRequest, leaveGroup),
-  ConsumerGroupHeartbeat: story(consumerGroupHeartbeatRequest, consumerGroupHeartbeat),
-  OffsetCommit: story(offsetCommitRequest, offsetCommit as unknown as Operation<unknown>),
-  heartbeat: story(streamsGroupHeartbeatRequest, streamsGroupHeartbeat),
-  describe: story(streamsGroupDescribeRequest, describeFirst),
+  JoinGroup: transcript(joinGroupRequest, joinGroup),
+  LeaveGroup: transcript(leaveGroupRequest, leaveGroup),
+  ConsumerGroupHeartbeat: transcript(consumerGroupHeartbeatRequest, consumerGroupHeartbeat),
+  OffsetCommit: transcript(offsetCommitRequest, offsetCommit as unknown as Operation<unknown>),
+  heartbeat: transcript(streamsGroupHeartbeatRequest, streamsGroupHeartbeat),
+  describe: transcript(streamsGroupDescribeRequest, describeFirst),
 };
 
 const defaults: StreamsGroupSettings = {
@@ -55,7 +55,7 @@ const defaults: StreamsGroupSettings = {
   acceptableRecoveryLag: 10_000,
 };
 
-function bed(): CoordinatorBed<GroupState, GroupRecord> {
+function bed(): CoordinatorTestBed<GroupState, GroupRecord> {
   let group = defaults;
   const settings = {
     initialRebalanceDelayMs: 0,
@@ -67,7 +67,7 @@ function bed(): CoordinatorBed<GroupState, GroupRecord> {
     streamsMembersMax: 3,
     streamsGroup: () => group,
   } as unknown as GroupSettings;
-  return new CoordinatorBed<GroupState, GroupRecord>({
+  return new CoordinatorTestBed<GroupState, GroupRecord>({
     serde: groupRecordSerde,
     createState: (services) => new GroupState(services, () => settings),
     operations,

@@ -1,7 +1,7 @@
 /** The target assignment of a streams group. */
 import type { GroupState } from "../group-coordinator/group-state.ts";
 import type { GroupChange } from "../groups/group-change.ts";
-import { recordTarget, type TargetForm } from "../groups/group-target.ts";
+import { recordTarget, type TargetAssignmentFormat } from "../groups/group-target.ts";
 import { assignSticky } from "./assignor/sticky-assignor.ts";
 import type { StreamsMember } from "./members/streams-member.ts";
 import type { StreamsGroup } from "./streams-group.ts";
@@ -12,14 +12,14 @@ import type { ConfiguredTopology } from "./topology/configured-topology.ts";
 /** The number of standby copies of each stateful task. */
 export const standbyReplicasConfig = "num.standby.replicas";
 
-const form: TargetForm<Tasks> = {
+const form: TargetAssignmentFormat<Tasks> = {
   nothing: noTasks,
   isSame: isSameTasks,
   ofMember: targetRecord,
   ofGroup: targetEpochRecord,
 };
 
-export interface ToAssign {
+export interface TaskAssignmentInput {
   /** The group epoch that the target is for. */
   readonly epoch: number;
   readonly members: readonly StreamsMember[];
@@ -31,7 +31,7 @@ export interface ToAssign {
 export function assignTasks(
   state: GroupState,
   group: StreamsGroup,
-  toAssign: ToAssign,
+  toAssign: TaskAssignmentInput,
   change: GroupChange,
 ): ReadonlyMap<string, Tasks> {
   const assignment = assign(group, toAssign);
@@ -40,7 +40,10 @@ export function assignTasks(
 }
 
 /** There are no tasks while topics are missing. */
-function assign(group: StreamsGroup, { members, configured, assignmentConfigs }: ToAssign): ReadonlyMap<string, Tasks> {
+function assign(
+  group: StreamsGroup,
+  { members, configured, assignmentConfigs }: TaskAssignmentInput,
+): ReadonlyMap<string, Tasks> {
   const { status, topology, taskCounts } = configured;
   if (status !== undefined || topology === undefined) return new Map();
   return assignSticky({

@@ -19,10 +19,10 @@ export type Tasks = { readonly [Kind in TaskKind]: TaskSet };
  * A member's tasks by sub-topology id and partition, with the member epoch in which active tasks were assigned; 0 for
  * the others.
  */
-export type HeldTasks = { readonly [Kind in TaskKind]: PartitionEpochs };
+export type OwnedTasks = { readonly [Kind in TaskKind]: PartitionEpochs };
 
 export const noTasks: Tasks = { active: new Map(), standby: new Map(), warmup: new Map() };
-export const noHeldTasks: HeldTasks = { active: new Map(), standby: new Map(), warmup: new Map() };
+export const noOwnedTasks: OwnedTasks = { active: new Map(), standby: new Map(), warmup: new Map() };
 
 /** The tasks of one sub-topology, in the format of protocol messages. */
 export interface TaskIds {
@@ -49,7 +49,7 @@ function taskSet(lists: readonly TaskIds[]): TaskSet {
   return tasks;
 }
 
-export function toLists(tasks: Tasks | HeldTasks) {
+export function toLists(tasks: Tasks | OwnedTasks) {
   return {
     activeTasks: taskIds(tasks.active),
     standbyTasks: taskIds(tasks.standby),
@@ -64,17 +64,17 @@ export function taskIds(tasks: Partitions): { subtopologyId: string; partitions:
   }));
 }
 
-export function isSameTasks(a: Tasks | HeldTasks, b: Tasks | HeldTasks): boolean {
+export function isSameTasks(a: Tasks | OwnedTasks, b: Tasks | OwnedTasks): boolean {
   return taskKinds.every(
     (kind) => a[kind].size === b[kind].size && includesAll(a[kind], b[kind]) && includesAll(b[kind], a[kind]),
   );
 }
 
-export function isSameHeldTasks(a: HeldTasks, b: HeldTasks): boolean {
+export function isSameOwnedTasks(a: OwnedTasks, b: OwnedTasks): boolean {
   return taskKinds.every((kind) => isEqual(a[kind], b[kind]));
 }
 
-export function isEmpty(tasks: Tasks | HeldTasks): boolean {
+export function isEmpty(tasks: Tasks | OwnedTasks): boolean {
   return taskKinds.every((kind) => tasks[kind].size === 0);
 }
 
@@ -87,7 +87,7 @@ export function includesAll(tasks: Partitions, others: Partitions): boolean {
 }
 
 /** Whether any of `others` is among `tasks` as the same kind of task. */
-export function includesAny(tasks: Tasks, others: HeldTasks): boolean {
+export function includesAny(tasks: Tasks, others: OwnedTasks): boolean {
   return taskKinds.some((kind) =>
     [...others[kind]].some(([subtopologyId, partitions]) => {
       const own = tasks[kind].get(subtopologyId);

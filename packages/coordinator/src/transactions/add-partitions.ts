@@ -2,7 +2,7 @@
 import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { differenceOf, type PartitionSet } from "./partition-set.ts";
-import { refusalOf } from "./refusal.ts";
+import { clientErrorOf } from "./refusal.ts";
 import { isEnding, type Transaction, withPartitions } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionState } from "./transaction-state.ts";
@@ -25,10 +25,10 @@ export const addPartitions: CoordinatorOperation<TransactionState, TransactionRe
     const isKnown =
       transaction.status === "Ongoing" && differenceOf(request.partitions, transaction.partitions).size === 0;
     if (isKnown) return { records: [], response: errorCode.NONE };
-    const how = { version: request.version, nowMs: state.services.nowMs() };
-    return state.change([withPartitions(transaction, request.partitions, how)], errorCode.NONE);
+    const options = { version: request.version, nowMs: state.services.nowMs() };
+    return state.change([withPartitions(transaction, request.partitions, options)], errorCode.NONE);
   },
-  refuse: (_request, error) => refusalOf(error),
+  refuse: (_request, error) => clientErrorOf(error),
 };
 
 function objection(transaction: Transaction | undefined, request: TransactionPartitions): number {

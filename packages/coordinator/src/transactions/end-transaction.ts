@@ -10,8 +10,16 @@ import { type Encodable, errorCode } from "@samsa/protocol";
 import type { EndTxnRequest } from "@samsa/protocol/messages/end-txn-request";
 import type { EndTxnResponse } from "@samsa/protocol/messages/end-txn-response";
 import type { CoordinatorOperation, CoordinatorResult } from "../runtime/coordinator-operation.ts";
-import { fencedAs, refusalOf } from "./refusal.ts";
-import { completed, ending, isEnding, isLastEpoch, none, raisedEpochVersion, type Transaction } from "./transaction.ts";
+import { clientErrorOf, fencedErrorFor } from "./refusal.ts";
+import {
+  completeTransaction,
+  epochBumpVersion,
+  isEnding,
+  isLastEpoch,
+  notSet,
+  prepareEnd,
+  type Transaction,
+} from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionState } from "./transaction-state.ts";
 
@@ -21,19 +29,19 @@ const knowsFencedVersion = 2;
 const raisesEpochVersion = 5;
 
 /** `end`: the transaction can be ended. Otherwise the error code, or NONE if it has already ended that way. */
-type Verdict = "end" | number;
+type Decision = "end" | number;
 
 export const endTransaction: CoordinatorOperation<TransactionState, TransactionRecord, EndTxnRequest, Response> = {
   handle(state, request, { apiVersion }) {
     const isRaised = apiVersion >= raisesEpochVersion;
     const transaction = state.get(request.transactionalId);
-    const verdict = (isRaised ? judgeRaised : judge)(transaction, request);
-    if (verdict === "end" && transaction !== undefined) return end(state, transaction, request, isRaised);
-    const error = verdict === "end" ? errorCode.INVALID_PRODUCER_ID_MAPPING : verdict;
-    if (error === errorCode.NONE && isRaised) return { records: [], response: answer(transaction) };
-    return { records: [], response: failed(fencedAs(error, { knowsFenced: apiVersion >= knowsFencedVersion })) };
+    const result = (isRaised ? judgeRaised : judge)(transaction, request);
+    if (result === "end" && transaction !== undefined) return end(state, transaction, request, isRaised);
+    const error = result === "end" ? errorCode.INVALID_PRODUCER_ID_MAPPING : result;
+    if (error === errorCode.NONE && isRaised) return { records: [], response: response(transaction) };
+    return { records: [], response: failed(fencedErrorFor(error, { knowsFenced: apiVersion >= knowsFencedVersion })) };
   },
-  refuse: (_request, error) => failed(refusalOf(error)),
+  refuse: (_request, error) => failed(clientErrorOf(error)),
 };
 
 function end(
@@ -43,24 +51,24 @@ function end(
   isRaised: boolean,
 ): CoordinatorResult<TransactionRecord, Response> {
   const nowMs = state.services.nowMs();
-  const nextProducerId = isRaised && isLastEpoch(transaction.producerEpoch) ? state.outside.nextProducerId() : none;
+  const nextProducerId = isRaised && isLastEpoch(transaction.producerEpoch) ? state.outside.nextProducerId() : notSet;
   if (nextProducerId === undefined) return { records: [], response: failed(errorCode.COORDINATOR_LOAD_IN_PROGRESS) };
-  const version = isRaised ? raisedEpochVersion : 0;
-  const next = ending(transaction, { isCommit, version, nextProducerId, nowMs });
-  return state.change([next], isRaised ? answer(completed(next, nowMs)) : failed(errorCode.NONE));
+  const version = isRaised ? epochBumpVersion : 0;
+  const next = prepareEnd(transaction, { isCommit, version, nextProducerId, nowMs });
+  return state.change([next], isRaised ? response(completeTransaction(next, nowMs)) : failed(errorCode.NONE));
 }
 
 /** The response has the producer id and epoch for the next transaction. */
-function answer(transaction: Transaction | undefined): Response {
-  const { producerId, producerEpoch } = transaction ?? { producerId: none, producerEpoch: none };
+function response(transaction: Transaction | undefined): Response {
+  const { producerId, producerEpoch } = transaction ?? { producerId: notSet, producerEpoch: notSet };
   return { errorCode: errorCode.NONE, producerId, producerEpoch };
 }
 
 function failed(error: number): Response {
-  return { errorCode: error, producerId: none, producerEpoch: none };
+  return { errorCode: error, producerId: notSet, producerEpoch: notSet };
 }
 
-function judge(transaction: Transaction | undefined, request: EndTxnRequest): Verdict {
+function judge(transaction: Transaction | undefined, request: EndTxnRequest): Decision {
   if (transaction?.producerId !== request.producerId) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   if (transaction.producerEpoch !== request.producerEpoch) return errorCode.PRODUCER_FENCED;
   if (isEnding(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
@@ -68,7 +76,7 @@ function judge(transaction: Transaction | undefined, request: EndTxnRequest): Ve
   return hasEndedAs(transaction, request) ? errorCode.NONE : errorCode.INVALID_TXN_STATE;
 }
 
-function judgeRaised(transaction: Transaction | undefined, request: EndTxnRequest): Verdict {
+function judgeRaised(transaction: Transaction | undefined, request: EndTxnRequest): Decision {
   if (transaction === undefined) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   if (isEnding(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;
   const isOfProducerBefore = isLastOfProducerBefore(transaction, request);

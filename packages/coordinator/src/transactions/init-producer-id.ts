@@ -10,8 +10,8 @@ import type { InitProducerIdRequest } from "@samsa/protocol/messages/init-produc
 import type { InitProducerIdResponse } from "@samsa/protocol/messages/init-producer-id-response";
 import type { CoordinatorOperation, CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import { abortAndFence } from "./abort-and-fence.ts";
-import { fencedAs, refusalOf } from "./refusal.ts";
-import { begun, firstOf, isEnding, isLastEpoch, none, type Transaction } from "./transaction.ts";
+import { clientErrorOf, fencedErrorFor } from "./refusal.ts";
+import { isEnding, isLastEpoch, newTransaction, notSet, type Transaction, withNewProducer } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionState } from "./transaction-state.ts";
 
@@ -29,7 +29,7 @@ export const initTransactionalProducerId: CoordinatorOperation<
   handle(state, request, { apiVersion }) {
     const refused = (error: number): Result => ({
       records: [],
-      response: failed(fencedAs(error, { knowsFenced: apiVersion >= knowsFencedVersion })),
+      response: failed(fencedErrorFor(error, { knowsFenced: apiVersion >= knowsFencedVersion })),
     });
     const transaction = knownOrNew(state, request.transactionalId ?? "");
     if (transaction === undefined) return refused(errorCode.COORDINATOR_LOAD_IN_PROGRESS);
@@ -45,23 +45,24 @@ export const initTransactionalProducerId: CoordinatorOperation<
     const { producerId, producerEpoch } = next;
     return state.change([next], { errorCode: errorCode.NONE, producerId, producerEpoch });
   },
-  refuse: (_request, error) => failed(refusalOf(error)),
+  refuse: (_request, error) => failed(clientErrorOf(error)),
 };
 
 function failed(error: number): Response {
-  return { errorCode: error, producerId: none, producerEpoch: none };
+  return { errorCode: error, producerId: notSet, producerEpoch: notSet };
 }
 
 function knownOrNew(state: TransactionState, transactionalId: string): Transaction | undefined {
   const known = state.get(transactionalId);
   if (known !== undefined) return known;
   const producerId = state.outside.nextProducerId();
-  return producerId === undefined ? undefined : firstOf(transactionalId, producerId);
+  return producerId === undefined ? undefined : newTransaction(transactionalId, producerId);
 }
 
 /** Whether the producer id and epoch in the request, if any, are those of the last producer. */
 function mayGoOn(transaction: Transaction, { producerId, producerEpoch }: InitProducerIdRequest): boolean {
-  if (producerId === none || transaction.producerEpoch === none || producerId === transaction.producerId) return true;
+  if (producerId === notSet || transaction.producerEpoch === notSet || producerId === transaction.producerId)
+    return true;
   return producerId === transaction.previousProducerId && isLastEpoch(producerEpoch);
 }
 
@@ -73,21 +74,21 @@ function nextProducer(
 ): Transaction | number {
   const { producerId, producerEpoch, lastProducerEpoch } = transaction;
   const { transactionTimeoutMs: timeoutMs, producerEpoch: claimedEpoch } = request;
-  const isNew = request.producerId === none;
+  const isNew = request.producerId === notSet;
   const nowMs = state.services.nowMs();
-  const isCurrent = producerEpoch === none || claimedEpoch === producerEpoch;
+  const isCurrent = producerEpoch === notSet || claimedEpoch === producerEpoch;
   if (!isNew && !isCurrent) {
     if (claimedEpoch !== lastProducerEpoch) return errorCode.PRODUCER_FENCED;
     // The request is a retry after a lost response.
-    return begun(transaction, { producerId, producerEpoch, lastProducerEpoch, timeoutMs }, nowMs);
+    return withNewProducer(transaction, { producerId, producerEpoch, lastProducerEpoch, timeoutMs }, nowMs);
   }
-  const last = isNew ? none : producerEpoch;
+  const last = isNew ? notSet : producerEpoch;
   if (!isLastEpoch(producerEpoch)) {
     const next = { producerId, producerEpoch: producerEpoch + 1, lastProducerEpoch: last, timeoutMs };
-    return begun(transaction, next, nowMs);
+    return withNewProducer(transaction, next, nowMs);
   }
   const nextProducerId = state.outside.nextProducerId();
   if (nextProducerId === undefined) return errorCode.COORDINATOR_LOAD_IN_PROGRESS;
   const next = { producerId: nextProducerId, producerEpoch: 0, lastProducerEpoch: last, timeoutMs };
-  return begun(transaction, next, nowMs);
+  return withNewProducer(transaction, next, nowMs);
 }

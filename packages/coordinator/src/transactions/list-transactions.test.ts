@@ -4,12 +4,12 @@ import { test } from "node:test";
 import type { ListTransactionsRequest } from "@samsa/protocol/messages/list-transactions-request";
 import { transactionFilter, unknownStates } from "./list-transactions.ts";
 import { partitionSet } from "./partition-set.ts";
-import { firstOf, withPartitions } from "./transaction.ts";
+import { newTransaction, withPartitions } from "./transaction.ts";
 
 const everything = { stateFilters: [], producerIdFilters: [], durationFilter: -1, transactionalIdPattern: null };
-const idle = firstOf("idle-1", 1);
+const idle = newTransaction("idle-1", 1);
 const partitions = partitionSet([{ name: "t", partitions: [0] }]);
-const open = withPartitions(firstOf("open-1", 2), partitions, { version: 2, nowMs: 1000 });
+const open = withPartitions(newTransaction("open-1", 2), partitions, { version: 2, nowMs: 1000 });
 
 async function listed(request: Partial<ListTransactionsRequest>, nowMs = 2000): Promise<string[]> {
   const filter = await transactionFilter({ ...everything, ...request });

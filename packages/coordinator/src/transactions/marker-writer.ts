@@ -7,7 +7,7 @@ import { errorByCode, errorCode } from "@samsa/protocol";
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices } from "../runtime/coordinator-state.ts";
 import { eachPartition, type TopicPartition } from "./partition-set.ts";
-import { completed, type Transaction } from "./transaction.ts";
+import { completeTransaction, type Transaction } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionMarker, TransactionServices } from "./transaction-services.ts";
 
@@ -90,7 +90,7 @@ export class MarkerWriter {
   }
 
   #complete(transaction: Transaction): void {
-    this.#services.perform(() => this.#change(completed(transaction, this.#services.nowMs())));
+    this.#services.perform(() => this.#change(completeTransaction(transaction, this.#services.nowMs())));
   }
 }
 

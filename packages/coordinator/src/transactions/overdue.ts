@@ -5,7 +5,7 @@ import { isEnding, type Transaction } from "./transaction.ts";
 import { type TransactionRecord, tombstoneOf } from "./transaction-record.ts";
 import type { TransactionState } from "./transaction-state.ts";
 
-export function abortOverdue(state: TransactionState): CoordinatorResult<TransactionRecord, void> {
+export function abortTimedOutTransactions(state: TransactionState): CoordinatorResult<TransactionRecord, void> {
   const nowMs = state.services.nowMs();
   const aborted: Transaction[] = [];
   for (const transaction of state.all()) {

@@ -2,7 +2,7 @@
 import { errorCode } from "@samsa/protocol";
 
 /** Old clients know another error code for fenced producers. */
-export function fencedAs(error: number, { knowsFenced }: { readonly knowsFenced: boolean }): number {
+export function fencedErrorFor(error: number, { knowsFenced }: { readonly knowsFenced: boolean }): number {
   return error === errorCode.PRODUCER_FENCED && !knowsFenced ? errorCode.INVALID_PRODUCER_EPOCH : error;
 }
 
@@ -10,6 +10,6 @@ export function fencedAs(error: number, { knowsFenced }: { readonly knowsFenced:
  * Returns the error code for a refused request. Clients cannot fix records that are too large for the log, so they get
  * a general error.
  */
-export function refusalOf(error: number): number {
+export function clientErrorOf(error: number): number {
   return error === errorCode.MESSAGE_TOO_LARGE ? errorCode.UNKNOWN_SERVER_ERROR : error;
 }

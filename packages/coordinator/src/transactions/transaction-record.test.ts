@@ -2,11 +2,11 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { partitionSet } from "./partition-set.ts";
-import { begun, ending, firstOf, withPartitions } from "./transaction.ts";
+import { newTransaction, prepareEnd, withNewProducer, withPartitions } from "./transaction.ts";
 import { recordOf, transactionOf, transactionRecordSerde } from "./transaction-record.ts";
 
 const producer = { producerId: 0, producerEpoch: 4, lastProducerEpoch: -1, timeoutMs: 60_000 };
-const empty = begun(firstOf("a", 0), producer, 1_797_758_621_195);
+const empty = withNewProducer(newTransaction("a", 0), producer, 1_797_758_621_195);
 const partitions = partitionSet([{ name: "t", partitions: [0] }]);
 const open = withPartitions(empty, partitions, { version: 2, nowMs: 1_797_758_625_052 });
 
@@ -24,7 +24,7 @@ test("transaction log records have the expected bytes, with and without an open 
 });
 
 test("transaction.version 0 writes the old transaction log format, and both formats are read", () => {
-  const decided = ending(open, { isCommit: true, version: 0, nextProducerId: -1, nowMs: 1_797_758_625_052 });
+  const decided = prepareEnd(open, { isCommit: true, version: 0, nextProducerId: -1, nowMs: 1_797_758_625_052 });
   const value = bytesOf(decided, 0);
   assert.equal(value?.slice(0, 4), "0000");
   const serde = transactionRecordSerde(() => 2);

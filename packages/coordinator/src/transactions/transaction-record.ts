@@ -4,7 +4,7 @@ import { transactionLogKey } from "@samsa/protocol/messages/transaction-log-key"
 import { type TransactionLogValue, transactionLogValue } from "@samsa/protocol/messages/transaction-log-value";
 import { createRecordSerde, type RecordOf, type RecordSerde } from "../runtime/record-serde.ts";
 import { partitionSet } from "./partition-set.ts";
-import { none, type Transaction, transactionStatuses } from "./transaction.ts";
+import { notSet, type Transaction, transactionStatuses } from "./transaction.ts";
 
 const kinds = {
   TransactionLog: { key: transactionLogKey, value: transactionLogValue, valueVersion: 1 },
@@ -14,7 +14,7 @@ export type TransactionRecord = RecordOf<typeof kinds>;
 
 const oldVersion = 0;
 /** Defaults for the fields that the old version of values lacks. */
-const notInOldVersion = { previousProducerId: none, nextProducerId: none, clientTransactionVersion: 0 };
+const notInOldVersion = { previousProducerId: notSet, nextProducerId: notSet, clientTransactionVersion: 0 };
 
 /**
  * Brokers before `transaction.version` 1 can only read the old version of values, so that is written until the feature
@@ -43,7 +43,7 @@ export function recordOf(transaction: Transaction): TransactionRecord {
       previousProducerId: transaction.previousProducerId,
       nextProducerId: transaction.nextProducerId,
       producerEpoch: transaction.producerEpoch,
-      nextProducerEpoch: none,
+      nextProducerEpoch: notSet,
       transactionTimeoutMs: transaction.timeoutMs,
       transactionStatus: transactionStatuses.indexOf(status),
       transactionPartitions:
@@ -63,7 +63,8 @@ export function tombstoneOf({ transactionalId }: Transaction): TransactionRecord
 
 export function transactionOf(transactionalId: string, value: TransactionLogValue): Transaction {
   const status = transactionStatuses[value.transactionStatus];
-  if (status === undefined) throw new ProtocolError("transactionStatus", `unknown transaction status ${value.transactionStatus}`);
+  if (status === undefined)
+    throw new ProtocolError("transactionStatus", `unknown transaction status ${value.transactionStatus}`);
   const partitions = value.transactionPartitions ?? [];
   return {
     transactionalId,
@@ -71,7 +72,7 @@ export function transactionOf(transactionalId: string, value: TransactionLogValu
     producerEpoch: value.producerEpoch,
     previousProducerId: Number(value.previousProducerId),
     nextProducerId: Number(value.nextProducerId),
-    lastProducerEpoch: none,
+    lastProducerEpoch: notSet,
     timeoutMs: value.transactionTimeoutMs,
     status,
     partitions: partitionSet(partitions.map(({ topic: name, partitionIds }) => ({ name, partitions: partitionIds }))),

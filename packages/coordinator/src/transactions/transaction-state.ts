@@ -7,7 +7,7 @@
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState } from "../runtime/coordinator-state.ts";
 import { MarkerWriter } from "./marker-writer.ts";
-import { abortOverdue, removeExpired } from "./overdue.ts";
+import { abortTimedOutTransactions, removeExpired } from "./overdue.ts";
 import { isEnding, type Transaction } from "./transaction.ts";
 import { recordOf, type TransactionRecord, transactionOf } from "./transaction-record.ts";
 import type { TransactionServices } from "./transaction-services.ts";
@@ -66,7 +66,7 @@ export class TransactionState implements CoordinatorState<TransactionRecord> {
   loaded(): void {
     for (const transaction of this.all()) if (isEnding(transaction)) this.#markers.write(transaction);
     const { timeoutCheckIntervalMs, expirationCheckIntervalMs } = this.outside.settings();
-    this.#every("timeouts", timeoutCheckIntervalMs, () => abortOverdue(this));
+    this.#every("timeouts", timeoutCheckIntervalMs, () => abortTimedOutTransactions(this));
     this.#every("expiration", expirationCheckIntervalMs, () => removeExpired(this));
   }
 

@@ -42,9 +42,9 @@ export interface Transaction {
   readonly version: number;
 }
 
-export const none = -1;
+export const notSet = -1;
 /** From this version on, ending a transaction increases the epoch. */
-export const raisedEpochVersion = 2;
+export const epochBumpVersion = 2;
 /** The highest possible epoch. Producers only get lower ones, so that the last one can still be fenced. */
 const highestEpoch = 32_767;
 
@@ -62,19 +62,19 @@ function changed(transaction: Transaction, nowMs: number, changes: Partial<Trans
   return { ...transaction, previousProducerId: transaction.producerId, lastUpdateMs: nowMs, ...changes };
 }
 
-export function firstOf(transactionalId: string, producerId: number): Transaction {
+export function newTransaction(transactionalId: string, producerId: number): Transaction {
   return {
-    ...{ transactionalId, producerId, previousProducerId: none, nextProducerId: none },
-    ...{ producerEpoch: none, lastProducerEpoch: none, timeoutMs: 0, version: 0 },
-    ...{ status: "Empty", partitions: noPartitions, startMs: none, lastUpdateMs: none },
+    ...{ transactionalId, producerId, previousProducerId: notSet, nextProducerId: notSet },
+    ...{ producerEpoch: notSet, lastProducerEpoch: notSet, timeoutMs: 0, version: 0 },
+    ...{ status: "Empty", partitions: noPartitions, startMs: notSet, lastUpdateMs: notSet },
   };
 }
 
 type ProducerOf = Pick<Transaction, "producerId" | "producerEpoch" | "lastProducerEpoch" | "timeoutMs">;
 
 /** Returns the state with a new producer, which fences any with another epoch. */
-export function begun(transaction: Transaction, producer: ProducerOf, nowMs: number): Transaction {
-  return changed(transaction, nowMs, { ...producer, status: "Empty", partitions: noPartitions, startMs: none });
+export function withNewProducer(transaction: Transaction, producer: ProducerOf, nowMs: number): Transaction {
+  return changed(transaction, nowMs, { ...producer, status: "Empty", partitions: noPartitions, startMs: notSet });
 }
 
 export function withPartitions(
@@ -87,7 +87,7 @@ export function withPartitions(
   return changed(transaction, nowMs, { status: "Ongoing", partitions, startMs, version });
 }
 
-export interface Ending {
+export interface EndTransactionOptions {
   readonly isCommit: boolean;
   readonly version: number;
   /** Needed when the epochs are exhausted. */
@@ -96,9 +96,12 @@ export interface Ending {
 }
 
 /** Returns the state after the decision to commit or abort; the markers are still to be written. */
-export function ending(transaction: Transaction, { isCommit, version, nextProducerId, nowMs }: Ending): Transaction {
+export function prepareEnd(
+  transaction: Transaction,
+  { isCommit, version, nextProducerId, nowMs }: EndTransactionOptions,
+): Transaction {
   const { producerEpoch, status } = transaction;
-  const isRaised = version >= raisedEpochVersion;
+  const isRaised = version >= epochBumpVersion;
   return changed(transaction, nowMs, {
     status: isCommit ? "PrepareCommit" : "PrepareAbort",
     ...(isRaised ? { producerEpoch: epochAfter(producerEpoch), lastProducerEpoch: producerEpoch } : {}),
@@ -110,10 +113,13 @@ export function ending(transaction: Transaction, { isCommit, version, nextProduc
 }
 
 /** Returns the state in which the open transaction is aborted and its producer fenced. */
-export function endingFenced(transaction: Transaction, how: Omit<Ending, "isCommit">): Transaction {
-  const aborting = ending(transaction, { ...how, isCommit: false });
-  if (how.version >= raisedEpochVersion) return aborting;
-  return { ...aborting, producerEpoch: epochAfter(transaction.producerEpoch), lastProducerEpoch: none };
+export function prepareAbortAndFence(
+  transaction: Transaction,
+  options: Omit<EndTransactionOptions, "isCommit">,
+): Transaction {
+  const aborting = prepareEnd(transaction, { ...options, isCommit: false });
+  if (options.version >= epochBumpVersion) return aborting;
+  return { ...aborting, producerEpoch: epochAfter(transaction.producerEpoch), lastProducerEpoch: notSet };
 }
 
 function epochAfter(epoch: number): number {
@@ -121,12 +127,12 @@ function epochAfter(epoch: number): number {
 }
 
 /** Returns the state when every partition has its marker. */
-export function completed(transaction: Transaction, nowMs: number): Transaction {
+export function completeTransaction(transaction: Transaction, nowMs: number): Transaction {
   const { nextProducerId, status } = transaction;
   return changed(transaction, nowMs, {
     status: status === "PrepareCommit" ? "CompleteCommit" : "CompleteAbort",
     partitions: noPartitions,
-    nextProducerId: none,
-    ...(nextProducerId === none ? {} : { producerId: nextProducerId, producerEpoch: 0 }),
+    nextProducerId: notSet,
+    ...(nextProducerId === notSet ? {} : { producerId: nextProducerId, producerEpoch: 0 }),
   });
 }

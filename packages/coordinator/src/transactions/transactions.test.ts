@@ -18,7 +18,7 @@ import { initProducerIdRequest } from "@samsa/protocol/messages/init-producer-id
 import type { TransactionLogValue } from "@samsa/protocol/messages/transaction-log-value";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { CoordinatorBed, type StoryOperation } from "../runtime/test-bed.ts";
+import { CoordinatorTestBed, type TranscriptOperation } from "../runtime/test-bed.ts";
 import { addPartitions, type TransactionPartitions } from "./add-partitions.ts";
 import { describeTransaction } from "./describe-transaction.ts";
 import { endTransaction } from "./end-transaction.ts";
@@ -38,11 +38,11 @@ function formatted(response: unknown): unknown {
   return absent === undefined ? response : { ...(response as Verification), absent: [...eachPartition(absent)] };
 }
 
-function story<Request, Inner, Response>(
+function transcript<Request, Inner, Response>(
   request: MessageCodec<Request>,
   operation: Operation<Inner, Response>,
   inner: (request: Request) => Inner,
-): StoryOperation<TransactionState, TransactionRecord> {
+): TranscriptOperation<TransactionState, TransactionRecord> {
   const whole: Operation<Request, unknown> = {
     handle(state, given, context) {
       const result = operation.handle(state, inner(given), context);
@@ -50,7 +50,7 @@ function story<Request, Inner, Response>(
     },
     refuse: (given, error, context) => formatted(operation.refuse(inner(given), error, context)),
   };
-  return { operation: whole, request } as unknown as StoryOperation<TransactionState, TransactionRecord>;
+  return { operation: whole, request } as unknown as TranscriptOperation<TransactionState, TransactionRecord>;
 }
 
 function partitionsOf(version: number): (request: AddPartitionsToTxnRequest) => TransactionPartitions {
@@ -69,12 +69,12 @@ function partitionsOf(version: number): (request: AddPartitionsToTxnRequest) => 
 
 const same = <T>(request: T): T => request;
 const operations = {
-  init: story(initProducerIdRequest, initTransactionalProducerId, same),
-  add: story(addPartitionsToTxnRequest, addPartitions, partitionsOf(2)),
-  "add-old": story(addPartitionsToTxnRequest, addPartitions, partitionsOf(0)),
-  verify: story(addPartitionsToTxnRequest, verifyPartitions, partitionsOf(0)),
-  end: story(endTxnRequest, endTransaction, same),
-  describe: story(describeTransactionsRequest, describeTransaction, firstId),
+  init: transcript(initProducerIdRequest, initTransactionalProducerId, same),
+  add: transcript(addPartitionsToTxnRequest, addPartitions, partitionsOf(2)),
+  "add-old": transcript(addPartitionsToTxnRequest, addPartitions, partitionsOf(0)),
+  verify: transcript(addPartitionsToTxnRequest, verifyPartitions, partitionsOf(0)),
+  end: transcript(endTxnRequest, endTransaction, same),
+  describe: transcript(describeTransactionsRequest, describeTransaction, firstId),
 };
 
 function firstId({ transactionalIds }: DescribeTransactionsRequest): string {
@@ -88,7 +88,7 @@ function withFeature(featureLevel: number): MetadataImage {
 }
 
 /** A coordinator with the topic `t`, and services that a story can control. */
-function bed(): CoordinatorBed<TransactionState, TransactionRecord> {
+function bed(): CoordinatorTestBed<TransactionState, TransactionRecord> {
   let image = withFeature(2);
   let nextProducerId = 1000;
   let idsLeft = Number.POSITIVE_INFINITY;
@@ -113,7 +113,7 @@ function bed(): CoordinatorBed<TransactionState, TransactionRecord> {
     },
   };
   const serde = transactionRecordSerde(() => image.features.level("transaction.version"));
-  const coordinator = new CoordinatorBed<TransactionState, TransactionRecord>({
+  const coordinator = new CoordinatorTestBed<TransactionState, TransactionRecord>({
     serde,
     createState: (services) => new TransactionState(services, outside),
     operations,

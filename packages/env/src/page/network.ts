@@ -33,24 +33,24 @@ export class PageNetwork implements Network {
 
   watch(listener: () => void): () => void {
     const page = globalThis as unknown as PageGlobal;
-    const look = (): void => {
+    const check = (): void => {
       lookedMs = Date.now();
       if (page.document?.visibilityState !== "hidden") listener();
     };
-    page.document?.addEventListener("visibilitychange", look);
+    page.document?.addEventListener("visibilitychange", check);
     page.addEventListener("online", listener);
     // No event says that a device has slept, but then the time has jumped. In hidden pages it jumps all the time.
     let lookedMs = Date.now();
     let timer: ReturnType<typeof setTimeout>;
     const tick = (): void => {
-      if (Date.now() - lookedMs > sleepMsMin) look();
+      if (Date.now() - lookedMs > sleepMsMin) check();
       lookedMs = Date.now();
       timer = setTimeout(tick, tickMs);
     };
     tick();
     return () => {
       clearTimeout(timer);
-      page.document?.removeEventListener("visibilitychange", look);
+      page.document?.removeEventListener("visibilitychange", check);
       page.removeEventListener("online", listener);
     };
   }

@@ -52,19 +52,19 @@ test("deferred callbacks run after the pending promise callbacks", async () => {
 });
 
 test("a deferred callback that throws does not prevent other or later deferred callbacks", () => {
-  for (const place of [0, 1, 2]) {
+  for (const index of [0, 1, 2]) {
     const script = `
       import { realClock } from ${JSON.stringify(new URL("clock.ts", import.meta.url).href)};
       process.once("uncaughtException", () => setTimeout(() => realClock.defer(() => console.log("later")), 5));
       for (let index = 0; index < 3; index++) {
         realClock.defer(() => {
           realClock.defer(() => console.log("of " + index));
-          if (index === ${place}) throw new Error("a mistake");
+          if (index === ${index}) throw new Error("a mistake");
           console.log(index);
         });
       }`;
     const { stdout } = spawnSync(process.execPath, ["--input-type=module", "-e", script], { encoding: "utf8" });
-    const expected = ["0", "1", "2", "of 0", "of 1", "of 2", "later"].filter((line) => line !== String(place));
+    const expected = ["0", "1", "2", "of 0", "of 1", "of 2", "later"].filter((line) => line !== String(index));
     assert.deepEqual(stdout.trim().split("\n").sort(), expected.sort());
   }
 });

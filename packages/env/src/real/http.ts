@@ -6,13 +6,13 @@ import type { Agent, IncomingMessage } from "node:http";
 import type { RequestOptions } from "node:https";
 import { type HttpPool, type HttpStream, type HttpStreamRequest, timeoutError } from "../http.ts";
 import type { TlsOptions } from "../network.ts";
-import { trusting } from "./trust-anchors.ts";
+import { trustOptions } from "./trust-anchors.ts";
 
 const headerBytesMax = 64 * 1024;
 const plainAgents = new WeakMap<HttpPool, Agent>();
 const encryptedAgents = new WeakMap<HttpPool, Agent>();
 
-export function sendByNode(request: HttpStreamRequest, signal: AbortSignal): Promise<HttpStream> {
+export function sendWithNodeHttp(request: HttpStreamRequest, signal: AbortSignal): Promise<HttpStream> {
   const { url, body, idleTimeoutMs } = request;
   return new Promise((resolve, reject) => {
     let received: IncomingMessage | undefined;
@@ -70,7 +70,7 @@ function agentOf({ url, pool, tls }: HttpStreamRequest): Agent | false | undefin
 }
 
 function encryptionOf({ ca, checksHost = true, ...others }: TlsOptions): RequestOptions {
-  return { ...others, ...trusting(ca), ...(checksHost ? {} : { checkServerIdentity: () => undefined }) };
+  return { ...others, ...trustOptions(ca), ...(checksHost ? {} : { checkServerIdentity: () => undefined }) };
 }
 
 function headersOf({ headers }: IncomingMessage): HttpStream["headers"] {

@@ -15,7 +15,7 @@ const host = "127.0.0.1";
 
 /** Records all calls in order, and lets tests wait for them. */
 class Recorder implements ConnectionOwner {
-  readonly heard: string[] = [];
+  readonly events: string[] = [];
   readonly chunks: Buffer[] = [];
   connection: Connection | undefined;
   error: Error | undefined;
@@ -35,7 +35,7 @@ class Recorder implements ConnectionOwner {
 
   opened(connection: Connection): void {
     this.connection = connection;
-    this.#hear("opened");
+    this.#onEvent("opened");
     this.onOpened();
   }
 
@@ -48,16 +48,16 @@ class Recorder implements ConnectionOwner {
     assert(length > 0 && length <= this.#buffer.length);
     this.chunks.push(Buffer.from(this.#buffer.subarray(0, length)));
     this.onReceived(length);
-    this.#hear("received");
+    this.#onEvent("received");
   }
 
   drained(): void {
-    this.#hear("drained");
+    this.#onEvent("drained");
   }
 
   closed(error: Error | undefined): void {
     this.error = error;
-    this.#hear("closed");
+    this.#onEvent("closed");
   }
 
   until(condition: () => boolean): Promise<void> {
@@ -65,12 +65,12 @@ class Recorder implements ConnectionOwner {
     return new Promise((resolve) => this.#waiting.push({ condition, resolve }));
   }
 
-  untilHeard(what: string): Promise<void> {
-    return this.until(() => this.heard.includes(what));
+  untilReceived(what: string): Promise<void> {
+    return this.until(() => this.events.includes(what));
   }
 
-  #hear(what: string): void {
-    if (this.heard.at(-1) !== what) this.heard.push(what);
+  #onEvent(what: string): void {
+    if (this.events.at(-1) !== what) this.events.push(what);
     for (const waiter of this.#waiting) if (waiter.condition()) waiter.resolve();
   }
 
@@ -104,14 +104,14 @@ for (const reading of ["fast", "copying"] as const) {
     await fc.assert(
       fc.asyncProperty(sizes, buffers, async (partSizes, bufferSizes) => {
         const { listener, server } = await accepting(network);
-        let asked = 0;
-        server.bufferBytes = () => bufferSizes[asked++ % bufferSizes.length] ?? 1;
+        let sent = 0;
+        server.bufferBytes = () => bufferSizes[sent++ % bufferSizes.length] ?? 1;
         const parts = partSizes.map((size, index) => Buffer.alloc(size, index + 1));
         const client = new Recorder();
         const connection = network.connect({ host, port: listener.port }, client);
         connection.write(parts);
         connection.end();
-        await Promise.all([server.untilHeard("closed"), client.untilHeard("closed")]);
+        await Promise.all([server.untilReceived("closed"), client.untilReceived("closed")]);
         await listener.close();
         assert.ok(Buffer.concat(server.chunks).equals(Buffer.concat(parts)));
         assert.equal(server.error, undefined);
@@ -124,8 +124,8 @@ for (const reading of ["fast", "copying"] as const) {
     const { listener, server } = await accepting(network);
     const client = new Recorder();
     const connection = network.connect({ host, port: listener.port }, client);
-    assert.deepEqual(client.heard, []);
-    await client.untilHeard("opened");
+    assert.deepEqual(client.events, []);
+    await client.untilReceived("opened");
     connection.write([Buffer.from("question")]);
     await server.until(() => server.text === "question");
     assert.equal(server.open.remotePort, connection.localPort);
@@ -135,9 +135,9 @@ for (const reading of ["fast", "copying"] as const) {
     assert.notEqual(server.open.id, connection.id);
     connection.destroy();
     connection.destroy();
-    await Promise.all([client.untilHeard("closed"), server.untilHeard("closed")]);
-    assert.deepEqual(client.heard, ["opened", "drained", "closed"]);
-    assert.deepEqual(server.heard, ["opened", "received", "closed"]);
+    await Promise.all([client.untilReceived("closed"), server.untilReceived("closed")]);
+    assert.deepEqual(client.events, ["opened", "drained", "closed"]);
+    assert.deepEqual(server.events, ["opened", "received", "closed"]);
     await listener.close();
   });
 
@@ -148,7 +148,7 @@ for (const reading of ["fast", "copying"] as const) {
     const failed = await new Promise((resolve) => connection.write(parts, resolve));
     assert.equal(failed, undefined);
     connection.end();
-    await server.untilHeard("closed");
+    await server.untilReceived("closed");
     assert.equal(server.text, parts.join(""));
     await listener.close();
   });
@@ -169,25 +169,25 @@ for (const reading of ["fast", "copying"] as const) {
       server.onOpened = () => server.open.pause();
       const client = new Recorder();
       const connection = network.connect({ host, port: listener.port }, client);
-      await client.untilHeard("opened");
+      await client.untilReceived("opened");
       const count = 4000;
-      const told: number[] = [];
+      const reported: number[] = [];
       const sent: Buffer[] = [];
       for (let index = 0; index < count; index++) {
         const bytes = Buffer.alloc(1 + ((index * 37) % 6000), index);
         sent.push(bytes);
         connection.write([bytes], (error) => {
           assert.equal(error, undefined);
-          told.push(index);
+          reported.push(index);
         });
         if (index % 100 === 0) await turn();
       }
-      assert(told.length < count, "the peer takes nothing, so not all can have left");
+      assert(reported.length < count, "the peer takes nothing, so not all can have left");
       server.open.resume();
       connection.end();
-      await server.untilHeard("closed");
-      await client.untilHeard("closed");
-      assert.deepEqual(told, [...sent.keys()]);
+      await server.untilReceived("closed");
+      await client.untilReceived("closed");
+      assert.deepEqual(reported, [...sent.keys()]);
       assert.equal(connection.sentBytes, Buffer.concat(sent).length);
       assert.ok(Buffer.concat(server.chunks).equals(Buffer.concat(sent)));
       await listener.close();
@@ -198,25 +198,25 @@ for (const reading of ["fast", "copying"] as const) {
     const { listener, server } = await accepting(network);
     const client = new Recorder();
     const connection = network.connect({ host, port: listener.port }, client);
-    await client.untilHeard("opened");
-    const heard: string[] = [];
+    await client.untilReceived("opened");
+    const events: string[] = [];
     // Called from an immediate, so that the socket is closed before the next steps.
     await turn();
-    connection.write([Buffer.from("last words")], () => heard.push(client.heard.join()));
+    connection.write([Buffer.from("last words")], () => events.push(client.events.join()));
     connection.destroy();
-    assert.deepEqual(heard, []);
-    await client.untilHeard("closed");
-    assert.deepEqual(heard, ["opened"]);
-    await server.untilHeard("closed");
+    assert.deepEqual(events, []);
+    await client.untilReceived("closed");
+    assert.deepEqual(events, ["opened"]);
+    await server.untilReceived("closed");
     await listener.close();
   });
 
   test(named("a reset by the peer closes with ECONNRESET"), async () => {
     const { listener, server } = await accepting(network);
     const peer = net.connect(listener.port, host);
-    await server.untilHeard("opened");
+    await server.untilReceived("opened");
     peer.resetAndDestroy();
-    await server.untilHeard("closed");
+    await server.untilReceived("closed");
     assert.equal(errorCode(server.error), "ECONNRESET");
     await listener.close();
   });
@@ -227,8 +227,8 @@ for (const reading of ["fast", "copying"] as const) {
     const client = new Recorder();
     const connection = network.connect({ host, port: listener.port }, client);
     const failed = new Promise<Error | undefined>((resolve) => connection.write([Buffer.from("x")], resolve));
-    await client.untilHeard("closed");
-    assert.deepEqual(client.heard, ["closed"]);
+    await client.untilReceived("closed");
+    assert.deepEqual(client.events, ["closed"]);
     assert.equal(errorCode(client.error), "ECONNREFUSED");
     assert.ok((await failed) instanceof Error);
   });
@@ -237,17 +237,17 @@ for (const reading of ["fast", "copying"] as const) {
     const { listener, server } = await accepting(network);
     const peer = net.connect({ port: listener.port, host, onread: { buffer: Buffer.alloc(1), callback: () => false } });
     peer.on("error", () => {});
-    await server.untilHeard("opened");
+    await server.untilReceived("opened");
     const outcomes: string[] = [];
     for (let count = 0; count < 4; count++) {
       server.open.write([Buffer.alloc(4 << 20), Buffer.alloc(4 << 20)], (error) => {
-        outcomes.push(`${error === undefined ? "sent" : "failed"}${server.heard.includes("closed") ? " late" : ""}`);
+        outcomes.push(`${error === undefined ? "sent" : "failed"}${server.events.includes("closed") ? " late" : ""}`);
       });
     }
     await turn();
     assert.ok(server.open.queuedBytes > 8 << 20);
     server.open.destroy();
-    await server.untilHeard("closed");
+    await server.untilReceived("closed");
     assert.deepEqual(outcomes, ["failed", "failed", "failed", "failed"]);
     peer.destroy();
     await listener.close();
@@ -261,10 +261,10 @@ for (const reading of ["fast", "copying"] as const) {
     };
     const client = new Recorder();
     network.connect({ host, port: listener.port }, client).write([Buffer.alloc(100_000)]);
-    await server.untilHeard("closed");
+    await server.untilReceived("closed");
     assert.ok(server.receivedBytes <= 110);
     assert.equal(server.error?.message, "enough");
-    await client.untilHeard("closed");
+    await client.untilReceived("closed");
     await listener.close();
   });
 
@@ -281,12 +281,12 @@ for (const reading of ["fast", "copying"] as const) {
     const client = new Recorder();
     const connection = network.connect({ host, port: listener.port }, client);
     connection.write([Buffer.alloc(10_000)]);
-    await client.untilHeard("drained");
+    await client.untilReceived("drained");
     for (let count = 0; count < 20; count++) await turn();
     assert.equal(server.receivedBytes, pausedAt);
     connection.end();
     server.open.resume();
-    await server.untilHeard("closed");
+    await server.untilReceived("closed");
     assert.equal(server.receivedBytes, 10_000);
     await listener.close();
   });
@@ -296,7 +296,7 @@ for (const reading of ["fast", "copying"] as const) {
     server.onOpened = () => server.open.pause();
     const client = new Recorder();
     network.connect({ host, port: listener.port }, client).write([Buffer.from("early")]);
-    await client.untilHeard("drained");
+    await client.untilReceived("drained");
     for (let count = 0; count < 20; count++) await turn();
     assert.equal(server.text, "");
     server.open.resume();
@@ -307,14 +307,14 @@ for (const reading of ["fast", "copying"] as const) {
 
   test(named("a peer that only stopped sending still gets the answer"), async () => {
     const { listener, server } = await accepting(network);
-    const answer = Buffer.alloc(3 << 20, 7);
-    server.onReceived = () => server.open.write([answer]);
+    const response = Buffer.alloc(3 << 20, 7);
+    server.onReceived = () => server.open.write([response]);
     const peer = net.connect({ port: listener.port, host, allowHalfOpen: true });
     peer.end("q");
     let bytes = 0;
     for await (const chunk of peer) bytes += chunk.length;
-    assert.equal(bytes, answer.length);
-    await server.untilHeard("closed");
+    assert.equal(bytes, response.length);
+    await server.untilReceived("closed");
     assert.equal(server.error, undefined);
     await listener.close();
   });
@@ -323,10 +323,10 @@ for (const reading of ["fast", "copying"] as const) {
     const { listener, server } = await accepting(network);
     const client = new Recorder();
     network.connect({ host, port: listener.port }, client);
-    await server.untilHeard("opened");
+    await server.untilReceived("opened");
     server.open.write([Buffer.alloc(3 << 20), Buffer.alloc(3 << 20)]);
     server.open.end();
-    await Promise.all([client.untilHeard("closed"), server.untilHeard("closed")]);
+    await Promise.all([client.untilReceived("closed"), server.untilReceived("closed")]);
     assert.equal(client.receivedBytes, 6 << 20);
     await listener.close();
   });
@@ -335,10 +335,10 @@ for (const reading of ["fast", "copying"] as const) {
     const { listener } = await accepting(network);
     const client = new Recorder();
     const connection = network.connect({ host, port: listener.port }, client);
-    await client.untilHeard("opened");
+    await client.untilReceived("opened");
     connection.end();
     assert.ok((await new Promise((resolve) => connection.write([Buffer.from("late")], resolve))) instanceof Error);
-    await client.untilHeard("closed");
+    await client.untilReceived("closed");
     assert.ok((await new Promise((resolve) => connection.write([Buffer.from("later")], resolve))) instanceof Error);
     await listener.close();
   });
@@ -347,7 +347,7 @@ for (const reading of ["fast", "copying"] as const) {
     const { listener, server } = await accepting(network);
     const client = new Recorder();
     network.connect({ host, port: listener.port }, client);
-    await Promise.all([client.untilHeard("opened"), server.untilHeard("opened")]);
+    await Promise.all([client.untilReceived("opened"), server.untilReceived("opened")]);
     await listener.close();
     await listener.close();
     const again = await network.listen({ host, port: listener.port }, () => new Recorder());
@@ -355,7 +355,7 @@ for (const reading of ["fast", "copying"] as const) {
     server.open.write([Buffer.from("still here")]);
     await client.until(() => client.text === "still here");
     client.open.destroy();
-    await server.untilHeard("closed");
+    await server.untilReceived("closed");
   });
 
   test(named("a port that is taken rejects with EADDRINUSE"), async () => {
@@ -377,11 +377,11 @@ for (const reading of ["fast", "copying"] as const) {
     const clients = Array.from({ length: 50 }, () => new Recorder());
     for (const client of clients) {
       const connection = network.connect({ host, port: listener.port }, client);
-      await client.untilHeard("opened");
+      await client.untilReceived("opened");
       connection.end();
     }
-    await Promise.all(clients.map((client) => client.untilHeard("closed")));
-    await Promise.all(servers.map((server) => server.untilHeard("closed")));
+    await Promise.all(clients.map((client) => client.untilReceived("closed")));
+    await Promise.all(servers.map((server) => server.untilReceived("closed")));
     await listener.close();
     await turn(); // The listener's own handle is closed at the end of a turn.
     const sockets = process.getActiveResourcesInfo().filter((name) => name.startsWith("TCP"));

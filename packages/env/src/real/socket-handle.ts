@@ -22,7 +22,7 @@ export function takeHandle(socket: net.Socket): object | undefined {
 }
 
 /** Returns the TCP socket below a TLS socket, which keeps its address after it is closed. */
-export function carrierOf(socket: net.Socket): net.Socket {
+export function tcpSocketOf(socket: net.Socket): net.Socket {
   return (Reflect.get(socket, "_parent") as net.Socket | undefined | null) ?? socket;
 }
 

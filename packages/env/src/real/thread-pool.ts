@@ -6,7 +6,7 @@
  * Invariant: at most half of the threads read files and at most a quarter compute (but at least one each); the others
  * are for writes, syncs and directory operations.
  */
-import type { PoolDone, PoolWork, ThreadPool } from "../thread-pool.ts";
+import type { PoolCallback, PoolWork, ThreadPool } from "../thread-pool.ts";
 
 /** As in libuv: four threads by default, at most 1024. */
 const threads = Math.min(Math.max(1, Number(process.env.UV_THREADPOOL_SIZE ?? 4) || 4), 1024);
@@ -42,8 +42,8 @@ export class PoolLane {
     next(this.#leave);
   };
 
-  constructor(places: number) {
-    this.#free = Math.max(1, Math.floor(places));
+  constructor(slots: number) {
+    this.#free = Math.max(1, Math.floor(slots));
   }
 
   /**
@@ -70,7 +70,7 @@ export const readLane = new PoolLane(threads / 2);
 const computingLane = new PoolLane(threads / 4);
 
 export const realThreadPool: ThreadPool = {
-  run<T>(work: PoolWork<T>, done: PoolDone<T>): void {
+  run<T>(work: PoolWork<T>, done: PoolCallback<T>): void {
     computingLane.enter((leave) =>
       work.start((error, result) => {
         leave();

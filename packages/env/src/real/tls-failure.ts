@@ -47,7 +47,7 @@ const rsaKeyBitsMin = 1024;
 const brokenSignatures = ["02", "03", "04"].map((last) => Buffer.from(`06092a864886f70d0101${last}`, "hex"));
 
 /** Returns why a trusted certificate is too weak to prove anything: it could be forged. The limits are Java's. */
-export function weaknessOf(certificate: X509Certificate | undefined): string | undefined {
+export function certificateWeakness(certificate: X509Certificate | undefined): string | undefined {
   for (let next = certificate; next !== undefined; next = next.issuerCertificate) {
     // The last certificate of the chain is trusted itself, so its signature does not matter.
     if (next.checkIssued(next)) return undefined;

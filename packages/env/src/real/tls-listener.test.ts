@@ -16,9 +16,9 @@ import { RealNetwork } from "./network.ts";
 import { TlsListener, type TlsListenerLimits } from "./tls-listener.ts";
 
 const host = "127.0.0.1";
-/** Certificates without an expiry date in the near future; `stranger` is self-signed. */
+/** Certificates without an expiry date in the near future; `pending` is self-signed. */
 const pem = (name: string) => readFileSync(join(import.meta.dirname, "testdata", `${name}.pem`), "utf8");
-const [ca, server, client, stranger] = ["ca", "server", "client", "stranger"].map(pem);
+const [ca, server, client, pending] = ["ca", "server", "client", "stranger"].map(pem);
 const serving: TlsListenerOptions = { cert: server, key: server, ca, clientAuth: "none" };
 
 /** Records the received data. */
@@ -184,8 +184,8 @@ test("a TLS handshake failure is logged with the client's address, also if it ha
 
 test("an untrusted client gets a TLS alert, and one log line gives the reason", async () => {
   const cases = [
-    ["requested", { cert: stranger, key: stranger }, /its certificate is rejected: it is self-signed/],
-    ["required", { cert: stranger, key: stranger }, /its certificate is rejected: it is self-signed/],
+    ["requested", { cert: pending, key: pending }, /its certificate is rejected: it is self-signed/],
+    ["required", { cert: pending, key: pending }, /its certificate is rejected: it is self-signed/],
     ["required", {}, /it presented no certificate, but ssl.client.auth=required/],
   ] as const;
   for (const [clientAuth, options, expected] of cases) {
@@ -200,7 +200,7 @@ test("an untrusted client gets a TLS alert, and one log line gives the reason", 
 
 test("a client that does not trust the server certificate is reported in one log line", async () => {
   await using listening = await listen(serving);
-  const error = await listening.connect({ ca: stranger }).whenClosed;
+  const error = await listening.connect({ ca: pending }).whenClosed;
   assert(error !== undefined);
   await listening.accepted[0]?.whenClosed;
   // Node's client checks the certificate after the handshake, and disconnects without an alert.
@@ -211,9 +211,9 @@ test("a renewed certificate is used for new connections, and open connections st
   await using listening = await listen(serving);
   const early = listening.connect();
   const connection = await early.whenOpened;
-  listening.listener.renewTls({ ...serving, cert: stranger, key: stranger });
+  listening.listener.renewTls({ ...serving, cert: pending, key: pending });
   assert((await listening.connect().whenClosed) !== undefined);
-  const late = await listening.connect({ ca: stranger, checksHost: false }).whenOpened;
+  const late = await listening.connect({ ca: pending, checksHost: false }).whenOpened;
   connection.write([Buffer.from("still here")]);
   assert.equal(String(await listening.accepted[0]?.bytes(10)), "still here");
   assert.throws(() => listening.listener.renewTls({ ...serving, key: client }), /mismatch/);

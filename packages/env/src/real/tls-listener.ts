@@ -5,7 +5,7 @@
  * first bytes arrive. Handshakes start one by one, with pauses for other work. A connection is closed if its handshake
  * takes longer than `handshakeMsMax`.
  *
- * Invariants: each socket is removed from `#strangers` when its handshake is done or when it is closed; `encrypted` is
+ * Invariants: each socket is removed from `#handshakes` when its handshake is done or when it is closed; `encrypted` is
  * called at most once for it.
  */
 
@@ -14,10 +14,10 @@ import type { Server, TLSSocket } from "node:tls";
 import type { Logger } from "../logger.ts";
 import type { TlsListenerOptions } from "../network.ts";
 import { realClock } from "./clock.ts";
-import { carrierOf, sendAlert } from "./socket-handle.ts";
+import { sendAlert, tcpSocketOf } from "./socket-handle.ts";
 import { setImmediate } from "./timers.ts";
-import { certificateFailure, handshakeFailure, weaknessOf } from "./tls-failure.ts";
-import { allowPartialTrustChain, trusting } from "./trust-anchors.ts";
+import { certificateFailure, certificateWeakness, handshakeFailure } from "./tls-failure.ts";
+import { allowPartialTrustChain, trustOptions } from "./trust-anchors.ts";
 
 /** The time from accepting the connection to the end of the handshake. */
 const handshakeMsMax = 30_000;
@@ -32,7 +32,7 @@ const pauseShare = 2;
 const alertMsMax = 1000;
 const handshakeRecord = 0x16;
 
-interface Stranger {
+interface PendingHandshake {
   readonly socket: net.Socket;
   readonly sinceMs: number;
   readonly encrypted: (socket: TLSSocket) => void;
@@ -50,9 +50,9 @@ export class TlsListener {
   readonly #server: Server;
   #clientAuth: TlsListenerOptions["clientAuth"];
   /** Connections without a completed handshake by their addresses, in order of arrival. */
-  readonly #strangers = new Map<string, Stranger>();
+  readonly #handshakes = new Map<string, PendingHandshake>();
   /** Clients that have sent data and whose handshake has not started. */
-  readonly #waiting: Stranger[] = [];
+  readonly #waiting: PendingHandshake[] = [];
   /** A handshake has just started, so the next one waits. */
   #isPausing = false;
   #underWay = 0;
@@ -64,10 +64,10 @@ export class TlsListener {
     this.#limits = { handshakeMsMax, handshakesMax, ...limits };
     this.#clientAuth = options.clientAuth;
     const { createServer } = process.getBuiltinModule("node:tls");
-    const asksForCertificate = options.clientAuth !== "none";
+    const requestsCertificate = options.clientAuth !== "none";
     this.#server = createServer({
       ...contextOptions(options),
-      requestCert: asksForCertificate,
+      requestCert: requestsCertificate,
       // Otherwise Node would close the connection without an alert.
       rejectUnauthorized: false,
     });
@@ -83,16 +83,16 @@ export class TlsListener {
 
   /** The listener owns the socket until it calls `encrypted` or the socket is closed. */
   accept(socket: net.Socket, encrypted: (socket: TLSSocket) => void): void {
-    const stranger: Stranger = { socket, encrypted, sinceMs: realClock.monotonicMs(), isUnderWay: false };
+    const client: PendingHandshake = { socket, encrypted, sinceMs: realClock.monotonicMs(), isUnderWay: false };
     const key = addressOf(socket);
-    this.#strangers.set(key, stranger);
-    socket.once("close", () => this.#forget(key, stranger));
-    socket.once("readable", () => this.#hear(stranger));
+    this.#handshakes.set(key, client);
+    socket.once("close", () => this.#forget(key, client));
+    socket.once("readable", () => this.#readFirstBytes(client));
     if (!this.#hasTimer) this.#setTimer(this.#limits.handshakeMsMax);
   }
 
-  #hear(stranger: Stranger): void {
-    const { socket } = stranger;
+  #readFirstBytes(client: PendingHandshake): void {
+    const { socket } = client;
     const first: Buffer | null = socket.read();
     // The client has closed the connection.
     if (first === null) return void socket.destroy();
@@ -102,18 +102,18 @@ export class TlsListener {
       return;
     }
     socket.unshift(first);
-    this.#waiting.push(stranger);
+    this.#waiting.push(client);
     if (this.#isPausing) return;
     this.#isPausing = true;
     setImmediate(() => this.#beginNext());
   }
 
   #beginNext(): void {
-    const stranger = this.#waiting.shift();
-    this.#isPausing = stranger !== undefined;
-    if (stranger === undefined) return;
+    const client = this.#waiting.shift();
+    this.#isPausing = client !== undefined;
+    if (client === undefined) return;
     const begunMs = realClock.monotonicMs();
-    if (!stranger.socket.destroyed) this.#begin(stranger);
+    if (!client.socket.destroyed) this.#begin(client);
     // OpenSSL sends its response within this turn.
     setImmediate(() => {
       const tookMs = realClock.monotonicMs() - begunMs;
@@ -122,15 +122,15 @@ export class TlsListener {
     });
   }
 
-  #begin(stranger: Stranger): void {
+  #begin(client: PendingHandshake): void {
     if (this.#underWay >= this.#limits.handshakesMax) this.#closeOldest();
-    stranger.isUnderWay = true;
+    client.isUnderWay = true;
     this.#underWay++;
-    this.#server.emit("connection", stranger.socket);
+    this.#server.emit("connection", client.socket);
   }
 
   #closeOldest(): void {
-    for (const { socket, isUnderWay } of this.#strangers.values()) {
+    for (const { socket, isUnderWay } of this.#handshakes.values()) {
       if (!isUnderWay || socket.destroyed) continue;
       this.#refuse(socket, `it was the oldest of ${this.#limits.handshakesMax} unfinished handshakes`);
       socket.destroy();
@@ -141,18 +141,18 @@ export class TlsListener {
   /** Checks the client's certificate after the handshake. */
   #judge(socket: TLSSocket): void {
     const key = addressOf(socket);
-    const stranger = this.#strangers.get(key);
-    if (stranger === undefined) return void socket.destroy();
+    const client = this.#handshakes.get(key);
+    if (client === undefined) return void socket.destroy();
     const shown = this.#clientAuth === "none" ? undefined : socket.getPeerX509Certificate();
     const isShown = shown !== undefined;
-    const failure = socket.authorized ? weaknessOf(shown) : certificateFailure(socket.authorizationError);
+    const failure = socket.authorized ? certificateWeakness(shown) : certificateFailure(socket.authorizationError);
     if (isShown && failure !== undefined) {
       this.#refuse(socket, `its certificate is rejected: ${failure}`);
     } else if (!isShown && this.#clientAuth === "required") {
       this.#refuse(socket, "it presented no certificate, but ssl.client.auth=required");
     } else {
-      this.#forget(key, stranger);
-      stranger.encrypted(socket);
+      this.#forget(key, client);
+      client.encrypted(socket);
       return;
     }
     socket.on("error", () => {});
@@ -172,14 +172,14 @@ export class TlsListener {
   }
 
   #refuse(socket: net.Socket, reason: string): void {
-    const { remoteAddress, remotePort } = carrierOf(socket);
+    const { remoteAddress, remotePort } = tcpSocketOf(socket);
     this.#logger.warn(`Closed connection from ${remoteAddress}:${remotePort} during the TLS handshake: ${reason}`);
   }
 
-  #forget(key: string, stranger: Stranger): void {
-    if (this.#strangers.get(key) !== stranger) return;
-    this.#strangers.delete(key);
-    if (stranger.isUnderWay) this.#underWay--;
+  #forget(key: string, client: PendingHandshake): void {
+    if (this.#handshakes.get(key) !== client) return;
+    this.#handshakes.delete(key);
+    if (client.isUnderWay) this.#underWay--;
   }
 
   #setTimer(delayMs: number): void {
@@ -190,7 +190,7 @@ export class TlsListener {
   #closeLate(): void {
     this.#hasTimer = false;
     const latestMs = realClock.monotonicMs() - this.#limits.handshakeMsMax;
-    for (const { socket, sinceMs } of this.#strangers.values()) {
+    for (const { socket, sinceMs } of this.#handshakes.values()) {
       if (sinceMs > latestMs) {
         this.#setTimer(sinceMs - latestMs);
         return;
@@ -205,13 +205,13 @@ export class TlsListener {
 
 function contextOptions(options: TlsListenerOptions) {
   const { ca, cert, key, passphrase, clientAuth, minVersion, maxVersion } = options;
-  const { DEFAULT_CIPHERS: usual } = process.getBuiltinModule("node:tls");
-  const wanted = options.ciphers ?? usual;
-  // By default OpenSSL refuses RSA keys of 1,024 bits and SHA-1, which Java accepts; `weaknessOf` refuses weaker ones.
+  const { DEFAULT_CIPHERS: defaults } = process.getBuiltinModule("node:tls");
+  const requested = options.ciphers ?? defaults;
+  // By default OpenSSL refuses RSA keys of 1,024 bits and SHA-1, which Java accepts; `certificateWeakness` refuses weaker ones.
   // The security level is part of the cipher list for TLS 1.2, so it cannot be set if that is empty.
-  const takesOld = clientAuth !== "none" && wanted.split(":").some((name) => !name.startsWith("TLS_"));
-  const ciphers = takesOld ? `${wanted}:@SECLEVEL=0` : options.ciphers;
-  return { ...trusting(ca), cert, key, passphrase, ciphers, minVersion, maxVersion };
+  const takesOld = clientAuth !== "none" && requested.split(":").some((name) => !name.startsWith("TLS_"));
+  const ciphers = takesOld ? `${requested}:@SECLEVEL=0` : options.ciphers;
+  return { ...trustOptions(ca), cert, key, passphrase, ciphers, minVersion, maxVersion };
 }
 
 /** Identifies a connection by both of its addresses, for the TCP and the TLS socket alike. */

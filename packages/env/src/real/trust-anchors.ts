@@ -11,10 +11,10 @@ const certificates = /-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE----
 const versionTag = 0xa0;
 const utcTimeTag = 0x17;
 
-export type Authorities = string | Buffer | readonly (string | Buffer)[];
+export type CertificateAuthorities = string | Buffer | readonly (string | Buffer)[];
 
 /** Returns Node's options `ca` and `allowPartialTrustChain`. Without authorities, Node uses its defaults. */
-export function trusting(ca: Authorities | undefined): {
+export function trustOptions(ca: CertificateAuthorities | undefined): {
   readonly ca?: (string | Buffer)[];
   readonly allowPartialTrustChain?: true;
 } {

@@ -4,7 +4,7 @@ import type { Logger } from "../logger.ts";
 import type { World } from "../world.ts";
 import { realClock } from "./clock.ts";
 import { realFileSystem } from "./file-system.ts";
-import { sendByNode } from "./http.ts";
+import { sendWithNodeHttp } from "./http.ts";
 import { RealNetwork } from "./network.ts";
 import { realRandom } from "./random.ts";
 import { realThreadPool } from "./thread-pool.ts";
@@ -15,7 +15,7 @@ export function createRealWorld(options: { logger: Logger }): World {
     random: realRandom,
     files: realFileSystem,
     network: new RealNetwork({ logger: options.logger }),
-    http: createHttp(realClock, sendByNode),
+    http: createHttp(realClock, sendWithNodeHttp),
     threads: realThreadPool,
     logger: options.logger,
   };

@@ -22,7 +22,7 @@ export interface BucketRequest {
  * `refused` and `unavailable`: the request has no effect. `cut short`: a part of the content was sent. `unanswered`: the
  * request takes effect, but it fails. `late`: it takes half a minute.
  */
-export type BucketTrouble = "refused" | "unavailable" | "cut short" | "unanswered" | "late";
+export type BucketFault = "refused" | "unavailable" | "cut short" | "unanswered" | "late";
 
 const wayMs = 2;
 const lateMs = 30_000;
@@ -31,7 +31,7 @@ const partBytes = 4096;
 export class SimulatedBucket {
   readonly objects = new Map<string, Buffer>();
   /** Called for each request. */
-  troubleOf: (request: BucketRequest) => BucketTrouble | undefined = () => undefined;
+  faultOf: (request: BucketRequest) => BucketFault | undefined = () => undefined;
 
   /** The store as the host with this clock uses it. */
   from(clock: Clock): ObjectStore {
@@ -71,12 +71,12 @@ export class SimulatedBucket {
   }
 
   async #request<T>(clock: Clock, request: BucketRequest, work: (isCutShort: boolean) => Promise<T>): Promise<T> {
-    const trouble = this.troubleOf(request);
-    await pause(clock, trouble === "late" ? lateMs : wayMs);
-    if (trouble === "refused" || trouble === "unavailable") throw failure(trouble, request.key);
-    const result = await work(trouble === "cut short");
+    const fault = this.faultOf(request);
+    await pause(clock, fault === "late" ? lateMs : wayMs);
+    if (fault === "refused" || fault === "unavailable") throw failure(fault, request.key);
+    const result = await work(fault === "cut short");
     await pause(clock, wayMs);
-    if (trouble === "cut short" || trouble === "unanswered") throw failure("unavailable", request.key);
+    if (fault === "cut short" || fault === "unanswered") throw failure("unavailable", request.key);
     return result;
   }
 }

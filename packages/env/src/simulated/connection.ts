@@ -12,7 +12,7 @@ import { SimulatedFileRange } from "./file-range.ts";
 import type { SimulatedInternet } from "./internet.ts";
 import { networkError } from "./network-error.ts";
 import type { NetworkHost } from "./network-host.ts";
-import { type Item, Pipe } from "./pipe.ts";
+import { Pipe, type PipeItem } from "./pipe.ts";
 import type { HostProcess } from "./timeline.ts";
 
 type Done = (error: Error | undefined) => void;
@@ -60,7 +60,7 @@ export class SimulatedConnection implements Connection {
   /** Bytes read here that were not acknowledged to the peer yet. */
   #unofferedBytes = 0;
   #waitsForRoom = false;
-  #arrived: Item[] = [];
+  #arrived: PipeItem[] = [];
   #lastSentUs = 0;
 
   constructor(
@@ -102,12 +102,12 @@ export class SimulatedConnection implements Connection {
   }
 
   /** An item has arrived at the other host. */
-  #reached(to: NetworkHost, item: Item): void {
+  #reached(to: NetworkHost, item: PipeItem): void {
     if (this.peer !== undefined) this.peer.receive(item);
     else if (item.kind === "open") this.#internet.accept(this, this.#host, to);
   }
 
-  receive(item: Item): void {
+  receive(item: PipeItem): void {
     if (this.#state === "closed") {
       if (item.kind === "data") this.#outgoing.send({ kind: "reset", code: "ECONNRESET" });
     } else if (item.kind === "open") this.open();
@@ -119,7 +119,7 @@ export class SimulatedConnection implements Connection {
     }
   }
 
-  #receiveReset(item: Item & { kind: "reset" }): void {
+  #receiveReset(item: PipeItem & { kind: "reset" }): void {
     // A reset discards unread data, and a paused reader does not notice it.
     if (this.#paused && this.#state === "open") this.#arrived = [item];
     else this.fail(item.code);
@@ -289,9 +289,9 @@ export class SimulatedConnection implements Connection {
   }
 
   /** The host's process has ended: the kernel resets the connection, or the whole machine is off. */
-  abandon(answer: "reset" | "silence"): void {
+  abandon(response: "reset" | "silence"): void {
     this.#host.ends.delete(this);
-    if (answer === "reset" && this.#state !== "closed") this.#outgoing.send({ kind: "reset", code: "ECONNRESET" });
+    if (response === "reset" && this.#state !== "closed") this.#outgoing.send({ kind: "reset", code: "ECONNRESET" });
     this.#state = "closed";
     this.#owner = undefined;
     this.#queue = [];

@@ -12,7 +12,7 @@ export interface SeekTime {
 }
 
 /** Byte positions. */
-export interface HeadWay {
+export interface HeadMovement {
   readonly from: number;
   readonly to: number;
   readonly leavesUs: number;
@@ -22,7 +22,7 @@ export interface HeadWay {
 const megabyte = 1_048_576;
 
 export class DiskHead {
-  way: HeadWay = { from: 0, to: 0, leavesUs: 0, arrivesUs: 0 };
+  way: HeadMovement = { from: 0, to: 0, leavesUs: 0, arrivesUs: 0 };
   #file: FileNode | undefined;
   #position = 0;
 

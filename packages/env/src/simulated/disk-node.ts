@@ -14,7 +14,7 @@ export interface CrashLosses {
 }
 
 /** `random`: each unsynced change is kept, torn or lost at random. */
-export type UnsyncedFate = "random" | "lost" | "kept";
+export type UnsyncedOutcome = "random" | "lost" | "kept";
 
 /** Above this limit, the kernel writes the oldest changes back without a sync. */
 const unsyncedBytesMax = 16 * 1024 * 1024;
@@ -100,7 +100,7 @@ export class FileNode {
     this.#unsyncedBytes = 0;
   }
 
-  crash(fate: UnsyncedFate, prng: Prng, losses: CrashLosses): void {
+  crash(outcome: UnsyncedOutcome, prng: Prng, losses: CrashLosses): void {
     const changes = this.#unsynced;
     this.#unsynced = [];
     this.#unsyncedBytes = 0;
@@ -108,8 +108,8 @@ export class FileNode {
     const inOrder = prng.chance(0.5);
     const keptInOrder = prng.integer(changes.length + 1);
     for (const [index, change] of changes.entries()) {
-      if (fate === "kept") this.#settle(change);
-      else if (fate === "lost") this.#lose(change, losses);
+      if (outcome === "kept") this.#settle(change);
+      else if (outcome === "lost") this.#lose(change, losses);
       else if (inOrder && index !== keptInOrder) {
         if (index < keptInOrder) this.#settle(change);
         else this.#lose(change, losses);

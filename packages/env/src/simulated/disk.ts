@@ -10,7 +10,7 @@
  */
 import assert from "node:assert";
 import { FileSystemError } from "../file-system.ts";
-import { type CrashLosses, DirectoryNode, type DiskNode, FileNode, type UnsyncedFate } from "./disk-node.ts";
+import { type CrashLosses, DirectoryNode, type DiskNode, FileNode, type UnsyncedOutcome } from "./disk-node.ts";
 import type { Prng } from "./prng.ts";
 import { pageBytes } from "./sparse-bytes.ts";
 import type { HostProcess } from "./timeline.ts";
@@ -25,7 +25,7 @@ interface NameChange {
 /** The changes of one operation (a rename has two, perhaps in two directories), which are kept or lost together. */
 type NameTransaction = readonly NameChange[];
 
-interface Place {
+interface Location {
   readonly directory: DirectoryNode;
   readonly name: string;
 }
@@ -62,7 +62,7 @@ export class Disk {
     throw new FileSystemError({ code: node === undefined ? "ENOENT" : "ENOTDIR", operation, path });
   }
 
-  #place(operation: string, path: string): Place {
+  #locate(operation: string, path: string): Location {
     const names = namesOf(path);
     const name = names.pop();
     if (name === undefined) throw new FileSystemError({ code: "EBUSY", operation, path });
@@ -74,7 +74,7 @@ export class Disk {
     if (node !== undefined && mode === "create") throw new FileSystemError({ code: "EEXIST", operation: "open", path });
     if (node !== undefined || mode === "read") return this.file("open", path);
     const created = new FileNode();
-    this.#change([{ ...this.#place("open", path), node: created }]);
+    this.#change([{ ...this.#locate("open", path), node: created }]);
     return created;
   }
 
@@ -93,8 +93,8 @@ export class Disk {
   }
 
   rename(from: string, to: string): void {
-    const source = this.#place("rename", from);
-    const target = this.#place("rename", to);
+    const source = this.#locate("rename", from);
+    const target = this.#locate("rename", to);
     const node = source.directory.current.get(source.name);
     const replaced = target.directory.current.get(target.name);
     const refusal = node === undefined ? "ENOENT" : renameRefusal(node, replaced);
@@ -109,7 +109,7 @@ export class Disk {
 
   remove(path: string): void {
     const node = this.file("remove", path);
-    this.#change([{ ...this.#place("remove", path), node: undefined }]);
+    this.#change([{ ...this.#locate("remove", path), node: undefined }]);
     this.#free(node);
   }
 
@@ -117,7 +117,7 @@ export class Disk {
     const node = this.find(path);
     if (node === undefined) return;
     if (node instanceof DirectoryNode) for (const name of [...node.current.keys()]) this.removeTree(`${path}/${name}`);
-    this.#change([{ ...this.#place("removeTree", path), node: undefined }]);
+    this.#change([{ ...this.#locate("removeTree", path), node: undefined }]);
     this.#free(node);
   }
 
@@ -192,22 +192,22 @@ export class Disk {
   }
 
   /** A power failure. */
-  crash(fate: UnsyncedFate, prng: Prng): CrashLosses & { lostNames: number } {
+  crash(outcome: UnsyncedOutcome, prng: Prng): CrashLosses & { lostNames: number } {
     this.#crashes++;
     this.locks.clear();
-    const losses = { lostWrites: 0, tornWrites: 0, lostNames: this.#crashNames(fate, prng) };
-    for (const file of this.#filesAtRisk) file.crash(fate, prng, losses);
+    const losses = { lostWrites: 0, tornWrites: 0, lostNames: this.#crashNames(outcome, prng) };
+    for (const file of this.#filesAtRisk) file.crash(outcome, prng, losses);
     this.#filesAtRisk.clear();
     this.#usedPages = restore(this.root);
     return losses;
   }
 
-  #crashNames(fate: UnsyncedFate, prng: Prng): number {
+  #crashNames(outcome: UnsyncedOutcome, prng: Prng): number {
     const undone = new Set<DirectoryNode>();
     let lost = 0;
     for (const transaction of this.#unsyncedNames) {
       const follows = transaction.some((change) => undone.has(change.directory));
-      if (!follows && (fate === "kept" || (fate === "random" && prng.chance(0.7)))) keep(transaction);
+      if (!follows && (outcome === "kept" || (outcome === "random" && prng.chance(0.7)))) keep(transaction);
       else {
         lost++;
         for (const change of transaction) undone.add(change.directory);

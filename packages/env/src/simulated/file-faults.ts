@@ -49,7 +49,7 @@ export interface DiskConditions {
   slowMs: Range;
 }
 
-export function calmDisk(): DiskConditions {
+export function faultlessDisk(): DiskConditions {
   return { latencyUs: { min: 20, max: 200 }, slowProbability: 0, slowMs: { min: 5, max: 1000 } };
 }
 

@@ -312,9 +312,9 @@ class FileModel {
     this.#truncated = false;
   }
 
-  checkAfterCrash(content: Buffer, fate: "random" | "lost" | "kept"): void {
-    if (fate === "kept") assert.deepEqual(content, this.current);
-    if (fate === "lost" || this.#since.length === 0) assert.deepEqual(content, this.#synced);
+  checkAfterCrash(content: Buffer, outcome: "random" | "lost" | "kept"): void {
+    if (outcome === "kept") assert.deepEqual(content, this.current);
+    if (outcome === "lost" || this.#since.length === 0) assert.deepEqual(content, this.#synced);
     const sizes = [this.#synced.length, ...this.#sizes];
     assert.ok(content.length <= Math.max(...sizes));
     assert.ok(content.length >= Math.min(...sizes));
@@ -355,11 +355,11 @@ test("in a simulated crash, synced content survives, and each unsynced byte is e
           assert.equal(await settle(sync(file)), undefined);
           model.sync();
         } else {
-          const fate = at === 0 ? "lost" : at === 1 ? "kept" : "random";
-          simulation.crash("host", { unsynced: fate });
+          const outcome = at === 0 ? "lost" : at === 1 ? "kept" : "random";
+          simulation.crash("host", { unsynced: outcome });
           const world = simulation.restart("host");
           const content = await settle(world.files.readWhole("/file"));
-          model.checkAfterCrash(content, fate);
+          model.checkAfterCrash(content, outcome);
           file = world.files.openNow("/file", "write");
         }
         assert.equal(file.sizeNow(), model.current.length);

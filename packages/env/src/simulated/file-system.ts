@@ -19,7 +19,7 @@ import type { HostProcess, Timeline } from "./timeline.ts";
 type Mode = "read" | "write" | "create";
 
 /** A write in the thread pool that has not taken effect yet. */
-export interface WriteUnderWay {
+export interface PendingWrite {
   readonly node: FileNode;
   readonly bytes: Buffer;
   readonly position: number;
@@ -31,7 +31,7 @@ export interface HostFiles {
   readonly head: DiskHead;
   readonly faults: FileFaults;
   readonly conditions: DiskConditions;
-  readonly writesUnderWay: Set<WriteUnderWay>;
+  readonly writesUnderWay: Set<PendingWrite>;
 }
 
 export class SimulatedFileSystem implements FileSystem {

@@ -83,8 +83,9 @@ export class SimulatedFile implements File {
     timeline.trace.bytes(bytes);
     const code = this.#writable ? this.#system.drawFault("write", this.path) : "EBADF";
     // A failed write may have written any part of its bytes.
-    const wanted = code === undefined ? bytes.length : code === "EBADF" ? 0 : timeline.prng.integer(bytes.length + 1);
-    const written = files.disk.write(this.#node, bytes.subarray(0, wanted), position);
+    const requested =
+      code === undefined ? bytes.length : code === "EBADF" ? 0 : timeline.prng.integer(bytes.length + 1);
+    const written = files.disk.write(this.#node, bytes.subarray(0, requested), position);
     this.#node.modifiedMs = this.#system.nowMs();
     if (code !== undefined) throw new FileSystemError({ code, operation: "write", path: this.path, written });
     if (written === bytes.length) return;

@@ -5,12 +5,12 @@
 import { Simulation, type SimulationOptions } from "./simulation.ts";
 
 export { createBufferPool } from "../buffer-pool.ts";
-export { type BucketRequest, type BucketTrouble, SimulatedBucket } from "./bucket.ts";
+export { type BucketFault, type BucketRequest, SimulatedBucket } from "./bucket.ts";
 export { type FaultKind, faultKinds } from "./faults.ts";
 export { SimulatedFileRange } from "./file-range.ts";
 export { serveSimulatedHttp } from "./http.ts";
-export type { NetworkObserver, Way } from "./network-observer.ts";
-export type { Item } from "./pipe.ts";
+export type { ConnectionDirection, NetworkObserver } from "./network-observer.ts";
+export type { PipeItem } from "./pipe.ts";
 export type { Simulation, SimulationOptions };
 
 export function createSimulation(options: SimulationOptions): Simulation {

@@ -72,7 +72,7 @@ export class SimulatedInternet {
   /** Resolves a name or address as seen from `from`. */
   find(name: string, from: NetworkHost): NetworkHost | undefined {
     if (isLoopback(name)) return from;
-    return this.#hosts.find((host) => host.answersTo(name));
+    return this.#hosts.find((host) => host.isReachableAs(name));
   }
 
   /** Blocks everything from `from` to `to` until `restore`. */
@@ -124,11 +124,11 @@ export class SimulatedInternet {
     const listener = to.listenerFor(client.remotePort, from === to);
     if (listener === undefined || this.#refuses(to)) {
       const ports = { localPort: client.remotePort, remotePort: client.localPort };
-      const answer = new Pipe(this, { from: to, to: from }, ports, {
+      const response = new Pipe(this, { from: to, to: from }, ports, {
         arrived: (item) => client.receive(item),
         lost() {},
       });
-      answer.send({ kind: "reset", code: "ECONNREFUSED" });
+      response.send({ kind: "reset", code: "ECONNREFUSED" });
       return;
     }
     const server = new SimulatedConnection(

@@ -2,12 +2,12 @@
 import type { Connection, ConnectionOwner } from "../network.ts";
 import type { HostProcess } from "./timeline.ts";
 
-export type Accept = (connection: Connection) => ConnectionOwner;
+export type AcceptConnection = (connection: Connection) => ConnectionOwner;
 
 export interface BoundListener {
   readonly host: string;
   readonly port: number;
-  readonly accept: Accept;
+  readonly accept: AcceptConnection;
 }
 
 const wildcards = new Set(["", "0.0.0.0", "::"]);
@@ -24,7 +24,7 @@ export class NetworkHost {
   connectionCount = 0;
   readonly listeners = new Map<number, BoundListener>();
   /** Its ends of connections, so that a kill can reset them. */
-  readonly ends = new Set<{ abandon(answer: "reset" | "silence"): void; thawed(): void }>();
+  readonly ends = new Set<{ abandon(response: "reset" | "silence"): void; thawed(): void }>();
   /** How many of the next connections are refused. */
   refusals = 0;
   #nextEphemeralPort = firstEphemeralPort;
@@ -35,13 +35,13 @@ export class NetworkHost {
     this.process = process;
   }
 
-  answersTo(host: string): boolean {
+  isReachableAs(host: string): boolean {
     return host === this.name || host === this.address;
   }
 
   /** Returns whether a listener can bind to this name or address. */
   owns(host: string): boolean {
-    return this.answersTo(host) || wildcards.has(host) || loopbacks.has(host);
+    return this.isReachableAs(host) || wildcards.has(host) || loopbacks.has(host);
   }
 
   listenerFor(port: number, fromHere: boolean): BoundListener | undefined {

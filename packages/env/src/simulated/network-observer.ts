@@ -1,8 +1,8 @@
 /** Observes everything in flight between the hosts, for example for a page that displays it. */
-import type { Item } from "./pipe.ts";
+import type { PipeItem } from "./pipe.ts";
 
 /** One direction of a connection. The opposite direction has names and ports swapped. */
-export interface Way {
+export interface ConnectionDirection {
   readonly from: string;
   readonly fromPort: number;
   readonly to: string;
@@ -12,9 +12,9 @@ export interface Way {
 /** Does not affect the run: the trace is the same with and without it. An item is the same object in all calls. */
 export interface NetworkObserver {
   /** Called again when a held item is sent once more. */
-  sent(item: Item, way: Way, arrivesAtMs: number): void;
+  sent(item: PipeItem, way: ConnectionDirection, arrivesAtMs: number): void;
   /** The item is held, because of a partition or because the other host is off. */
-  held(item: Item): void;
+  held(item: PipeItem): void;
   /** The item has arrived, or was given up. */
-  over(item: Item): void;
+  over(item: PipeItem): void;
 }

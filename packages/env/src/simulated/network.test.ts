@@ -8,7 +8,7 @@ import { createSimulation, type Simulation } from "./index.ts";
 const eventsMax = 200_000;
 
 class Recorder implements ConnectionOwner {
-  readonly heard: string[] = [];
+  readonly events: string[] = [];
   readonly chunks: Buffer[] = [];
   connection: Connection | undefined;
   error: Error | undefined;
@@ -32,7 +32,7 @@ class Recorder implements ConnectionOwner {
 
   opened(connection: Connection): void {
     this.connection = connection;
-    this.#hear("opened");
+    this.#onEvent("opened");
     this.onOpened(connection);
   }
 
@@ -43,22 +43,22 @@ class Recorder implements ConnectionOwner {
 
   received(length: number): void {
     this.chunks.push(this.#buffer.subarray(0, length));
-    this.#hear("received");
+    this.#onEvent("received");
     this.onReceived(this.open);
   }
 
   drained(): void {
-    this.#hear("drained");
+    this.#onEvent("drained");
   }
 
   closed(error: Error | undefined): void {
     this.error = error;
-    this.#hear("closed");
+    this.#onEvent("closed");
   }
 
-  #hear(what: string): void {
-    assert(this.heard.at(-1) !== "closed", "nothing is heard after closed");
-    if (this.heard.at(-1) !== what) this.heard.push(what);
+  #onEvent(what: string): void {
+    assert(this.events.at(-1) !== "closed", "nothing is heard after closed");
+    if (this.events.at(-1) !== what) this.events.push(what);
   }
 }
 
@@ -106,7 +106,7 @@ test("a simulated connection delivers all bytes in order for any buffer size, wi
       connection.end();
       await run();
       assert.ok(server.bytes.equals(Buffer.concat(parts)));
-      assert.deepEqual([client.heard.at(-1), server.heard.at(-1)], ["closed", "closed"]);
+      assert.deepEqual([client.events.at(-1), server.events.at(-1)], ["closed", "closed"]);
       assert.deepEqual([client.error, server.error], [undefined, undefined]);
     }),
     { numRuns: 50 },
@@ -115,8 +115,8 @@ test("a simulated connection delivers all bytes in order for any buffer size, wi
 
 test("a simulated connection calls opened first and closed last and once, never synchronously", async () => {
   const { server, client, connection, run } = await connected();
-  connection.write([Buffer.from("question")], () => client.heard.push("sent"));
-  assert.deepEqual(client.heard, []);
+  connection.write([Buffer.from("question")], () => client.events.push("sent"));
+  assert.deepEqual(client.events, []);
   await run();
   assert.equal(server.open.remotePort, connection.localPort);
   assert.equal(server.open.remoteAddress, connection.localAddress);
@@ -125,10 +125,10 @@ test("a simulated connection calls opened first and closed last and once, never 
   assert.deepEqual([connection.id, server.open.id], [1, 1]);
   connection.destroy(new Error("own choice"));
   connection.destroy();
-  assert.equal(client.heard.includes("closed"), false);
+  assert.equal(client.events.includes("closed"), false);
   await run();
-  assert.deepEqual(client.heard, ["opened", "sent", "drained", "closed"]);
-  assert.deepEqual(server.heard, ["opened", "received", "closed"]);
+  assert.deepEqual(client.events, ["opened", "sent", "drained", "closed"]);
+  assert.deepEqual(server.events, ["opened", "received", "closed"]);
   assert.deepEqual([client.error?.message, server.error], ["own choice", undefined]);
 });
 
@@ -142,7 +142,7 @@ test("simulated hosts are reachable by name and address, and loopback listeners 
     const owner = new Recorder();
     from.connect({ host, port }, owner);
     await simulation.run({ eventsMax });
-    return owner.code ?? owner.heard.join();
+    return owner.code ?? owner.events.join();
   };
   for (const host of ["one", "10.0.0.1", "127.0.0.1", "localhost"]) {
     assert.equal(await outcome(network, host, any.port), "opened");
@@ -171,7 +171,7 @@ test("a closed simulated listener refuses connections, keeps open ones and frees
   connection.write([Buffer.from("still here")]);
   await run();
   assert.equal(late.code, "ECONNREFUSED");
-  assert.deepEqual(late.heard, ["closed"]);
+  assert.deepEqual(late.events, ["closed"]);
   assert.equal(server.bytes.toString(), "still here");
   await simulation.world("server").network.listen({ host: "", port: 9092 }, () => new Recorder());
 });
@@ -183,7 +183,7 @@ test("a simulated write waits while the peer does not read, and destroy fails pe
   const outcomes: string[] = [];
   for (let count = 0; count < 3; count++) {
     connection.write([Buffer.alloc(200_000)], (error) => {
-      outcomes.push(`${error === undefined ? "sent" : "failed"}${client.heard.includes("closed") ? " late" : ""}`);
+      outcomes.push(`${error === undefined ? "sent" : "failed"}${client.events.includes("closed") ? " late" : ""}`);
     });
   }
   await run();
@@ -193,10 +193,10 @@ test("a simulated write waits while the peer does not read, and destroy fails pe
   connection.destroy();
   await run();
   assert.deepEqual(outcomes, ["sent", "failed", "failed"]);
-  assert.equal(server.heard.includes("received"), false);
+  assert.equal(server.events.includes("received"), false);
   server.open.resume();
   await run();
-  assert.deepEqual(server.heard, ["opened", "received", "closed"]);
+  assert.deepEqual(server.events, ["opened", "received", "closed"]);
 });
 
 test("a simulated connection paused inside received delivers nothing until resume", async () => {
@@ -225,7 +225,7 @@ test("a simulated connection destroyed inside received gets only closed, and unr
   connection.write([Buffer.alloc(1000)]);
   await run();
   assert.equal(server.bytes.length, 50);
-  assert.equal(server.heard.at(-1), "closed");
+  assert.equal(server.events.at(-1), "closed");
   assert.equal(client.code, "ECONNRESET");
 });
 
@@ -240,7 +240,7 @@ test("ending a simulated connection sends queued data first, also after the peer
   connection.write([Buffer.from("?")]);
   await run();
   assert.equal(client.bytes.length, 1_000_001);
-  assert.deepEqual([client.heard.at(-1), server.heard.at(-1)], ["closed", "closed"]);
+  assert.deepEqual([client.events.at(-1), server.events.at(-1)], ["closed", "closed"]);
   assert.deepEqual([client.error, server.error], [undefined, undefined]);
   let outcome: Error | undefined;
   connection.write([Buffer.from("late")], (error) => {
@@ -262,7 +262,7 @@ test("a dropped simulated connection delivers earlier data, stalls, and then fai
   simulation.network.conditions.dropProbability = 0;
   connection.write([Buffer.from("after")]);
   await run({ forMs: 90 });
-  assert.deepEqual([client.heard.at(-1), server.heard.at(-1)], ["drained", "received"]);
+  assert.deepEqual([client.events.at(-1), server.events.at(-1)], ["drained", "received"]);
   await run();
   assert.equal(server.bytes.toString(), "before");
   assert.deepEqual([client.code, server.code], ["ETIMEDOUT", "ECONNRESET"]);
@@ -348,7 +348,7 @@ test("a long simulated network partition times out the sender, and the peer noti
   simulation.world("client").network.connect({ host: "server", port: 9092 }, attempt);
   await run({ forMs: 60_000 });
   assert.deepEqual([client.code, attempt.code], ["ETIMEDOUT", "ETIMEDOUT"]);
-  assert.deepEqual(server.heard, ["opened"]);
+  assert.deepEqual(server.events, ["opened"]);
   simulation.network.healAll();
   await run();
   assert.equal(server.code, "ECONNRESET");
@@ -361,7 +361,7 @@ test("a simulated kill resets peers, and connections are refused until the next 
   simulation.kill("server");
   await run();
   assert.equal(client.code, "ECONNRESET");
-  assert.deepEqual(server.heard, ["opened"]);
+  assert.deepEqual(server.events, ["opened"]);
   const refused = new Recorder();
   simulation.world("client").network.connect({ host: "server", port: 9092 }, refused);
   await run();
@@ -371,7 +371,7 @@ test("a simulated kill resets peers, and connections are refused until the next 
   const accepted = new Recorder();
   simulation.world("client").network.connect({ host: "server", port: 9092 }, accepted);
   await run();
-  assert.deepEqual(accepted.heard, ["opened"]);
+  assert.deepEqual(accepted.events, ["opened"]);
 });
 
 test("after a simulated crash, peers notice nothing until they send to the restarted host", async () => {
@@ -380,7 +380,7 @@ test("after a simulated crash, peers notice nothing until they send to the resta
   simulation.crash("server");
   connection.write([Buffer.from("anybody?")]);
   await run({ forMs: 5000 });
-  assert.deepEqual(client.heard, ["opened", "drained"]);
+  assert.deepEqual(client.events, ["opened", "drained"]);
   simulation.restart("server");
   await run();
   assert.equal(client.code, "ECONNRESET");

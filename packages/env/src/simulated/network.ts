@@ -3,7 +3,7 @@ import type { Connection, ConnectionOwner, Destination, Listener, Network, TlsLi
 import { SimulatedConnection } from "./connection.ts";
 import type { SimulatedInternet } from "./internet.ts";
 import { networkError } from "./network-error.ts";
-import { type Accept, type BoundListener, isLoopback, type NetworkHost } from "./network-host.ts";
+import { type AcceptConnection, type BoundListener, isLoopback, type NetworkHost } from "./network-host.ts";
 import type { HostProcess } from "./timeline.ts";
 
 export class SimulatedNetwork implements Network {
@@ -19,7 +19,7 @@ export class SimulatedNetwork implements Network {
 
   async listen(
     address: { host: string; port: number; tls?: TlsListenerOptions | undefined },
-    accept: Accept,
+    accept: AcceptConnection,
   ): Promise<Listener> {
     if (address.tls !== undefined) throw noTls();
     const host = this.#host;

@@ -7,10 +7,10 @@
 import assert from "node:assert";
 import type { SimulatedInternet } from "./internet.ts";
 import type { NetworkHost } from "./network-host.ts";
-import type { Way } from "./network-observer.ts";
+import type { ConnectionDirection } from "./network-observer.ts";
 import type { ScheduledEvent } from "./timeline.ts";
 
-export type Item =
+export type PipeItem =
   | { readonly kind: "open" }
   | { readonly kind: "data"; readonly bytes: Buffer }
   | { readonly kind: "acknowledge"; readonly bytes: number }
@@ -24,7 +24,7 @@ interface Ports {
 
 export interface PipeEnds {
   /** Called at the receiving host. */
-  arrived(item: Item): void;
+  arrived(item: PipeItem): void;
   /** Called at the sending host if an item cannot arrive. */
   lost(code: string): void;
 }
@@ -37,7 +37,7 @@ export class Pipe {
   readonly #ends: PipeEnds;
   #lastArrivalUs = 0;
   #dropped = false;
-  #held: Item[] = [];
+  #held: PipeItem[] = [];
   #givingUp: ScheduledEvent | undefined;
 
   constructor(
@@ -53,7 +53,7 @@ export class Pipe {
     this.#ends = ends;
   }
 
-  send(item: Item): void {
+  send(item: PipeItem): void {
     const { timeline, conditions } = this.#internet;
     if (this.#dropped) return;
     if (item.kind === "data" && timeline.prng.chance(conditions.dropProbability)) {
@@ -66,7 +66,7 @@ export class Pipe {
     } else this.#sendWhole(item);
   }
 
-  get #way(): Way {
+  get #way(): ConnectionDirection {
     const { localPort, remotePort } = this.#ports;
     return { from: this.from.name, fromPort: localPort, to: this.to.name, toPort: remotePort };
   }
@@ -86,7 +86,7 @@ export class Pipe {
     return pieces;
   }
 
-  #sendWhole(item: Item): void {
+  #sendWhole(item: PipeItem): void {
     const { timeline } = this.#internet;
     const sentAs = this.#internet.numberSegment();
     const arrivalUs = Math.max(this.#lastArrivalUs, timeline.nowUs + this.#internet.drawLatencyUs(this));
@@ -116,7 +116,7 @@ export class Pipe {
     });
   }
 
-  #reach(item: Item): void {
+  #reach(item: PipeItem): void {
     const { observer } = this.#internet;
     if (this.#held.length === 0 && !this.#internet.isBlocked(this.from, this.to)) {
       observer?.over(item);

@@ -25,12 +25,12 @@ async function startEcho(world: World): Promise<void> {
         const at = position;
         position += length;
         connection.pause();
-        const answered = (): void => {
+        const responded = (): void => {
           connection.write([bytes]);
           connection.resume();
         };
-        if (world.random.integer(10) > 0) file.write([bytes], at, answered);
-        else file.sync(() => answered());
+        if (world.random.integer(10) > 0) file.write([bytes], at, responded);
+        else file.sync(() => responded());
       },
       closed() {},
     };
@@ -39,7 +39,7 @@ async function startEcho(world: World): Promise<void> {
 }
 
 /** Sends and receives in a loop, and reconnects when the connection fails. */
-function startClient(world: World, server: string, progress: { answeredBytes: number }): void {
+function startClient(world: World, server: string, progress: { responseBytes: number }): void {
   const buffer = Buffer.alloc(3000);
   const connect = (): void => {
     let waitingFor = 0;
@@ -49,7 +49,7 @@ function startClient(world: World, server: string, progress: { answeredBytes: nu
         opened: () => send(),
         buffer: () => buffer,
         received(length) {
-          progress.answeredBytes += length;
+          progress.responseBytes += length;
           waitingFor -= length;
           if (waitingFor === 0) send();
         },
@@ -78,9 +78,9 @@ function bringEverythingAbout(simulation: Simulation): void {
   disk.fail({ operations: ["sync"], probability: 0.02, under: "/data/" });
 }
 
-async function churn(seed: number): Promise<{ hash: string; simulation: Simulation; answeredBytes: number }> {
+async function churn(seed: number): Promise<{ hash: string; simulation: Simulation; responseBytes: number }> {
   const simulation = createSimulation({ seed });
-  const progress = { answeredBytes: 0 };
+  const progress = { responseBytes: 0 };
   await simulation.settle(startEcho(simulation.world("server")), { eventsMax });
   for (const name of ["one", "two"]) startClient(simulation.world(name), "server", progress);
   bringEverythingAbout(simulation);
@@ -105,7 +105,7 @@ async function churn(seed: number): Promise<{ hash: string; simulation: Simulati
   assert.throws(() => file.readNow(Buffer.alloc(1), 0), { code: "EIO" });
   simulation.files("server").capacityBytes = 0;
   assert.throws(() => file.writeNow([Buffer.alloc(5000)], 0), { code: "ENOSPC", written: 0 });
-  return { hash: simulation.traceHash(), simulation, answeredBytes: progress.answeredBytes };
+  return { hash: simulation.traceHash(), simulation, responseBytes: progress.responseBytes };
 }
 
 test("a simulation's trace depends only on its seed, and every kind of fault occurs", async () => {
@@ -117,7 +117,7 @@ test("a simulation's trace depends only on its seed, and every kind of fault occ
     assert.equal(first.hash, second.hash);
     assert.deepEqual(first.simulation.faultCounts, second.simulation.faultCounts);
     assert.equal(first.simulation.nowMs, second.simulation.nowMs);
-    assert.ok(first.answeredBytes > 10_000);
+    assert.ok(first.responseBytes > 10_000);
     hashes.add(first.hash);
     for (const kind of faultKinds) totals.set(kind, (totals.get(kind) ?? 0) + first.simulation.faultCounts[kind]);
   }
@@ -217,7 +217,7 @@ test("a simulation run reports why it ended", async () => {
 
 test("a frozen simulated host runs nothing, and runs all due events in order when it resumes", async () => {
   const simulation = createSimulation({ seed: 1 });
-  const progress = { answeredBytes: 0 };
+  const progress = { responseBytes: 0 };
   await simulation.settle(startEcho(simulation.world("server")), { eventsMax });
   startClient(simulation.world("client"), "server", progress);
   const { clock } = simulation.world("client");
@@ -230,15 +230,15 @@ test("a frozen simulated host runs nothing, and runs all due events in order whe
   ] as const)
     clock.setTimer(delayMs, () => rung.push([name, clock.monotonicMs() - begun]));
   await simulation.run({ eventsMax, forMs: 100 });
-  assert(progress.answeredBytes > 0);
+  assert(progress.responseBytes > 0);
   simulation.freeze("client");
   await simulation.run({ eventsMax, forMs: 10 });
-  const { answeredBytes } = progress;
+  const { responseBytes } = progress;
   await simulation.run({ eventsMax, forMs: 240 });
-  assert.deepEqual([progress.answeredBytes, rung], [answeredBytes, []]);
+  assert.deepEqual([progress.responseBytes, rung], [responseBytes, []]);
   simulation.thaw("client");
   await simulation.run({ eventsMax, forMs: 100 });
-  assert(progress.answeredBytes > answeredBytes, "it reads on");
+  assert(progress.responseBytes > responseBytes, "it reads on");
   assert.deepEqual(rung, [
     ["early", 350],
     ["late", 350],
@@ -258,23 +258,23 @@ test("a simulated process that has ended gets no more events and has no more eff
   const simulation = createSimulation({ seed: 1 });
   const old = simulation.world("host");
   const file = await simulation.settle(old.files.open("/file", "write"), { eventsMax });
-  const heard: string[] = [];
-  const hear = (what: string) => (): void => void heard.push(what);
-  old.clock.setTimer(1, hear("timer"));
-  file.write([Buffer.from("x")], 0, hear("write"));
+  const events: string[] = [];
+  const record = (what: string) => (): void => void events.push(what);
+  old.clock.setTimer(1, record("timer"));
+  file.write([Buffer.from("x")], 0, record("write"));
   simulation.kill("host");
   assert.throws(() => simulation.kill("host"), assert.AssertionError);
   const world = simulation.restart("host");
   assert.equal(simulation.world("host"), world);
-  old.clock.setTimer(1, hear("timer of the dead"));
-  old.clock.defer(hear("deferred by the dead"));
-  old.files.list("/").then(hear("list of the dead"), hear("list of the dead failed"));
-  old.network.listen({ host: "", port: 1 }, () => assert.fail()).then(hear("listen of the dead"), hear("failed"));
-  const owner = { buffer: () => Buffer.alloc(1), received() {}, closed: hear("closed of the dead") };
-  old.network.connect({ host: "host", port: 1 }, owner).write([Buffer.from("x")], hear("write of the dead"));
+  old.clock.setTimer(1, record("timer of the dead"));
+  old.clock.defer(record("deferred by the dead"));
+  old.files.list("/").then(record("list of the dead"), record("list of the dead failed"));
+  old.network.listen({ host: "", port: 1 }, () => assert.fail()).then(record("listen of the dead"), record("failed"));
+  const owner = { buffer: () => Buffer.alloc(1), received() {}, closed: record("closed of the dead") };
+  old.network.connect({ host: "host", port: 1 }, owner).write([Buffer.from("x")], record("write of the dead"));
   assert.throws(() => file.writeNow([Buffer.from("y")], 5), { code: "EIO" });
   await simulation.run({ eventsMax });
-  assert.deepEqual(heard, []);
+  assert.deepEqual(events, []);
 });
 
 test("the simulation does not retain many cancelled timers until they are due", () => {

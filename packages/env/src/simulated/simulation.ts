@@ -11,17 +11,17 @@ import { type Logger, silentLogger } from "../logger.ts";
 import type { World } from "../world.ts";
 import { type ClockError, SimulatedClock } from "./clock.ts";
 import { Disk } from "./disk.ts";
-import { DiskHead, type HeadWay } from "./disk-head.ts";
-import { DirectoryNode, FileNode, type UnsyncedFate } from "./disk-node.ts";
+import { DiskHead, type HeadMovement } from "./disk-head.ts";
+import { DirectoryNode, FileNode, type UnsyncedOutcome } from "./disk-node.ts";
 import { drain } from "./drain.ts";
 import type { FaultCounts } from "./faults.ts";
 import {
   type ActiveFileFault,
-  calmDisk,
   type DiskConditions,
   type FileFault,
   FileFaults,
   type FileOperation,
+  faultlessDisk,
 } from "./file-faults.ts";
 import { type HostFiles, SimulatedFileSystem } from "./file-system.ts";
 import { simulatedTransport } from "./http.ts";
@@ -62,7 +62,7 @@ export interface FileControl {
   readonly conditions: DiskConditions;
   capacityBytes: number;
   /** The last movement of the disk's head, if the conditions have a `seek`. */
-  readonly headWay: HeadWay;
+  readonly headWay: HeadMovement;
   /** Makes operations fail. */
   fail(fault: FileFault): ActiveFileFault;
   /** Makes the next such operation fail. */
@@ -159,7 +159,7 @@ export class Simulation {
   }
 
   /** Cuts the host's power: unsynced data may be lost, and its peers receive nothing until it is back. */
-  crash(name: string, options: { unsynced?: UnsyncedFate } = {}): void {
+  crash(name: string, options: { unsynced?: UnsyncedOutcome } = {}): void {
     const host = this.#end(name);
     const { faults } = this.#timeline;
     this.#timeline.count("host-crash");
@@ -242,7 +242,7 @@ export class Simulation {
       disk: new Disk(),
       head: new DiskHead(),
       faults: new FileFaults(),
-      conditions: calmDisk(),
+      conditions: faultlessDisk(),
       writesUnderWay: new Set(),
     };
     const network = this.#internet.addHost(name, process);
@@ -327,7 +327,7 @@ class DiskControl implements FileControl {
     return this.#files.conditions;
   }
 
-  get headWay(): HeadWay {
+  get headWay(): HeadMovement {
     return this.#files.head.way;
   }
 

@@ -264,7 +264,7 @@ export class Tables {
         kept.isBusy = false;
       });
     }
-    void this.#disks.check({ hasTrouble: [...this.#kept.values()].some(({ problem }) => (problem?.times ?? 0) > 1) });
+    void this.#disks.check({ isFailing: [...this.#kept.values()].some(({ problem }) => (problem?.times ?? 0) > 1) });
     this.#timer = this.#options.world.clock.setTimer(checkIntervalMs, () => this.#check());
   }
 

@@ -135,11 +135,11 @@ test("a batch is indexed with the config that applied when its space was reserve
 test("an append made from an append callback completes after the appends that failed meanwhile", async () => {
   const t = await TestLog.open();
   const request = { owner: undefined, leaderEpoch: 0, origin: "client" } as const;
-  const told: string[] = [];
+  const reported: string[] = [];
   const append = (value: string, then: () => void = () => {}): Promise<void> =>
     new Promise((resolve) => {
       t.log.append({ ...request, records: batchOf({ values: [value] }) }, ({ error, baseOffset }) => {
-        told.push(`${value[0]} ${error} ${baseOffset}`);
+        reported.push(`${value[0]} ${error} ${baseOffset}`);
         then();
         resolve();
       });
@@ -155,7 +155,7 @@ test("an append made from an append callback completes after the appends that fa
   await t.settle(later ?? Promise.reject());
   await t.settle(append("e"));
   const passing = errorCode.KAFKA_STORAGE_ERROR;
-  assert.deepStrictEqual(told, ["a 0 0", `b ${passing} -1`, `c ${passing} -1`, `d ${passing} -1`, "e 0 1"]);
+  assert.deepStrictEqual(reported, ["a 0 0", `b ${passing} -1`, `c ${passing} -1`, `d ${passing} -1`, "e 0 1"]);
   assert.deepStrictEqual(await t.values(), [`0:${"a".repeat(100)}`, "1:e"]);
 });
 
@@ -176,10 +176,10 @@ test("an append callback that throws does not block the callbacks of other appen
     [1, 3],
   );
   assert.strictEqual(await t.flush(), undefined);
-  const told = t.lines.filter(
+  const reported = t.lines.filter(
     ({ level, fields: { problem } }) => level === "error" && String(problem).includes("my mistake"),
   );
-  assert.strictEqual(told.length, 4);
+  assert.strictEqual(reported.length, 4);
 });
 
 for (const isSlow of [false, true]) {

@@ -10,7 +10,7 @@
 import assert from "node:assert";
 import type { FileSystemError, SharedBuffer } from "@samsa/env";
 import { errorCode, type Int64 } from "@samsa/protocol";
-import { errorOf, inFull, isFull } from "../files/storage-error.ts";
+import { asFileSystemError, errorWithStack, isDiskFull } from "../files/storage-error.ts";
 import type { LogConfig } from "../log-config.ts";
 import { type AppendResult, refusedAppend } from "../partition-log-api.ts";
 import type { PartitionState } from "../partition-state.ts";
@@ -39,14 +39,14 @@ export interface QueuedAppend {
   /** Undefined if only the result is queued, to keep the order. */
   readonly batch: QueuedBatch | undefined;
   /** Undefined if the result belongs to a later batch of the same append. */
-  readonly answer: { readonly result: AppendResult; readonly done: (result: AppendResult) => void } | undefined;
+  readonly completion: { readonly result: AppendResult; readonly done: (result: AppendResult) => void } | undefined;
 }
 
 export class AppendQueue implements TurnWriter<QueuedAppend> {
   readonly #state: PartitionState;
   readonly #turns: WriteTurns<QueuedAppend>;
   /** The queue's place in `WriteTurns`; -1 if it has none. */
-  #place = -1;
+  #slot = -1;
   /**
    * Appends that wait longer than a turn, because a write is in progress or the queue is held. They come before all
    * those in `WriteTurns`. Usually there are none, and the array is undefined.
@@ -80,16 +80,16 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
   }
 
   /** `batch` must start at or above `endOffset`. The queue takes over the caller's reference to its owner. */
-  push(batch: QueuedBatch | undefined, answer: QueuedAppend["answer"]): void {
+  push(batch: QueuedBatch | undefined, result: QueuedAppend["answer"]): void {
     if (batch !== undefined) {
       assert(batch.baseOffset >= this.endOffset, "offsets rise");
       this.endOffset = batch.lastOffset + 1;
       this.#queuedBytes += batch.sizeInBytes;
       if (batch.change !== undefined) this.#state.producers.queue(batch.change);
     }
-    const append = { batch, answer };
-    if (this.#place >= 0) this.#turns.add(this.#place, append);
-    else if (this.#mayWrite()) this.#place = this.#turns.enter(this, [append]);
+    const append = { batch, completion: result };
+    if (this.#slot >= 0) this.#turns.add(this.#slot, append);
+    else if (this.#mayWrite()) this.#slot = this.#turns.enter(this, [append]);
     else if (this.#queue === undefined) this.#queue = [append];
     else this.#queue.push(append);
   }
@@ -100,7 +100,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
 
   /** Registers for the next turn if appends are left in `#queue` and may be written now. */
   #writeNext(): void {
-    if (this.#queue !== undefined && this.#place < 0 && this.#mayWrite()) this.#place = this.#turns.enter(this, []);
+    if (this.#queue !== undefined && this.#slot < 0 && this.#mayWrite()) this.#slot = this.#turns.enter(this, []);
   }
 
   /** Resolves when no write is in progress. No further one starts until `release`. */
@@ -111,7 +111,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
 
   /** Resolves when nothing is queued and no write is in progress. */
   async drain(): Promise<void> {
-    while (this.#place >= 0 || this.#queue !== undefined || this.#writing) await this.#nextIdle();
+    while (this.#slot >= 0 || this.#queue !== undefined || this.#writing) await this.#nextIdle();
   }
 
   #nextIdle(): Promise<void> {
@@ -141,7 +141,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
   /** Fails all queued appends; the next one starts at the end of the log. */
   restart(): void {
     const longer = this.#queue ?? [];
-    const behind = this.#place < 0 ? longer : longer.concat(this.#turns.takeBack(this.#place));
+    const behind = this.#slot < 0 ? longer : longer.concat(this.#turns.takeBack(this.#slot));
     this.#queue = undefined;
     const { producers } = this.#state;
     producers.dropQueued();
@@ -153,7 +153,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
 
   /** Writes the queued appends. Those that their results trigger wait for the next turn. */
   writeTurn(appends: QueuedAppend[]): void {
-    this.#place = -1;
+    this.#slot = -1;
     let left: QueuedAppend[] | undefined = this.#queue === undefined ? appends : this.#queue.concat(appends);
     while (left !== undefined && left.length > 0 && this.#mayWrite() && this.#state.failure === undefined) {
       const { config } = this.#state;
@@ -162,7 +162,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
         count = this.#groupLength(left, config);
       } catch (error) {
         this.#queue = left;
-        this.#writeFailed([], errorOf(error));
+        this.#writeFailed([], asFileSystemError(error));
         return;
       }
       const isAll: boolean = count === left.length;
@@ -227,7 +227,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
       bytes += batch.sizeInBytes;
     }
     if (parts.length === 0) {
-      this.#answer(group);
+      this.#completion(group);
       return;
     }
     const segment = this.#state.segments.active;
@@ -240,7 +240,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
       }
       pace.timed(bytes, () => segment.log.now().writeNow(parts, segment.sizeInBytes));
     } catch (error) {
-      this.#writeFailed(group, errorOf(error));
+      this.#writeFailed(group, asFileSystemError(error));
       return;
     }
     this.#commit(group, segment, config);
@@ -271,21 +271,21 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
     const isRolled = active.baseOffset !== this.#activeBaseOffset;
     this.#activeBaseOffset = active.baseOffset;
     if (state.logEndOffset - state.recoveryPoint >= state.config.flushMessages) {
-      this.#answerDurable(group);
+      this.#completeDurable(group);
       return;
     }
     if (isRolled) this.#flusher.flushInBackground();
-    this.#answer(group);
+    this.#completion(group);
   }
 
   /** As in Kafka, an append that reaches `flush.messages` is answered only after the flush. */
-  #answerDurable(group: readonly QueuedAppend[]): void {
+  #completeDurable(group: readonly QueuedAppend[]): void {
     this.#writing = true;
     this.#flusher.flush((failure) => {
       this.#writing = false;
       // If only a checkpoint failed on a full disk, the batch itself is durable.
-      if (failure === undefined || isFull(failure)) this.#answer(group);
-      else this.#answerFailure(group);
+      if (failure === undefined || isDiskFull(failure)) this.#completion(group);
+      else this.#completeWithFailure(group);
       this.#writeNext();
       this.#wakeIdle();
     });
@@ -302,7 +302,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
       if (aborted !== undefined) segment.transactionIndex.appendEntry(aborted);
     } catch (error) {
       // The batch is in the log, but its index entry is missing: the partition takes no further appends.
-      state.fail(errorOf(error));
+      state.fail(asFileSystemError(error));
     }
     state.producers.endOffset = batch.lastOffset + 1;
     state.logEndOffset = batch.lastOffset + 1;
@@ -321,15 +321,15 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
     if (isBehind) state.assignEpoch(latestEpoch, lastOffset + 1);
   }
 
-  #answer(group: readonly QueuedAppend[]): void {
-    for (const { answer } of group) if (answer !== undefined) this.#callDone(answer.done, answer.result);
+  #completion(group: readonly QueuedAppend[]): void {
+    for (const { completion: result } of group) if (result !== undefined) this.#callDone(result.done, result.result);
   }
 
   /** Appends that were already refused keep their own error. */
-  #answerFailure(appends: readonly QueuedAppend[]): void {
-    for (const { answer } of appends) {
-      if (answer === undefined) continue;
-      const { done, result } = answer;
+  #completeWithFailure(appends: readonly QueuedAppend[]): void {
+    for (const { completion: outcome } of appends) {
+      if (outcome === undefined) continue;
+      const { done, result } = outcome;
       this.#callDone(done, result.error === 0 ? refusedAppend(errorCode.KAFKA_STORAGE_ERROR) : result);
     }
   }
@@ -340,7 +340,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
       done(result);
     } catch (error) {
       const { name, context } = this.#state;
-      context.world.logger.error("append callback failed", { partition: name, problem: inFull(error) });
+      context.world.logger.error("append callback failed", { partition: name, problem: errorWithStack(error) });
     }
   }
 
@@ -364,7 +364,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
       this.#queuedBytes -= batch?.sizeInBytes ?? 0;
       batch?.owner?.release();
     }
-    this.#answerFailure(appends);
+    this.#completeWithFailure(appends);
   }
 
   /**

@@ -5,7 +5,7 @@
  * and CRC. A batch that would block the event loop is left to long-batch-validation.ts.
  *
  * Invariants: a rejected batch is unchanged; an append is exactly one batch, as Kafka requires since message format v2;
- * at most `shortBytesMax` are decompressed here.
+ * at most `syncBatchBytesMax` are decompressed here.
  */
 import { errorCode, type Int64, ProtocolError } from "@samsa/protocol";
 import {
@@ -22,7 +22,12 @@ import {
   timestampType,
   walkRecords,
 } from "@samsa/protocol/records";
-import { isCompressed, isLongToRead, shortBytesMax, shortRecordsMax } from "../batches/batch-inflation.ts";
+import {
+  isCompressed,
+  syncBatchBytesMax,
+  syncBatchRecordsMax,
+  wouldBlockEventLoop,
+} from "../batches/batch-inflation.ts";
 import type { LogConfig } from "../log-config.ts";
 import type { AppendOrigin, RecordError } from "../partition-log-api.ts";
 
@@ -75,24 +80,29 @@ export interface LongBatch {
 
 export function validateAppend(records: Buffer, context: ValidationContext): ValidBatch | InvalidBatch | LongBatch {
   const framed = frameOf(records);
-  if (typeof framed !== "object") return invalid(framed);
+  if (typeof framed !== "object") return invalidBatch(framed);
   const problem = headerProblem(framed, context);
-  if (problem !== 0) return invalid(problem);
+  if (problem !== 0) return invalidBatch(problem);
   if (isLong(framed, context.config)) return { valid: undefined, framed };
   const isInflated = isCompressed(framed);
-  const walk = walkRecords(framed, 0, { decompressedBytesMax: shortBytesMax, requireKeys: requiresKeys(context) });
-  if (isInflated) spend(context, walk.error === undefined ? walk.recordsBytes : shortBytesMax);
+  const walk = walkRecords(framed, 0, { decompressedBytesMax: syncBatchBytesMax, requireKeys: requiresKeys(context) });
+  if (isInflated) spend(context, walk.error === undefined ? walk.recordsBytes : syncBatchBytesMax);
   if (walk.error === "too-large") return { valid: undefined, framed };
-  if (!walk.ok && walk.error !== "null-key") return invalid(errorCode.INVALID_RECORD);
-  if (mayBeRejected(framed, walk, context)) {
+  if (!walk.ok && walk.error !== "null-key") return invalidBatch(errorCode.INVALID_RECORD);
+  if (mayHaveInvalidRecords(framed, walk, context)) {
     const errors = new RecordErrors(framed, context);
     if (isInflated) spend(context, walk.recordsBytes);
-    forEachRecord(framed, 0, { decompressedBytesMax: shortBytesMax }, (record) => errors.visit(record));
+    forEachRecord(framed, 0, { decompressedBytesMax: syncBatchBytesMax }, (record) => errors.visit(record));
     const rejection = errors.rejection();
     if (rejection !== undefined) return rejection;
   }
   const target = targetCompression(framed, context.config);
-  return accept(framed, target === undefined ? undefined : converted(framed, target, context.config), walk, context);
+  return acceptBatch(
+    framed,
+    target === undefined ? undefined : converted(framed, target, context.config),
+    walk,
+    context,
+  );
 }
 
 /** Estimates the time from the size: reading the clock for each batch would cost more than the smallest ones do. */
@@ -101,9 +111,9 @@ function spend({ turns }: ValidationContext, inflatedBytes: number): void {
 }
 
 function isLong(b: Buffer, config: LogConfig): boolean {
-  if (isCompressed(b)) return isLongToRead(b);
-  if (recordBatch.recordCount(b, 0) > shortRecordsMax) return true;
-  return b.length > shortBytesMax && targetCompression(b, config) !== undefined;
+  if (isCompressed(b)) return wouldBlockEventLoop(b);
+  if (recordBatch.recordCount(b, 0) > syncBatchRecordsMax) return true;
+  return b.length > syncBatchBytesMax && targetCompression(b, config) !== undefined;
 }
 
 export function requiresKeys({ origin, config }: ValidationContext): boolean {
@@ -168,7 +178,7 @@ function hasSafeProducerId(b: Buffer): boolean {
  * Returns whether single records may be invalid (missing keys on compacted topics, timestamps out of range). Only then
  * are the records checked one by one.
  */
-export function mayBeRejected(b: Buffer, walk: RecordWalk, context: ValidationContext): boolean {
+export function mayHaveInvalidRecords(b: Buffer, walk: RecordWalk, context: ValidationContext): boolean {
   if (context.origin !== "client") return false;
   const { config, nowMs } = context;
   if (isCompressed(b) && walk.recordsBytes > config.maxDecompressedMessageBytes) return true;
@@ -240,7 +250,7 @@ export class RecordErrors {
 
   /** Returns undefined if no record was rejected. */
   rejection(): InvalidBatch | undefined {
-    if (this.#isTooLong) return invalid(errorCode.INVALID_RECORD);
+    if (this.#isTooLong) return invalidBatch(errorCode.INVALID_RECORD);
     if (this.#errors.length === 0) return undefined;
     const [error, errorMessage] = this.#hasWrongTimestamp
       ? [errorCode.INVALID_TIMESTAMP, "One or more records have been rejected due to invalid timestamp"]
@@ -270,7 +280,7 @@ function summaryOf(recordErrors: readonly RecordError[]): string {
 }
 
 /** `convertedBytes`: the batch in the topic's codec, if it had to be converted. */
-export function accept(
+export function acceptBatch(
   b: Buffer,
   convertedBytes: Buffer | undefined,
   walk: RecordWalk,
@@ -281,8 +291,8 @@ export function accept(
   const maxTimestamp = isAppendTime ? nowMs : walk.maxTimestamp;
   const isConverted = convertedBytes !== undefined;
   const bytes = convertedBytes ?? b;
-  if (isConverted && bytes.length > config.maxMessageBytes) return invalid(errorCode.MESSAGE_TOO_LARGE);
-  if (bytes.length > config.segmentBytes) return invalid(errorCode.RECORD_LIST_TOO_LARGE);
+  if (isConverted && bytes.length > config.maxMessageBytes) return invalidBatch(errorCode.MESSAGE_TOO_LARGE);
+  if (bytes.length > config.segmentBytes) return invalidBatch(errorCode.RECORD_LIST_TOO_LARGE);
   const type = isAppendTime ? timestampType.LOG_APPEND_TIME : timestampType.CREATE_TIME;
   const isStamped = recordBatch.timestampType(bytes, 0) !== type || recordBatch.maxTimestamp(bytes, 0) !== maxTimestamp;
   if (isStamped) {
@@ -320,13 +330,13 @@ export function targetCompression(b: Buffer, config: LogConfig): Compression | u
 
 function converted(b: Buffer, target: Compression, config: LogConfig): Buffer {
   const plain = decompress(recordBatch.compression(b, 0), b.subarray(recordBatchHeaderBytes), {
-    bytesMax: shortBytesMax,
+    bytesMax: syncBatchBytesMax,
   });
-  return underCodec(b, target, compress(target, levelOf(target, config), [plain]));
+  return withCompression(b, target, compress(target, compressionLevelOf(target, config), [plain]));
 }
 
 /** Returns the batch with `records` and that codec. The CRC is not set yet. */
-export function underCodec(b: Buffer, target: Compression, records: Buffer): Buffer {
+export function withCompression(b: Buffer, target: Compression, records: Buffer): Buffer {
   const bytes = Buffer.allocUnsafe(recordBatchHeaderBytes + records.length);
   b.copy(bytes, 0, 0, recordBatchHeaderBytes);
   records.copy(bytes, recordBatchHeaderBytes);
@@ -335,12 +345,12 @@ export function underCodec(b: Buffer, target: Compression, records: Buffer): Buf
   return bytes;
 }
 
-export function levelOf(target: Compression, config: LogConfig): number | undefined {
+export function compressionLevelOf(target: Compression, config: LogConfig): number | undefined {
   if (target === compression.GZIP) return config.compressionLevels.gzip;
   if (target === compression.ZSTD) return config.compressionLevels.zstd;
   return undefined;
 }
 
-export function invalid(error: number): InvalidBatch {
+export function invalidBatch(error: number): InvalidBatch {
   return { valid: false, error, errorMessage: null, recordErrors: [] };
 }

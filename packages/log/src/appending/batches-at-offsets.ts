@@ -6,7 +6,7 @@
 import { errorCode, ProtocolError } from "@samsa/protocol";
 import { endOfBatch, recordBatch } from "@samsa/protocol/records";
 import { lastOffsetOf, leaderEpochOf, maxTimestampOf, oldMessageBytesMin } from "../batches/batch-header.ts";
-import { changeOf } from "../producers/producer-state.ts";
+import { producerChangeOf } from "../producers/producer-state.ts";
 import type { QueuedBatch } from "./append-queue.ts";
 
 type BatchAtOffset = Omit<QueuedBatch, "owner" | "appendedMs">;
@@ -31,7 +31,8 @@ export function batchesAtOffsets(records: Buffer, endOffset: number): BatchAtOff
         sizeInBytes: end - at,
         maxTimestamp: maxTimestampOf(records, at),
         leaderEpoch: leaderEpochOf(records, at),
-        change: !isOld && recordBatch.producerId(records, at) >= 0 ? changeOf(records, at, baseOffset) : undefined,
+        change:
+          !isOld && recordBatch.producerId(records, at) >= 0 ? producerChangeOf(records, at, baseOffset) : undefined,
       });
       nextOffset = lastOffset + 1;
       at = end;

@@ -18,17 +18,17 @@ import {
   visitInSteps,
 } from "../batches/long-batch.ts";
 import {
-  accept,
+  acceptBatch,
+  compressionLevelOf,
   type InvalidBatch,
-  invalid,
-  levelOf,
-  mayBeRejected,
+  invalidBatch,
+  mayHaveInvalidRecords,
   RecordErrors,
   requiresKeys,
   targetCompression,
-  underCodec,
   type ValidationContext,
   type ValidBatch,
+  withCompression,
 } from "./append-validation.ts";
 
 export interface LongBatchTools extends MemoryTools {
@@ -53,7 +53,7 @@ export class LongBatchValidation {
     try {
       return yield* this.#validate();
     } catch (error) {
-      if (error instanceof ProtocolError) return invalid(errorCode.INVALID_RECORD);
+      if (error instanceof ProtocolError) return invalidBatch(errorCode.INVALID_RECORD);
       throw error;
     } finally {
       this.#memory.release();
@@ -69,16 +69,16 @@ export class LongBatchValidation {
     walker.begin(framed, 0, records, 0, records.length, requiresKeys(this.#tools.context()));
     while (!walker.step(stepRecords)) yield pause;
     const walk = walker.result;
-    if (!walk.ok && walk.error !== "null-key") return invalid(errorCode.INVALID_RECORD);
+    if (!walk.ok && walk.error !== "null-key") return invalidBatch(errorCode.INVALID_RECORD);
     const context = this.#tools.context();
-    if (mayBeRejected(framed, walk, context)) {
+    if (mayHaveInvalidRecords(framed, walk, context)) {
       const errors = new RecordErrors(framed, context);
       yield* visitInSteps(framed, records, errors.visit.bind(errors), () => errors.areEnough);
       const rejection = errors.rejection();
       if (rejection !== undefined) return rejection;
     }
     const converted = target === undefined ? undefined : yield* this.#converted(target, records);
-    return accept(framed, converted, walk, this.#tools.context());
+    return acceptBatch(framed, converted, walk, this.#tools.context());
   }
 
   /** Returns the decompressed records. */
@@ -91,10 +91,14 @@ export class LongBatchValidation {
   *#converted(target: Compression, records: Buffer): PausingWork<Buffer> {
     const { config } = this.#tools.context();
     if (target === compression.NONE) {
-      // One byte more than `max.message.bytes` is enough for `accept` to reject the batch.
+      // One byte more than `max.message.bytes` is enough for `acceptBatch` to reject the batch.
       const kept = records.subarray(0, Math.min(records.length, config.maxMessageBytes + 1));
-      return underCodec(this.#framed, target, kept);
+      return withCompression(this.#framed, target, kept);
     }
-    return underCodec(this.#framed, target, yield* compressedInSteps(target, levelOf(target, config), records));
+    return withCompression(
+      this.#framed,
+      target,
+      yield* compressedInSteps(target, compressionLevelOf(target, config), records),
+    );
   }
 }

@@ -38,7 +38,7 @@ export class PartitionAppends {
   }
 
   append(request: AppendRequest, done: (result: AppendResult) => void): void {
-    if (this.#waiting !== undefined || mustWait(request, this.#state.context.inflationTurns)) {
+    if (this.#waiting !== undefined || mustWait(request, this.#state.context.inflationBudget)) {
       this.#waitingAppends().take(request, done);
       return;
     }
@@ -47,7 +47,7 @@ export class PartitionAppends {
   }
 
   #waitingAppends(): WaitingAppends {
-    const { world, inflationTurns: turns } = this.#state.context;
+    const { world, inflationBudget: turns } = this.#state.context;
     this.#waiting ??= new WaitingAppends(
       { clock: world.clock, threads: world.threads, logger: world.logger, turns },
       {
@@ -107,7 +107,7 @@ export class PartitionAppends {
       leaderEpoch,
       baseOffset: this.#queue.endOffset,
       nowMs: context.world.clock.nowMs(),
-      turns: context.inflationTurns,
+      turns: context.inflationBudget,
     };
   }
 
@@ -125,16 +125,16 @@ export class PartitionAppends {
     const baseOffset = this.#queue.endOffset;
     let change: ProducerChange | undefined;
     if (recordBatch.producerId(valid.bytes, 0) >= 0) {
-      const verdict = state.producers.check(valid.bytes, 0, baseOffset, request);
-      if (verdict.kind !== "accepted") {
+      const decision = state.producers.check(valid.bytes, 0, baseOffset, request);
+      if (decision.kind !== "accepted") {
         const result =
-          verdict.kind === "duplicate"
-            ? duplicate(verdict.batch, state.logStartOffset)
-            : refusedAppend(verdict.rejection.error, state.logStartOffset);
+          decision.kind === "duplicate"
+            ? duplicate(decision.batch, state.logStartOffset)
+            : refusedAppend(decision.rejection.error, state.logStartOffset);
         this.#queue.push(undefined, { result, done });
         return;
       }
-      change = verdict.change;
+      change = decision.change;
     }
     const owner = valid.isConverted ? undefined : request.owner;
     owner?.retain();
@@ -167,15 +167,15 @@ export class PartitionAppends {
     }
     const first = batches[0]?.baseOffset ?? -1;
     const last = batches.at(-1)?.lastOffset ?? -1;
-    const place = { baseOffset: first, lastOffset: last, sizeInBytes: request.records.length };
-    const answer = { result: appended(place, -1, this.#state.logStartOffset), done };
-    if (batches.length === 0) this.#queue.push(undefined, answer);
+    const location = { baseOffset: first, lastOffset: last, sizeInBytes: request.records.length };
+    const result = { result: appended(location, -1, this.#state.logStartOffset), done };
+    if (batches.length === 0) this.#queue.push(undefined, result);
     const appendedMs = this.#state.context.world.clock.nowMs();
     for (const [index, batch] of batches.entries()) {
       request.owner?.retain();
       this.#queue.push(
         { ...batch, owner: request.owner, appendedMs },
-        index === batches.length - 1 ? answer : undefined,
+        index === batches.length - 1 ? result : undefined,
       );
     }
   }

@@ -5,9 +5,9 @@ import { createBufferPool } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import fc from "fast-check";
-import { InflationTurns } from "../long-work/inflation-turns.ts";
+import { InflationBudget } from "../long-work/inflation-budget.ts";
 import { MemoryBudget } from "../long-work/memory-budget.ts";
-import { batchOf, collectingLogger, smallConfig, stillClock, TestLog } from "../test-log.ts";
+import { batchOf, collectingLogger, frozenClock, smallConfig, TestLog } from "../test-log.ts";
 import { LongBatchValidation } from "./long-batch-validation.ts";
 import { WaitingAppends } from "./waiting-appends.ts";
 
@@ -36,21 +36,21 @@ test("appends keep their order when large ones take several event loop iteration
     turns++;
     if (turns < 100) t.world.clock.defer(count);
   };
-  const answers: string[] = [];
+  const results: string[] = [];
   const appends = ["a", "b", "c", "d", "e"].flatMap((name) => [
-    t.start(smallBomb(name)).then((result) => answers.push(`${result.error} ${name} ${result.baseOffset}`)),
-    t.start(batchOf({ values: ["small"] })).then(({ baseOffset }) => answers.push(`small ${baseOffset} in ${turns}`)),
+    t.start(smallBomb(name)).then((result) => results.push(`${result.error} ${name} ${result.baseOffset}`)),
+    t.start(batchOf({ values: ["small"] })).then(({ baseOffset }) => results.push(`small ${baseOffset} in ${turns}`)),
   ]);
   count();
   await t.settle(Promise.all(appends));
   assert.deepStrictEqual(
-    answers.filter((answer) => !answer.startsWith("small")),
+    results.filter((result) => !result.startsWith("small")),
     ["0 a 0", "0 b 2", "0 c 4", "0 d 6", "0 e 8"],
   );
-  const small = answers.filter((answer) => answer.startsWith("small"));
-  const inTurns = small.map((answer) => Number(answer.split(" ").at(-1)));
+  const small = results.filter((result) => result.startsWith("small"));
+  const inTurns = small.map((result) => Number(result.split(" ").at(-1)));
   assert.deepStrictEqual(
-    small.map((answer) => answer.split(" ")[1]),
+    small.map((result) => result.split(" ")[1]),
     ["1", "3", "5", "7", "9"],
   );
   assert((inTurns[0] ?? 0) < (inTurns[4] ?? 0), `in turns ${inTurns}`);
@@ -101,8 +101,8 @@ test("appends over the limit of the wait queue are rejected in order, and a new 
 });
 
 test("partitions share the time for decompression fairly", async () => {
-  const { clock, runTurns } = stillClock();
-  const turns = new InflationTurns(clock);
+  const { clock, runTurns } = frozenClock();
+  const turns = new InflationBudget(clock);
   const seen: string[] = [];
   const left = { a: 3, b: 3 };
   const resume = (name: "a" | "b") => (): void => {
@@ -127,13 +127,13 @@ test("appends of all sizes and codecs complete in order under any delays", async
     fc.nat(),
     async (appends, seed) => {
       const t = await TestLog.open({ config, seed });
-      const answers: [number, number, number][] = [];
+      const results: [number, number, number][] = [];
       const started = appends.map(async ({ codec, sizeInBytes, isDamaged }, index) => {
         const batch = batchOf({ values: [`${index} `.padEnd(sizeInBytes, "x")], compression: codec });
         if (isDamaged) batch.fill(0xee, recordBatchHeaderBytes, recordBatchHeaderBytes + 9);
         recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
         const { error, baseOffset } = await t.start(batch);
-        answers.push([index, error, baseOffset]);
+        results.push([index, error, baseOffset]);
       });
       await t.settle(Promise.all(started));
       let offset = 0;
@@ -142,7 +142,7 @@ test("appends of all sizes and codecs complete in order under any delays", async
         isDamaged ? errorCode.INVALID_RECORD : 0,
         isDamaged ? -1 : offset++,
       ]);
-      assert.deepStrictEqual(answers, expected);
+      assert.deepStrictEqual(results, expected);
       assert.strictEqual(t.log.logEndOffset, offset);
       await t.settle(t.log.close());
       assert.strictEqual(t.pool.outstanding, 0);
@@ -225,10 +225,10 @@ test("a power failure during decompression loses only unacknowledged batches", a
     const t = await TestLog.open({ config });
     assert.strictEqual((await t.append(bomb("a", codec))).error, 0);
     await t.flush();
-    let answers = 0;
-    void t.start(bomb("b", codec)).then(() => answers++);
+    let results = 0;
+    void t.start(bomb("b", codec)).then(() => results++);
     await t.kill();
-    assert.deepStrictEqual([answers, t.log.logEndOffset], [0, 1]);
+    assert.deepStrictEqual([results, t.log.logEndOffset], [0, 1]);
     assert.strictEqual((await t.append(bomb("c", codec))).baseOffset, 1);
   }
 });
@@ -251,11 +251,11 @@ test("requests for decompression memory wait in order, and a sole request may ex
 
 for (const isGranted of [false, true]) {
   test(`an append that fails ${isGranted ? "after memory was granted" : "while waiting for memory"} leaks none`, async () => {
-    const { clock, runTurns } = stillClock();
-    const turns = new InflationTurns(clock);
+    const { clock, runTurns } = frozenClock();
+    const turns = new InflationBudget(clock);
     const { memory } = turns;
     const pool = createBufferPool({ bytesMax: 1 << 24 });
-    const answers: number[] = [];
+    const results: number[] = [];
     const context = {
       topic: "t",
       partition: 0,
@@ -275,10 +275,10 @@ for (const isGranted of [false, true]) {
             releaseReserved: (bytes) => memory.release(bytes),
             context: () => context,
           });
-          return { work: validation.run(), finish: () => answers.push(0) };
+          return { work: validation.run(), finish: () => results.push(0) };
         },
         noteRefused: () => {},
-        refuse: (_done, error) => answers.push(error),
+        refuse: (_done, error) => results.push(error),
       },
     );
     const before = 60 << 20;
@@ -291,7 +291,7 @@ for (const isGranted of [false, true]) {
     assert(memory.takenBytes > 0, "it was given memory");
     await runTurns();
     await waiting.settled();
-    assert.deepStrictEqual(answers, [errorCode.KAFKA_STORAGE_ERROR]);
+    assert.deepStrictEqual(results, [errorCode.KAFKA_STORAGE_ERROR]);
     assert.strictEqual(memory.takenBytes, 0);
     assert.strictEqual(pool.outstanding, 0);
   });

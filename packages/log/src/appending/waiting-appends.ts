@@ -1,6 +1,6 @@
 /**
  * A partition's appends that wait to be validated: for a turn of the event loop that may still decompress
- * (inflation-turns.ts), or for the long batch before them.
+ * (inflation-budget.ts), or for the long batch before them.
  *
  * Invariant: a partition's appends are validated in the order in which they arrived, compressed or not; each is
  * validated or refused once.
@@ -11,10 +11,10 @@ import { recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { isCompressed } from "../batches/batch-inflation.ts";
 import type { PausingWork } from "../batches/long-batch.ts";
 import { PausingWorkRunner, type PausingWorkTools } from "../batches/pausing-work-runner.ts";
-import { inFull } from "../files/storage-error.ts";
-import type { InflationTurns } from "../long-work/inflation-turns.ts";
+import { errorWithStack } from "../files/storage-error.ts";
+import type { InflationBudget } from "../long-work/inflation-budget.ts";
 import type { AppendRequest, AppendResult } from "../partition-log-api.ts";
-import { type InvalidBatch, invalid, type ValidBatch } from "./append-validation.ts";
+import { type InvalidBatch, invalidBatch, type ValidBatch } from "./append-validation.ts";
 
 /** The most bytes of a partition's batches that may wait. Beyond it, only the refusals are queued. */
 const waitingBytesMax = 64 * 1024 * 1024;
@@ -32,7 +32,7 @@ interface Tools extends PausingWorkTools {
   readonly logger: Logger;
 }
 
-const refused = invalid(errorCode.KAFKA_STORAGE_ERROR);
+const refused = invalidBatch(errorCode.KAFKA_STORAGE_ERROR);
 
 type Done = (result: AppendResult) => void;
 
@@ -52,7 +52,7 @@ interface WaitingAppendsActions {
 }
 
 /** Returns whether an append must wait for a later turn: it is compressed, and this turn has decompressed enough. */
-export function mustWait({ records }: AppendRequest, turns: InflationTurns): boolean {
+export function mustWait({ records }: AppendRequest, turns: InflationBudget): boolean {
   return turns.isSpent && records.length >= recordBatchHeaderBytes && isCompressed(records);
 }
 
@@ -150,8 +150,8 @@ export class WaitingAppends {
   }
 
   #failed(error: unknown): Outcome {
-    this.#tools.logger.error("validating an append failed", { problem: inFull(error) });
-    return invalid(errorCode.UNKNOWN_SERVER_ERROR);
+    this.#tools.logger.error("validating an append failed", { problem: errorWithStack(error) });
+    return invalidBatch(errorCode.UNKNOWN_SERVER_ERROR);
   }
 
   /** Removes the first append. */

@@ -1,12 +1,12 @@
 /** The appends of a turn are written once, at its end, by the right writer. */
 import assert from "node:assert";
 import { test } from "node:test";
-import { stillClock } from "../test-log.ts";
+import { frozenClock } from "../test-log.ts";
 import { type TurnWriter, WriteTurns } from "./write-turns.ts";
 
 /** Writers that record their calls; `then` is called after the first one. */
 function fixture() {
-  const { clock, runTurns } = stillClock();
+  const { clock, runTurns } = frozenClock();
   const turns = new WriteTurns<string>(clock);
   const written: string[] = [];
   const writer = (name: string, then: () => void = () => {}): TurnWriter<string> => {

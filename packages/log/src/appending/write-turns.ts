@@ -46,18 +46,18 @@ export class WriteTurns<Append> {
     return (turn.writers.push(writer) - 1) * 2 + this.#next;
   }
 
-  add(place: number, append: Append): void {
-    const appends = this.#turns[(place & 1) as 0 | 1].appends[place >> 1];
+  add(slot: number, append: Append): void {
+    const appends = this.#turns[(slot & 1) as 0 | 1].appends[slot >> 1];
     assert(appends !== undefined, "the write slot is used after its round");
     appends.push(append);
   }
 
   /** Removes and returns the appends without writing them; the caller must answer them. The place remains valid. */
-  takeBack(place: number): Append[] {
-    const { appends } = this.#turns[(place & 1) as 0 | 1];
-    const taken = appends[place >> 1];
+  takeBack(slot: number): Append[] {
+    const { appends } = this.#turns[(slot & 1) as 0 | 1];
+    const taken = appends[slot >> 1];
     assert(taken !== undefined, "the write slot is used after its round");
-    appends[place >> 1] = [];
+    appends[slot >> 1] = [];
     return taken;
   }
 

@@ -14,10 +14,10 @@ export const relativeOffsetMax = 0x7fffffff;
 export function batchProblem(
   b: Buffer,
   at: number,
-  place: { readonly segmentBaseOffset: number; readonly nextOffset: number },
+  expected: { readonly segmentBaseOffset: number; readonly nextOffset: number },
 ): string | undefined {
   try {
-    return crcProblem(b, at) ?? offsetsProblem(b, at, place);
+    return crcProblem(b, at) ?? offsetsProblem(b, at, expected);
   } catch (error) {
     if (error instanceof ProtocolError) return error.message;
     throw error;
@@ -47,7 +47,7 @@ export function offsetsProblem(
 }
 
 /** Returns the base offset that the batch contains; -1 if it is invalid. */
-export function claimedOffset(b: Buffer, at: number): number {
+export function declaredBaseOffset(b: Buffer, at: number): number {
   try {
     return recordBatch.baseOffset(b, at);
   } catch (error) {
@@ -57,7 +57,7 @@ export function claimedOffset(b: Buffer, at: number): number {
 }
 
 /** Returns whether offsets are missing in the batch or before it, which only compaction causes. */
-export function leavesOffsetsOut(b: Buffer, at: number, nextOffset: number): boolean {
+export function hasOffsetGaps(b: Buffer, at: number, nextOffset: number): boolean {
   if (recordBatch.magic(b, at) !== 2) return false;
   if (recordBatch.baseOffset(b, at) > nextOffset) return true;
   return recordBatch.recordCount(b, at) <= recordBatch.lastOffsetDelta(b, at);

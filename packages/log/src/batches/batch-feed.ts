@@ -37,9 +37,9 @@ export async function feedBatches(
   let ahead: Promise<ReadPiece> | undefined;
   try {
     let position = range.from;
-    let wanted = pieceBytes;
+    let readBytes = pieceBytes;
     const read = async (): Promise<ReadPiece> => {
-      const length = Math.min(wanted, range.to - position);
+      const length = Math.min(readBytes, range.to - position);
       await options.throttle.take(length);
       return readPieceOf(file, options.pool, length, position);
     };
@@ -50,7 +50,7 @@ export async function feedBatches(
       try {
         options.slice.begin();
         const whole = endOfWhole(bytes);
-        wanted = whole > 0 ? pieceBytes : sizeOfFirst(bytes, cached.path, { position, to: range.to });
+        readBytes = whole > 0 ? pieceBytes : sizeOfFirst(bytes, cached.path, { position, to: range.to });
         position += whole;
         // Read the next piece while this one is processed.
         if (position < range.to) ahead = read();

@@ -5,10 +5,10 @@
 import { ProtocolError } from "@samsa/protocol";
 import {
   type Compression,
-  claimedBytes,
   compression,
+  declaredInflatedBytes,
+  inflatesBeyond,
   inflatesInSteps,
-  isContentOver,
   recordBatch,
   recordBatchHeaderBytes,
 } from "@samsa/protocol/records";
@@ -20,12 +20,12 @@ export const inflatedBytesMax = 256 * 1024 * 1024;
  * no limit.
  */
 export const appendInflatedBytesMax = 64 * 1024 * 1024;
-/** The most bytes that a batch may decompress to at once if `isLongToRead` is false: one zstd block. */
+/** The most bytes that a batch may decompress to at once if `wouldBlockEventLoop` is false: one zstd block. */
 export const inflatedAtOnceMax = 128 * 1024;
 /** The most bytes that are decompressed or converted at once. That takes 0.1 to 0.2 ms. */
-export const shortBytesMax = 64 * 1024;
+export const syncBatchBytesMax = 64 * 1024;
 /** The most records that are parsed at once. */
-export const shortRecordsMax = 32 * 1024;
+export const syncBatchRecordsMax = 32 * 1024;
 /** A zstd frame may omit its decompressed size. Up to this compressed size, simply trying is worthwhile. */
 const shortZstdBytesMax = 16 * 1024;
 
@@ -42,24 +42,24 @@ export function codecOf(b: Buffer): Compression {
 /**
  * Returns whether processing the records of the v2 batch would block the event loop, judged without decompressing them.
  */
-export function isLongToRead(b: Buffer): boolean {
-  if (recordBatch.recordCount(b, 0) > shortRecordsMax) return true;
+export function wouldBlockEventLoop(b: Buffer): boolean {
+  if (recordBatch.recordCount(b, 0) > syncBatchRecordsMax) return true;
   const codec = codecOf(b);
   // Uncompressed, or an unknown codec.
   if (codec === compression.NONE) return false;
   const stored = b.subarray(recordBatchHeaderBytes);
   if (inflatesInSteps(codec)) return isOver(codec, stored);
   // Reading this many compressed bytes takes time even if they decompress to almost nothing.
-  if (stored.length > shortBytesMax) return true;
-  const claimed = claimedBytes(codec, stored) ?? 0;
+  if (stored.length > syncBatchBytesMax) return true;
+  const claimed = declaredInflatedBytes(codec, stored) ?? 0;
   if (codec === compression.ZSTD && stored.length <= shortZstdBytesMax) return claimed > inflatedAtOnceMax;
-  return claimed > shortBytesMax;
+  return claimed > syncBatchBytesMax;
 }
 
 /** Returns false for malformed content, which is rejected when it is decompressed. */
-function isOver(codec: Parameters<typeof isContentOver>[0], stored: Buffer): boolean {
+function isOver(codec: Parameters<typeof inflatesBeyond>[0], stored: Buffer): boolean {
   try {
-    return isContentOver(codec, stored, shortBytesMax);
+    return inflatesBeyond(codec, stored, syncBatchBytesMax);
   } catch (error) {
     if (error instanceof ProtocolError) return false;
     throw error;

@@ -8,8 +8,8 @@
 import type { BufferPool, File, SharedBuffer } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { recordBatchHeaderBytes, recordBatchOverheadBytes } from "@samsa/protocol/records";
+import type { DiskLatencyGuard } from "../files/disk-latency-guard.ts";
 import type { CachedFile } from "../files/file-cache.ts";
-import type { Pace } from "../files/pace.ts";
 import { oldMessageBytesMin } from "./batch-header.ts";
 
 const pieceBytes = 1024 * 1024;
@@ -44,7 +44,7 @@ export async function scanBatches(
   cached: CachedFile,
   range: { readonly from: number; readonly to: number },
   visit: BatchVisitor,
-  pace?: Pace,
+  pace?: DiskLatencyGuard,
 ): Promise<ScanResult> {
   const file = cached.pin();
   try {
@@ -60,12 +60,12 @@ export async function scanFile(
   file: File,
   range: { readonly from: number; readonly to: number },
   visit: BatchVisitor,
-  pace?: Pace,
+  pace?: DiskLatencyGuard,
 ): Promise<ScanResult> {
   let position = range.from;
-  let wanted = pieceBytes;
+  let readBytes = pieceBytes;
   while (position < range.to) {
-    const length = Math.min(wanted, range.to - position);
+    const length = Math.min(readBytes, range.to - position);
     const piece = pool.take(length);
     try {
       const from = position;
@@ -80,9 +80,9 @@ export async function scanFile(
       if (visited.consumed === 0 || read < length) {
         if (visited.needed <= length || read < length) return incomplete(range.to, position);
         if (visited.needed > range.to - position) return incomplete(range.to, position);
-        wanted = visited.needed;
+        readBytes = visited.needed;
       } else {
-        wanted = pieceBytes;
+        readBytes = pieceBytes;
       }
     } finally {
       piece.release();

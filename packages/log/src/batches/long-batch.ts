@@ -12,20 +12,20 @@ import {
   beginInflation,
   type CodecWork,
   type Compression,
-  claimedBytes,
-  compressElsewhere,
+  compressInBackground,
   compression,
+  declaredInflatedBytes,
   forEachRecord,
   InflatesTooFarError,
   inflatesInSteps,
   inflateWork,
-  letGoInflated,
   type RecordView,
   recordBatch,
   recordBatchHeaderBytes,
+  releaseInflated,
   visitRecords,
 } from "@samsa/protocol/records";
-import { codecOf, inflatedAtOnceMax, isCompressed, isLongToRead } from "./batch-inflation.ts";
+import { codecOf, inflatedAtOnceMax, isCompressed, wouldBlockEventLoop } from "./batch-inflation.ts";
 
 /** The bytes that are decompressed, checksummed or compressed per step. */
 export const stepBytes = 64 * 1024;
@@ -41,8 +41,8 @@ export function batchAt(b: Buffer, at: number): Buffer {
  * Visits the records of a stored v2 batch synchronously. If that would take too long, it visits none and returns false:
  * use `LongBatchMemory.records` with `batchAt` then. Throws ProtocolError.
  */
-export function visitNow(b: Buffer, at: number, visit: (record: RecordView) => void): boolean {
-  if (isLongToRead(batchAt(b, at))) return false;
+export function tryVisitRecordsSync(b: Buffer, at: number, visit: (record: RecordView) => void): boolean {
+  if (wouldBlockEventLoop(batchAt(b, at))) return false;
   try {
     forEachRecord(b, at, { decompressedBytesMax: inflatedAtOnceMax }, visit);
     return true;
@@ -131,7 +131,7 @@ export class LongBatchMemory {
       }
     }
     const most = this.#inflatedBytesMax;
-    const claimed = Math.min(most, claimedBytes(codec, stored) ?? most);
+    const claimed = Math.min(most, declaredInflatedBytes(codec, stored) ?? most);
     yield* this.reserve(claimed * times);
     try {
       this.#inflated = yield* elsewhere(inflateWork(codec, stored, claimed));
@@ -146,7 +146,7 @@ export class LongBatchMemory {
   }
 
   release(): void {
-    if (this.#inflated !== undefined) letGoInflated(this.#inflated);
+    if (this.#inflated !== undefined) releaseInflated(this.#inflated);
     this.#inflated = undefined;
     this.#memory?.release();
     this.#memory = undefined;
@@ -165,13 +165,13 @@ export function* visitInSteps(
   visit: (record: RecordView) => void,
   areEnough: () => boolean = () => false,
 ): PausingWork<void> {
-  const place = { at: 0, index: 0 };
-  while (!visitRecords(framed, 0, records, records.length, place, stepRecords, visit) && !areEnough()) yield pause;
+  const cursor = { at: 0, index: 0 };
+  while (!visitRecords(framed, 0, records, records.length, cursor, stepRecords, visit) && !areEnough()) yield pause;
 }
 
 /** `level` as for `compress`. */
 export function* compressedInSteps(codec: Compression, level: number | undefined, bytes: Buffer): PausingWork<Buffer> {
-  const work = compressElsewhere(codec, level, bytes);
+  const work = compressInBackground(codec, level, bytes);
   if ("start" in work) return yield* elsewhere(work);
   for (;;) {
     const compressed = work.step(stepBytes);

@@ -1,12 +1,12 @@
 /**
- * Runs work that yields, within the limits of each event loop turn (inflation-turns.ts): validating appends, searching
+ * Runs work that yields, within the limits of each event loop turn (inflation-budget.ts): validating appends, searching
  * and compacting stored batches.
  *
  * Invariant: work ends exactly once, even if it is abandoned; a buffer that a pool thread reads is kept until the
  * thread is done.
  */
 import type { Clock, ThreadPool } from "@samsa/env";
-import type { InflationTurns } from "../long-work/inflation-turns.ts";
+import type { InflationBudget } from "../long-work/inflation-budget.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { inflatedBytesMax } from "./batch-inflation.ts";
 import {
@@ -22,7 +22,7 @@ import {
 export interface PausingWorkTools {
   readonly clock: Clock;
   readonly threads: ThreadPool;
-  readonly turns: InflationTurns;
+  readonly turns: InflationBudget;
 }
 
 interface PausingWorkEnd<T> {
@@ -114,10 +114,10 @@ export class PausingWorkRunner<T> {
 }
 
 /** Returns memory tools that respect the node's limits. */
-export function memoryToolsOf({ pool, inflationTurns }: StorageContext): MemoryTools {
+export function memoryToolsOf({ pool, inflationBudget }: StorageContext): MemoryTools {
   return {
     takeMemory: (sizeInBytes) => pool.take(sizeInBytes),
-    releaseReserved: (bytes) => inflationTurns.memory.release(bytes),
+    releaseReserved: (bytes) => inflationBudget.memory.release(bytes),
   };
 }
 
@@ -126,7 +126,7 @@ export function workOnLongBatch<T>(
   context: StorageContext,
   work: (memory: LongBatchMemory) => PausingWork<T>,
 ): Promise<T> {
-  const { world, inflationTurns: turns } = context;
+  const { world, inflationBudget: turns } = context;
   const memory = new LongBatchMemory(memoryToolsOf(context), inflatedBytesMax);
   function* withMemory(): PausingWork<T | Promise<T>> {
     try {

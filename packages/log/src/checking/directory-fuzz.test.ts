@@ -100,8 +100,8 @@ class Directory {
   async files(): Promise<string[]> {
     const { files } = this.world;
     const inside = (await this.settle(files.list("/data/a-0"))).map((name) => `/data/a-0/${name}`);
-    const beside = (await this.settle(files.list("/data"))).map((name) => `/data/${name}`);
-    return [...inside, ...beside.filter((path) => path !== "/data/a-0" && !path.endsWith(".lock"))];
+    const siblings = (await this.settle(files.list("/data"))).map((name) => `/data/${name}`);
+    return [...inside, ...siblings.filter((path) => path !== "/data/a-0" && !path.endsWith(".lock"))];
   }
 
   async damage({ kind, file, other, at, bit }: Damage): Promise<void> {

@@ -28,7 +28,7 @@ class ScrubbedStore {
   readonly simulation: Simulation;
   readonly world: World;
   readonly lines: LogLine[] = [];
-  readonly told: DamagedBatch[] = [];
+  readonly reported: DamagedBatch[] = [];
   readonly pool = createBufferPool({ bytesMax: 1 << 24, poison: true });
   #store: LogStore | undefined;
 
@@ -44,7 +44,7 @@ class ScrubbedStore {
       tailCacheBytesMax: 0,
       scrub: { intervalMs: 1000, bytesPerSecondMax: 1 << 20, ...scrub },
     };
-    const damageFound = (damage: DamagedBatch): void => void t.told.push(damage);
+    const damageFound = (damage: DamagedBatch): void => void t.reported.push(damage);
     t.#store = await t.settle(LogStore.open(t.world, { ...options, limits, pool: t.pool, damageFound }));
     return t;
   }
@@ -114,20 +114,20 @@ test("the scrubber reports a flipped bit below the recovery point once per round
   const t = await ScrubbedStore.open();
   const log = await t.fill();
   await t.fill("b");
-  const place = await t.damage("a", 8);
+  const location = await t.damage("a", 8);
   const before = await t.sizes("a");
   await t.pass(1500);
   assert.strictEqual(t.store.scrubbed.rounds, 1);
   const expected = {
     topic: "a",
     partition: 0,
-    ...place,
+    ...location,
     offset: 8,
     bytes: batchOf({ values: ["v".repeat(100), "w"] }).length,
     problem: "CRC does not match",
     isBelowRecoveryPoint: true,
   };
-  assert.deepStrictEqual(t.told, [expected]);
+  assert.deepStrictEqual(t.reported, [expected]);
   assert.deepStrictEqual(
     t.errors.map(({ fields }) => fields),
     [expected],
@@ -150,7 +150,7 @@ test("the scrubber reports a flipped bit below the recovery point once per round
   read.release();
   await t.pass(1000);
   assert.strictEqual(t.store.scrubbed.rounds, 2);
-  assert.strictEqual(t.told.length, 2);
+  assert.strictEqual(t.reported.length, 2);
   await t.settle(t.store.close());
   assert.strictEqual(t.pool.outstanding, 0);
 });
@@ -163,10 +163,10 @@ test("the scrubber skips a topic with samsa.scrub.enable=false from the next rou
   log.updateConfig({ ...config, scrubEnable: false });
   await t.pass(1500);
   assert.strictEqual(t.store.scrubbed.lastRound.partitions, 1);
-  assert.deepStrictEqual(t.told, []);
+  assert.deepStrictEqual(t.reported, []);
   log.updateConfig(config);
   await t.pass(1000);
-  assert.strictEqual(t.told.length, 1);
+  assert.strictEqual(t.reported.length, 1);
 });
 
 test("the scrubber reports corruption in unflushed data as above the recovery point", async () => {
@@ -178,7 +178,7 @@ test("the scrubber reports corruption in unflushed data as above the recovery po
   await t.damage("a", offset);
   await t.pass(1500);
   assert.deepStrictEqual(
-    t.told.map((damage) => ({ offset: damage.offset, isBelowRecoveryPoint: damage.isBelowRecoveryPoint })),
+    t.reported.map((damage) => ({ offset: damage.offset, isBelowRecoveryPoint: damage.isBelowRecoveryPoint })),
     [{ offset, isBelowRecoveryPoint: false }],
   );
   await t.settle(t.store.close());
@@ -194,10 +194,10 @@ test("the scrubber skips the rest of a segment after an invalid batch length, an
   await t.settle(opened.close());
   await t.pass(1500);
   assert.deepStrictEqual(
-    t.told.map(({ offset, problem }) => `${offset} ${problem}`),
+    t.reported.map(({ offset, problem }) => `${offset} ${problem}`),
     ["2 invalid magic 9", "38 CRC does not match"],
   );
-  const [first] = t.told;
+  const [first] = t.reported;
   assert.strictEqual(first?.bytes, ((await t.settle(t.world.files.status(file)))?.size ?? 0) - position);
   assert.strictEqual(log.failure, undefined);
   await t.settle(t.store.close());
@@ -241,7 +241,7 @@ test("deletion, truncation and retention during a scrub are not delayed and not 
   }
   await t.pass(20_000);
   assert(t.store.scrubbed.rounds > 0);
-  assert.deepStrictEqual(t.told, []);
+  assert.deepStrictEqual(t.reported, []);
   assert.deepStrictEqual(t.errors, []);
   assert(t.store.scrubbed.lastRound.batches > batches);
   await t.settle(t.store.close());
@@ -263,11 +263,11 @@ test("a truncation just before the scrubber reads a segment is not reported as c
     read: (count) => {
       batchesRead += count;
     },
-    found: (damage) => t.told.push(damage),
+    found: (damage) => t.reported.push(damage),
   });
   await t.settle(scrubbing);
   assert.strictEqual(log.logEndOffset, 2 * batches - 2);
-  assert.deepStrictEqual(t.told, []);
+  assert.deepStrictEqual(t.reported, []);
   assert.strictEqual(batchesRead, batches - 1);
   await t.settle(t.store.close());
 });
@@ -292,7 +292,7 @@ test("compaction during a scrub is not reported as corruption", async () => {
   await t.pass(30_000);
   assert(t.lines.some(({ message }) => message === "log compacted"));
   assert(t.store.scrubbed.rounds > 0);
-  assert.deepStrictEqual(t.told, []);
+  assert.deepStrictEqual(t.reported, []);
   assert.deepStrictEqual(t.errors, []);
   await t.settle(t.store.close());
 });
@@ -304,6 +304,6 @@ test("a disk error during a scrub takes the log directory offline", async () => 
   await t.pass(1500);
   assert.strictEqual(log.failure?.code, "EIO");
   assert.strictEqual(t.store.directories[0]?.state, "offline");
-  assert.deepStrictEqual(t.told, []);
+  assert.deepStrictEqual(t.reported, []);
   await t.settle(t.store.close());
 });

@@ -111,10 +111,10 @@ export class LogScrub {
           counts.bytes += bytes;
         },
         found: (damage) => {
-          const place = `${damage.file} ${damage.position}`;
-          if (damaged.has(place)) return;
+          const location = `${damage.file} ${damage.position}`;
+          if (damaged.has(location)) return;
           counts.damagedBatches++;
-          if (damaged.size < damagedMax) damaged.set(place, damage);
+          if (damaged.size < damagedMax) damaged.set(location, damage);
           this.#report(damage);
         },
       });

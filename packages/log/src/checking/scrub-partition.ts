@@ -7,10 +7,10 @@
  */
 import { FileSystemError } from "@samsa/env";
 import { recordBatch } from "@samsa/protocol/records";
-import { batchProblem, claimedOffset } from "../batches/batch-check.ts";
+import { batchProblem, declaredBaseOffset } from "../batches/batch-check.ts";
 import { lastOffsetOf } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
-import { isLetGo } from "../files/storage-error.ts";
+import { isClosedFileError } from "../files/storage-error.ts";
 import type { PartitionState } from "../partition-state.ts";
 import type { Segment } from "../segments/segment.ts";
 
@@ -94,9 +94,9 @@ class SegmentScrub {
 
   /** Returns false if the log was truncated or compacted meanwhile. */
   async run(): Promise<boolean> {
-    let wanted = pieceBytes;
+    let readBytes = pieceBytes;
     while (this.#position < this.#end) {
-      const bytes = Math.min(wanted, this.#end - this.#position);
+      const bytes = Math.min(readBytes, this.#end - this.#position);
       await this.#tools.wait(bytes);
       if (isOver(this.#state, this.#tools)) return true;
       const before = this.#position;
@@ -104,12 +104,12 @@ class SegmentScrub {
       if (this.#hasChanged) return false;
       this.#report(this.#position - before);
       if (!isReadable) return true;
-      if (this.#position > before) wanted = pieceBytes;
-      else if (bytes === this.#end - this.#position || wanted >= batchBytesMax) {
+      if (this.#position > before) readBytes = pieceBytes;
+      else if (bytes === this.#end - this.#position || readBytes >= batchBytesMax) {
         this.#note(this.#end - this.#position, "incomplete batch");
         this.#report(0);
         return true;
-      } else wanted *= 2;
+      } else readBytes *= 2;
     }
     return true;
   }
@@ -135,22 +135,22 @@ class SegmentScrub {
       return false;
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
-      if (!isLetGo(error) && !this.#hasChanged) this.#state.fail(error);
+      if (!isClosedFileError(error) && !this.#hasChanged) this.#state.fail(error);
       return false;
     }
   }
 
   #visit(b: Buffer, at: number, position: number): void {
     this.#batches++;
-    const place = { segmentBaseOffset: this.#segment.baseOffset, nextOffset: this.#nextOffset };
-    const problem = batchProblem(b, at, place);
+    const expected = { segmentBaseOffset: this.#segment.baseOffset, nextOffset: this.#nextOffset };
+    const problem = batchProblem(b, at, expected);
     if (problem === undefined) {
       this.#nextOffset = lastOffsetOf(b, at) + 1;
       return;
     }
     this.#position = position;
     // A message of an old format only contains its last offset.
-    const offset = recordBatch.magic(b, at) === 2 ? claimedOffset(b, at) : -1;
+    const offset = recordBatch.magic(b, at) === 2 ? declaredBaseOffset(b, at) : -1;
     this.#note(recordBatch.sizeInBytes(b, at), problem, offset);
   }
 

@@ -13,7 +13,7 @@ import type { AppendOrigin, AppendResult } from "../partition-log-api.ts";
 import { LogStore } from "../store/log-store.ts";
 import { batchOf, collectingLogger, smallConfig } from "../test-log.ts";
 import type { Finding } from "./verification.ts";
-import { type PathVerdict, verifyPath } from "./verify-directory.ts";
+import { type PathVerificationResult, verifyPath } from "./verify-directory.ts";
 
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
 const eventsMax = 200_000;
@@ -79,12 +79,12 @@ class Directory {
     this.world = this.simulation.restart("disk");
   }
 
-  async verify(path = "/data"): Promise<PathVerdict> {
+  async verify(path = "/data"): Promise<PathVerificationResult> {
     const pool = createBufferPool({ bytesMax: 1 << 24 });
-    const verdict = await this.settle(verifyPath({ world: this.world, pool }, path));
+    const result = await this.settle(verifyPath({ world: this.world, pool }, path));
     assert.strictEqual(pool.outstanding, 0);
-    assert(verdict !== undefined);
-    return verdict;
+    assert(result !== undefined);
+    return result;
   }
 
   async problems(path?: string): Promise<readonly Finding[]> {
@@ -302,7 +302,7 @@ test("verification tolerates a running broker that appends, rolls and deletes se
   assert(log !== undefined);
   const verifying = directory.verify();
   let isOver = false;
-  const verdict = verifying.finally(() => {
+  const result = verifying.finally(() => {
     isOver = true;
   });
   for (let index = 0; !isOver && index < 200; index++) {
@@ -311,7 +311,7 @@ test("verification tolerates a running broker that appends, rolls and deletes se
     log.updateHighWatermark(log.logEndOffset);
     await directory.settle(log.incrementLogStartOffset(log.logEndOffset - 3));
   }
-  const { found, isStopped } = await verdict;
+  const { found, isStopped } = await result;
   assert(!isStopped);
   assert.deepStrictEqual(found.problems, []);
   assert(found.batches > 0);

@@ -34,7 +34,7 @@ const offsetCheckpoints = [
   cleanerCheckpointName,
 ];
 
-export interface PathVerdict {
+export interface PathVerificationResult {
   readonly found: Verification;
   /** Whether the broker was shut down cleanly. */
   readonly isStopped: boolean;
@@ -44,7 +44,7 @@ export interface PathVerdict {
  * Returns undefined if `path`, which must be absolute, contains nothing that can be checked. Rejects with
  * `FileSystemError`.
  */
-export async function verifyPath(tools: VerifyTools, path: string): Promise<PathVerdict | undefined> {
+export async function verifyPath(tools: VerifyTools, path: string): Promise<PathVerificationResult | undefined> {
   const { files } = tools.world;
   const status = await files.status(path);
   if (status === undefined) return undefined;
@@ -105,7 +105,11 @@ class DirectoryFacts {
   }
 }
 
-async function verifyLogDirectory(tools: VerifyTools, path: string, names: readonly string[]): Promise<PathVerdict> {
+async function verifyLogDirectory(
+  tools: VerifyTools,
+  path: string,
+  names: readonly string[],
+): Promise<PathVerificationResult> {
   const found = new Verification();
   const facts = await DirectoryFacts.read(tools, path, found);
   if (names.includes(metaPropertiesName)) {
@@ -127,7 +131,7 @@ async function verifyLogDirectory(tools: VerifyTools, path: string, names: reado
   return { found, isStopped: facts.isStopped };
 }
 
-async function verifyOnePartition(tools: VerifyTools, path: string): Promise<PathVerdict> {
+async function verifyOnePartition(tools: VerifyTools, path: string): Promise<PathVerificationResult> {
   const { parent, name } = split(path);
   // Problems in the log directory's checkpoints are not reported for a single partition.
   const facts = await DirectoryFacts.read(tools, parent, new Verification());
@@ -135,7 +139,7 @@ async function verifyOnePartition(tools: VerifyTools, path: string): Promise<Pat
 }
 
 /** Checks the segment of the file together with its indexes, whichever of them `path` is. */
-async function verifyFile(tools: VerifyTools, path: string): Promise<PathVerdict | undefined> {
+async function verifyFile(tools: VerifyTools, path: string): Promise<PathVerificationResult | undefined> {
   const { parent, name } = split(path);
   const suffixes = [logSuffix, offsetIndexSuffix, timeIndexSuffix, transactionIndexSuffix];
   const baseOffset = suffixes.map((suffix) => offsetOfFileName(name, suffix)).find((offset) => offset !== undefined);

@@ -14,7 +14,7 @@ import { timeIndexEntryBytes } from "../segments/time-index.ts";
 import { transactionIndexEntryBytes } from "../segments/transaction-index.ts";
 
 /** `position` is that of the entry in the index file. */
-export type Complain = (position: number, offset: number, what: string) => void;
+export type ReportProblem = (position: number, offset: number, what: string) => void;
 
 export interface SeenBatch {
   readonly position: number;
@@ -24,10 +24,10 @@ export interface SeenBatch {
 }
 
 /** Returns the number of entries before the zeros. Complains about a partial entry at the end. */
-function countEntries(content: Buffer, entryBytes: number, complain: Complain): number {
+function countEntries(content: Buffer, entryBytes: number, report: ReportProblem): number {
   const whole = Math.floor(content.length / entryBytes);
   if (content.length % entryBytes !== 0) {
-    complain(whole * entryBytes, -1, `${content.length} bytes are not a multiple of the entry size ${entryBytes}`);
+    report(whole * entryBytes, -1, `${content.length} bytes are not a multiple of the entry size ${entryBytes}`);
   }
   const zero = Buffer.alloc(entryBytes);
   let count = whole;
@@ -39,16 +39,16 @@ export class OffsetIndexCheck {
   readonly count: number;
   readonly #content: Buffer;
   readonly #baseOffset: number;
-  readonly #complain: Complain;
+  readonly #report: ReportProblem;
   #index = 0;
   /** An entry whose offset is the last one of a batch that is yet to be scanned. */
   #pending: { readonly at: number; readonly offset: number } | undefined;
 
-  constructor(content: Buffer, baseOffset: number, complain: Complain) {
+  constructor(content: Buffer, baseOffset: number, report: ReportProblem) {
     this.#content = content;
     this.#baseOffset = baseOffset;
-    this.#complain = complain;
-    this.count = countEntries(content, offsetIndexEntryBytes, complain);
+    this.#report = report;
+    this.count = countEntries(content, offsetIndexEntryBytes, report);
   }
 
   /** If `isSound` is false, only the batch's position is reliable. */
@@ -63,13 +63,13 @@ export class OffsetIndexCheck {
     if (isSound && batch.lastOffset < offset) return;
     this.#pending = undefined;
     if (isSound && batch.lastOffset > offset)
-      this.#complain(at, offset, `the entry has offset ${offset}, where no batch ends`);
+      this.#report(at, offset, `the entry has offset ${offset}, where no batch ends`);
   }
 
   #begin(): void {
     if (this.#pending !== undefined) {
       const { at, offset } = this.#pending;
-      this.#complain(at, offset, `the entry has offset ${offset}, which comes after the next entry's batch`);
+      this.#report(at, offset, `the entry has offset ${offset}, which comes after the next entry's batch`);
     }
     this.#pending = { at: this.#index * offsetIndexEntryBytes, offset: this.#offset };
     this.#index++;
@@ -84,7 +84,7 @@ export class OffsetIndexCheck {
   }
 
   #wrong(what: string): void {
-    this.#complain(this.#index * offsetIndexEntryBytes, this.#offset, what);
+    this.#report(this.#index * offsetIndexEntryBytes, this.#offset, what);
   }
 
   /** Called when the whole log was scanned. */
@@ -93,7 +93,7 @@ export class OffsetIndexCheck {
       this.#wrong(`the entry points to position ${this.#position} of a log with ${logBytes} bytes`);
     if (this.#pending === undefined) return;
     const { at, offset } = this.#pending;
-    this.#complain(at, offset, `the entry has offset ${offset}, which is not in the log`);
+    this.#report(at, offset, `the entry has offset ${offset}, which is not in the log`);
   }
 }
 
@@ -101,17 +101,17 @@ export class TimeIndexCheck {
   readonly count: number;
   readonly #content: Buffer;
   readonly #baseOffset: number;
-  readonly #complain: Complain;
+  readonly #report: ReportProblem;
   #index = 0;
   #maxTimestamp: Int64 = -1;
   /** A batch was unreadable, so the largest timestamp is unknown from there on. */
   #isBlind = false;
 
-  constructor(content: Buffer, baseOffset: number, complain: Complain) {
+  constructor(content: Buffer, baseOffset: number, report: ReportProblem) {
     this.#content = content;
     this.#baseOffset = baseOffset;
-    this.#complain = complain;
-    this.count = countEntries(content, timeIndexEntryBytes, complain);
+    this.#report = report;
+    this.count = countEntries(content, timeIndexEntryBytes, report);
   }
 
   visit({ lastOffset, maxTimestamp }: SeenBatch, isSound: boolean): void {
@@ -130,7 +130,7 @@ export class TimeIndexCheck {
   }
 
   #wrong(what: string): void {
-    this.#complain(this.#index * timeIndexEntryBytes, this.#offset, what);
+    this.#report(this.#index * timeIndexEntryBytes, this.#offset, what);
   }
 
   /** Called when the whole log was scanned. */
@@ -144,13 +144,13 @@ export class TimeIndexCheck {
 export class TransactionIndexCheck {
   readonly count: number;
   readonly #content: Buffer;
-  readonly #complain: Complain;
+  readonly #report: ReportProblem;
   #index = 0;
 
-  constructor(content: Buffer, baseOffset: number, complain: Complain) {
+  constructor(content: Buffer, baseOffset: number, report: ReportProblem) {
     this.#content = content;
-    this.#complain = complain;
-    this.count = countEntries(content, transactionIndexEntryBytes, complain);
+    this.#report = report;
+    this.count = countEntries(content, transactionIndexEntryBytes, report);
     for (let index = 0; index < this.count; index++) this.#checkOwn(index, baseOffset);
   }
 
@@ -158,10 +158,10 @@ export class TransactionIndexCheck {
     const at = index * transactionIndexEntryBytes;
     const first = Number(readInt64(this.#content, at + 10));
     const last = this.#lastOffset(index);
-    if (this.#content.readInt16BE(at) !== 0) this.#complain(at, last, "the entry has an unknown version");
-    else if (first > last) this.#complain(at, last, `the transaction starts at ${first} and ends at ${last}`);
-    else if (last < baseOffset) this.#complain(at, last, `offset ${last} is before the segment`);
-    else if (index > 0 && last <= this.#lastOffset(index - 1)) this.#complain(at, last, "the entries are not sorted");
+    if (this.#content.readInt16BE(at) !== 0) this.#report(at, last, "the entry has an unknown version");
+    else if (first > last) this.#report(at, last, `the transaction starts at ${first} and ends at ${last}`);
+    else if (last < baseOffset) this.#report(at, last, `offset ${last} is before the segment`);
+    else if (index > 0 && last <= this.#lastOffset(index - 1)) this.#report(at, last, "the entries are not sorted");
   }
 
   #lastOffset(index: number): number {
@@ -178,7 +178,7 @@ export class TransactionIndexCheck {
       // Compaction may have removed the marker.
       if (offset < baseOffset) continue;
       isAbort = recordBatch.isControl(b, at) && recordBatch.producerId(b, at) === producerId;
-      if (!isAbort) this.#complain(entryAt, offset, `offset ${offset} is not a marker of producer ${producerId}`);
+      if (!isAbort) this.#report(entryAt, offset, `offset ${offset} is not a marker of producer ${producerId}`);
     }
     return isAbort;
   }
@@ -186,7 +186,7 @@ export class TransactionIndexCheck {
   end(): void {
     for (; this.#index < this.count; this.#index++) {
       const offset = this.#lastOffset(this.#index);
-      this.#complain(this.#index * transactionIndexEntryBytes, offset, `offset ${offset} is not in the log`);
+      this.#report(this.#index * transactionIndexEntryBytes, offset, `offset ${offset} is not in the log`);
     }
   }
 }

@@ -23,7 +23,7 @@ import { parsePartitionMetadata } from "../files/partition-metadata.ts";
 import { decodeProducerSnapshot } from "../producers/producer-snapshot.ts";
 import { type Finding, Verification, type VerifyTools } from "./verification.ts";
 import { verifyMetadataSnapshot } from "./verify-metadata-snapshot.ts";
-import { type SegmentVerdict, verifySegment } from "./verify-segment.ts";
+import { type SegmentVerificationResult, verifySegment } from "./verify-segment.ts";
 
 export interface PartitionToVerify {
   readonly directory: string;
@@ -78,15 +78,15 @@ class PartitionCheck {
   async #checkSegments(bases: readonly number[]): Promise<void> {
     const { directory, isStopped, isCompacted, onlyBaseOffsets } = this.#partition;
     const openTransactions = new Map<number, number>();
-    let before: (SegmentVerdict & { readonly baseOffset: number }) | undefined;
+    let before: (SegmentVerificationResult & { readonly baseOffset: number }) | undefined;
     for (const [index, baseOffset] of bases.entries()) {
       if (onlyBaseOffsets !== undefined && !onlyBaseOffsets.has(baseOffset)) continue;
       const nextBaseOffset = bases[index + 1];
       const segment = { directory, baseOffset, nextBaseOffset, isStopped, isCompacted, openTransactions };
-      const verdict = await this.#unlessGone(() => verifySegment(this.#tools, segment, this.#found));
-      if (verdict === undefined) continue;
-      if (before !== undefined && onlyBaseOffsets === undefined) this.#checkHole(before, verdict, baseOffset);
-      before = { ...verdict, baseOffset };
+      const result = await this.#unlessDeleted(() => verifySegment(this.#tools, segment, this.#found));
+      if (result === undefined) continue;
+      if (before !== undefined && onlyBaseOffsets === undefined) this.#checkHole(before, result, baseOffset);
+      before = { ...result, baseOffset };
     }
     const { recoveryPoint } = this.#partition;
     if (before?.isWhole && onlyBaseOffsets === undefined && before.endOffset < recoveryPoint)
@@ -99,7 +99,7 @@ class PartitionCheck {
   }
 
   /** A gap between segments is data loss unless the partition was, or may have been, compacted. */
-  #checkHole(before: SegmentVerdict, after: SegmentVerdict, baseOffset: number): void {
+  #checkHole(before: SegmentVerificationResult, after: SegmentVerificationResult, baseOffset: number): void {
     if (this.#partition.isCompacted || before.isCleaned || after.isCleaned || !before.isWhole) return;
     if (before.endOffset >= baseOffset) return;
     const finding = {
@@ -113,9 +113,9 @@ class PartitionCheck {
   }
 
   /** Ignores files that disappear while a broker is running: their segments were deleted or compacted. */
-  async #unlessGone<T>(look: () => Promise<T>): Promise<T | undefined> {
+  async #unlessDeleted<T>(check: () => Promise<T>): Promise<T | undefined> {
     try {
-      return await look();
+      return await check();
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
       const finding = { file: error.path, position: -1, offset: -1, what: `${error.operation}: ${error.code}` };
@@ -143,7 +143,7 @@ class PartitionCheck {
 
   async #checkSmallFile(name: string): Promise<void> {
     const path = `${this.#partition.directory}/${name}`;
-    await this.#unlessGone(() => verifySmallFile(this.#tools, path, this.#found));
+    await this.#unlessDeleted(() => verifySmallFile(this.#tools, path, this.#found));
   }
 }
 

@@ -9,7 +9,7 @@
 import type { File, FileSystem } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { decodeControlRecord, forEachRecord, recordBatch } from "@samsa/protocol/records";
-import { claimedOffset, crcProblem, leavesOffsetsOut, offsetsProblem } from "../batches/batch-check.ts";
+import { crcProblem, declaredBaseOffset, hasOffsetGaps, offsetsProblem } from "../batches/batch-check.ts";
 import { lastOffsetOf, maxTimestampOf } from "../batches/batch-header.ts";
 import { inflatedBytesMax } from "../batches/batch-inflation.ts";
 import { scanFile } from "../batches/batch-scanner.ts";
@@ -22,8 +22,8 @@ import {
 } from "../files/file-names.ts";
 import type { Verification, VerifyTools } from "./verification.ts";
 import {
-  type Complain,
   OffsetIndexCheck,
+  type ReportProblem,
   type SeenBatch,
   TimeIndexCheck,
   TransactionIndexCheck,
@@ -48,7 +48,7 @@ export interface SegmentToVerify {
   readonly openTransactions: Map<number, number>;
 }
 
-export interface SegmentVerdict {
+export interface SegmentVerificationResult {
   /** The offset after the last readable batch. */
   readonly endOffset: number;
   /** Offsets are missing in the segment, so it was compacted. */
@@ -61,7 +61,7 @@ export function verifySegment(
   tools: VerifyTools,
   segment: SegmentToVerify,
   found: Verification,
-): Promise<SegmentVerdict> {
+): Promise<SegmentVerificationResult> {
   return new SegmentCheck(tools, segment, found).run();
 }
 
@@ -88,7 +88,7 @@ class SegmentCheck {
     return `${this.#segment.directory}/${offsetFileName(this.#segment.baseOffset, suffix)}`;
   }
 
-  async run(): Promise<SegmentVerdict> {
+  async run(): Promise<SegmentVerificationResult> {
     const { files } = this.#tools.world;
     this.#found.segments++;
     await this.#readIndexes(files);
@@ -106,17 +106,17 @@ class SegmentCheck {
     const { baseOffset } = this.#segment;
     const offsets = await this.#readIndex(files, offsetIndexSuffix);
     if (offsets !== undefined) {
-      this.#offsetIndex = new OffsetIndexCheck(offsets, baseOffset, this.#complaintsOf(offsetIndexSuffix));
+      this.#offsetIndex = new OffsetIndexCheck(offsets, baseOffset, this.#problemsOf(offsetIndexSuffix));
     }
     const times = await this.#readIndex(files, timeIndexSuffix);
     if (times !== undefined) {
-      this.#timeIndex = new TimeIndexCheck(times, baseOffset, this.#complaintsOf(timeIndexSuffix));
+      this.#timeIndex = new TimeIndexCheck(times, baseOffset, this.#problemsOf(timeIndexSuffix));
     }
     const transactions = await this.#readIndex(files, transactionIndexSuffix);
     this.#transactionIndex = new TransactionIndexCheck(
       transactions ?? Buffer.alloc(0),
       baseOffset,
-      this.#complaintsOf(transactionIndexSuffix),
+      this.#problemsOf(transactionIndexSuffix),
     );
     this.#found.indexEntries +=
       (this.#offsetIndex?.count ?? 0) + (this.#timeIndex?.count ?? 0) + this.#transactionIndex.count;
@@ -136,7 +136,7 @@ class SegmentCheck {
     return files.readWhole(path);
   }
 
-  #complaintsOf(suffix: string): Complain {
+  #problemsOf(suffix: string): ReportProblem {
     const file = this.#path(suffix);
     return (position, offset, what) => this.#found.problem({ file, position, offset, what });
   }
@@ -177,7 +177,7 @@ class SegmentCheck {
   #visit(b: Buffer, at: number, position: number): void {
     this.#found.batches++;
     const wrong = (what: string): void => {
-      this.#found.problem({ file: this.#logPath, position, offset: claimedOffset(b, at), what });
+      this.#found.problem({ file: this.#logPath, position, offset: declaredBaseOffset(b, at), what });
     };
     try {
       const problem = crcProblem(b, at);
@@ -187,7 +187,7 @@ class SegmentCheck {
         this.#timeIndex?.visit({ position, baseOffset: -1, lastOffset: -1, maxTimestamp: -1 }, false);
         return;
       }
-      this.#visitSound(b, at, position, wrong);
+      this.#visitValid(b, at, position, wrong);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       wrong(error.message);
@@ -195,14 +195,14 @@ class SegmentCheck {
   }
 
   /** Checks a batch whose CRC is valid. Throws ProtocolError if its content is invalid nevertheless. */
-  #visitSound(b: Buffer, at: number, position: number, wrong: (what: string) => void): void {
+  #visitValid(b: Buffer, at: number, position: number, wrong: (what: string) => void): void {
     const { baseOffset: segmentBaseOffset, nextBaseOffset } = this.#segment;
     const problem = offsetsProblem(b, at, { segmentBaseOffset, nextOffset: this.#nextOffset });
     if (problem !== undefined) wrong(problem);
     const lastOffset = lastOffsetOf(b, at);
     if (nextBaseOffset !== undefined && lastOffset >= nextBaseOffset)
       wrong(`last offset ${lastOffset} overlaps the next segment, which starts at ${nextBaseOffset}`);
-    this.#isCleaned ||= leavesOffsetsOut(b, at, this.#nextOffset);
+    this.#isCleaned ||= hasOffsetGaps(b, at, this.#nextOffset);
     this.#nextOffset = Math.max(this.#nextOffset, lastOffset + 1);
     const batch = {
       position,

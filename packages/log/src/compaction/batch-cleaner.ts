@@ -14,14 +14,14 @@ import {
   compressedInSteps,
   type LongBatchMemory,
   type PausingWork,
+  tryVisitRecordsSync,
   visitInSteps,
-  visitNow,
 } from "../batches/long-batch.ts";
 import type { CleanedTransactions } from "./cleaned-transactions.ts";
 import type { OffsetMap } from "./offset-map.ts";
 
 /** Identifies a producer's last batch: by its last offset, or by the marker's epoch if only a marker is known. */
-export interface LastOfProducer {
+export interface LastProducerBatch {
   /** -1 if no data batch is known. */
   readonly lastDataOffset: number;
   readonly epoch: number;
@@ -31,7 +31,7 @@ export interface BatchCleanerOptions {
   readonly map: OffsetMap;
   readonly transactions: CleanedTransactions;
   /** The last data offset and the epoch of each producer, by producer id. */
-  readonly lastOfProducers: ReadonlyMap<number, LastOfProducer>;
+  readonly lastOfProducers: ReadonlyMap<number, LastProducerBatch>;
   readonly nowMs: number;
   readonly deleteRetentionMs: number;
   /** Tombstones and markers at or above this offset are kept, even if their horizon has passed. */
@@ -41,7 +41,7 @@ export interface BatchCleanerOptions {
 }
 
 /** The result for a batch that would block the event loop. */
-export const takesLong = Symbol("takes long");
+export const wouldBlock = Symbol("takes long");
 const anew = Symbol("written anew");
 
 export class BatchCleaner {
@@ -55,7 +55,7 @@ export class BatchCleaner {
   #canDiscard = false;
   /** The batch must be kept even without records, because of its offset or its producer's sequence. */
   #staysEmpty = false;
-  readonly #look = (record: RecordView): void => {
+  readonly #inspect = (record: RecordView): void => {
     const isRetained = !this.#discardsRecords && (this.#isControl || this.#isNeeded(record));
     this.#retained.visit(record, isRetained);
   };
@@ -66,13 +66,13 @@ export class BatchCleaner {
 
   /**
    * Returns what remains of the batch at `at`: undefined if nothing does, a view of `b` if it is unchanged. The result
-   * is valid until the next call. After `takesLong`, the next call must be `cleanInSteps` for the same batch. Throws
+   * is valid until the next call. After `wouldBlock`, the next call must be `cleanInSteps` for the same batch. Throws
    * ProtocolError.
    */
-  clean(b: Buffer, at: number): Buffer | undefined | typeof takesLong {
+  clean(b: Buffer, at: number): Buffer | undefined | typeof wouldBlock {
     if (!this.#begin(b, at)) return undefined;
     this.#retained.begin();
-    if (!visitNow(b, at, this.#look)) return takesLong;
+    if (!tryVisitRecordsSync(b, at, this.#inspect)) return wouldBlock;
     const kept = this.#kept(b, at);
     return kept === anew ? this.#retained.rebuild(b, at, this.#horizonMs) : kept;
   }
@@ -81,7 +81,7 @@ export class BatchCleaner {
   *cleanInSteps(batch: Buffer, memory: LongBatchMemory): PausingWork<Buffer | undefined> {
     const retained = this.#retained;
     // Twice the memory, because the batch may be rewritten.
-    yield* visitInSteps(batch, yield* memory.records(batch, 2), this.#look);
+    yield* visitInSteps(batch, yield* memory.records(batch, 2), this.#inspect);
     const kept = this.#kept(batch, 0);
     if (kept !== anew) return kept;
     const codec = recordBatch.compression(batch, 0);

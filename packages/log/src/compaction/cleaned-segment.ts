@@ -9,11 +9,11 @@ import assert from "node:assert";
 import { recordBatch } from "@samsa/protocol/records";
 import type { CachedFile } from "../files/file-cache.ts";
 import { cleanedSuffix, swapSuffix } from "../files/file-names.ts";
-import { errorOf } from "../files/storage-error.ts";
+import { asFileSystemError } from "../files/storage-error.ts";
 import type { Throttle } from "../long-work/throttle.ts";
 import type { PartitionState } from "../partition-state.ts";
 import type { SegmentRemoval } from "../retention/segment-removal.ts";
-import { sync } from "../segments/flusher.ts";
+import { syncCachedFile } from "../segments/flusher.ts";
 import { Segment } from "../segments/segment.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 
@@ -36,7 +36,8 @@ export class CleanedSegment {
   constructor(state: PartitionState, old: readonly Segment[], buffer: Buffer) {
     const [first] = old;
     const last = old.at(-1);
-    if (first === undefined || last === undefined) throw new RangeError("a group of segments to compact must not be empty");
+    if (first === undefined || last === undefined)
+      throw new RangeError("a group of segments to compact must not be empty");
     this.#state = state;
     this.#old = old;
     this.#buffer = buffer;
@@ -105,7 +106,7 @@ export class CleanedSegment {
   async finish(throttle: Throttle): Promise<void> {
     await this.write(throttle);
     this.#segment.finishNow();
-    for (const file of this.#files) await sync(file);
+    for (const file of this.#files) await syncCachedFile(file);
   }
 
   get #files(): CachedFile[] {
@@ -127,14 +128,14 @@ export class CleanedSegment {
     await this.#rename(cleanedSuffix, swapSuffix);
     this.#isSwapped = true;
     try {
-      await this.#takePlace(removal);
+      await this.#replaceOriginals(removal);
     } catch (error) {
-      this.#state.fail(errorOf(error));
+      this.#state.fail(asFileSystemError(error));
       throw error;
     }
   }
 
-  async #takePlace(removal: SegmentRemoval): Promise<void> {
+  async #replaceOriginals(removal: SegmentRemoval): Promise<void> {
     const state = this.#state;
     const { files } = state.context.world;
     await files.syncDirectory(state.directory);

@@ -14,7 +14,13 @@
 import { type RecordView, recordBatch } from "@samsa/protocol/records";
 import { relativeOffsetMax } from "../batches/batch-check.ts";
 import { type FeedOptions, feedBatches } from "../batches/batch-feed.ts";
-import { batchAt, type LongBatchMemory, type PausingWork, visitInSteps, visitNow } from "../batches/long-batch.ts";
+import {
+  batchAt,
+  type LongBatchMemory,
+  type PausingWork,
+  tryVisitRecordsSync,
+  visitInSteps,
+} from "../batches/long-batch.ts";
 import { workOnLongBatch } from "../batches/pausing-work-runner.ts";
 import type { Throttle } from "../long-work/throttle.ts";
 import { TimeSlice } from "../long-work/time-slice.ts";
@@ -24,7 +30,7 @@ import type { SegmentRemoval } from "../retention/segment-removal.ts";
 import { offsetIndexEntryBytes } from "../segments/offset-index.ts";
 import type { Segment } from "../segments/segment.ts";
 import { timeIndexEntryBytes } from "../segments/time-index.ts";
-import { BatchCleaner, type LastOfProducer, takesLong } from "./batch-cleaner.ts";
+import { BatchCleaner, type LastProducerBatch, wouldBlock } from "./batch-cleaner.ts";
 import { type CleanableRange, segmentsBetween } from "./cleanable-range.ts";
 import { CleanedSegment, cleanedBufferBytes } from "./cleaned-segment.ts";
 import { CleanedTransactions } from "./cleaned-transactions.ts";
@@ -158,7 +164,7 @@ export class Compaction {
     };
     await feedBatches(segment.log, { from: 0, to: segment.sizeInBytes }, this.#feed, (b, at) => {
       const kept = cleaner.clean(b, at);
-      if (kept !== takesLong) return keep(kept);
+      if (kept !== wouldBlock) return keep(kept);
       return workOnLongBatch(state.context, (memory) => cleaner.cleanInSteps(batchAt(b, at), memory)).then(keep);
     });
   }
@@ -200,7 +206,7 @@ class Filling {
 
   /** Returns undefined, and has done nothing, if the batch would block the event loop. */
   add(b: Buffer, at: number): boolean | undefined {
-    return visitNow(b, at, this.#visit) ? this.pass(b, at) : undefined;
+    return tryVisitRecordsSync(b, at, this.#visit) ? this.pass(b, at) : undefined;
   }
 
   *addInSteps(batch: Buffer, memory: LongBatchMemory): PausingWork<boolean> {
@@ -218,8 +224,8 @@ class Filling {
   }
 }
 
-function lastOfProducers({ producers }: PartitionState): Map<number, LastOfProducer> {
-  const last = new Map<number, LastOfProducer>();
+function lastOfProducers({ producers }: PartitionState): Map<number, LastProducerBatch> {
+  const last = new Map<number, LastProducerBatch>();
   for (const entry of producers.entries) {
     last.set(entry.producerId, { lastDataOffset: entry.lastBatch?.lastOffset ?? -1, epoch: entry.epoch });
   }

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert";
 import { FileSystemError } from "@samsa/env";
-import { isLetGo } from "../files/storage-error.ts";
+import { isClosedFileError } from "../files/storage-error.ts";
 import type { PartitionState } from "../partition-state.ts";
 import type { SegmentRemoval } from "../retention/segment-removal.ts";
 import type { SegmentChanges } from "../segments/segment-changes.ts";
@@ -56,7 +56,7 @@ export class PartitionCompaction {
     } catch (error) {
       if (error instanceof CompactionAborted) return false;
       // DeleteRecords may remove segments during a cleaning.
-      if (error instanceof FileSystemError && isLetGo(error)) return false;
+      if (error instanceof FileSystemError && isClosedFileError(error)) return false;
       if (error instanceof FileSystemError && error.code !== "ENOSPC") state.fail(error);
       throw error;
     } finally {

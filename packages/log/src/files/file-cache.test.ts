@@ -48,12 +48,12 @@ test("an idle cached file is closed, and reopened on its next use", () => {
   const file = cache.file("", "a");
   const open = file.now();
   open.writeNow([Buffer.from("kept")], 0);
-  file.rest();
+  file.closeIfIdle();
   assert.strictEqual(cache.openCount, 0);
   assert.notStrictEqual(file.now(), open);
   assert.strictEqual(file.now().sizeNow(), 4);
   file.moved("/b");
-  file.rest();
+  file.closeIfIdle();
   assert.strictEqual(file.path, "/b");
   assert.throws(() => files.openNow("/b", "read"), { code: "ENOENT" });
 });

@@ -8,7 +8,7 @@
  */
 import assert from "node:assert";
 import { type File, type FileSystem, FileSystemError } from "@samsa/env";
-import { errorOf, letGo } from "./storage-error.ts";
+import { asFileSystemError, closedFileError } from "./storage-error.ts";
 
 export class FileCache {
   readonly #files: FileSystem;
@@ -123,7 +123,7 @@ export class CachedFile {
 
   /** Returns the open file for a synchronous call. Throws `FileSystemError`. */
   now(): File {
-    if (this.#isClosed) throw letGo("open", this.path);
+    if (this.#isClosed) throw closedFileError("open", this.path);
     this.#usedLately = true;
     this.#file ??= this.#cache.open(this);
     return this.#file;
@@ -171,7 +171,7 @@ export class CachedFile {
     try {
       this.pin();
     } catch (error) {
-      errorOf(error);
+      asFileSystemError(error);
       return () => {};
     }
     return () => this.unpin();
@@ -191,7 +191,7 @@ export class CachedFile {
   async close(): Promise<void> {
     this.#isClosed = true;
     while (this.#pins > 0) await new Promise<void>((resolve) => this.#whenUnpinned(resolve));
-    this.rest();
+    this.closeIfIdle();
   }
 
   #whenUnpinned(callback: () => void): void {
@@ -202,11 +202,11 @@ export class CachedFile {
   /** Like `close`, for a file that is not pinned. */
   closeNow(): void {
     this.#isClosed = true;
-    this.rest();
+    this.closeIfIdle();
   }
 
   /** Closes the descriptor of an idle file; the next use reopens it. */
-  rest(): void {
+  closeIfIdle(): void {
     this.#cache.forget(this);
     this.evict();
   }

@@ -8,31 +8,31 @@ import { FileSystemError } from "@samsa/env";
  * A full disk is temporary and takes no directory offline. The exception is a failed sync, because data that was
  * written before may be lost.
  */
-export function isFull(error: FileSystemError): boolean {
+export function isDiskFull(error: FileSystemError): boolean {
   return error.code === "ENOSPC" && !error.operation.startsWith("sync");
 }
 
-const letGoCode = "ECLOSED";
+const closedCode = "ECLOSED";
 
 /** Returns the error for using a file or partition after it was closed. It does not mean that the disk has failed. */
-export function letGo(operation: string, path: string): FileSystemError {
-  return new FileSystemError({ code: letGoCode, operation, path });
+export function closedFileError(operation: string, path: string): FileSystemError {
+  return new FileSystemError({ code: closedCode, operation, path });
 }
 
 /**
  * Returns whether the segment or the partition was closed meanwhile. Then the caller looks it up again, or answers that
  * it no longer exists.
  */
-export function isLetGo(error: FileSystemError): boolean {
-  return error.code === letGoCode;
+export function isClosedFileError(error: FileSystemError): boolean {
+  return error.code === closedCode;
 }
 
 /** Returns the error with its stack, for logging unexpected errors. */
-export function inFull(error: unknown): string {
+export function errorWithStack(error: unknown): string {
   return Error.isError(error) ? (error.stack ?? error.message) : String(error);
 }
 
-export function errorOf(error: unknown): FileSystemError {
+export function asFileSystemError(error: unknown): FileSystemError {
   if (error instanceof FileSystemError) return error;
   throw error;
 }

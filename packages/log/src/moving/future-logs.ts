@@ -14,7 +14,7 @@ import { markDeleted } from "../retention/partition-removal.ts";
 import type { LogDirectory } from "../store/log-directory.ts";
 
 /** Rejects with `LogDirectoryError` if there are two copies but not the original, because an operator must choose. */
-export async function settleFutureLogs(world: World, directories: readonly LogDirectory[]): Promise<void> {
+export async function recoverFutureLogs(world: World, directories: readonly LogDirectory[]): Promise<void> {
   const kept = new Map<string, PartitionLog>();
   for (const { directory, future } of longestFirst(directories)) {
     const { name } = future;

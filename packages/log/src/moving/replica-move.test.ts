@@ -26,8 +26,8 @@ class MovingStore {
   /** The directories reported to the controller. */
   readonly assigned: string[] = [];
   agrees = true;
-  answersAfterMs = 0;
-  whenAsked: (() => void) | undefined;
+  respondsAfterMs = 0;
+  onRequest: (() => void) | undefined;
   pool: BufferPool = newPool();
   world: World;
   #store: LogStore | undefined;
@@ -82,10 +82,10 @@ class MovingStore {
 
   readonly assign = async (directoryId: string): Promise<boolean> => {
     const directory = this.store.directories.find(({ id }) => id === directoryId);
-    this.whenAsked?.();
-    const { agrees, answersAfterMs } = this;
+    this.onRequest?.();
+    const { agrees, respondsAfterMs } = this;
     if (agrees) this.assigned.push(directory?.path ?? "?");
-    if (answersAfterMs > 0) await new Promise<void>((resolve) => this.#later(answersAfterMs, resolve));
+    if (respondsAfterMs > 0) await new Promise<void>((resolve) => this.#later(respondsAfterMs, resolve));
     return agrees;
   };
 
@@ -156,13 +156,13 @@ class MovingStore {
   }
 
   /** Returns the partition directories in all log directories, without the unique part of their names. */
-  async places(): Promise<string[]> {
-    const places: string[] = [];
+  async directories(): Promise<string[]> {
+    const directories: string[] = [];
     for (const path of ["/one", "/two"]) {
       const names = (await this.list(path)).filter((name) => name.startsWith("a-0"));
-      places.push(...names.map((name) => `${path}/${name.replace(/\.[0-9a-f]{32}/, "")}`));
+      directories.push(...names.map((name) => `${path}/${name.replace(/\.[0-9a-f]{32}/, "")}`));
     }
-    return places.sort();
+    return directories.sort();
   }
 
   async restart(): Promise<void> {
@@ -171,8 +171,8 @@ class MovingStore {
     await this.open();
   }
 
-  async end(how: "kill" | "crash"): Promise<void> {
-    this.simulation[how]("disk");
+  async end(options: "kill" | "crash"): Promise<void> {
+    this.simulation[options]("disk");
     this.world = this.simulation.restart("disk");
     this.pool = newPool();
     await this.open();
@@ -201,7 +201,7 @@ test("a replica moves between log directories during reads and writes, and the o
   const { log } = t;
   log.assignEpoch(3, 20);
   assert.strictEqual(await t.move("/two"), true);
-  assert.deepStrictEqual(await t.places(), ["/one/a-0", "/two/a-0-future"]);
+  assert.deepStrictEqual(await t.directories(), ["/one/a-0", "/two/a-0-future"]);
   const appends: Promise<AppendResult>[] = [];
   for (let index = 20; index < 40; index++) {
     appends.push(t.start(big(`v${index}`)));
@@ -215,7 +215,7 @@ test("a replica moves between log directories during reads and writes, and the o
   assert.deepStrictEqual(await t.values(), valuesUpTo(40));
   assert.strictEqual(await t.append(big("v40")), 40);
   await t.settle(sleep(t.world.clock, 2000));
-  assert.deepStrictEqual(await t.places(), ["/two/a-0"]);
+  assert.deepStrictEqual(await t.directories(), ["/two/a-0"]);
   assert.deepStrictEqual(t.failed, []);
   await t.restart();
   assert.deepStrictEqual(await t.values(), valuesUpTo(41));
@@ -232,7 +232,7 @@ test("reads, flushes and new leader epochs succeed at any point of a replica mov
   const { log } = t;
   const problems: unknown[] = [];
   const appends: Promise<AppendResult>[] = [];
-  const ask = (round: number): void => {
+  const send = (round: number): void => {
     if (round % 20 === 0) appends.push(t.start(big(`v${20 + appends.length}`)));
     log.flush((error) => problems.push(...(error === undefined ? [] : [error])));
     if (round % 3 === 0) log.assignEpoch(round, log.logEndOffset);
@@ -245,7 +245,7 @@ test("reads, flushes and new leader epochs succeed at any point of a replica mov
   for (const to of ["/two", "/one", "/two", "/one"]) {
     await t.move(to);
     while (t.store.directoryOf("a", 0)?.path !== to) {
-      ask(round++);
+      send(round++);
       await t.simulation.run({ eventsMax: 1 + (round % 3), forMs: 1000 });
     }
   }
@@ -301,7 +301,7 @@ test("a move to the current log directory cancels a replica move, and a move to 
   assert.strictEqual(t.store.futures.length, 1, "asked for again it goes on");
   await t.move("/one");
   assert.deepStrictEqual(t.store.futures, []);
-  assert.deepStrictEqual(await t.places(), ["/one/a-0", "/two/a-0-delete"]);
+  assert.deepStrictEqual(await t.directories(), ["/one/a-0", "/two/a-0-delete"]);
   assert.deepStrictEqual(await t.values(), valuesUpTo(10));
   t.agrees = true;
   await t.move("/two");
@@ -414,7 +414,7 @@ test("deleting a topic also deletes its future log", async () => {
   t.agrees = false;
   await t.move("/two");
   await t.settle(t.store.delete([{ topic: "a", partition: 0 }], () => assert.fail()));
-  assert.deepStrictEqual([t.store.futures, await t.places()], [[], ["/one/a-0-delete", "/two/a-0-delete"]]);
+  assert.deepStrictEqual([t.store.futures, await t.directories()], [[], ["/one/a-0-delete", "/two/a-0-delete"]]);
   await t.settle(t.store.close());
 });
 
@@ -422,7 +422,7 @@ test("a failure of the destination directory ends the replica move and leaves th
   const t = await filled(5);
   t.agrees = false;
   await t.move("/two");
-  t.whenAsked = () => {
+  t.onRequest = () => {
     t.agrees = true;
     t.simulation.files("disk").fail({ operations: ["write", "rename", "sync", "syncDirectory"], under: "/two" });
   };
@@ -468,9 +468,9 @@ test("a source failure after the controller's assignment does not promote the in
   await t.until(() => t.store.futures[0]?.logEndOffset === 10);
   const files = t.simulation.files("disk");
   let full: { readonly hits: number; remove(): void } | undefined;
-  t.whenAsked = () => {
+  t.onRequest = () => {
     t.agrees = true;
-    t.whenAsked = undefined;
+    t.onRequest = undefined;
     full = files.fail({ operations: ["write"], code: "ENOSPC", under: "/two/a-0." });
     void t.start("v10");
   };
@@ -506,8 +506,8 @@ test("a shutdown during a replica move does not wait for an unresponsive control
   await t.move("/two");
   t.simulation.files("disk").fail({ operations: ["rename"], under: "/two/a-0." });
   t.agrees = true;
-  t.whenAsked = () => {
-    if (t.assigned.length > 0) t.answersAfterMs = Number.POSITIVE_INFINITY;
+  t.onRequest = () => {
+    if (t.assigned.length > 0) t.respondsAfterMs = Number.POSITIVE_INFINITY;
   };
   await t.until(() => t.assigned.length > 1);
   assert.deepStrictEqual(t.assigned, ["/two", "/one"]);
@@ -596,7 +596,7 @@ test("a future log that a full disk left partly truncated does not survive a shu
   await t.settle(t.log.truncateTo(3));
   await t.until(() => full.hits > 0);
   await t.settle(t.store.close());
-  assert.deepStrictEqual([await t.places(), t.failed], [["/one/a-0", "/two/a-0-delete"], []]);
+  assert.deepStrictEqual([await t.directories(), t.failed], [["/one/a-0", "/two/a-0-delete"], []]);
 });
 
 test("creating the future log's directory is retried on a full disk", async () => {
@@ -634,18 +634,18 @@ for (const what of ["read", "search", "scrub"] as const) {
     await t.move("/two");
     await t.until(() => t.store.futures[0]?.logEndOffset === 30);
     const { conditions } = t.simulation.files("disk");
-    const answers: number[] = [];
-    const ask: Record<typeof what, () => void> = {
+    const results: number[] = [];
+    const send: Record<typeof what, () => void> = {
       read: () => {
         t.log.readForCopy({ offset: 0, bytesMax: 1 << 20, minOneBatch: true, upTo: 30 }, ({ error, release }) => {
-          answers.push(error);
+          results.push(error);
           release();
         });
       },
-      search: () => t.log.offsetForTimestamp(1, ({ error }) => answers.push(error)),
+      search: () => t.log.offsetForTimestamp(1, ({ error }) => results.push(error)),
       scrub: () => {
-        const tools = { wait: async () => {}, isStopped: () => false, read: () => {}, found: () => answers.push(-1) };
-        void t.log.scrub(tools).then(() => answers.push(0));
+        const tools = { wait: async () => {}, isStopped: () => false, read: () => {}, found: () => results.push(-1) };
+        void t.log.scrub(tools).then(() => results.push(0));
       },
     };
     beforeExchange(t, async () => {
@@ -654,16 +654,16 @@ for (const what of ["read", "search", "scrub"] as const) {
       let quickCalls = what === "read" ? 1 : 0;
       const get = (): number => (quickCalls-- > 0 ? 0 : 1);
       Object.defineProperty(conditions, "slowProbability", { configurable: true, get });
-      ask[what]();
+      send[what]();
       await sleep(t.world.clock, 1);
       Object.defineProperty(conditions, "slowProbability", { value: 0 });
       t.simulation.files("disk").fail({ operations: ["read"], under: "/one" });
     });
     t.agrees = true;
     await t.arrived("/two");
-    assert.deepStrictEqual(answers, []);
-    await t.until(() => answers.length > 0);
-    assert.deepStrictEqual([answers, t.log.failure, await t.append("v30")], [[0], undefined, 30]);
+    assert.deepStrictEqual(results, []);
+    await t.until(() => results.length > 0);
+    assert.deepStrictEqual([results, t.log.failure, await t.append("v30")], [[0], undefined, 30]);
     assert.deepStrictEqual(
       t.failed.filter((line) => line.startsWith("/two")),
       [],
@@ -685,7 +685,7 @@ test("an error on the old files after the directory swap does not undo the repli
   t.agrees = true;
   await t.arrived("/two");
   await t.settle(sleep(t.world.clock, 2000));
-  assert.deepStrictEqual([await t.places(), t.assigned, t.failed], [["/two/a-0"], ["/two"], []]);
+  assert.deepStrictEqual([await t.directories(), t.assigned, t.failed], [["/two/a-0"], ["/two"], []]);
   await t.settle(t.store.close());
 });
 
@@ -720,14 +720,14 @@ test("a full disk delays a replica move", async () => {
   await t.settle(t.store.close());
 });
 
-for (const how of ["stop", "kill", "crash"] as const) {
-  test(`a replica move that a ${how} interrupted resumes after the next start`, async () => {
+for (const options of ["stop", "kill", "crash"] as const) {
+  test(`a replica move that a ${options} interrupted resumes after the next start`, async () => {
     const t = await filled(20);
     t.agrees = false;
     await t.move("/two");
     await t.until(() => t.store.futures[0]?.logEndOffset === 20);
     await t.settle(new Promise((resolve) => t.log.flush(resolve)));
-    await (how === "stop" ? t.restart() : t.end(how));
+    await (options === "stop" ? t.restart() : t.end(options));
     assert.strictEqual(t.store.futures.length, 1);
     assert.deepStrictEqual(await t.values(), valuesUpTo(20));
     // The log is truncated and gets new records in another epoch before the move continues.
@@ -756,7 +756,7 @@ test("startup promotes the future log if a shutdown interrupted the directory sw
   assert.strictEqual(await t.settle(t.store.promoteFuture("a", 0, { topicId, directoryId: one })), undefined);
   const log = await t.settle(t.store.promoteFuture("a", 0, { topicId, directoryId: two }));
   assert.strictEqual(log, t.log);
-  assert.deepStrictEqual([await t.places(), await t.values()], [["/two/a-0"], valuesUpTo(20)]);
+  assert.deepStrictEqual([await t.directories(), await t.values()], [["/two/a-0"], valuesUpTo(20)]);
   assert.strictEqual(await t.append("v20"), 20);
   await t.restart();
   assert.deepStrictEqual(await t.values(), valuesUpTo(21));
@@ -776,7 +776,7 @@ test("a kill during the directory swap followed by a power failure leaves one di
   const directoryId = t.directory("/two").id;
   await t.settle(t.store.promoteFuture("a", 0, { topicId, directoryId }));
   await t.end("crash");
-  assert.deepStrictEqual([await t.places(), await t.values()], [["/two/a-0"], valuesUpTo(5)]);
+  assert.deepStrictEqual([await t.directories(), await t.values()], [["/two/a-0"], valuesUpTo(5)]);
   await t.settle(t.store.close());
 });
 
@@ -796,7 +796,7 @@ test("startup deletes obsolete future logs, and fails on two future logs without
   };
   await addCopies();
   await t.open();
-  assert.deepStrictEqual([t.store.futures.length, await t.places()], [1, ["/one/a-0", "/two/a-0-future"]]);
+  assert.deepStrictEqual([t.store.futures.length, await t.directories()], [1, ["/one/a-0", "/two/a-0-future"]]);
   await t.settle(t.store.close());
   await t.settle(t.world.files.rename("/one/a-0", "/one/other"));
   await addCopies();
@@ -813,7 +813,7 @@ test("startup sets aside a future log with a different topic id", async () => {
   await t.settle(t.world.files.replace(`/two/${copy}/partition.metadata`, metadata));
   await t.open();
   await t.settle(t.store.resumeMove("a", 0, t.assign));
-  assert.deepStrictEqual([t.store.futures, await t.places()], [[], ["/one/a-0", "/two/a-0-stray"]]);
+  assert.deepStrictEqual([t.store.futures, await t.directories()], [[], ["/one/a-0", "/two/a-0-stray"]]);
   await t.settle(t.store.close());
 });
 
@@ -912,7 +912,7 @@ class MovingModel {
         this.#fault(step);
         return;
       case "answerLate":
-        t.answersAfterMs = step.afterMs;
+        t.respondsAfterMs = step.afterMs;
         return;
       case "truncate":
         await this.#truncate(t.log.logEndOffset - step.back);
@@ -994,10 +994,16 @@ class MovingModel {
     this.#pending.push(sent);
   }
 
-  async #end({ how, events }: { readonly how: "kill" | "crash" | "stop"; readonly events: number }): Promise<void> {
+  async #end({
+    how: options,
+    events,
+  }: {
+    readonly how: "kill" | "crash" | "stop";
+    readonly events: number;
+  }): Promise<void> {
     const t = this.#t;
     await t.simulation.run({ eventsMax: events, forMs: 1000 });
-    if (how === "stop") {
+    if (options === "stop") {
       await t.settle(Promise.all(this.#pending));
       // A failed directory is not synced: the next start finds unsynced files there.
       const isSynced = t.store.directoryOf("a", 0)?.state === "online";
@@ -1008,24 +1014,25 @@ class MovingModel {
     } else {
       this.#removeFaults();
       for (const pending of this.#pending) void pending.catch(() => {});
-      if (how === "crash") this.#powerWasCut = true;
-      await t.end(how);
+      if (options === "crash") this.#powerWasCut = true;
+      await t.end(options);
     }
     this.#pending = [];
-    await this.#afterStart(how === "crash" ? this.#flushedEnd : this.#acknowledgedEnd);
+    await this.#afterStart(options === "crash" ? this.#flushedEnd : this.#acknowledgedEnd);
   }
 
   /** The first start after the failure of the log's directory does not have that directory. */
   async #startWithout(): Promise<void> {
     const t = this.#t;
-    const place = t.store.directoryOf("a", 0);
-    assert(place !== undefined);
-    if (place.state === "online") return;
+    const location = t.store.directoryOf("a", 0);
+    assert(location !== undefined);
+    if (location.state === "online") return;
     // Otherwise the next start notifies the controller.
-    if (t.log.directory === `${place.path}/a-0`) await t.until(() => (t.assigned.at(-1) ?? "/one") === place.path);
+    if (t.log.directory === `${location.path}/a-0`)
+      await t.until(() => (t.assigned.at(-1) ?? "/one") === location.path);
     await t.settle(t.store.close());
     this.#removeFaults();
-    const gone = t.simulation.files("disk").fail({ operations: ["open", "status"], under: `${place.path}/a-0/` });
+    const gone = t.simulation.files("disk").fail({ operations: ["open", "status"], under: `${location.path}/a-0/` });
     await t.open();
     gone.remove();
     const directoryId = t.directory(t.assigned.at(-1) ?? "/one").id;
@@ -1049,8 +1056,8 @@ class MovingModel {
     assert(logEndOffset >= endMin, `ends at ${logEndOffset}, acknowledged up to ${endMin}`);
     await this.check();
     this.#cutTo(logEndOffset);
-    const place = t.store.directoryOf("a", 0)?.path;
-    if (place !== undefined && place !== (t.assigned.at(-1) ?? "/one")) t.assigned.push(place);
+    const location = t.store.directoryOf("a", 0)?.path;
+    if (location !== undefined && location !== (t.assigned.at(-1) ?? "/one")) t.assigned.push(location);
     t.log.assignEpoch(t.log.latestEpoch + 1, logEndOffset);
     await t.settle(t.store.resumeMove("a", 0, t.assign));
   }

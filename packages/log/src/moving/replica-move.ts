@@ -11,8 +11,8 @@
 import { FileSystemError, type World } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
-import { inFull, isFull } from "../files/storage-error.ts";
-import { HandOverError } from "../hand-over.ts";
+import { DirectorySwapError } from "../directory-swap.ts";
+import { errorWithStack, isDiskFull } from "../files/storage-error.ts";
 import type { ConcurrencyLimit } from "../long-work/concurrency-limit.ts";
 import { InterruptibleWait } from "../long-work/interruptible-wait.ts";
 import type { PartitionLog } from "../partition-log.ts";
@@ -50,7 +50,7 @@ export interface MoveOptions {
   readonly moved: () => void;
 }
 
-export type MoveEnd =
+export type MoveOutcome =
   | { readonly kind: "moved" /** The old files, to be removed. */; readonly removed: string }
   | {
       readonly kind: "stopped" | "failed";
@@ -79,7 +79,7 @@ export class ReplicaMove {
   /** Truncating the copy failed on a full disk, so it must be restarted from the beginning. */
   #isHalfCut = false;
   readonly #pauses: InterruptibleWait;
-  readonly ended: Promise<MoveEnd>;
+  readonly ended: Promise<MoveOutcome>;
 
   constructor(options: MoveOptions) {
     this.#options = options;
@@ -88,7 +88,7 @@ export class ReplicaMove {
   }
 
   /** Resolves when the move has ended. With `finishes`, a move that the controller has accepted is completed first. */
-  async stop(options: { readonly finishes?: boolean } = {}): Promise<MoveEnd> {
+  async stop(options: { readonly finishes?: boolean } = {}): Promise<MoveOutcome> {
     this.#hurry = options.finishes === true && this.#isAgreed ? "finishes" : "stops";
     this.hasten();
     return this.ended;
@@ -99,7 +99,7 @@ export class ReplicaMove {
     this.#pauses.wake();
   }
 
-  async #run(): Promise<MoveEnd> {
+  async #run(): Promise<MoveOutcome> {
     const { world, log, source, target } = this.#options;
     const partition = log.name;
     const startedMs = world.clock.monotonicMs();
@@ -113,7 +113,7 @@ export class ReplicaMove {
     } catch (error) {
       const left = { isMisplaced: this.#isAssigned && this.#isWhereItWas, isHalfCut: this.#isHalfCut };
       if (error instanceof MoveStopped) return { kind: "stopped", ...left };
-      const isExpected = [MoveFailure, HandOverError, FileSystemError].some((kind) => error instanceof kind);
+      const isExpected = [MoveFailure, DirectorySwapError, FileSystemError].some((kind) => error instanceof kind);
       const problem = Error.isError(error) ? ((isExpected ? undefined : error.stack) ?? error.message) : String(error);
       world.logger.error("replica cannot be moved and stays in its directory", { partition, to: target.path, problem });
       return { kind: "failed", ...left };
@@ -130,7 +130,7 @@ export class ReplicaMove {
         await this.#copyToEnd();
         if (this.#isAgreed || (await this.#assign())) return await this.#handOver();
       } catch (error) {
-        if (!(error instanceof FileSystemError && isFull(error))) throw error;
+        if (!(error instanceof FileSystemError && isDiskFull(error))) throw error;
       }
       await this.#pause();
     }
@@ -205,10 +205,13 @@ export class ReplicaMove {
       moved();
     };
     try {
-      await log.moveTo(future, { places: { removed, current }, context: target.context, copyRest, done });
+      await log.moveTo(future, { directories: { removed, current }, context: target.context, copyRest, done });
     } catch (error) {
       if (!isDone) throw error;
-      world.logger.warn("old files of a moved replica not closed", { directory: removed, problem: inFull(error) });
+      world.logger.warn("old files of a moved replica not closed", {
+        directory: removed,
+        problem: errorWithStack(error),
+      });
     }
     return removed;
   }

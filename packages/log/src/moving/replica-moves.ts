@@ -8,7 +8,7 @@
 import assert from "node:assert";
 import { FileSystemError, type World } from "@samsa/env";
 import { futureDirectoryName } from "../files/file-names.ts";
-import { inFull } from "../files/storage-error.ts";
+import { errorWithStack } from "../files/storage-error.ts";
 import { ConcurrencyLimit } from "../long-work/concurrency-limit.ts";
 import { Throttle } from "../long-work/throttle.ts";
 import { PartitionLog } from "../partition-log.ts";
@@ -16,8 +16,8 @@ import { PartitionState } from "../partition-state.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
 import type { PartitionRemoval } from "../retention/partition-removal.ts";
 import type { LogDirectory } from "../store/log-directory.ts";
+import { DirectoryAssignmentRollback } from "./assignment-rollback.ts";
 import { type AssignDirectory, ReplicaMove } from "./replica-move.ts";
-import { Retraction } from "./retraction.ts";
 
 export interface ReplicaMovesOptions {
   readonly directories: readonly LogDirectory[];
@@ -27,12 +27,12 @@ export interface ReplicaMovesOptions {
 }
 
 /** A replica's log and its directory. */
-export interface PlacedLog {
+export interface LogInDirectory {
   readonly log: PartitionLog;
   readonly directory: LogDirectory;
 }
 
-interface PlacedLogAndCopy {
+interface LogAndCopy {
   readonly log: PartitionLog;
   readonly source: LogDirectory;
   readonly target: LogDirectory;
@@ -48,7 +48,7 @@ export class ReplicaMoves {
   /** The moves by partition. `over` resolves when the cleanup is done, too. */
   readonly #moves = new Map<string, { readonly move: ReplicaMove; readonly over: Promise<void> }>();
   /** The corrections that the controller must still receive after failed or cancelled moves, by partition. */
-  readonly #retractions = new Map<string, Retraction>();
+  readonly #retractions = new Map<string, DirectoryAssignmentRollback>();
   #isClosed = false;
 
   constructor(world: World, options: ReplicaMovesOptions) {
@@ -72,7 +72,7 @@ export class ReplicaMoves {
   }
 
   /** Resolves when the move has started. Rejects with `FileSystemError`. */
-  async begin(placed: PlacedLog, target: LogDirectory, assign: AssignDirectory): Promise<void> {
+  async begin(placed: LogInDirectory, target: LogDirectory, assign: AssignDirectory): Promise<void> {
     const { name } = placed.log;
     assert(target !== placed.directory, "the replica is already in that log directory");
     if (!target.futures.has(name)) target.futures.set(name, await this.#create(placed.log, target));
@@ -102,7 +102,7 @@ export class ReplicaMoves {
   }
 
   /** Continues with an existing future log. Does nothing if there is none or its move is already running. */
-  resume(placed: PlacedLog, assign: AssignDirectory): void {
+  resume(placed: LogInDirectory, assign: AssignDirectory): void {
     const { log, directory: source } = placed;
     const { name } = log;
     const target = this.targetOf(name);
@@ -131,12 +131,12 @@ export class ReplicaMoves {
       reserve,
       moved,
     });
-    const takeBack = (): void => this.#takeBack(name, new Retraction(world, assign, source.id));
+    const takeBack = (): void => this.#takeBack(name, new DirectoryAssignmentRollback(world, assign, source.id));
     const over = this.#tidyUp(name, move, { log, source, target, takeBack }).finally(() => this.#moves.delete(name));
     this.#moves.set(name, { move, over });
   }
 
-  #takeBack(name: string, retraction: Retraction): void {
+  #takeBack(name: string, retraction: DirectoryAssignmentRollback): void {
     this.#retractions.set(name, retraction);
     void retraction.ended.then(() => {
       if (this.#retractions.get(name) === retraction) this.#retractions.delete(name);
@@ -145,7 +145,7 @@ export class ReplicaMoves {
     if (this.#isClosed) void retraction.stop();
   }
 
-  async #tidyUp(name: string, move: ReplicaMove, { log, source, target, takeBack }: PlacedLogAndCopy): Promise<void> {
+  async #tidyUp(name: string, move: ReplicaMove, { log, source, target, takeBack }: LogAndCopy): Promise<void> {
     const end = await move.ended;
     if (end.kind === "moved") {
       this.#options.removal.removeLater(end.removed, log.config.fileDeleteDelayMs);
@@ -162,7 +162,7 @@ export class ReplicaMoves {
       // In a failed directory the copy is left for the next start.
       await (isOffline ? future.abandon() : this.#options.removal.remove(future));
     } catch (error) {
-      this.#world.logger.warn("copy of a partition not removed", { partition: name, problem: inFull(error) });
+      this.#world.logger.warn("copy of a partition not removed", { partition: name, problem: errorWithStack(error) });
     }
   }
 
@@ -194,11 +194,14 @@ export class ReplicaMoves {
    * middle of the switch, or the old directory is gone. Returns undefined if there is no such copy. Rejects with
    * `FileSystemError`.
    */
-  async promote(name: string, wanted: { topicId: string; directoryId: string }): Promise<PlacedLog | undefined> {
+  async promote(
+    name: string,
+    requested: { topicId: string; directoryId: string },
+  ): Promise<LogInDirectory | undefined> {
     const directory = this.targetOf(name);
     const future = directory?.futures.get(name);
     if (directory === undefined || future === undefined || directory.state === "offline") return undefined;
-    if (directory.id !== wanted.directoryId || future.topicId !== wanted.topicId) return undefined;
+    if (directory.id !== requested.directoryId || future.topicId !== requested.topicId) return undefined;
     const { files, logger } = this.#world;
     directory.futures.delete(name);
     await future.close();

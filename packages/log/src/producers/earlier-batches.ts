@@ -10,7 +10,7 @@ import { scanBatches, stopScan } from "../batches/batch-scanner.ts";
 import type { Segments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
 import type { ProducerChange, ProducerEntry } from "./producer-entry.ts";
-import { changeOf } from "./producer-state.ts";
+import { producerChangeOf } from "./producer-state.ts";
 
 /** Longer than the default `delivery.timeout.ms` of Kafka's producers. */
 const recentMs = 300_000;
@@ -20,7 +20,7 @@ const bytesMax = 131_072;
 const offsetsBack = 4096;
 
 /** `endOffset` must be that of the snapshot that contains the entries. Rejects with `FileSystemError`. */
-export async function recallEarlierBatches(
+export async function restoreEarlierBatches(
   { context, segments }: { readonly context: StorageContext; readonly segments: Segments },
   entries: readonly ProducerEntry[],
   endOffset: number,
@@ -43,7 +43,7 @@ export async function recallEarlierBatches(
   const visit = (b: Buffer, at: number): string | undefined => {
     if (lastOffsetOf(b, at) >= endOffset) return stopScan;
     const entry = hasProducerId(b, at) ? recent.get(recordBatch.producerId(b, at)) : undefined;
-    const change = entry === undefined ? undefined : changeOf(b, at, recordBatch.baseOffset(b, at));
+    const change = entry === undefined ? undefined : producerChangeOf(b, at, recordBatch.baseOffset(b, at));
     if (change?.kind !== "data" || change.epoch !== entry?.epoch) return undefined;
     earlier.set(change.producerId, [...(earlier.get(change.producerId) ?? []), change]);
     return undefined;

@@ -14,9 +14,9 @@ import { readWholeQuickly } from "../files/quick-files.ts";
 import type { LogConfig } from "../log-config.ts";
 import type { Segments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
-import { recallEarlierBatches } from "./earlier-batches.ts";
+import { restoreEarlierBatches } from "./earlier-batches.ts";
 import { decodeProducerSnapshot } from "./producer-snapshot.ts";
-import { changeOf, isExpired, type ProducerState } from "./producer-state.ts";
+import { isExpired, type ProducerState, producerChangeOf } from "./producer-state.ts";
 
 export interface ProducerLoad {
   readonly context: StorageContext;
@@ -65,7 +65,7 @@ async function newestSnapshot(load: ProducerLoad): Promise<number | undefined> {
     const entries = decodeProducerSnapshot(await readWholeQuickly(context, path));
     if (entries !== undefined) {
       const alive = entries.filter((entry) => !isExpired(entry, nowMs, context.producerIdExpirationMs));
-      await recallEarlierBatches(load, alive, offset);
+      await restoreEarlierBatches(load, alive, offset);
       producers.load(alive, offset);
       return offset;
     }
@@ -84,7 +84,7 @@ async function replay({ context, segments, producers }: ProducerLoad, from: numb
       if (lastOffsetOf(b, at) < from) return undefined;
       const baseOffset = recordBatch.baseOffset(b, at);
       if (baseOffset >= endOffset) return stopScan;
-      const change = hasProducerId(b, at) ? changeOf(b, at, baseOffset) : undefined;
+      const change = hasProducerId(b, at) ? producerChangeOf(b, at, baseOffset) : undefined;
       if (change !== undefined) producers.commit(change);
       return undefined;
     };

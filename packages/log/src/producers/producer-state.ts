@@ -45,7 +45,7 @@ export interface ProducerRejection {
   readonly message: string;
 }
 
-export type ProducerVerdict =
+export type ProducerCheckResult =
   | { readonly kind: "accepted"; readonly change: ProducerChange | undefined }
   | { readonly kind: "duplicate"; readonly batch: ProducerBatch }
   | { readonly kind: "rejected"; readonly rejection: ProducerRejection };
@@ -112,7 +112,7 @@ export class ProducerState {
   }
 
   /** Checks a batch that the leader is about to append. Changes nothing; call `queue` if it is accepted. */
-  check(b: Buffer, at: number, offset: number, request: AppendSource): ProducerVerdict {
+  check(b: Buffer, at: number, offset: number, request: AppendSource): ProducerCheckResult {
     const { origin } = request;
     const producerId = recordBatch.producerId(b, at);
     const entry = this.#newest(producerId);
@@ -121,12 +121,12 @@ export class ProducerState {
       const duplicate = entry.findDuplicate(epoch, recordBatch.baseSequence(b, at), recordBatch.lastSequence(b, at));
       if (duplicate !== undefined) return { kind: "duplicate", batch: duplicate };
     }
-    const change = changeOf(b, at, offset);
+    const change = producerChangeOf(b, at, offset);
     if (change === undefined) return { kind: "accepted", change };
     const firstSequence = recordBatch.baseSequence(b, at);
     const rejection =
       entry === undefined
-        ? this.#outOfTurn(change, firstSequence, request)
+        ? this.#outOfOrder(change, firstSequence, request)
         : rejectionOf(entry, change, firstSequence, request);
     return rejection === undefined ? { kind: "accepted", change } : { kind: "rejected", rejection };
   }
@@ -143,7 +143,7 @@ export class ProducerState {
   }
 
   /** Returns why the first batch of an unknown producer is rejected, or undefined. */
-  #outOfTurn(
+  #outOfOrder(
     change: ProducerChange,
     firstSequence: number,
     { origin, transactionVersion = 0 }: AppendSource,
@@ -304,7 +304,7 @@ export function isExpired(entry: ProducerEntry, nowMs: number, expirationMs: num
 /**
  * Returns the change made by a batch with a producer id; undefined for a control batch that is empty after compaction.
  */
-export function changeOf(b: Buffer, at: number, baseOffset: number): ProducerChange | undefined {
+export function producerChangeOf(b: Buffer, at: number, baseOffset: number): ProducerChange | undefined {
   const producerId = recordBatch.producerId(b, at);
   const epoch = recordBatch.producerEpoch(b, at);
   if (recordBatch.isControl(b, at)) {

@@ -38,14 +38,17 @@ export function searchBlock(
     if (error instanceof ProtocolError) return error;
     throw error;
   }
-  return at === 0 ? new ProtocolError(segment.log.path, `the file ends unexpectedly at position ${position + block.length}`) : position + at;
+  return at === 0
+    ? new ProtocolError(segment.log.path, `the file ends unexpectedly at position ${position + block.length}`)
+    : position + at;
 }
 
 /** Throws ProtocolError if no valid entry starts here. */
 function plausibleSize(b: Buffer, at: number, position: number, segment: Segment): number {
   const magic = recordBatch.magic(b, at);
   const sizeInBytes = recordBatch.sizeInBytes(b, at);
-  if (magic < 0 || magic > 2) throw new ProtocolError(segment.log.path, `invalid magic ${magic} at position ${position}`);
+  if (magic < 0 || magic > 2)
+    throw new ProtocolError(segment.log.path, `invalid magic ${magic} at position ${position}`);
   if (sizeInBytes < headerBytesMin - 1 || position + sizeInBytes > segment.sizeInBytes) {
     throw new ProtocolError(segment.log.path, `invalid batch size ${sizeInBytes} at position ${position}`);
   }
@@ -70,7 +73,8 @@ export class RangeEnd {
 
   /** The search may start at any later batch that is within the limits. */
   readonly test: HeaderTest = (position, sizeInBytes, lastOffset) => {
-    if (lastOffset < this.nextOffset) throw new ProtocolError("batch", `invalid offset ${lastOffset} at position ${position}`);
+    if (lastOffset < this.nextOffset)
+      throw new ProtocolError("batch", `invalid offset ${lastOffset} at position ${position}`);
     if (lastOffset >= this.#upTo || position + sizeInBytes > this.#positionMax) return true;
     this.position = position + sizeInBytes;
     this.nextOffset = lastOffset + 1;

@@ -1,6 +1,6 @@
 /** ListOffsets for a partition: by timestamp, or by one of the special timestamps. */
 import { errorCode, type Int64, ProtocolError } from "@samsa/protocol";
-import { errorOf, inFull, isLetGo } from "../files/storage-error.ts";
+import { asFileSystemError, errorWithStack, isClosedFileError } from "../files/storage-error.ts";
 import type { OffsetForTimestampResult, SpecialTimestamp } from "../partition-log-api.ts";
 import type { PartitionState } from "../partition-state.ts";
 import { findMaxTimestamp, findOffsetByTimestamp, type TimestampedOffset } from "./timestamp-search.ts";
@@ -12,7 +12,7 @@ export function offsetForTimestamp(
 ): Promise<OffsetForTimestampResult> {
   return search(state, timestamp).catch((error: unknown) => {
     const { name, context } = state;
-    context.world.logger.error("search by timestamp failed", { partition: name, problem: inFull(error) });
+    context.world.logger.error("search by timestamp failed", { partition: name, problem: errorWithStack(error) });
     return notFound(errorCode.UNKNOWN_SERVER_ERROR);
   });
 }
@@ -41,9 +41,9 @@ async function search(state: PartitionState, timestamp: Int64 | SpecialTimestamp
     // The search has read files that are no longer part of the log.
     if (truncations !== state.truncations && !state.isClosed) return search(state, timestamp);
     if (error instanceof ProtocolError) return notFound(errorCode.CORRUPT_MESSAGE);
-    const failure = errorOf(error);
+    const failure = asFileSystemError(error);
     // The segment was removed meanwhile; the new search does not include it.
-    if (isLetGo(failure) && !state.isClosed) return search(state, timestamp);
+    if (isClosedFileError(failure) && !state.isClosed) return search(state, timestamp);
     state.fail(failure);
     return notFound(errorCode.KAFKA_STORAGE_ERROR);
   }

@@ -3,7 +3,7 @@
  * only.
  */
 import { errorCode } from "@samsa/protocol";
-import { errorOf } from "../files/storage-error.ts";
+import { asFileSystemError } from "../files/storage-error.ts";
 import { emptyRead, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
 import type { PartitionState } from "../partition-state.ts";
 import { collectAborted } from "./aborted-transactions.ts";
@@ -58,7 +58,7 @@ export class PartitionReads {
     }
     const upTo = Math.min(request.upTo, state.logEndOffset);
     if (request.offset >= upTo) {
-      state.tail.want();
+      state.tail.markInUse();
       done(emptyRead(errorCode.NONE));
       return undefined;
     }
@@ -73,7 +73,7 @@ export class PartitionReads {
       const abortedTransactions = collectAborted(this.#state, request.offset, result);
       return { error, parts, range, sizeInBytes, cutShort, abortedTransactions, release };
     } catch (error) {
-      this.#state.fail(errorOf(error));
+      this.#state.fail(asFileSystemError(error));
       result.release();
       return emptyRead(errorCode.KAFKA_STORAGE_ERROR);
     }

@@ -11,7 +11,7 @@ import { errorCode, ProtocolError } from "@samsa/protocol";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { lastOffsetOf } from "../batches/batch-header.ts";
 import type { CachedFile } from "../files/file-cache.ts";
-import { errorOf, isLetGo } from "../files/storage-error.ts";
+import { asFileSystemError, isClosedFileError } from "../files/storage-error.ts";
 import { emptyRead, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
 import type { PartitionState, ReadHint } from "../partition-state.ts";
 import type { OffsetIndex } from "../segments/offset-index.ts";
@@ -108,7 +108,7 @@ export class SegmentReader {
   }
 
   #failed(error: FileSystemError | ProtocolError, request: SegmentRead, done: Done): void {
-    if (error instanceof FileSystemError && isLetGo(error)) {
+    if (error instanceof FileSystemError && isClosedFileError(error)) {
       this.#again(request, done);
     } else if (error instanceof FileSystemError) {
       this.#state.fail(error);
@@ -167,7 +167,7 @@ export class SegmentReader {
       }
       const block = Buffer.allocUnsafe(Math.min(headerBlockBytes, segment.sizeInBytes - position));
       const blockAt = position;
-      let answeredAt: number | undefined;
+      let respondedAt: number | undefined;
       let isNow = true;
       this.#readInto(segment.log, block, blockAt, request, (error, bytesRead) => {
         const next = error ?? searchBlock(segment, block.subarray(0, bytesRead), blockAt, test);
@@ -175,14 +175,14 @@ export class SegmentReader {
           if (Error.isError(next)) done(next, undefined);
           else done(undefined, next);
         } else if (isNow) {
-          answeredAt = next;
+          respondedAt = next;
         } else {
           this.#search(segment, next, test, request, done);
         }
       });
       isNow = false;
-      if (answeredAt === undefined) return;
-      position = answeredAt;
+      if (respondedAt === undefined) return;
+      position = respondedAt;
     }
   }
 
@@ -232,7 +232,7 @@ export class SegmentReader {
     try {
       range = segment.log.now().range(from, sizeInBytes, (error) => this.#state.fail(error));
     } catch (error) {
-      errorOf(error);
+      asFileSystemError(error);
     }
     if (range === undefined) return undefined;
     this.#noteHint({ segment, offset: nextOffset, position });

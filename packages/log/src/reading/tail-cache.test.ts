@@ -12,19 +12,19 @@ const everything = { upTo: Number.MAX_SAFE_INTEGER, bytesMax: Number.MAX_SAFE_IN
 function cached(bytesMax = 1024 * 1024) {
   const pool = createBufferPool({ bytesMax: 1024 * 1024, poison: true });
   const cache = new TailCache(pool, { bytesMax });
-  const wanted = (): PartitionTail => {
+  const tailInUse = (): PartitionTail => {
     const partition = cache.partition();
-    partition.want();
+    partition.markInUse();
     return partition;
   };
-  const tail = wanted();
+  const tail = tailInUse();
   /** A batch of two offsets whose bytes all equal `number`, in a request's buffer of `requestBytes`. */
   const keep = (to: PartitionTail, number: number, sizeInBytes: number, requestBytes = sizeInBytes + 50): void => {
     const owner = pool.take(requestBytes);
     const bytes = owner.bytes.subarray(0, sizeInBytes).fill(number);
     to.keep({ baseOffset: number * 2, lastOffset: number * 2 + 1, bytes }, owner);
   };
-  return { pool, cache, tail, wanted, keep };
+  return { pool, cache, tail, wanted: tailInUse, keep };
 }
 
 function numbersIn(tail: PartitionTail, request: Partial<TailReadRequest> & { offset: number }): number[] | undefined {
@@ -74,8 +74,8 @@ test("the tail cache keeps a large batch in its request's buffer, and copies one
 });
 
 test("the tail cache evicts the oldest batch of all partitions first and stays within its limit", () => {
-  const { pool, cache, tail, wanted, keep } = cached(100_000);
-  const other = wanted();
+  const { pool, cache, tail, wanted: tailInUse, keep } = cached(100_000);
+  const other = tailInUse();
   keep(tail, 0, 30_000);
   keep(other, 0, 30_000);
   assert.deepStrictEqual(numbersIn(tail, { offset: 0 }), [0]);
@@ -120,15 +120,15 @@ test("the tail cache drops batches below an offset, also within a slab", () => {
 });
 
 test("the tail cache stores nothing for a partition without readers at the log end", () => {
-  const { pool, cache, wanted, keep } = cached(400_000);
+  const { pool, cache, wanted: tailInUse, keep } = cached(400_000);
   const unread = cache.partition();
   keep(unread, 1, 1000);
   assert.deepStrictEqual([cache.bytes, pool.outstanding], [0, 0]);
-  unread.want();
+  unread.markInUse();
   keep(unread, 2, 1000);
   assert.deepStrictEqual(numbersIn(unread, { offset: 4 }), [2]);
 
-  const [left, read] = [wanted(), wanted()];
+  const [left, read] = [tailInUse(), tailInUse()];
   for (let number = 0; number < 1000; number++) {
     keep(left, number, 1000);
     keep(read, number, 1000);

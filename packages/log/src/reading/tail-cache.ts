@@ -173,7 +173,7 @@ export class PartitionTail {
   #kept: KeptBatches[] = [];
   #first = 0;
   #slabBytes = slabBytesMin;
-  #isWanted = false;
+  #isInUse = false;
   /** The number of reads. */
   #reads = 0;
 
@@ -182,8 +182,8 @@ export class PartitionTail {
   }
 
   /** A reader has reached the end of the log, so the next batches are kept. */
-  want(): void {
-    this.#isWanted = true;
+  markInUse(): void {
+    this.#isInUse = true;
     this.#reads++;
   }
 
@@ -192,7 +192,7 @@ export class PartitionTail {
    */
   evictOldest(): void {
     if (this.#kept[this.#first]?.readsBefore === this.#reads) {
-      this.#isWanted = false;
+      this.#isInUse = false;
       this.clear();
     } else {
       this.dropFirst();
@@ -201,7 +201,7 @@ export class PartitionTail {
 
   /** Takes over the caller's reference to `owner` (if undefined, `bytes` belongs to the cache). */
   keep(batch: KeptBatch, owner: SharedBuffer | undefined): void {
-    if (!this.#isWanted) {
+    if (!this.#isInUse) {
       owner?.release();
       return;
     }

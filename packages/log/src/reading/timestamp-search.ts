@@ -11,7 +11,7 @@ import { readMessageSet, recordBatch } from "@samsa/protocol/records";
 import { leaderEpochOf, maxTimestampOf } from "../batches/batch-header.ts";
 import { inflatedBytesMax } from "../batches/batch-inflation.ts";
 import { scanBatches, stopScan } from "../batches/batch-scanner.ts";
-import { batchAt, visitInSteps, visitNow } from "../batches/long-batch.ts";
+import { batchAt, tryVisitRecordsSync, visitInSteps } from "../batches/long-batch.ts";
 import { workOnLongBatch } from "../batches/pausing-work-runner.ts";
 import type { PartitionState } from "../partition-state.ts";
 import type { Segment } from "../segments/segment.ts";
@@ -56,13 +56,14 @@ export async function findInBatch(
   batch: Buffer,
   timestamp: Int64,
 ): Promise<TimestampedOffset | undefined> {
-  const wanted: Wanted = {
+  const target: SearchTarget = {
     mayHold: () => true,
     matches: (offset, recordTimestamp) => recordTimestamp >= timestamp && offset >= logStartOffset,
   };
-  const search = new Search(batch, 0, wanted);
+  const search = new Search(batch, 0, target);
   if (recordBatch.magic(batch, 0) !== 2) search.goThroughMessages(batch, 0);
-  else if (!visitNow(batch, 0, search.look)) return firstOfLong(context, copyOf(context.pool, batch), wanted);
+  else if (!tryVisitRecordsSync(batch, 0, search.visit))
+    return firstOfLong(context, copyOf(context.pool, batch), target);
   return search.found;
 }
 
@@ -94,7 +95,7 @@ function loadIndex(state: PartitionState, segment: Segment, which: "offsetIndex"
   });
 }
 
-interface Wanted {
+interface SearchTarget {
   /** Returns whether the batch may contain a match, judged by its header. */
   mayHold(b: Buffer, at: number): boolean;
   matches(offset: number, timestamp: Int64): boolean;
@@ -108,7 +109,7 @@ async function firstIn(
   state: PartitionState,
   segment: Segment,
   position: number,
-  wanted: Wanted,
+  target: SearchTarget,
 ): Promise<TimestampedOffset | undefined> {
   const { context } = state;
   // The log cannot be closed during the search.
@@ -119,17 +120,17 @@ async function firstIn(
       let long: SharedBuffer | undefined;
       const scan = await scanBatches(context.pool, segment.log, { from, to: segment.sizeInBytes }, (b, at) => {
         if (state.isClosed) return stopScan;
-        if (!wanted.mayHold(b, at)) return undefined;
-        const search = new Search(b, at, wanted);
+        if (!target.mayHold(b, at)) return undefined;
+        const search = new Search(b, at, target);
         if (recordBatch.magic(b, at) !== 2) search.goThroughMessages(b, at);
-        else if (!visitNow(b, at, search.look)) long = copyOf(context.pool, batchAt(b, at));
+        else if (!tryVisitRecordsSync(b, at, search.visit)) long = copyOf(context.pool, batchAt(b, at));
         found = search.found;
         return long === undefined && found === undefined ? undefined : stopScan;
       });
       // An unreadable batch might contain the match.
       if (scan.problem !== undefined) throw new ProtocolError(segment.log.path, scan.problem);
       if (long === undefined) return found;
-      found = await firstOfLong(context, long, wanted);
+      found = await firstOfLong(context, long, target);
       if (found !== undefined) return found;
       from = scan.position + long.bytes.length;
     }
@@ -147,13 +148,13 @@ function copyOf(pool: BufferPool, batch: Buffer): SharedBuffer {
 async function firstOfLong(
   context: StorageContext,
   batch: SharedBuffer,
-  wanted: Wanted,
+  target: SearchTarget,
 ): Promise<TimestampedOffset | undefined> {
   try {
     return await workOnLongBatch(context, function* (memory) {
-      const search = new Search(batch.bytes, 0, wanted);
+      const search = new Search(batch.bytes, 0, target);
       const records = yield* memory.records(batch.bytes);
-      yield* visitInSteps(batch.bytes, records, search.look, () => search.found !== undefined);
+      yield* visitInSteps(batch.bytes, records, search.visit, () => search.found !== undefined);
       return search.found;
     });
   } finally {
@@ -165,21 +166,21 @@ async function firstOfLong(
 class Search {
   found: TimestampedOffset | undefined;
   readonly #leaderEpoch: number;
-  readonly #wanted: Wanted;
+  readonly #pendingRequests: SearchTarget;
 
-  constructor(b: Buffer, at: number, wanted: Wanted) {
+  constructor(b: Buffer, at: number, target: SearchTarget) {
     this.#leaderEpoch = leaderEpochOf(b, at);
-    this.#wanted = wanted;
+    this.#pendingRequests = target;
   }
 
-  readonly look = ({ offset, timestamp }: { readonly offset: number; readonly timestamp: Int64 }): void => {
-    if (this.found === undefined && this.#wanted.matches(offset, timestamp))
+  readonly visit = ({ offset, timestamp }: { readonly offset: number; readonly timestamp: Int64 }): void => {
+    if (this.found === undefined && this.#pendingRequests.matches(offset, timestamp))
       this.found = { offset, timestamp, leaderEpoch: this.#leaderEpoch };
   };
 
   /** Searches a batch of a format before v2. */
   goThroughMessages(b: Buffer, at: number): void {
     for (const message of readMessageSet(batchAt(b, at), { decompressedBytesMax: inflatedBytesMax }))
-      this.look(message);
+      this.visit(message);
   }
 }

@@ -42,7 +42,7 @@ import { Segment, segmentFileNames } from "../segments/segment.ts";
 import { Segments } from "../segments/segments.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { StorageContext } from "../storage-context.ts";
-import { recoverSegment, takeIn } from "./recover-segment.ts";
+import { indexRecoveredBatch, recoverSegment } from "./recover-segment.ts";
 
 export interface LoadOptions {
   readonly directory: string;
@@ -112,7 +112,7 @@ export async function loadPartition(context: StorageContext, options: LoadOption
   await loadProducerState(load, localStartOffset, logEndOffset);
   const recoveryPoint = options.isClean ? logEndOffset : Math.min(options.recoveryPoint, logEndOffset);
   // Most partitions of a large node are idle; their files are reopened when needed.
-  for (const segment of segments.all) segment.rest();
+  for (const segment of segments.all) segment.closeIfIdle();
   return {
     directory,
     topic: options.topic,
@@ -277,7 +277,7 @@ async function rebuildIndexesBefore(load: PartitionLoad, segment: Segment, endOf
   const { sizeInBytes } = segment;
   segment.resetForScan({ keepTransactions: false });
   await scanBatches(context.pool, segment.log, { from: 0, to: sizeInBytes }, (b, at) => {
-    takeIn(load, segment, b, at);
+    indexRecoveredBatch(load, segment, b, at);
     return undefined;
   });
   segment.sizeInBytes = sizeInBytes;

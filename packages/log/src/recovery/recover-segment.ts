@@ -3,7 +3,7 @@ import { recordBatch } from "@samsa/protocol/records";
 import { batchProblem } from "../batches/batch-check.ts";
 import { hasProducerId, lastOffsetOf, leaderEpochOf, maxTimestampOf } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
-import { changeOf } from "../producers/producer-state.ts";
+import { producerChangeOf } from "../producers/producer-state.ts";
 import type { Segment } from "../segments/segment.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { PartitionLoad } from "./load-partition.ts";
@@ -24,7 +24,7 @@ export async function recoverSegment(
   const visit = (b: Buffer, at: number): string | undefined => {
     const problem = batchProblem(b, at, { segmentBaseOffset: segment.baseOffset, nextOffset });
     if (problem !== undefined) return problem;
-    takeIn(load, segment, b, at);
+    indexRecoveredBatch(load, segment, b, at);
     nextOffset = lastOffsetOf(b, at) + 1;
     return undefined;
   };
@@ -47,7 +47,7 @@ export async function recoverSegment(
 }
 
 /** Adds a valid batch to the segment's indexes, the epochs and the producers. Throws `FileSystemError`. */
-export function takeIn(load: PartitionLoad, segment: Segment, b: Buffer, at: number): void {
+export function indexRecoveredBatch(load: PartitionLoad, segment: Segment, b: Buffer, at: number): void {
   segment.appended(load.options.config, {
     sizeInBytes: recordBatch.sizeInBytes(b, at),
     lastOffset: lastOffsetOf(b, at),
@@ -56,7 +56,7 @@ export function takeIn(load: PartitionLoad, segment: Segment, b: Buffer, at: num
   const epoch = leaderEpochOf(b, at);
   if (epoch > load.epochs.latestEpoch) load.epochs.assign(epoch, recordBatch.baseOffset(b, at));
   if (!hasProducerId(b, at)) return;
-  const change = changeOf(b, at, recordBatch.baseOffset(b, at));
+  const change = producerChangeOf(b, at, recordBatch.baseOffset(b, at));
   const aborted = change === undefined ? undefined : load.producers.commit(change);
   if (aborted !== undefined) segment.transactionIndex.appendEntry(aborted);
 }

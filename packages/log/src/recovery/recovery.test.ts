@@ -8,8 +8,8 @@ const directory = "/data/t-0";
 
 /** Returns the warnings since the last call as "message: file at position lost bytes". */
 function warnings(t: TestLog): string[] {
-  const said = t.lines.splice(0).filter((line) => line.level === "warn");
-  return said.map(({ message, fields }) => {
+  const warnings = t.lines.splice(0).filter((line) => line.level === "warn");
+  return warnings.map(({ message, fields }) => {
     const name = String(fields.file).slice(directory.length + 1);
     return `${message}: ${name}, ${fields.bytesLost ?? 0} bytes`;
   });
@@ -24,9 +24,13 @@ async function openWithBatches(count: number, valueBytes = 900, seed = 1): Promi
   return t;
 }
 
-function change(t: TestLog, name: string, how: (size: number) => { at?: number; bytes?: Buffer; size?: number }): void {
+function change(
+  t: TestLog,
+  name: string,
+  options: (size: number) => { at?: number; bytes?: Buffer; size?: number },
+): void {
   const file = t.world.files.openNow(`${directory}/${name}`, "write");
-  const { at, bytes, size } = how(file.sizeNow());
+  const { at, bytes, size } = options(file.sizeNow());
   if (bytes !== undefined) file.writeNow([bytes], at ?? 0);
   if (size !== undefined) file.truncateNow(size);
 }

@@ -5,7 +5,7 @@
  * checkpoint before the epochs and segments below it are removed. Only a full disk removes segments earlier.
  */
 import type { AppendQueue } from "../appending/append-queue.ts";
-import { errorOf, isFull } from "../files/storage-error.ts";
+import { asFileSystemError, isDiskFull } from "../files/storage-error.ts";
 import type { PartitionState } from "../partition-state.ts";
 import type { SegmentChanges } from "../segments/segment-changes.ts";
 import { expiredSegments } from "./retention.ts";
@@ -69,7 +69,7 @@ export class LogStart {
     try {
       await this.checkpoint();
     } catch (error) {
-      if (!isFull(errorOf(error))) throw error;
+      if (!isDiskFull(asFileSystemError(error))) throw error;
     }
   }
 
@@ -129,8 +129,8 @@ export class LogStart {
 
   #retentionFailed(error: unknown): void {
     const state = this.#state;
-    const failure = errorOf(error);
-    if (!isFull(failure)) state.fail(failure);
+    const failure = asFileSystemError(error);
+    if (!isDiskFull(failure)) state.fail(failure);
     else state.context.world.logger.warn("disk is full: retention is delayed", { partition: state.name });
   }
 
@@ -167,7 +167,7 @@ export class LogStart {
     try {
       this.#queue.rollNow();
     } catch (error) {
-      if (!isFull(errorOf(error))) throw error;
+      if (!isDiskFull(asFileSystemError(error))) throw error;
     }
   }
 }

@@ -7,7 +7,7 @@
  */
 import type { PartitionState } from "../partition-state.ts";
 
-export interface Expired {
+export interface ExpiredSegments {
   /** How many segments, from the first, may be deleted now. */
   readonly deletable: number;
   /** All segments are expired, so the active one must be rolled first. */
@@ -15,7 +15,7 @@ export interface Expired {
 }
 
 /** Must be cheap, because it is called for all partitions in a row. Throws `FileSystemError`. */
-export function expiredSegments(state: PartitionState, nowMs: number): Expired {
+export function expiredSegments(state: PartitionState, nowMs: number): ExpiredSegments {
   const { config, holds, isCopied, logStartOffset, segments } = state;
   const { all } = segments;
   let count = 0;

@@ -9,7 +9,7 @@
 import type { Timer } from "@samsa/env";
 import type { CachedFile } from "../files/file-cache.ts";
 import { deletedSuffix, offsetFileName, snapshotSuffix } from "../files/file-names.ts";
-import { errorOf } from "../files/storage-error.ts";
+import { asFileSystemError } from "../files/storage-error.ts";
 import type { PartitionState } from "../partition-state.ts";
 import type { Segment } from "../segments/segment.ts";
 
@@ -82,7 +82,7 @@ export class SegmentRemoval {
         await this.#removeOne(file.path);
       }
     } catch (error) {
-      this.#state.fail(errorOf(error));
+      this.#state.fail(asFileSystemError(error));
     }
   }
 
@@ -91,7 +91,7 @@ export class SegmentRemoval {
     try {
       await this.#state.context.world.files.remove(path);
     } catch (error) {
-      const failure = errorOf(error);
+      const failure = asFileSystemError(error);
       if (failure.code !== "ENOENT") throw failure;
     }
   }

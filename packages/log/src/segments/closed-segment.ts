@@ -7,7 +7,7 @@ import { FileSystemError } from "@samsa/env";
 import type { Int64 } from "@samsa/protocol";
 import { type EpochEntry, formatEpochEntries } from "../files/checkpoint-file.ts";
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
-import { errorOf } from "../files/storage-error.ts";
+import { asFileSystemError } from "../files/storage-error.ts";
 import type { PartitionState } from "../partition-state.ts";
 import { openTransactionsOf } from "../producers/open-transactions.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
@@ -88,7 +88,7 @@ export async function openClosedSegment(
     };
   } catch (error) {
     segment.log.unpin();
-    throw errorOf(error);
+    throw asFileSystemError(error);
   }
 }
 

@@ -10,7 +10,7 @@
 import type { FileSystemError } from "@samsa/env";
 import type { CachedFile } from "../files/file-cache.ts";
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
-import { errorOf, inFull, isFull, isLetGo } from "../files/storage-error.ts";
+import { asFileSystemError, errorWithStack, isClosedFileError, isDiskFull } from "../files/storage-error.ts";
 import type { PartitionState } from "../partition-state.ts";
 import type { Segment } from "./segment.ts";
 
@@ -53,8 +53,8 @@ export class Flusher {
       try {
         if (failure === undefined) await this.#flushOnce();
       } catch (error) {
-        failure = errorOf(error);
-        if (!isFull(failure)) this.#state.fail(failure);
+        failure = asFileSystemError(error);
+        if (!isDiskFull(failure)) this.#state.fail(failure);
       }
       for (const done of waiting) this.#callDone(done, failure);
     }
@@ -72,7 +72,7 @@ export class Flusher {
       done(failure);
     } catch (error) {
       const { name, context } = this.#state;
-      context.world.logger.error("flush callback failed", { partition: name, problem: inFull(error) });
+      context.world.logger.error("flush callback failed", { partition: name, problem: errorWithStack(error) });
     }
   }
 
@@ -125,11 +125,11 @@ export class Flusher {
   /** A segment that is removed meanwhile need not be durable. */
   async #syncSegment(segment: Segment, { isActive }: { readonly isActive: boolean }): Promise<void> {
     try {
-      await sync(segment.log);
+      await syncCachedFile(segment.log);
       if (isActive) return;
-      for (const index of segment.indexes) if (index.count > 0) await sync(index.file);
+      for (const index of segment.indexes) if (index.count > 0) await syncCachedFile(index.file);
     } catch (error) {
-      if (this.#state.segments.all.includes(segment) || !isLetGo(errorOf(error))) throw error;
+      if (this.#state.segments.all.includes(segment) || !isClosedFileError(asFileSystemError(error))) throw error;
       return;
     }
     await this.#syncSnapshot(segment.baseOffset);
@@ -140,14 +140,14 @@ export class Flusher {
     if (endOffset <= this.#state.recoveryPoint && !this.#state.unsyncedSnapshots.has(endOffset)) return;
     const { context, directory } = this.#state;
     const file = context.fileCache.file(directory, offsetFileName(endOffset, snapshotSuffix));
-    await sync(file);
+    await syncCachedFile(file);
     file.closeNow();
     this.#state.unsyncedSnapshots.delete(endOffset);
   }
 }
 
 /** Rejects with `FileSystemError`. */
-export function sync(cached: CachedFile): Promise<void> {
+export function syncCachedFile(cached: CachedFile): Promise<void> {
   return new Promise((resolve, reject) => {
     cached.pin().sync((error) => {
       cached.unpin();

@@ -8,7 +8,7 @@ import { IndexCache } from "./index-cache.ts";
 import type { IndexFile } from "./index-file.ts";
 
 class FakeIndex {
-  looks = 0;
+  accesses = 0;
   unloads = 0;
   readonly #bytes: number;
 
@@ -17,7 +17,7 @@ class FakeIndex {
   }
 
   get bytesInMemory(): number {
-    this.looks++;
+    this.accesses++;
     return this.#bytes;
   }
 
@@ -49,10 +49,10 @@ test("using a cached index does not access the other indexes", () => {
   const cache = new IndexCache({ bytesMax: 1e9 });
   const many = Array.from({ length: 100 }, () => new FakeIndex(8));
   for (const index of many) cache.used(index as unknown as IndexFile);
-  const before = many.reduce((sum, { looks }) => sum + looks, 0);
+  const before = many.reduce((sum, { accesses: looks }) => sum + looks, 0);
   cache.used(new FakeIndex(8) as unknown as IndexFile);
   assert.strictEqual(
-    many.reduce((sum, { looks }) => sum + looks, 0),
+    many.reduce((sum, { accesses: looks }) => sum + looks, 0),
     before,
   );
 });

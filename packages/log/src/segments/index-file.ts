@@ -11,7 +11,7 @@
 import assert from "node:assert";
 import type { FileSystemError } from "@samsa/env";
 import type { CachedFile } from "../files/file-cache.ts";
-import { errorOf, isFull } from "../files/storage-error.ts";
+import { asFileSystemError, isDiskFull } from "../files/storage-error.ts";
 
 /** The number of new entries that are collected before they are written. On a full disk there may be more. */
 const tailEntriesMax = 128;
@@ -81,7 +81,7 @@ export class IndexFile {
         done(error);
       });
     } catch (error) {
-      done(errorOf(error));
+      done(asFileSystemError(error));
     }
   }
 
@@ -166,7 +166,7 @@ export class IndexFile {
     try {
       this.persistNow();
     } catch (error) {
-      if (!isFull(errorOf(error))) throw error;
+      if (!isDiskFull(asFileSystemError(error))) throw error;
     }
   }
 

@@ -6,7 +6,7 @@
  */
 import type { AppendQueue } from "../appending/append-queue.ts";
 import type { PartitionAppends } from "../appending/partition-appends.ts";
-import { errorOf, isFull, letGo } from "../files/storage-error.ts";
+import { asFileSystemError, closedFileError, isDiskFull } from "../files/storage-error.ts";
 import type { PartitionState } from "../partition-state.ts";
 
 export class SegmentChanges {
@@ -33,7 +33,7 @@ export class SegmentChanges {
   /** Runs `change` after all earlier ones, while no append is being written. */
   alone(change: () => Promise<void>, options: { keepsAppends?: boolean } = {}): Promise<void> {
     const run = async (): Promise<void> => {
-      if (this.isLetGo) throw letGo("change", this.#state.directory);
+      if (this.isLetGo) throw closedFileError("change", this.#state.directory);
       await this.#queue.hold();
       try {
         await change();
@@ -42,11 +42,11 @@ export class SegmentChanges {
           this.#queue.restart();
         }
       } catch (error) {
-        const failure = errorOf(error);
+        const failure = asFileSystemError(error);
         // On a full disk, a change that does not affect appends can be retried later. A half-done truncation cannot,
         // except in a copy, which can be restarted.
         const maybeLater = options.keepsAppends === true || this.#state.context.isOfCopy === true;
-        if (!maybeLater || !isFull(failure)) this.#state.fail(failure);
+        if (!maybeLater || !isDiskFull(failure)) this.#state.fail(failure);
         throw error;
       } finally {
         this.#queue.release();

@@ -113,7 +113,7 @@ export class Segment {
   createNow(): void {
     for (const file of [this.offsetIndex.file, this.timeIndex.file, this.log]) {
       if (file.now().sizeNow() > 0) file.now().truncateNow(0);
-      if (file !== this.log) file.rest();
+      if (file !== this.log) file.closeIfIdle();
     }
   }
 
@@ -283,8 +283,8 @@ export class Segment {
   }
 
   /** Closes the files of an idle segment; the next use reopens them. */
-  rest(): void {
-    for (const file of this.files) file.rest();
+  closeIfIdle(): void {
+    for (const file of this.files) file.closeIfIdle();
   }
 }
 

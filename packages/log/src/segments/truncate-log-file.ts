@@ -9,9 +9,9 @@
 import { type File, FileSystemError } from "@samsa/env";
 import { readPiece } from "../batches/batch-scanner.ts";
 import { cleanedSuffix, logSuffix, offsetFileName } from "../files/file-names.ts";
-import { errorOf } from "../files/storage-error.ts";
+import { asFileSystemError } from "../files/storage-error.ts";
 import type { StorageContext } from "../storage-context.ts";
-import { sync } from "./flusher.ts";
+import { syncCachedFile } from "./flusher.ts";
 import type { Segment } from "./segment.ts";
 
 const pieceBytes = 1024 * 1024;
@@ -32,7 +32,7 @@ export async function truncateLogFile(
     return;
   }
   truncate();
-  await sync(segment.log);
+  await syncCachedFile(segment.log);
 }
 
 async function replaceByCopy(
@@ -49,7 +49,7 @@ async function replaceByCopy(
   const source = old.pin();
   try {
     await copyBytes(context, source, copy.pin(), sizeInBytes).finally(() => copy.unpin());
-    await sync(copy);
+    await syncCachedFile(copy);
     await copy.rename(old.path);
     segment.log = copy;
     void old.close();
@@ -59,7 +59,7 @@ async function replaceByCopy(
     if (segment.log !== copy) {
       await copy.close();
       // It may have filled the disk. The error of the copy is reported, not that of its removal.
-      await world.files.remove(copy.path).catch(errorOf);
+      await world.files.remove(copy.path).catch(asFileSystemError);
     }
   }
   await world.files.syncDirectory(directory);

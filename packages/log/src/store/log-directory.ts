@@ -13,6 +13,7 @@ import {
   type PartitionOffset,
   parsePartitionOffsets,
 } from "../files/checkpoint-file.ts";
+import { DiskLatencyGuard, loadingLimits } from "../files/disk-latency-guard.ts";
 import {
   cleanerCheckpointName,
   highWatermarkCheckpointName,
@@ -30,11 +31,10 @@ import {
   readMetaProperties,
   writeMetaProperties,
 } from "../files/meta-properties.ts";
-import { loadingLimits, Pace } from "../files/pace.ts";
-import { isFull } from "../files/storage-error.ts";
+import { isDiskFull } from "../files/storage-error.ts";
 import type { LogConfig } from "../log-config.ts";
-import { SharedWork } from "../long-work/shared-work.ts";
-import { someAtOnce } from "../long-work/some-at-once.ts";
+import { CoalescedTask } from "../long-work/coalesced-task.ts";
+import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
 import { TimeSlice } from "../long-work/time-slice.ts";
 import { PartitionLog } from "../partition-log.ts";
 import { PartitionState } from "../partition-state.ts";
@@ -145,8 +145,8 @@ export class LogDirectory {
     this.#failed = options.failed;
     this.context = {
       ...shared,
-      pace: new Pace(shared.world.clock),
-      names: new SharedWork(() => shared.world.files.syncDirectory(options.path)),
+      pace: new DiskLatencyGuard(shared.world.clock),
+      names: new CoalescedTask(() => shared.world.files.syncDirectory(options.path)),
       checkpointRecoveryPoints: () => this.writeRecoveryPoints(),
       checkpointCleaner: () => this.#cleaned.run(),
       checkpointLogStartOffsets: async () => {
@@ -243,9 +243,9 @@ export class LogDirectory {
         cleanedUpTo: await this.#readOffsets(cleanerCheckpointName),
       };
       const { clock } = this.context.world;
-      const pace = new Pace(clock, loadingLimits);
+      const pace = new DiskLatencyGuard(clock, loadingLimits);
       const slice = new TimeSlice(clock);
-      await someAtOnce(atOnceMax, names, async (name) => {
+      await forEachConcurrently(atOnceMax, names, async (name) => {
         if (isGivenUp()) return;
         await this.#loadOne(name, pace, { configFor, checkpoints, isTiered });
         if (slice.isOver) await slice.pause();
@@ -275,7 +275,7 @@ export class LogDirectory {
 
   async #loadOne(
     name: string,
-    pace: Pace,
+    pace: DiskLatencyGuard,
     {
       configFor,
       checkpoints,
@@ -380,8 +380,8 @@ export class LogDirectory {
     ]);
   }
 
-  #checkpoint(name: string, offsetOf: (log: PartitionLog) => number | undefined): SharedWork {
-    return new SharedWork(() => this.#writeCheckpoint(name, offsetOf));
+  #checkpoint(name: string, offsetOf: (log: PartitionLog) => number | undefined): CoalescedTask {
+    return new CoalescedTask(() => this.#writeCheckpoint(name, offsetOf));
   }
 
   async #writeCheckpoint(name: string, offsetOf: (log: PartitionLog) => number | undefined): Promise<void> {
@@ -395,7 +395,7 @@ export class LogDirectory {
       await this.context.world.files.replace(`${this.path}/${name}`, formatPartitionOffsets(entries));
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
-      if (isFull(error)) {
+      if (isDiskFull(error)) {
         const problem = { file: `${this.path}/${name}`, problem: error.message };
         this.context.world.logger.warn("disk is full: checkpoint not updated", problem);
         throw error;
@@ -411,7 +411,7 @@ export class LogDirectory {
 
   /** Closes and checkpoints everything, then writes `.kafka_cleanshutdown` if nothing has failed. */
   async close(brokerEpoch: number): Promise<void> {
-    await someAtOnce(atOnceMax, [...this.partitions.values(), ...this.futures.values()], (log) => log.close());
+    await forEachConcurrently(atOnceMax, [...this.partitions.values(), ...this.futures.values()], (log) => log.close());
     await this.checkpointRecoveryPoints();
     await this.checkpointHighWatermarks();
     await this.checkpointLogStartOffsets();
@@ -436,7 +436,7 @@ export class LogDirectory {
   async abandon(): Promise<void> {
     const logs = [...this.partitions.values(), ...this.futures.values(), ...this.foundFutures];
     try {
-      await someAtOnce(atOnceMax, logs, (log) => log.abandon());
+      await forEachConcurrently(atOnceMax, logs, (log) => log.abandon());
     } finally {
       await this.#lock?.release();
     }
@@ -457,5 +457,5 @@ export class LogDirectory {
  * usual.
  */
 function unlessFull(error: unknown): void {
-  if (!(error instanceof FileSystemError) || !isFull(error)) throw error;
+  if (!(error instanceof FileSystemError) || !isDiskFull(error)) throw error;
 }

@@ -15,17 +15,17 @@ import { partitionDirectoryName, remoteIndexCacheName, strayDirectoryName } from
 import { LogDirectoryError } from "../files/meta-properties.ts";
 import { statusQuickly } from "../files/quick-files.ts";
 import type { LogConfig } from "../log-config.ts";
-import { InflationTurns } from "../long-work/inflation-turns.ts";
-import { someAtOnce } from "../long-work/some-at-once.ts";
+import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
+import { InflationBudget } from "../long-work/inflation-budget.ts";
 import { TimeSlice } from "../long-work/time-slice.ts";
-import { settleFutureLogs } from "../moving/future-logs.ts";
+import { recoverFutureLogs } from "../moving/future-logs.ts";
 import type { AssignDirectory } from "../moving/replica-move.ts";
 import { ReplicaMoves } from "../moving/replica-moves.ts";
 import { PartitionLog } from "../partition-log.ts";
 import { PartitionState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
+import { resolveDuplicateLogs } from "../recovery/duplicate-logs.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
-import { settleTwinLogs } from "../recovery/twin-logs.ts";
 import { PartitionRemoval, renameDeleted } from "../retention/partition-removal.ts";
 import { IndexCache } from "../segments/index-cache.ts";
 import { LogDirectory, type SharedContext } from "./log-directory.ts";
@@ -125,7 +125,7 @@ export interface LogStoreOptions {
 }
 
 /** The loading was aborted by `isGivenUp`. */
-export class LoadGivenUpError extends Error {
+export class LoadAbortedError extends Error {
   override readonly name = "LoadGivenUpError";
 }
 
@@ -187,7 +187,7 @@ export class LogStore {
   /**
    * Locks the directories, checks their ids, and loads every partition, with recovery if necessary. Rejects with
    * `LogDirectoryError` if a directory must not be used or its content is invalid, with `FileSystemError` if no
-   * directory, or not all required ones, can be opened, and with `LoadGivenUpError` if `isGivenUp` returns true.
+   * directory, or not all required ones, can be opened, and with `LoadAbortedError` if `isGivenUp` returns true.
    */
   static async open(world: World, options: LogStoreOptions): Promise<LogStore> {
     const limits = { ...defaultLogStoreLimits, ...options.limits };
@@ -197,7 +197,7 @@ export class LogStore {
       fileCache: new FileCache(world.files, limits),
       indexCache: new IndexCache({ bytesMax: limits.indexCacheBytesMax }),
       tailCache: new TailCache(options.pool, { bytesMax: limits.tailCacheBytesMax }),
-      inflationTurns: new InflationTurns(world.clock),
+      inflationBudget: new InflationBudget(world.clock),
       writeTurns: new WriteTurns(world.clock),
       producerIdExpirationMs: limits.producerIdExpirationMs,
     };
@@ -215,9 +215,9 @@ export class LogStore {
       const isUntouched = options.hasRemoteStorage === true ? () => false : isTiered;
       for (const directory of directories) await directory.load({ configFor, isGivenUp, isUntouched, isTiered });
       if (options.hasRemoteStorage === true) await markTiered(world, directories);
-      if (isGivenUp()) throw new LoadGivenUpError();
-      await settleTwinLogs(world, directories);
-      await settleFutureLogs(world, directories);
+      if (isGivenUp()) throw new LoadAbortedError();
+      await resolveDuplicateLogs(world, directories);
+      await recoverFutureLogs(world, directories);
     } catch (error) {
       for (const directory of directories)
         await directory.abandon().catch((problem: unknown) => {
@@ -321,8 +321,8 @@ export class LogStore {
 
   #directoryFor(id: string | undefined): LogDirectory {
     const online = this.#directories.filter((directory) => directory.state === "online");
-    const wanted = id === undefined ? undefined : online.find((directory) => directory.id === id);
-    if (wanted !== undefined) return wanted;
+    const requested = id === undefined ? undefined : online.find((directory) => directory.id === id);
+    if (requested !== undefined) return requested;
     const [anyway] = online;
     if (anyway === undefined || id !== undefined) throw new LogDirectoryError(`no log directory ${id ?? ""} is online`);
     const [first = anyway, ...others] = online.filter((directory) => !directory.isCordoned);
@@ -349,7 +349,7 @@ export class LogStore {
 
   async #deleteAll(partitions: readonly PartitionName[], failed: DeletionFailed): Promise<void> {
     const deleted: DeletedLog[] = [];
-    await someAtOnce(deletedAtOnceMax, partitions, async (partition) => {
+    await forEachConcurrently(deletedAtOnceMax, partitions, async (partition) => {
       const name = partitionDirectoryName(partition.topic, partition.partition);
       try {
         const log = await this.#change(name, () => this.#delete(name));
@@ -447,12 +447,12 @@ export class LogStore {
   promoteFuture(
     topic: string,
     partition: number,
-    wanted: { readonly topicId: string; readonly directoryId: string },
+    requested: { readonly topicId: string; readonly directoryId: string },
   ): Promise<PartitionLog | undefined> {
     const name = partitionDirectoryName(topic, partition);
     return this.#change(name, async () => {
       if (this.#partitions.has(name) || this.#closed) return undefined;
-      const placed = await this.#moves.promote(name, wanted);
+      const placed = await this.#moves.promote(name, requested);
       if (placed !== undefined) this.#adopt(name, placed.log, placed.directory);
       return placed?.log;
     });

@@ -16,7 +16,7 @@ import {
 import type { Acl, AclIndex } from "../image/acl-index.ts";
 import { isAddressRange, isInRange } from "./address-range.ts";
 
-export interface AclQuestion {
+export interface AclRequest {
   /** For example `User:shop`. */
   readonly principal: string;
   /** In the form that `hostAddress` returns. */
@@ -38,7 +38,7 @@ const impliedBy: ReadonlyMap<number, readonly number[]> = new Map([
   [aclOperation.DESCRIBE_CONFIGS, [aclOperation.ALTER_CONFIGS]],
 ]);
 
-export function decideByAcls(index: AclIndex, question: AclQuestion, resourceName: string): AclDecision {
+export function decideByAcls(index: AclIndex, question: AclRequest, resourceName: string): AclDecision {
   const covering = index.covering(aclResourceType[question.resourceType], resourceName);
   if (covering.length === 0) return { isAllowed: undefined, acl: undefined };
   const operation = aclOperation[question.operation];
@@ -58,7 +58,7 @@ export function decideByAcls(index: AclIndex, question: AclQuestion, resourceNam
  * Whether the client may be allowed the operation on any resource of the type: an ALLOW exists that no DENY covers
  * completely. Implied operations do not count here.
  */
-export function isAllowedOnAny(index: AclIndex, question: AclQuestion): boolean {
+export function isAllowedOnAny(index: AclIndex, question: AclRequest): boolean {
   const type = aclResourceType[question.resourceType];
   const operation = aclOperation[question.operation];
   const own = [...index.ofType(type)].filter((acl) => names(acl, operation) && isFor(acl, question));
@@ -82,7 +82,7 @@ function hasPrefixIn(name: string, prefixes: ReadonlySet<string>): boolean {
   return false;
 }
 
-function isFor(acl: Acl, { principal, host }: AclQuestion): boolean {
+function isFor(acl: Acl, { principal, host }: AclRequest): boolean {
   if (acl.principal !== principal && acl.principal !== everybody) return false;
   return acl.host === wildcard || acl.host === host || (isAddressRange(acl.host) && isInRange(host, acl.host));
 }

@@ -7,7 +7,7 @@ import { hostAddress } from "./host-address.ts";
 /** Both requests have the same fields. */
 export type AclFilter = DeleteAclsRequestDeleteAclsFilter;
 
-export function matches(filter: AclFilter, acl: Acl): boolean {
+export function matchesAclFilter(filter: AclFilter, acl: Acl): boolean {
   const { principalFilter: principal, hostFilter: host } = filter;
   return (
     isMeant(filter.resourceTypeFilter, acl.resourceType) &&
@@ -20,14 +20,14 @@ export function matches(filter: AclFilter, acl: Acl): boolean {
   );
 }
 
-function isMeant(wanted: number, code: number): boolean {
-  return wanted === anyCode || wanted === code;
+function isMeant(requested: number, code: number): boolean {
+  return requested === anyCode || requested === code;
 }
 
-function isResourceMeant({ resourceNameFilter: name, patternTypeFilter: wanted }: AclFilter, acl: Acl): boolean {
+function isResourceMeant({ resourceNameFilter: name, patternTypeFilter: requested }: AclFilter, acl: Acl): boolean {
   const { resourceName, patternType } = acl;
-  if (wanted !== aclPatternType.MATCH) {
-    return isMeant(wanted, patternType) && (name === null || name === resourceName);
+  if (requested !== aclPatternType.MATCH) {
+    return isMeant(requested, patternType) && (name === null || name === resourceName);
   }
   if (name === null || name === resourceName) return true;
   return patternType === aclPatternType.PREFIXED ? name.startsWith(resourceName) : resourceName === wildcard;

@@ -48,16 +48,16 @@ const everything: AclFilter = {
 
 async function create(bed: TestBed, ...changes: readonly Partial<Creation>[]) {
   const creations = changes.map((each) => ({ ...readOrders, ...each }));
-  const answer = bed.controller.requests.createAcls({ creations }, context);
+  const response = bed.controller.requests.createAcls({ creations }, context);
   bed.raft.commit();
-  return (await answer).results.map(({ errorCode: code, errorMessage }) => [code, errorMessage]);
+  return (await response).results.map(({ errorCode: code, errorMessage }) => [code, errorMessage]);
 }
 
 async function remove(bed: TestBed, ...changes: readonly Partial<AclFilter>[]) {
   const filters = changes.map((each) => ({ ...everything, ...each }));
-  const answer = bed.controller.requests.deleteAcls({ filters }, context);
+  const response = bed.controller.requests.deleteAcls({ filters }, context);
   bed.raft.commit();
-  return (await answer).filterResults.map(({ errorMessage, matchingAcls }) =>
+  return (await response).filterResults.map(({ errorMessage, matchingAcls }) =>
     errorMessage === null ? matchingAcls.map(({ resourceName }) => resourceName).toSorted() : errorMessage,
   );
 }
@@ -92,8 +92,8 @@ test("CreateAcls rejects an invalid ACL with Kafka's message and creates the oth
       "Could not parse principal from `shop` (no colon is present separating the principal type from the principal name)",
     ],
   ];
-  const answers = await create(bed, ...problems.map(([change]) => change), { operation: allOperations });
-  assert.deepEqual(answers, [...problems.map(([, message]) => [errorCode.INVALID_REQUEST, message]), created]);
+  const responses = await create(bed, ...problems.map(([change]) => change), { operation: allOperations });
+  assert.deepEqual(responses, [...problems.map(([, message]) => [errorCode.INVALID_REQUEST, message]), created]);
   assert.equal(committedImage(bed).security.accessControlEntries.size, 1);
 });
 

@@ -20,7 +20,7 @@ import {
   type ControlOperation,
   type ControlState,
   recordsPerRequestMax,
-  tooLarge,
+  recordsTooLargeError,
 } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { addressRangeProblem, isAddressRange } from "./address-range.ts";
@@ -40,10 +40,10 @@ export const createAcls: ControlOperation<CreateAclsRequest, CreateAclsResponse>
       return { records: [], response: refuse(request, securityDisabled) };
     const metadataVersion = state.image.features.level(metadataVersionFeature);
     const errors = request.creations.map((creation) => creationError(creation, metadataVersion));
-    const wanted = request.creations.filter((_, index) => errors[index] === undefined).map(aclOf);
+    const requested = request.creations.filter((_, index) => errors[index] === undefined).map(aclOf);
     const existing = state.image.security.acls;
-    const created = new Map(wanted.filter((acl) => !existing.has(acl)).map((acl) => [JSON.stringify(acl), acl]));
-    if (created.size > recordsPerRequestMax) return { records: [], response: refuse(request, tooLarge) };
+    const created = new Map(requested.filter((acl) => !existing.has(acl)).map((acl) => [JSON.stringify(acl), acl]));
+    if (created.size > recordsPerRequestMax) return { records: [], response: refuse(request, recordsTooLargeError) };
     return {
       records: [...created.values()].map((acl) => aclRecord(state, acl)),
       response: { throttleTimeMs: 0, results: errors.map(result) },

@@ -15,7 +15,7 @@ import type {
 } from "@samsa/protocol/messages/delete-acls-response";
 import { authorizerSettings } from "../configuration/authorizer-settings.ts";
 import { type ApiError, type ControlOperation, recordsPerRequestMax } from "../operation/control-operation.ts";
-import { type AclFilter, matches } from "./acl-filter.ts";
+import { type AclFilter, matchesAclFilter } from "./acl-filter.ts";
 import { securityDisabled } from "./create-acls.ts";
 
 export const deleteAcls: ControlOperation<DeleteAclsRequest, DeleteAclsResponse> = {
@@ -27,7 +27,7 @@ export const deleteAcls: ControlOperation<DeleteAclsRequest, DeleteAclsResponse>
     const filterResults = request.filters.map((filter) => {
       const problem = filterProblem(filter);
       if (problem !== undefined) return refusal({ code: errorCode.INVALID_REQUEST, message: problem });
-      const meant = acls.filter((acl) => matches(filter, acl));
+      const meant = acls.filter((acl) => matchesAclFilter(filter, acl));
       const more = meant.filter(({ id }) => !deleted.has(id));
       if (deleted.size + more.length > recordsPerRequestMax)
         return refusal({ code: errorCode.INVALID_REQUEST, message: tooMany });

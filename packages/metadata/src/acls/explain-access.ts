@@ -2,15 +2,15 @@
 import { type AclOperation, type AclResourceType, clusterName, wildcard } from "@samsa/protocol/acl-codes";
 import { AclIndex } from "../image/acl-index.ts";
 import { decideByAcls } from "./acl-decision.ts";
-import { type AclInWords, aclInNumbers } from "./acl-in-words.ts";
 import { hostAddress } from "./host-address.ts";
+import { aclFromNames, type NamedAcl } from "./named-acl.ts";
 
 interface Resource {
   readonly resourceType: AclResourceType;
   readonly resourceName: string;
 }
 
-export interface AccessQuestion extends Resource {
+export interface AccessQuery extends Resource {
   /** For example `User:shop`. */
   readonly principal: string;
   readonly operation: AclOperation;
@@ -22,16 +22,16 @@ export interface AccessDecision {
   readonly host: string;
   /** Null if no ACL exists for the resource. */
   readonly isAllowed: boolean | null;
-  readonly rule: AclInWords | null;
+  readonly rule: NamedAcl | null;
 }
 
-export interface AccessAnswer extends AccessDecision {
+export interface AccessExplanation extends AccessDecision {
   /** The addresses for which the decision is another one. */
   readonly elsewhere: readonly AccessDecision[];
 }
 
 /** Returns the resources whose ACLs `explainAccess` needs. */
-export function resourcesAsked({ operation, resourceType, resourceName }: AccessQuestion): readonly Resource[] {
+export function resourcesToCheck({ operation, resourceType, resourceName }: AccessQuery): readonly Resource[] {
   const resource = { resourceType, resourceName };
   // CREATE on the cluster also allows creating any topic.
   return operation === "CREATE" && resourceType === "TOPIC"
@@ -40,19 +40,22 @@ export function resourcesAsked({ operation, resourceType, resourceName }: Access
 }
 
 /** `covering` has all ACLs that apply to these resources. */
-export function explainAccess(covering: readonly AclInWords[], question: AccessQuestion): AccessAnswer {
+export function explainAccess(covering: readonly NamedAcl[], question: AccessQuery): AccessExplanation {
   const { principal, operation } = question;
-  const byNumbers = new Map(covering.map((acl) => [aclInNumbers(acl), acl]));
+  const byNumbers = new Map(covering.map((acl) => [aclFromNames(acl), acl]));
   const index = AclIndex.empty.withChanges({ added: byNumbers.keys() });
   const decide = (host: string): AccessDecision => {
-    const decisions = resourcesAsked(question).map(({ resourceType, resourceName }) =>
+    const decisions = resourcesToCheck(question).map(({ resourceType, resourceName }) =>
       decideByAcls(index, { principal, host, operation, resourceType }, resourceName),
     );
     const decision = decisions.find(({ isAllowed }) => isAllowed === true) ?? decisions[0];
     const rule = decision?.acl === undefined ? null : (byNumbers.get(decision.acl) ?? null);
     return { host, isAllowed: decision?.isAllowed ?? null, rule };
   };
-  const asked = decide(hostAddress(question.host ?? wildcard));
+  const decision = decide(hostAddress(question.host ?? wildcard));
   const others = question.host === undefined ? new Set(covering.map(({ host }) => host)) : [];
-  return { ...asked, elsewhere: [...others].map(decide).filter(({ isAllowed }) => isAllowed !== asked.isAllowed) };
+  return {
+    ...decision,
+    elsewhere: [...others].map(decide).filter(({ isAllowed }) => isAllowed !== decision.isAllowed),
+  };
 }

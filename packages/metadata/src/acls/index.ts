@@ -1,12 +1,12 @@
 /** ACLs: authorization, filters and hosts. */
-export { type AclDecision, type AclQuestion, decideByAcls, isAllowedOnAny } from "./acl-decision.ts";
-export { type AclFilter, matches } from "./acl-filter.ts";
-export { type AclInWords, aclInNumbers } from "./acl-in-words.ts";
+export { type AclDecision, type AclRequest, decideByAcls, isAllowedOnAny } from "./acl-decision.ts";
+export { type AclFilter, matchesAclFilter } from "./acl-filter.ts";
 export {
-  type AccessAnswer,
   type AccessDecision,
-  type AccessQuestion,
+  type AccessExplanation,
+  type AccessQuery,
   explainAccess,
-  resourcesAsked,
+  resourcesToCheck,
 } from "./explain-access.ts";
 export { hostAddress, hostAddressOf, hostBytes } from "./host-address.ts";
+export { aclFromNames, type NamedAcl } from "./named-acl.ts";

@@ -43,7 +43,7 @@ export const brokerHeartbeat: ControlOperation<BrokerHeartbeatRequest, BrokerHea
       records,
       isDivisible: true,
       appended: (lastOffset) => {
-        state.heartbeats.heardFrom(brokerId, { fenced, metadataOffset, nowMs: state.nowMs });
+        state.heartbeats.recordContact(brokerId, { fenced, metadataOffset, nowMs: state.nowMs });
         if (next === "controlled-shutdown") state.heartbeats.startControlledShutdown(brokerId, lastOffset);
       },
       response: {

@@ -44,15 +44,15 @@ export class BrokerHeartbeats {
   registered(brokerId: number, offset: number, fenced: boolean, nowMs: number): void {
     this.#registrationOffsets.set(brokerId, offset);
     this.#brokers.delete(brokerId);
-    this.heardFrom(brokerId, { fenced, metadataOffset: -1, nowMs });
+    this.recordContact(brokerId, { fenced, metadataOffset: -1, nowMs });
   }
 
   /** Called when a record that fences or unfences the broker was replayed. */
   fencingChanged(brokerId: number, fenced: boolean, nowMs: number): void {
     const broker = this.#brokers.get(brokerId);
-    if (broker === undefined) this.heardFrom(brokerId, { fenced, metadataOffset: -1, nowMs });
+    if (broker === undefined) this.recordContact(brokerId, { fenced, metadataOffset: -1, nowMs });
     else if (broker.fenced !== fenced) {
-      this.heardFrom(brokerId, { fenced, metadataOffset: broker.metadataOffset, nowMs });
+      this.recordContact(brokerId, { fenced, metadataOffset: broker.metadataOffset, nowMs });
     }
   }
 
@@ -67,7 +67,7 @@ export class BrokerHeartbeats {
     return offset;
   }
 
-  heardFrom(brokerId: number, contact: { fenced: boolean; metadataOffset: number; nowMs: number }): void {
+  recordContact(brokerId: number, contact: { fenced: boolean; metadataOffset: number; nowMs: number }): void {
     let broker = this.#brokers.get(brokerId);
     if (broker === undefined) {
       broker = {

@@ -24,11 +24,11 @@ import { electionRecords, isInIsr, isInIsrOrElr } from "../partitions/partition-
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
 /** The response with an error message. The protocol has no field for it, but a broker in this process can log it. */
-export interface BrokerRegistrationAnswer extends BrokerRegistrationResponse {
+export interface BrokerRegistrationResult extends BrokerRegistrationResponse {
   readonly errorMessage?: string | null;
 }
 
-export const registerBroker: ControlOperation<BrokerRegistrationRequest, BrokerRegistrationAnswer> = {
+export const registerBroker: ControlOperation<BrokerRegistrationRequest, BrokerRegistrationResult> = {
   handle(state, request, context) {
     const error = identityError(state, request) ?? directoryError(state, request) ?? featureError(state, request);
     if (error !== undefined) return { records: [], response: refuse(error) };
@@ -148,6 +148,6 @@ function featureError(state: ControlState, request: BrokerRegistrationRequest): 
   return undefined;
 }
 
-function refuse(error: ApiError): BrokerRegistrationAnswer {
+function refuse(error: ApiError): BrokerRegistrationResult {
   return { throttleTimeMs: 0, errorCode: error.code, brokerEpoch: -1, errorMessage: error.message };
 }

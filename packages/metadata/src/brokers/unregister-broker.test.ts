@@ -2,7 +2,13 @@
 import assert from "node:assert";
 import test from "node:test";
 import { errorCode } from "@samsa/protocol";
-import { beat, createTestBed, createTopic, newRecords, partitionOf } from "../controller/controller-test-bed.ts";
+import {
+  createTestBed,
+  createTopic,
+  newRecords,
+  partitionOf,
+  sendHeartbeat,
+} from "../controller/controller-test-bed.ts";
 
 test("UnregisterBroker removes a live or dead broker, which may register again", async () => {
   const bed = createTestBed();
@@ -18,8 +24,8 @@ test("UnregisterBroker removes a live or dead broker, which may register again",
     errorCode: errorCode.BROKER_ID_NOT_REGISTERED,
     errorMessage: "Broker ID 1 is not currently registered",
   });
-  assert.strictEqual((await beat(bed, 1)).errorCode, errorCode.STALE_BROKER_EPOCH);
+  assert.strictEqual((await sendHeartbeat(bed, 1)).errorCode, errorCode.STALE_BROKER_EPOCH);
   assert.deepStrictEqual(partitionOf(bed, topicId).replicas, [1, 2]);
   await bed.addBroker(1);
-  assert.strictEqual((await beat(bed, 1)).errorCode, errorCode.NONE);
+  assert.strictEqual((await sendHeartbeat(bed, 1)).errorCode, errorCode.NONE);
 });

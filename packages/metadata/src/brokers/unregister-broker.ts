@@ -13,7 +13,7 @@ export const unregisterBroker: ControlOperation<UnregisterBrokerRequest, Unregis
     const broker = state.image.cluster.broker(brokerId);
     if (broker === undefined) {
       const message = `Broker ID ${brokerId} is not currently registered`;
-      return { records: [], response: answer({ code: errorCode.BROKER_ID_NOT_REGISTERED, message }) };
+      return { records: [], response: response({ code: errorCode.BROKER_ID_NOT_REGISTERED, message }) };
     }
     const message = { brokerId, brokerEpoch: broker.epoch };
     return {
@@ -22,12 +22,12 @@ export const unregisterBroker: ControlOperation<UnregisterBrokerRequest, Unregis
         { type: "UnregisterBrokerRecord", version: 0, message },
       ],
       isDivisible: true,
-      response: answer({ code: errorCode.NONE, message: "" }),
+      response: response({ code: errorCode.NONE, message: "" }),
     };
   },
-  refuse: (_request, error) => answer(error),
+  refuse: (_request, error) => response(error),
 };
 
-function answer({ code, message }: ApiError): UnregisterBrokerResponse {
+function response({ code, message }: ApiError): UnregisterBrokerResponse {
   return { throttleTimeMs: 0, errorCode: code, errorMessage: message };
 }

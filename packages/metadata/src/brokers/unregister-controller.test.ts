@@ -9,8 +9,8 @@ async function unregister(metadataVersion: number, controllerId: number): Promis
   const registration = { controllerId: 7, incarnationId: "AAAAAAAAAAAAAAAAAAAABw", zkMigrationReady: false };
   const { requests } = bed.controller;
   await bed.committed(requests.registerController({ ...registration, listeners: [], features: [] }, { apiVersion: 0 }));
-  const answer = await bed.committed(requests.unregisterController({ controllerId }, { apiVersion: 0 }));
-  return [answer.errorCode, committedImage(bed).cluster.controllers.has(7)];
+  const response = await bed.committed(requests.unregisterController({ controllerId }, { apiVersion: 0 }));
+  return [response.errorCode, committedImage(bed).cluster.controllers.has(7)];
 }
 
 test("UnregisterController removes the controller's registration", async () => {

@@ -17,13 +17,13 @@ import {
 export const unregisterController: ControlOperation<UnregisterControllerRequest, UnregisterControllerResponse> = {
   handle(state, { controllerId }) {
     const error = refusal(state, controllerId);
-    if (error !== undefined) return { records: [], response: answer(error) };
+    if (error !== undefined) return { records: [], response: response(error) };
     return {
       records: [{ type: "UnregisterControllerRecord", version: 0, message: { controllerId } }],
-      response: answer({ code: errorCode.NONE, message: null }),
+      response: response({ code: errorCode.NONE, message: null }),
     };
   },
-  refuse: (_request, error) => answer(error),
+  refuse: (_request, error) => response(error),
 };
 
 function refusal({ config, image }: ControlState, controllerId: number): ApiError | undefined {
@@ -39,6 +39,6 @@ function refusal({ config, image }: ControlState, controllerId: number): ApiErro
   return { code: errorCode.CONTROLLER_ID_NOT_REGISTERED, message };
 }
 
-function answer({ code, message }: ApiError): UnregisterControllerResponse {
+function response({ code, message }: ApiError): UnregisterControllerResponse {
   return { throttleTimeMs: 0, errorCode: code, errorMessage: message };
 }

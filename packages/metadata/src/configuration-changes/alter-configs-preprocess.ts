@@ -13,13 +13,13 @@ import { BrokerConfig } from "../configuration/broker-config.ts";
 import { dynamicBrokerConfigError } from "../configuration/dynamic-broker-config.ts";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import type { ApiError } from "../operation/control-operation.ts";
+import { duplicatesOf } from "../operation/duplicates.ts";
 import { nodeConfiguration } from "../operation/effective-configuration.ts";
-import { repeated } from "../operation/repeated.ts";
-import { applyOperations, changedProperties, operation, resourceResult } from "./configuration-operations.ts";
+import { alterConfigOp, applyOperations, changedProperties, resourceResult } from "./configuration-operations.ts";
 
 type Resource = IncrementalAlterConfigsRequestAlterConfigsResource;
 
-export interface Preprocessed {
+export interface PreprocessedAlterConfigs {
   /** The resources to forward to the controller; empty if all were refused. */
   readonly request: IncrementalAlterConfigsRequest;
   /** This node's configuration after the requested change; undefined if the request does not change it. */
@@ -32,10 +32,10 @@ export function preprocessIncrementalAlterConfigs(
   request: IncrementalAlterConfigsRequest,
   configurations: ConfigurationsImage,
   node: { readonly nodeId: number; readonly staticProperties: ReadonlyMap<string, string> },
-): Preprocessed {
+): PreprocessedAlterConfigs {
   const refused: { resource: Resource; error: ApiError }[] = [];
   let changed: BrokerConfig | undefined;
-  const again = repeated(request.resources.map(keyOf));
+  const again = duplicatesOf(request.resources.map(keyOf));
   const resources = request.resources.filter((resource) => {
     const error =
       repetitionError(again, resource) ?? formError(resource) ?? ownBrokerError(resource, configurations, node);
@@ -84,7 +84,9 @@ const wholeNumber = /^[+-]?\d+$/;
 function formError({ configs }: Resource): ApiError | undefined {
   const names = configs.map((config) => config.name);
   if (new Set(names).size !== names.length) return invalid("Error due to duplicate config keys");
-  const withoutValue = configs.filter((config) => config.configOperation !== operation.delete && config.value === null);
+  const withoutValue = configs.filter(
+    (config) => config.configOperation !== alterConfigOp.delete && config.value === null,
+  );
   if (withoutValue.length === 0) return undefined;
   return invalid(`Null value not supported for : ${withoutValue.map((config) => config.name).join(",")}`);
 }

@@ -11,12 +11,12 @@ import type { IncrementalAlterConfigsRequestAlterConfigsResource } from "@samsa/
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import type { ControlOperation } from "../operation/control-operation.ts";
 import { incrementalAlterConfigs } from "./configuration-control.ts";
-import { operation, resourceResult } from "./configuration-operations.ts";
+import { alterConfigOp, resourceResult } from "./configuration-operations.ts";
 
 export const alterConfigs: ControlOperation<AlterConfigsRequest, AlterConfigsResponse> = {
   handle(state, request, context) {
     const { configurations } = state.image;
-    const resources = request.resources.map((resource) => incrementally(resource, configurations));
+    const resources = request.resources.map((resource) => toIncrementalAlterConfigs(resource, configurations));
     return incrementalAlterConfigs.handle(state, { ...request, resources }, context);
   },
   refuse: ({ resources }, error) => ({
@@ -26,7 +26,7 @@ export const alterConfigs: ControlOperation<AlterConfigsRequest, AlterConfigsRes
 };
 
 /** Converts the request to the equivalent IncrementalAlterConfigs request. */
-export function incrementally(
+export function toIncrementalAlterConfigs(
   { resourceType, resourceName, configs }: AlterConfigsRequestAlterConfigsResource,
   configurations: ConfigurationsImage,
 ): IncrementalAlterConfigsRequestAlterConfigsResource {
@@ -36,8 +36,8 @@ export function incrementally(
     resourceType,
     resourceName,
     configs: [
-      ...configs.map((config) => ({ ...config, configOperation: operation.set })),
-      ...others.map((name) => ({ name, value: null, configOperation: operation.delete })),
+      ...configs.map((config) => ({ ...config, configOperation: alterConfigOp.set })),
+      ...others.map((name) => ({ name, value: null, configOperation: alterConfigOp.delete })),
     ],
   };
 }

@@ -18,7 +18,7 @@ import {
   type ControlState,
   type RequestContext,
   recordsPerRequestMax,
-  tooLarge,
+  recordsTooLargeError,
 } from "../operation/control-operation.ts";
 import { nodeConfiguration } from "../operation/effective-configuration.ts";
 import { invalidTopicName } from "../operation/topic-name.ts";
@@ -44,7 +44,7 @@ export const incrementalAlterConfigs: ControlOperation<
       return resourceResult(resource, altered.error);
     });
     if (records.length > recordsPerRequestMax) {
-      return { records: [], response: refuse(request, tooLarge) };
+      return { records: [], response: refuse(request, recordsTooLargeError) };
     }
     return {
       records: request.validateOnly ? [] : [...records, ...clearElrRecords(state, records)],

@@ -12,7 +12,7 @@ import { configScopes } from "../image/configurations-image.ts";
 import type { ApiError } from "../operation/control-operation.ts";
 
 /** AlterConfigOp in the protocol. */
-export const operation = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
+export const alterConfigOp = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
 
 /** Key → new value, or null if the key is removed; sorted by key. */
 export type ConfigChanges = ReadonlyMap<string, string | null>;
@@ -38,12 +38,12 @@ function newValue(
   current: string | null,
   { name, configOperation, value }: IncrementalAlterConfigsRequestAlterableConfig,
 ): string | null | ApiError {
-  if (configOperation === operation.set) return value;
-  if (configOperation === operation.delete) return null;
-  if (configOperation !== operation.append && configOperation !== operation.subtract) {
+  if (configOperation === alterConfigOp.set) return value;
+  if (configOperation === alterConfigOp.delete) return null;
+  if (configOperation !== alterConfigOp.append && configOperation !== alterConfigOp.subtract) {
     return { code: errorCode.INVALID_REQUEST, message: `Unknown operation type ${configOperation}` };
   }
-  const appending = configOperation === operation.append;
+  const appending = configOperation === alterConfigOp.append;
   const scope = configScopes.get(type);
   const key = scope && configDefinition(scope).get(name);
   if (key?.facts.type !== "LIST") {

@@ -26,8 +26,8 @@ async function create(bed: TestBed, name: string, where: { replicationFactor?: n
   const numPartitions = brokerIds === undefined ? 1 : -1;
   const topics = [{ name, numPartitions, replicationFactor, assignments, configs: [] }];
   const request = { topics, timeoutMs: 1000, validateOnly: false };
-  const { topics: answers } = await bed.committed(bed.controller.requests.createTopics(request, v(7)));
-  return [answers[0]?.errorCode, answers[0]?.errorMessage];
+  const { topics: responses } = await bed.committed(bed.controller.requests.createTopics(request, v(7)));
+  return [responses[0]?.errorCode, responses[0]?.errorMessage];
 }
 
 /** Replicas and directories of the partitions that the last request created. */
@@ -107,13 +107,13 @@ async function alter(bed: TestBed, value: string | null, isForwarded: boolean) {
   const configs = [{ name: "cordoned.log.dirs", configOperation: value === null ? remove : set, value }];
   const resources = [{ resourceType: 4, resourceName: "1", configs }];
   const request = { resources, validateOnly: false };
-  const answer = await bed.committed(
+  const response = await bed.committed(
     bed.controller.requests.incrementalAlterConfigs(request, {
       apiVersion: 1,
       ...(isForwarded ? { isForwarded } : {}),
     }),
   );
-  return [answer.responses[0]?.errorCode, answer.responses[0]?.errorMessage];
+  return [response.responses[0]?.errorCode, response.responses[0]?.errorMessage];
 }
 
 test("a request to the controller listener can only remove directories from cordoned.log.dirs", async () => {

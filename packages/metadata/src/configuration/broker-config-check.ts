@@ -10,7 +10,7 @@ import { groupLimitsError } from "./group-limits.ts";
 import { configDefinition } from "./keys/config-definition.ts";
 import { parseQuorumVoters } from "./keys/quorum-addresses.ts";
 import { type BrokerListeners, parsePairs, readListeners } from "./listeners.ts";
-import { requireLogins } from "./logins/listener-logins.ts";
+import { validateSaslConfig } from "./logins/listener-logins.ts";
 
 /** Returns Kafka's message for the first error in a broker's configuration, or undefined if it is valid. */
 export function brokerConfigError(config: BrokerConfig): string | undefined {
@@ -24,7 +24,7 @@ export function brokerConfigError(config: BrokerConfig): string | undefined {
     requireListeners(config, listeners);
     requireLimits(config);
     authorizerSettings(config.texts);
-    requireLogins(config, listeners);
+    validateSaslConfig(config, listeners);
     for (const { name } of listeners.listeners)
       for (const key of ["max.connections", "max.connection.creation.rate"] as const) listenerLimit(config, name, key);
     return groupLimitsError(config);

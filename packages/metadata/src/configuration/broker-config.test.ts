@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { BrokerConfig } from "./broker-config.ts";
 import { brokerConfigError, listenerLimit } from "./broker-config-check.ts";
 import { readListeners } from "./listeners.ts";
-import { unbuiltFeatures, unbuiltFeaturesOf } from "./unbuilt-features.ts";
+import { unsupportedFeatures, unsupportedFeaturesOf } from "./unsupported-features.ts";
 
 const oneNode = {
   "node.id": "1",
@@ -73,7 +73,7 @@ test("a dynamic config overrides a static synonym in another time unit", () => {
 });
 
 test("an unsupported feature is reported with its config key", () => {
-  const asks = [
+  const enables = [
     [{ "authorizer.class.name": "org.example.Authorizer" }, "authorizer.class.name"],
     [{ "ssl.engine.factory.class": "org.example.Factory" }, "ssl.engine.factory.class"],
     [{ "listener.name.a.plain.sasl.login.class": "org.example.Login" }, "listener.name.a.plain.sasl.login.class"],
@@ -82,8 +82,8 @@ test("an unsupported feature is reported with its config key", () => {
     [{ "kafka.metrics.reporters": "org.example.Reporter" }, "kafka.metrics.reporters"],
     [{ "group.consumer.assignors": "uniform,org.example.Assignor" }, "group.consumer.assignors"],
   ] as const;
-  for (const [settings, key] of asks) {
-    const [unbuilt] = unbuiltFeaturesOf(configOf(settings as Record<string, string>));
+  for (const [settings, key] of enables) {
+    const [unbuilt] = unsupportedFeaturesOf(configOf(settings as Record<string, string>));
     assert.equal(unbuilt?.key, key);
     assert(unbuilt.reason.startsWith(`${key}=`), unbuilt.reason);
   }
@@ -92,8 +92,8 @@ test("an unsupported feature is reported with its config key", () => {
 test("config providers are only supported in the configuration file", () => {
   const fixed = new Map([["config.providers", "env"]]);
   const config = new BrokerConfig({ fixed, clusterWide: new Map(), perBroker: new Map() });
-  assert.deepEqual(unbuiltFeaturesOf(config), []);
-  const [unbuilt] = unbuiltFeaturesOf(
+  assert.deepEqual(unsupportedFeaturesOf(config), []);
+  const [unbuilt] = unsupportedFeaturesOf(
     new BrokerConfig({ ...config.layers, clusterWide: new Map([["config.providers", "file"]]) }),
   );
   assert.equal(unbuilt?.key, "config.providers");
@@ -111,16 +111,16 @@ test("keys of unsupported features are accepted with their default values", () =
       "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL",
     "remote.log.storage.system.enable": "false",
   };
-  assert.deepEqual(unbuiltFeaturesOf(configOf(defaults)), []);
+  assert.deepEqual(unsupportedFeaturesOf(configOf(defaults)), []);
 });
 
 test("an unsupported feature is also rejected with a listener prefix, unless it has its default value", () => {
   const key = "listener.name.plaintext.ssl.engine.factory.class";
-  assert.deepEqual(unbuiltFeaturesOf(configOf({ [key]: "org.example.Factory" })), [
+  assert.deepEqual(unsupportedFeaturesOf(configOf({ [key]: "org.example.Factory" })), [
     { key, reason: `${key}=org.example.Factory is not supported: Java plug-in classes cannot be loaded.` },
   ]);
   const defaults = { [key]: "", "listener.name.plaintext.ssl.client.auth": "none" };
-  assert.deepEqual(unbuiltFeaturesOf(configOf(defaults)), []);
+  assert.deepEqual(unsupportedFeaturesOf(configOf(defaults)), []);
 });
 
 test("max.connections with a listener prefix is read, and validated for the configured listeners", () => {
@@ -139,7 +139,7 @@ test("max.connections with a listener prefix is read, and validated for the conf
 });
 
 test("all keys that enable unsupported features are reported, not only the first", () => {
-  const unbuilt = unbuiltFeaturesOf(
+  const unbuilt = unsupportedFeaturesOf(
     configOf({
       "authorizer.class.name": "org.example.Authorizer",
       "ssl.engine.factory.class": "org.example.Factory",
@@ -158,6 +158,6 @@ test("docs/gaps.md lists the keys that prevent startup, with their reasons", () 
   const rows = section.split("\n").filter((line) => line.startsWith("| `"));
   assert.deepEqual(
     rows,
-    unbuiltFeatures.map(({ keys, missing }) => `| ${keys.map((key) => `\`${key}\``).join(", ")} | ${missing} |`),
+    unsupportedFeatures.map(({ keys, missing }) => `| ${keys.map((key) => `\`${key}\``).join(", ")} | ${missing} |`),
   );
 });

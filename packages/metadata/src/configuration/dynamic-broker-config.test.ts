@@ -89,8 +89,8 @@ test("dynamic broker config changes are accepted and rejected as in Kafka", () =
 });
 
 test("a dynamic config change that enables an unsupported feature is rejected with the reason", () => {
-  const asked = dynamicBrokerConfigError(new Map([["metric.reporters", "foo.Bar"]]), "per-broker", current);
-  assert.match(asked ?? "", /^metric\.reporters=foo\.Bar is not supported/);
+  const error = dynamicBrokerConfigError(new Map([["metric.reporters", "foo.Bar"]]), "per-broker", current);
+  assert.match(error ?? "", /^metric\.reporters=foo\.Bar is not supported/);
   // An unsupported key in a log from Apache Kafka is ignored and does not block other changes.
   const reporters = new Map([["metric.reporters", "foo.Bar"]]);
   const withReporters = { ...current, clusterWide: reporters };

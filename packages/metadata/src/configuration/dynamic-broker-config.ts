@@ -7,7 +7,7 @@ import { brokerConfigError } from "./broker-config-check.ts";
 import { configDefinition } from "./keys/config-definition.ts";
 import { invalidValue } from "./keys/config-value.ts";
 import { listenerKey } from "./synonyms.ts";
-import { unbuiltFeaturesOf } from "./unbuilt-features.ts";
+import { unsupportedFeaturesOf } from "./unsupported-features.ts";
 
 /** Listener keys that can also be set cluster-wide. */
 const clusterWideListenerKeys = ["max.connections", "max.connection.creation.rate", "num.network.threads"];
@@ -80,8 +80,8 @@ export function dynamicKeyErrors(layer: ReadonlyMap<string, string>, level: Dyna
  * changes.
  */
 function newlyUnbuilt(before: BrokerConfig, after: BrokerConfig): string | undefined {
-  const known = new Set(unbuiltFeaturesOf(before).map(({ key }) => `${key}=${before.texts.get(key)}`));
-  return unbuiltFeaturesOf(after).find(({ key }) => !known.has(`${key}=${after.texts.get(key)}`))?.reason;
+  const known = new Set(unsupportedFeaturesOf(before).map(({ key }) => `${key}=${before.texts.get(key)}`));
+  return unsupportedFeaturesOf(after).find(({ key }) => !known.has(`${key}=${after.texts.get(key)}`))?.reason;
 }
 
 /** Checks only names, levels and types, which the controller can do without the broker's own configuration. */

@@ -41,13 +41,13 @@ export {
   type QuorumVoterAddress,
 } from "./keys/quorum-addresses.ts";
 export { type BrokerListeners, type ListenerEndpoint, readListeners, type SecurityProtocol } from "./listeners.ts";
+export { allowedLocationKeys } from "./logins/allowed-locations.ts";
 export { formatLoginModule, type LoginModule, parseJaasConfig, parseJaasFile } from "./logins/jaas.ts";
-export { type ListenerLogins, listenerLogins, type OwnLogin, ownLogins, wantsLogin } from "./logins/listener-logins.ts";
+export { type ListenerLogins, listenerLogins, type NodeLogin, nodeLogins, usesSasl } from "./logins/listener-logins.ts";
 export { loginModules, type SaslMechanism } from "./logins/listener-settings.ts";
-export type { SignedTokenCheck, TokenCheck, TokenKeysPlace, UnsignedTokenCheck } from "./logins/token-check.ts";
-export { allowedPlacesKeys } from "./logins/token-places.ts";
+export type { JwksEndpoint, SignedTokenCheck, TokenCheck, UnsignedTokenCheck } from "./logins/token-check.ts";
 export { type TokenServer, type TokenSource, tokenSource, type UnsignedToken } from "./logins/token-source.ts";
-export { meaningOf } from "./meanings/meanings.ts";
+export { configDocumentation } from "./meanings/meanings.ts";
 export { listenerKey, topicSynonyms, unitSynonyms } from "./synonyms.ts";
 export { isTiered, topicConfig, topicConfigsError } from "./topic-config.ts";
-export { remoteStorageManager, unbuiltFeaturesOf } from "./unbuilt-features.ts";
+export { remoteStorageManager, unsupportedFeaturesOf } from "./unsupported-features.ts";

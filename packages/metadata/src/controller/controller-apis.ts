@@ -82,19 +82,19 @@ import { allocateProducerIds } from "./producer-id-control.ts";
  * Who sends a request. A controller handles one request of a connection at a time, so requests that keep brokers alive
  * ("heartbeats") and requests that producers wait for ("in-sync sets") have their own connections.
  */
-export type ControllerApiUse = "clients" | "brokers" | "heartbeats" | "in-sync sets";
+export type ControllerApiCaller = "clients" | "brokers" | "heartbeats" | "in-sync sets";
 
 export interface ControllerApi<Request, Response> {
   readonly request: MessageCodec<Request>;
   readonly response: MessageCodec<Response>;
   readonly operation: ControlOperation<Request, Response>;
-  readonly use: ControllerApiUse;
+  readonly use: ControllerApiCaller;
 }
 
-export type Ask<Request, Response> = (request: Request, context: RequestContext) => Promise<Response>;
+export type SendRequest<Request, Response> = (request: Request, context: RequestContext) => Promise<Response>;
 
 function api<Request, Response, Answer extends Response>(
-  use: ControllerApiUse,
+  use: ControllerApiCaller,
   request: MessageCodec<Request>,
   response: MessageCodec<Response>,
   operation: ControlOperation<Request, Answer>,
@@ -171,7 +171,7 @@ export type ControllerApiName = keyof Apis;
 /** The requests of brokers and clients to the active controller, either in this process or over the network. */
 export type ControllerRequests = {
   readonly [Name in ControllerApiName]: Apis[Name] extends ControllerApi<infer Request, infer Response>
-    ? Ask<Request, Response>
+    ? SendRequest<Request, Response>
     : never;
 };
 
@@ -180,7 +180,7 @@ export function controllerRequests(
   make: <Request extends object, Response>(
     api: ControllerApi<Request, Response>,
     name: ControllerApiName,
-  ) => Ask<Request, Response>,
+  ) => SendRequest<Request, Response>,
 ): ControllerRequests {
   const rows = Object.entries(controllerApis) as unknown as [ControllerApiName, ControllerApi<object, unknown>][];
   return Object.fromEntries(rows.map(([name, row]) => [name, make(row, name)])) as unknown as ControllerRequests;

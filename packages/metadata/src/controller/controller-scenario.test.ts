@@ -29,17 +29,17 @@ test("a sequence of controller requests gets the same responses and metadata rec
   const pairs = new Map<string, string>();
   for (const step of scenario.steps) {
     const before = bed.raft.records().length;
-    const response = await ask(bed, loader, step);
+    const response = await send(bed, loader, step);
     const records = bed.raft.records().slice(before);
     await t.test(step.about, () => {
-      const severalThings = Object.values(step.request).some((value) => Array.isArray(value) && value.length > 1);
+      const severalChanges = Object.values(step.request).some((value) => Array.isArray(value) && value.length > 1);
       const [ours, theirs] = [
         { response: response as Json, records: withBuffersAsText(records) as Json },
         { response: step.response as Json, records: step.records as Json },
-      ].map((side) => (severalThings ? sortedLists(side, withoutIds) : side));
+      ].map((side) => (severalChanges ? sortedLists(side, withoutIds) : side));
       pairIds(ours as Json, theirs as Json, pairs);
       const compared = [renamed(ours as Json, pairs), theirs as Json].map((side) =>
-        severalThings ? sortedLists(side, (text) => text) : side,
+        severalChanges ? sortedLists(side, (text) => text) : side,
       );
       assert.deepStrictEqual(compared[0], compared[1]);
     });
@@ -49,7 +49,7 @@ test("a sequence of controller requests gets the same responses and metadata rec
 /**
  * Encodes and decodes the messages at the requested version, so that fields which that version lacks are not compared.
  */
-async function ask(bed: TestBed, loader: MetadataLoader, step: ScenarioStep): Promise<unknown> {
+async function send(bed: TestBed, loader: MetadataLoader, step: ScenarioStep): Promise<unknown> {
   const codecs = scenarioCodecs[step.api];
   const request = decodeMessage(
     codecs.request,

@@ -6,7 +6,6 @@ import { errorCode } from "@samsa/protocol";
 import { imageRecords } from "../image/metadata-image.ts";
 import { Controller } from "./controller.ts";
 import {
-  beat,
   committedImage,
   createTestBed,
   createTopic,
@@ -14,6 +13,7 @@ import {
   partitionOf,
   registration,
   seededRandom,
+  sendHeartbeat,
   testConfig,
 } from "./controller-test-bed.ts";
 
@@ -24,7 +24,7 @@ test("after each failover the new active controller continues from the state of 
   bed.raft.lead(2, 2);
   assert.notStrictEqual(bed.controller, first);
   assert.deepStrictEqual([first.isActive, bed.controller.isActive], [false, true]);
-  assert.strictEqual((await beat(bed, 1)).errorCode, errorCode.NONE);
+  assert.strictEqual((await sendHeartbeat(bed, 1)).errorCode, errorCode.NONE);
   const topicId = await createTopic(bed, "t", [[1]]);
   const refused = await first.requests.electLeaders(
     { electionType: 0, topicPartitions: [], timeoutMs: 1 },
@@ -33,7 +33,7 @@ test("after each failover the new active controller continues from the state of 
   assert.strictEqual(refused.errorCode, errorCode.NOT_CONTROLLER);
   bed.raft.lead(3, 1);
   await bed.addBroker(2);
-  await beat(bed, 1, { fence: true });
+  await sendHeartbeat(bed, 1, { fence: true });
   assert.deepStrictEqual(partitionOf(bed, topicId).leader, -1);
 });
 
@@ -49,7 +49,7 @@ test("a controller's uncommitted records are discarded on failover, also when it
   bed.raft.truncateUncommitted();
   bed.raft.lead(2, 2);
   assert.deepStrictEqual(
-    (await Promise.all(lost)).map((answer) => answer.errorCode),
+    (await Promise.all(lost)).map((response) => response.errorCode),
     [errorCode.NOT_CONTROLLER, errorCode.NOT_CONTROLLER],
   );
   for (const [epoch, nodeId] of [
@@ -57,7 +57,7 @@ test("a controller's uncommitted records are discarded on failover, also when it
     [4, 2],
   ] as const) {
     bed.raft.lead(epoch, nodeId);
-    for (const brokerId of [1, 2]) assert.strictEqual((await beat(bed, brokerId)).isFenced, false);
+    for (const brokerId of [1, 2]) assert.strictEqual((await sendHeartbeat(bed, brokerId)).isFenced, false);
   }
   assert.deepStrictEqual([...committedImage(bed).cluster.brokers.keys()], [1, 2]);
 });
@@ -88,7 +88,7 @@ test("a new active controller aborts a metadata transaction that its predecessor
 test("a controller that has just loaded a snapshot becomes active and unfences brokers that have caught up", async () => {
   const bed = createTestBed();
   await bed.addBroker(1);
-  await beat(bed, 1, { fence: true });
+  await sendHeartbeat(bed, 1, { fence: true });
   const { image, clock } = { image: committedImage(bed), clock: bed.clock };
   const options = { clock, random: seededRandom(), logger: silentLogger, raft: bed.raft.member(3) };
   const late = new Controller({ ...options, config: { ...testConfig, nodeId: 3 } });
@@ -96,12 +96,12 @@ test("a controller that has just loaded a snapshot becomes active and unfences b
   late.handleLoadSnapshot({ id, lastContainedLogTimestampMs: 5, batches: [[...imageRecords(image)]] });
   bed.raft.register(late);
   bed.raft.lead(2, 3);
-  const ask = async (currentMetadataOffset: number) => {
+  const send = async (currentMetadataOffset: number) => {
     const epochs = { brokerId: 1, brokerEpoch: bed.registered(1), currentMetadataOffset };
     const request = { ...epochs, wantFence: false, wantShutDown: false, offlineLogDirs: [], cordonedLogDirs: null };
-    const answer = late.requests.brokerHeartbeat(request, { apiVersion: 2 });
+    const response = late.requests.brokerHeartbeat(request, { apiVersion: 2 });
     bed.raft.commit();
-    return (await answer).isFenced;
+    return (await response).isFenced;
   };
-  assert.deepStrictEqual([await ask(id.offset - 2), await ask(id.offset - 1)], [true, false]);
+  assert.deepStrictEqual([await send(id.offset - 2), await send(id.offset - 1)], [true, false]);
 });

@@ -79,7 +79,7 @@ export function seededRandom(seed = 1): Random {
 export class RaftInMemory implements RaftClient<MetadataRecord> {
   readonly nodeId = 1;
   readonly leaderEndpoint = undefined;
-  readonly figures = { role: "leader", votedId: -1, commits: 0, commitMs: 0 };
+  readonly metrics = { role: "leader", votedId: -1, commits: 0, commitMs: 0 };
   kraftVersion = 0;
   readonly batches: CommittedBatch<MetadataRecord>[] = [];
   readonly snapshots: { id: SnapshotId; batches: MetadataRecord[][] }[] = [];
@@ -255,12 +255,12 @@ export function createTestBed(config: Partial<ControllerConfig> = {}): TestBed {
     },
     async addBroker(brokerId, { directories = [directoryOfBroker(brokerId)], rack = null } = {}) {
       const request = registration(brokerId, directories, rack);
-      const answer = await bed.committed(bed.controller.requests.registerBroker(request, { apiVersion: 4 }));
-      assert.strictEqual(answer.errorCode, 0);
-      assert(typeof answer.brokerEpoch === "number");
-      epochs.set(brokerId, answer.brokerEpoch);
-      await beat(bed, brokerId);
-      return answer.brokerEpoch;
+      const response = await bed.committed(bed.controller.requests.registerBroker(request, { apiVersion: 4 }));
+      assert.strictEqual(response.errorCode, 0);
+      assert(typeof response.brokerEpoch === "number");
+      epochs.set(brokerId, response.brokerEpoch);
+      await sendHeartbeat(bed, brokerId);
+      return response.brokerEpoch;
     },
     registered: (brokerId) => epochs.get(brokerId) ?? assert.fail(`broker ${brokerId} is not registered`),
   };
@@ -301,16 +301,16 @@ export function heartbeat(
   brokerId: number,
   brokerEpoch: number,
   currentMetadataOffset: number,
-  want: { fence?: boolean; shutDown?: boolean; cordoned?: string[] | null } = {},
+  requested: { fence?: boolean; shutDown?: boolean; cordoned?: string[] | null } = {},
 ) {
   return {
     brokerId,
     brokerEpoch,
     currentMetadataOffset,
-    wantFence: want.fence ?? false,
-    wantShutDown: want.shutDown ?? false,
+    wantFence: requested.fence ?? false,
+    wantShutDown: requested.shutDown ?? false,
     offlineLogDirs: [],
-    cordonedLogDirs: want.cordoned === undefined ? [] : want.cordoned,
+    cordonedLogDirs: requested.cordoned === undefined ? [] : requested.cordoned,
   };
 }
 
@@ -383,13 +383,13 @@ export async function alterIsr(bed: TestBed, topicId: string, isr: readonly numb
   const known = { partitionIndex, leaderEpoch, partitionEpoch, leaderRecoveryState: 0, newIsr: [] };
   const topics = [{ topicId, partitions: [{ ...known, newIsrWithEpochs }] }];
   const request = { brokerId: leader, brokerEpoch: epochOf(leader), topics };
-  const answer = await bed.committed(bed.controller.requests.alterPartition(request, { apiVersion: 3 }));
-  return answer.topics[0]?.partitions[0] ?? assert.fail(`the request is refused: ${answer.errorCode}`);
+  const response = await bed.committed(bed.controller.requests.alterPartition(request, { apiVersion: 3 }));
+  return response.topics[0]?.partitions[0] ?? assert.fail(`the request is refused: ${response.errorCode}`);
 }
 
 /** Sends the broker's next heartbeat, with all metadata replayed. */
-export function beat(bed: TestBed, brokerId: number, want: { fence?: boolean; shutDown?: boolean } = {}) {
-  const request = heartbeat(brokerId, bed.registered(brokerId), bed.raft.logEndOffset - 1, want);
+export function sendHeartbeat(bed: TestBed, brokerId: number, requested: { fence?: boolean; shutDown?: boolean } = {}) {
+  const request = heartbeat(brokerId, bed.registered(brokerId), bed.raft.logEndOffset - 1, requested);
   return bed.committed(bed.controller.requests.brokerHeartbeat(request, { apiVersion: 2 }));
 }
 

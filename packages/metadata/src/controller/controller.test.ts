@@ -239,15 +239,15 @@ test("a crashed broker can register again once every other broker has sent a hea
   const { DUPLICATE_BROKER_REGISTRATION, NONE } = errorCode;
   bed.clock.advance(1000);
   assert.strictEqual(await comesBack(1), DUPLICATE_BROKER_REGISTRATION);
-  const isHeard = async (id: number): Promise<void> => {
+  const sendsHeartbeat = async (id: number): Promise<void> => {
     bed.clock.advance(1000);
     await bed.committed(requests.brokerHeartbeat(heartbeat(id, bed.registered(id), bed.raft.logEndOffset - 1), v(2)));
   };
-  await isHeard(2);
+  await sendsHeartbeat(2);
   assert.strictEqual(await comesBack(1), DUPLICATE_BROKER_REGISTRATION, "3 may have crashed, too");
   assert.strictEqual(await comesBack(3), DUPLICATE_BROKER_REGISTRATION, "2 may have crashed since");
   assert.strictEqual(await comesBack(1), NONE);
-  await isHeard(2);
+  await sendsHeartbeat(2);
   assert.strictEqual(await comesBack(3), NONE);
   assert.strictEqual(await comesBack(2), NONE, "nobody else has a session");
 });
@@ -354,9 +354,9 @@ test("partitions in an offline log directory get a new leader, and the registrat
 test("a broker that restarts without some log directories leads none of the partitions in them", async () => {
   const [kept, lost] = [directoryOfBroker(1), directoryOfBroker(3)];
   const elected = "change v2 0: isr=[1] leader=1 elr=[] last=[]";
-  const lostTold = "broker v2: fenced=0 shutdown=0 cordoned=null";
+  const lostReported = "broker v2: fenced=0 shutdown=0 cordoned=null";
   for (const [offlineLogDirs, follows] of [
-    [[lost], [elected, lostTold]],
+    [[lost], [elected, lostReported]],
     [[lost, kept], []],
   ] as const) {
     const bed = createTestBed();

@@ -38,14 +38,14 @@ import {
   type ControlOperation,
   type ControlState,
   type RequestContext,
-  tooLarge,
+  recordsTooLargeError,
 } from "../operation/control-operation.ts";
 import type { ControllerConfig } from "../operation/controller-config.ts";
 import { nodeConfiguration } from "../operation/effective-configuration.ts";
 import { electionsPerRoundMax, preferredLeaderRecords, uncleanLeaderRecords } from "../partitions/leader-balance.ts";
 import { MutationQuotas } from "../quotas/mutation-quotas.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { overTokenRecords } from "../tokens/change-delegation-token.ts";
+import { expiredTokenRecords } from "../tokens/change-delegation-token.ts";
 import { tokenSecretKey } from "../tokens/token-hmac.ts";
 import { activationRecords } from "./activation.ts";
 import { type ControllerRequests, controllerApis, controllerRequests } from "./controller-apis.ts";
@@ -134,12 +134,12 @@ export class Controller implements RaftListener<MetadataRecord> {
   /** Raft changes its kraft.version first, so that the operation sees the new level. */
   async #updateFeatures(request: UpdateFeaturesRequest, context: RequestContext): Promise<UpdateFeaturesResponse> {
     const { validateOnly } = request;
-    const wanted = request.featureUpdates.find(({ feature }) => feature === kraftVersionFeature);
+    const requested = request.featureUpdates.find(({ feature }) => feature === kraftVersionFeature);
     const { raft } = this.#options;
-    if (wanted !== undefined && wanted.maxVersionLevel > raft.kraftVersion) {
+    if (requested !== undefined && requested.maxVersionLevel > raft.kraftVersion) {
       const checked = await this.#write(updateFeatures, { ...request, validateOnly: true }, context);
       if (checked.errorCode !== errorCode.NONE) return checked;
-      const upgraded = await raft.requests.upgradeKraftVersion(wanted.maxVersionLevel, { validateOnly });
+      const upgraded = await raft.requests.upgradeKraftVersion(requested.maxVersionLevel, { validateOnly });
       const { errorCode: code, errorMessage: message } = upgraded;
       if (code !== errorCode.NONE) return updateFeatures.refuse(request, { code, message });
     }
@@ -293,7 +293,7 @@ export class Controller implements RaftListener<MetadataRecord> {
     } catch (error) {
       if (error instanceof NotLeaderError) return notController;
       if (error instanceof AppendQueueFullError) return overloaded;
-      if (error instanceof RecordBatchTooLargeError) return tooLarge;
+      if (error instanceof RecordBatchTooLargeError) return recordsTooLargeError;
       throw error;
     }
   }
@@ -350,7 +350,7 @@ export class Controller implements RaftListener<MetadataRecord> {
   }
 
   #removeOverTokens(leadership: Leadership): boolean {
-    const records = overTokenRecords(this.#state(leadership));
+    const records = expiredTokenRecords(this.#state(leadership));
     if (records.length > 0) this.#logger.info("Removing expired delegation tokens", { tokens: records.length });
     this.#tryAppend(leadership, records, true);
     return false;

@@ -17,13 +17,13 @@ import { newPartitionRecord } from "../replicas/partition-assignment.ts";
 import { createPartitions } from "../topics/create-partitions.ts";
 import { deleteTopics } from "../topics/delete-topics.ts";
 import {
-  beat,
   committedImage,
   createTestBed,
   createTopic,
   directoryOfBroker,
   registration,
   seededRandom,
+  sendHeartbeat,
   type TestBed,
   testConfig,
 } from "./controller-test-bed.ts";
@@ -129,8 +129,8 @@ test("a replica repeated in AssignReplicasToDirs gets a response each time, and 
   const assign = await createAssignable(bed, 1);
   const before = bed.raft.records().length;
   const often = (id: string, length: number) => ({ id, indexes: Array.from({ length }, () => 0) });
-  const answer = await assign(often(directoryOfBroker(7), 60_000), often(directoryOfBroker(3), 39_000));
-  const codes = answer.directories.map(({ topics }) => topics[0]?.partitions.map((each) => each.errorCode) ?? []);
+  const response = await assign(often(directoryOfBroker(7), 60_000), often(directoryOfBroker(3), 39_000));
+  const codes = response.directories.map(({ topics }) => topics[0]?.partitions.map((each) => each.errorCode) ?? []);
   assert.deepStrictEqual(
     codes.map((each) => [each.length, new Set(each)]),
     [60_000, 39_000].map((length) => [length, new Set([errorCode.NONE])]),
@@ -204,7 +204,7 @@ test("fencing a broker that is in more ISRs than fit into one batch writes sever
   const replicas = Array.from({ length: 9000 }, () => [1, 2]);
   for (const name of ["a", "b", "c"]) await createTopic(bed, name, replicas);
   const before = bed.raft.batches.length;
-  assert.strictEqual((await beat(bed, 1, { fence: true })).isFenced, true);
+  assert.strictEqual((await sendHeartbeat(bed, 1, { fence: true })).isFenced, true);
   assert.deepStrictEqual(
     bed.raft.batches.slice(before).map(({ records }) => records.length),
     [10_000, 10_000, 7001],

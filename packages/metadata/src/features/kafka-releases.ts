@@ -53,10 +53,10 @@ export function metadataVersionName(level: number): string | undefined {
 }
 
 /** Returns the features that this one depends on, with their lowest levels. */
-export function needsOf(feature: string, level: number): ReadonlyMap<string, number> {
+export function featureDependencies(feature: string, level: number): ReadonlyMap<string, number> {
   return new Map(feature === "eligible.leader.replicas.version" && level > 0 ? [[metadataFeature, 23]] : []);
 }
 
-export const releases: readonly string[] = [
+export const kafkaReleases: readonly string[] = [
   ...new Set(metadataVersions.map((version) => version.replace(/-IV\d$/, ""))),
 ];

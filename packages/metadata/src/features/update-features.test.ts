@@ -25,14 +25,14 @@ async function update(
     allowDowngrade: false,
   }));
   const request = { timeoutMs: 1000, featureUpdates, validateOnly };
-  const answer = bed.controller.requests.updateFeatures(request, { apiVersion });
-  let isAnswered = false;
-  void answer.then(() => {
-    isAnswered = true;
+  const response = bed.controller.requests.updateFeatures(request, { apiVersion });
+  let hasResponse = false;
+  void response.then(() => {
+    hasResponse = true;
   });
   // A change of kraft.version takes more than one commit.
-  for (; !isAnswered; await Promise.resolve()) bed.raft.commit();
-  return answer;
+  for (; !hasResponse; await Promise.resolve()) bed.raft.commit();
+  return response;
 }
 
 test("UpdateFeatures downgrades and upgrades a feature, and writes nothing with validateOnly", async () => {
@@ -70,12 +70,12 @@ test("one invalid feature update is reported by name and fails the whole request
     ["metadata.version", 29, safeDowngrade, /: Unsupported metadata\.version downgrade from 30 to 29\. /],
   ];
   for (const [feature, level, type, message] of cases) {
-    const answer = await update(bed, [
+    const response = await update(bed, [
       ["group.version", 0, safeDowngrade],
       [feature, level, type],
     ]);
-    assert.strictEqual(answer.errorCode, errorCode.INVALID_UPDATE_VERSION, feature);
-    assert.match(answer.errorMessage ?? "", message);
+    assert.strictEqual(response.errorCode, errorCode.INVALID_UPDATE_VERSION, feature);
+    assert.match(response.errorMessage ?? "", message);
   }
   assert.deepStrictEqual(records(), []);
 });
@@ -98,8 +98,8 @@ test("UpdateFeatures changes kraft.version through Raft before the other feature
     ["group.version", 0, safeDowngrade],
   ] as const;
   for (const validateOnly of [true, false]) {
-    const answer = await update(bed, updates, { validateOnly });
-    assert.deepStrictEqual([answer.errorCode, answer.errorMessage], [errorCode.NONE, null]);
+    const response = await update(bed, updates, { validateOnly });
+    assert.deepStrictEqual([response.errorCode, response.errorMessage], [errorCode.NONE, null]);
     assert.strictEqual(bed.raft.kraftVersion, validateOnly ? 0 : 1);
     assert.strictEqual(committedImage(bed).features.level("group.version"), validateOnly ? 1 : 0);
   }

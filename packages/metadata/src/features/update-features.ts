@@ -82,10 +82,10 @@ function updateError(state: ControlState, update: UpdateFeaturesRequestFeatureUp
   if (feature !== metadataVersionFeature || level > current) return undefined;
   const isUnsafe = type === upgradeType.unsafeDowngrade;
   if (!isUnsafe && isLossless(current, level)) return undefined;
-  const why = isUnsafe
+  const cause = isUnsafe
     ? "Unsafe metadata downgrade is not supported in this version."
     : "Refusing to perform the requested downgrade because it might delete metadata information.";
-  const message = `Unsupported metadata.version downgrade from ${current} to ${level}. ${why}`;
+  const message = `Unsupported metadata.version downgrade from ${current} to ${level}. ${cause}`;
   return { code: errorCode.INVALID_UPDATE_VERSION, message };
 }
 

@@ -132,7 +132,7 @@ const command = fc.oneof(
  * An image as its records. Brokers are also compared as objects, since a field that their records omit would be missing
  * on both sides.
  */
-function said(image: MetadataImage) {
+function contentOf(image: MetadataImage) {
   const brokers = [...image.cluster.brokers.values()];
   return { provenance: image.provenance, brokers, records: [...imageRecords(image)] };
 }
@@ -150,11 +150,11 @@ test("the live image equals a replay of the whole log, and a replay from a snaps
       bed.raft.register(loader);
       await bed.addBroker(1);
       await bed.addBroker(2);
-      const answers = commands.map((each) => each(bed));
+      const responses = commands.map((each) => each(bed));
       bed.raft.commit();
-      await Promise.all(answers);
-      const live = said(bed.controller.image);
-      assert.deepStrictEqual(said(loader.image), live);
+      await Promise.all(responses);
+      const live = contentOf(bed.controller.image);
+      assert.deepStrictEqual(contentOf(loader.image), live);
 
       const { batches } = bed.raft;
       const fromEmpty = new LogReplay();
@@ -164,15 +164,15 @@ test("the live image equals a replay of the whole log, and a replay from a snaps
         if (index === at) middle = fromEmpty.image;
         fromEmpty.replayBatch(batch);
       }
-      assert.deepStrictEqual(said(fromEmpty.image), live);
+      assert.deepStrictEqual(contentOf(fromEmpty.image), live);
 
       const fromSnapshot = new LogReplay();
       const { lastContainedOffset, lastContainedEpoch, lastContainedLogTimestampMs } = middle.provenance;
       const id = { offset: lastContainedOffset + 1, epoch: lastContainedEpoch };
       fromSnapshot.replaySnapshot({ id, lastContainedLogTimestampMs, batches: [snapshotOf(middle)] });
-      assert.deepStrictEqual(said(fromSnapshot.image), said(middle));
+      assert.deepStrictEqual(contentOf(fromSnapshot.image), contentOf(middle));
       for (const batch of batches) if (batch.baseOffset >= id.offset) fromSnapshot.replayBatch(batch);
-      assert.deepStrictEqual(said(fromSnapshot.image), live);
+      assert.deepStrictEqual(contentOf(fromSnapshot.image), live);
     }),
     { numRuns: 100 },
   );
@@ -206,5 +206,5 @@ test("loading a snapshot over any image gives exactly the snapshot's image", () 
     lastContainedLogTimestampMs: 1,
     batches: [snapshotOf(after.image)],
   });
-  assert.deepStrictEqual(said(before.image), said(after.image));
+  assert.deepStrictEqual(contentOf(before.image), contentOf(after.image));
 });

@@ -85,7 +85,7 @@ export interface ControlOperation<Request, Response> {
 export const recordsPerRequestMax = 10_000;
 
 /** The records are too many or too large for one batch. */
-export const tooLarge: ApiError = {
+export const recordsTooLargeError: ApiError = {
   code: errorCode.POLICY_VIOLATION,
   message: "Unable to perform excessively large batch operation.",
 };

@@ -7,11 +7,11 @@ import test from "node:test";
 import { errorCode } from "@samsa/protocol";
 import {
   alterIsr,
-  beat,
   configure,
   createTestBed,
   createTopic,
   partitionOf,
+  sendHeartbeat,
   type TestBed,
 } from "../controller/controller-test-bed.ts";
 
@@ -22,20 +22,20 @@ async function brokers(count: number): Promise<TestBed> {
 }
 
 /** Returns error codes and messages in order. */
-async function reassign(bed: TestBed, wanted: readonly (number[] | null)[], allowReplicationFactorChange = true) {
-  const partitions = wanted.map((replicas, partitionIndex) => ({ partitionIndex, replicas }));
+async function reassign(bed: TestBed, requested: readonly (number[] | null)[], allowReplicationFactorChange = true) {
+  const partitions = requested.map((replicas, partitionIndex) => ({ partitionIndex, replicas }));
   const request = { timeoutMs: 1000, allowReplicationFactorChange, topics: [{ name: "t", partitions }] };
-  const answer = await bed.committed(bed.controller.requests.alterPartitionReassignments(request, { apiVersion: 1 }));
-  assert.strictEqual(answer.errorCode, errorCode.NONE);
-  assert.strictEqual(answer.allowReplicationFactorChange, allowReplicationFactorChange);
-  return answer.responses.flatMap((topic) => topic.partitions.map((each) => [each.errorCode, each.errorMessage]));
+  const response = await bed.committed(bed.controller.requests.alterPartitionReassignments(request, { apiVersion: 1 }));
+  assert.strictEqual(response.errorCode, errorCode.NONE);
+  assert.strictEqual(response.allowReplicationFactorChange, allowReplicationFactorChange);
+  return response.responses.flatMap((topic) => topic.partitions.map((each) => [each.errorCode, each.errorMessage]));
 }
 
 async function inProgress(bed: TestBed, topics: { name: string; partitionIndexes: number[] }[] | null = null) {
   const request = { timeoutMs: 1000, topics };
-  const answer = await bed.committed(bed.controller.requests.listPartitionReassignments(request, { apiVersion: 0 }));
-  assert.deepStrictEqual([answer.errorCode, answer.errorMessage], [errorCode.NONE, null]);
-  return answer.topics;
+  const response = await bed.committed(bed.controller.requests.listPartitionReassignments(request, { apiVersion: 0 }));
+  assert.deepStrictEqual([response.errorCode, response.errorMessage], [errorCode.NONE, null]);
+  return response.topics;
 }
 
 const good = [errorCode.NONE, null];
@@ -49,8 +49,8 @@ test("a reassignment adds the new replicas, and removes the old ones with a new 
   assert.deepStrictEqual(await inProgress(bed), expected);
   assert.deepStrictEqual(await inProgress(bed, [{ name: "t", partitionIndexes: [0, 1] }]), expected);
   assert.deepStrictEqual(await inProgress(bed, [{ name: "u", partitionIndexes: [0] }]), []);
-  const answer = await alterIsr(bed, topicId, [1, 2, 3, 4]);
-  assert.deepStrictEqual([answer.isr, answer.leaderId, answer.leaderEpoch], [[1, 2, 4], 1, 1]);
+  const response = await alterIsr(bed, topicId, [1, 2, 3, 4]);
+  assert.deepStrictEqual([response.isr, response.leaderId, response.leaderEpoch], [[1, 2, 4], 1, 1]);
   const { directories, elr, partitionEpoch, ...after } = partitionOf(bed, topicId);
   assert.deepStrictEqual(after, {
     replicas: [1, 2, 4],
@@ -70,8 +70,8 @@ test("a leader whose AlterPartition completes its own removal gets NEW_LEADER_EL
   const bed = await brokers(3);
   const topicId = await createTopic(bed, "t", [[1, 2]]);
   await reassign(bed, [[3, 2]]);
-  const answer = await alterIsr(bed, topicId, [1, 2, 3]);
-  assert.strictEqual(answer.errorCode, errorCode.NEW_LEADER_ELECTED);
+  const response = await alterIsr(bed, topicId, [1, 2, 3]);
+  assert.strictEqual(response.errorCode, errorCode.NEW_LEADER_ELECTED);
   const { leader, leaderEpoch, isr } = partitionOf(bed, topicId);
   assert.deepStrictEqual([leader, leaderEpoch, isr], [3, 1, [2, 3]]);
 });
@@ -113,15 +113,15 @@ test("canceling a reassignment needs an unclean election if only new replicas ar
     const topicId = await createTopic(bed, "t", [[1, 2]]);
     await reassign(bed, [[3, 4]]);
     await alterIsr(bed, topicId, [1, 3]);
-    await beat(bed, 1, { fence: true });
+    await sendHeartbeat(bed, 1, { fence: true });
     assert.deepStrictEqual(partitionOf(bed, topicId).isr, [3]);
-    const [answer] = await reassign(bed, [null]);
+    const [response] = await reassign(bed, [null]);
     const { replicas, isr, leader, leaderRecoveryState } = partitionOf(bed, topicId);
     if (allowed === "true") {
-      assert.deepStrictEqual([answer, replicas, isr, leader, leaderRecoveryState], [good, [1, 2], [2], 2, 1]);
+      assert.deepStrictEqual([response, replicas, isr, leader, leaderRecoveryState], [good, [1, 2], [2], 2, 1]);
     } else {
-      assert.strictEqual(answer?.[0], errorCode.INVALID_REPLICA_ASSIGNMENT);
-      assert.match(String(answer[1]), /^Unable to revert partition assignment for t:0 because /);
+      assert.strictEqual(response?.[0], errorCode.INVALID_REPLICA_ASSIGNMENT);
+      assert.match(String(response[1]), /^Unable to revert partition assignment for t:0 because /);
       assert.deepStrictEqual([replicas, leader], [[3, 4, 1, 2], 3]);
     }
   }

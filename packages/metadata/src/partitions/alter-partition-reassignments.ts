@@ -19,11 +19,11 @@ import {
   type ControlOperation,
   type ControlState,
   recordsPerRequestMax,
-  tooLarge,
+  recordsTooLargeError,
 } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { manualAssignmentError } from "../replicas/partition-assignment.ts";
-import type { PartitionOfTopic, WantedChange } from "./partition-elections.ts";
+import type { PartitionOfTopic, RequestedChange } from "./partition-elections.ts";
 import { isReassigning, reassignedTo, replicationFactorOf, revertedReassignment } from "./reassignment.ts";
 import { RequestedChanges } from "./requested-changes.ts";
 
@@ -34,9 +34,9 @@ export const alterPartitionReassignments: ControlOperation<
   handle(state, request) {
     const { allowReplicationFactorChange } = request;
     const reassignments = new Reassignments(state, allowReplicationFactorChange);
-    const responses = answers(request, (topicName, asked) => reassignments.alter(topicName, asked));
+    const responses = results(request, (topicName, requested) => reassignments.alter(topicName, requested));
     const { records } = reassignments;
-    if (records.length > recordsPerRequestMax) return { records: [], response: refuse(request, tooLarge) };
+    if (records.length > recordsPerRequestMax) return { records: [], response: refuse(request, recordsTooLargeError) };
     // Kafka answers an empty request before any check.
     const errorMessage = request.topics.length === 0 ? "" : null;
     const response = { throttleTimeMs: 0, allowReplicationFactorChange, errorCode: errorCode.NONE, errorMessage };
@@ -51,19 +51,22 @@ function refuse(request: AlterPartitionReassignmentsRequest, error: ApiError): A
     allowReplicationFactorChange: true,
     errorCode: error.code,
     errorMessage: error.message,
-    responses: answers(request, () => error),
+    responses: results(request, () => error),
   };
 }
 
-function answers(
+function results(
   { topics }: AlterPartitionReassignmentsRequest,
-  errorOf: (topicName: string, asked: AlterPartitionReassignmentsRequestReassignablePartition) => ApiError | undefined,
+  errorOf: (
+    topicName: string,
+    requested: AlterPartitionReassignmentsRequestReassignablePartition,
+  ) => ApiError | undefined,
 ): AlterPartitionReassignmentsResponse["responses"] {
   return topics.map(({ name, partitions }) => ({
     name,
-    partitions: partitions.map((asked) => {
-      const error = errorOf(name, asked);
-      const { partitionIndex } = asked;
+    partitions: partitions.map((requested) => {
+      const error = errorOf(name, requested);
+      const { partitionIndex } = requested;
       return { partitionIndex, errorCode: error?.code ?? errorCode.NONE, errorMessage: error?.message ?? null };
     }),
   }));
@@ -92,15 +95,16 @@ class Reassignments {
     const unknown = (message: string) => ({ code: errorCode.UNKNOWN_TOPIC_OR_PARTITION, message });
     const topic = this.#state.image.topics.topic(topicName);
     if (topic === undefined) return unknown(`Unable to find a topic named ${topicName}.`);
-    const place = this.#changes.partition(topic, partitionIndex);
-    if (place === undefined) return unknown(`Unable to find partition ${topicName}:${partitionIndex}.`);
-    const wanted = replicas === null ? this.#cancelled(place) : this.#reassigned(place, replicas);
-    if ("code" in wanted) return wanted;
-    this.#changes.change(place, wanted);
+    const partitionOfTopic = this.#changes.partition(topic, partitionIndex);
+    if (partitionOfTopic === undefined) return unknown(`Unable to find partition ${topicName}:${partitionIndex}.`);
+    const requested =
+      replicas === null ? this.#cancelled(partitionOfTopic) : this.#reassigned(partitionOfTopic, replicas);
+    if ("code" in requested) return requested;
+    this.#changes.change(partitionOfTopic, requested);
     return undefined;
   }
 
-  #reassigned({ partition }: PartitionOfTopic, replicas: readonly number[]): WantedChange | ApiError {
+  #reassigned({ partition }: PartitionOfTopic, replicas: readonly number[]): RequestedChange | ApiError {
     const error = manualAssignmentError(this.#state.image.cluster, replicas, undefined);
     if (error !== undefined) return error;
     const replicationFactor = replicationFactorOf(partition);
@@ -111,7 +115,7 @@ class Reassignments {
     return { target: reassignedTo(partition, replicas), election: "clean" };
   }
 
-  #cancelled({ topic, partitionIndex, partition }: PartitionOfTopic): WantedChange | ApiError {
+  #cancelled({ topic, partitionIndex, partition }: PartitionOfTopic): RequestedChange | ApiError {
     if (!isReassigning(partition)) return { code: errorCode.NO_REASSIGNMENT_IN_PROGRESS, message: null };
     const target = revertedReassignment(partition);
     if (target.isr.length === 0 && !this.#changes.elections.mayBeUnclean(topic)) {

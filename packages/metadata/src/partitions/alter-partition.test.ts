@@ -6,7 +6,13 @@ import assert from "node:assert";
 import test from "node:test";
 import { errorCode } from "@samsa/protocol";
 import type { AlterPartitionRequestPartitionData } from "@samsa/protocol/messages/alter-partition-request";
-import { beat, createTestBed, createTopic, newRecords, partitionOf } from "../controller/controller-test-bed.ts";
+import {
+  createTestBed,
+  createTopic,
+  newRecords,
+  partitionOf,
+  sendHeartbeat,
+} from "../controller/controller-test-bed.ts";
 
 /** Three brokers and a partition with a replica on each. */
 async function threeReplicas() {
@@ -24,12 +30,12 @@ async function threeReplicas() {
     async alter(isr: readonly number[], change: Partial<AlterPartitionRequestPartitionData> = {}, brokerId = 1) {
       const { leaderEpoch, partitionEpoch } = partitionOf(bed, topicId);
       const known = { partitionIndex: 0, leaderEpoch, partitionEpoch, leaderRecoveryState: 0, newIsr: [] };
-      const asked = { ...known, newIsrWithEpochs: replicas(isr), ...change };
-      const topics = [{ topicId, partitions: [asked] }];
+      const requested = { ...known, newIsrWithEpochs: replicas(isr), ...change };
+      const topics = [{ topicId, partitions: [requested] }];
       const request = { brokerId, brokerEpoch: epochs[brokerId] ?? -1, topics };
-      const answer = await bed.committed(bed.controller.requests.alterPartition(request, { apiVersion: 3 }));
-      assert.strictEqual(answer.errorCode, errorCode.NONE);
-      return answer.topics[0]?.partitions[0] ?? assert.fail("each partition is answered");
+      const response = await bed.committed(bed.controller.requests.alterPartition(request, { apiVersion: 3 }));
+      assert.strictEqual(response.errorCode, errorCode.NONE);
+      return response.topics[0]?.partitions[0] ?? assert.fail("each partition is answered");
     },
   };
 }
@@ -82,10 +88,10 @@ test("an invalid AlterPartition is rejected and writes no records", async () => 
 
 test("AlterPartition does not add a broker to the ISR that is fenced or in controlled shutdown", async () => {
   const { bed, alter } = await threeReplicas();
-  await beat(bed, 3, { fence: true });
+  await sendHeartbeat(bed, 3, { fence: true });
   assert.strictEqual((await alter([1, 2, 3])).errorCode, errorCode.INELIGIBLE_REPLICA);
   await createTopic(bed, "led-by-2", [[2, 1]]);
-  await beat(bed, 2, { shutDown: true });
+  await sendHeartbeat(bed, 2, { shutDown: true });
   assert.deepStrictEqual((await alter([1])).isr, [1]);
   assert.strictEqual((await alter([1, 2])).errorCode, errorCode.INELIGIBLE_REPLICA);
 });
@@ -94,13 +100,13 @@ test("AlterPartition v2 takes replicas without epochs, and reports a stale broke
   const { bed, topicId, epochs } = await threeReplicas();
   const partition = { partitionIndex: 0, leaderEpoch: 0, partitionEpoch: 0, leaderRecoveryState: 0 };
   const partitions = [{ ...partition, newIsr: [1, 2], newIsrWithEpochs: [] }];
-  const ask = (brokerEpoch: number, id: string) => {
+  const send = (brokerEpoch: number, id: string) => {
     const request = { brokerId: 1, brokerEpoch, topics: [{ topicId: id, partitions }] };
     return bed.committed(bed.controller.requests.alterPartition(request, { apiVersion: 2 }));
   };
   const epoch = epochs[1] ?? 0;
-  assert.strictEqual((await ask(epoch - 1, topicId)).errorCode, errorCode.STALE_BROKER_EPOCH);
-  const unknown = await ask(epoch, "AAAAAAAAAAAAAAAAAAAAAA");
+  assert.strictEqual((await send(epoch - 1, topicId)).errorCode, errorCode.STALE_BROKER_EPOCH);
+  const unknown = await send(epoch, "AAAAAAAAAAAAAAAAAAAAAA");
   assert.strictEqual(unknown.topics[0]?.partitions[0]?.errorCode, errorCode.UNKNOWN_TOPIC_ID);
-  assert.deepStrictEqual((await ask(epoch, topicId)).topics[0]?.partitions[0]?.isr, [1, 2]);
+  assert.deepStrictEqual((await send(epoch, topicId)).topics[0]?.partitions[0]?.isr, [1, 2]);
 });

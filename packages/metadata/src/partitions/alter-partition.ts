@@ -28,12 +28,12 @@ export const alterPartition: ControlOperation<AlterPartitionRequest, AlterPartit
       const topic = state.image.topics.topicById(topicId);
       return {
         topicId,
-        partitions: partitions.map((asked) => {
-          if (topic === undefined) return refused(asked, errorCode.UNKNOWN_TOPIC_ID);
-          const place = changes.partition(topic, asked.partitionIndex);
-          if (place === undefined) return refused(asked, errorCode.UNKNOWN_TOPIC_OR_PARTITION);
-          const alteration = { brokerId: request.brokerId, asked, isr: newIsr(asked, apiVersion) };
-          return alterOne({ state, changes }, place, alteration);
+        partitions: partitions.map((requested) => {
+          if (topic === undefined) return refused(requested, errorCode.UNKNOWN_TOPIC_ID);
+          const partitionOfTopic = changes.partition(topic, requested.partitionIndex);
+          if (partitionOfTopic === undefined) return refused(requested, errorCode.UNKNOWN_TOPIC_OR_PARTITION);
+          const alteration = { brokerId: request.brokerId, requested, isr: newIsr(requested, apiVersion) };
+          return alterOne({ state, changes }, partitionOfTopic, alteration);
         }),
       };
     });
@@ -65,34 +65,34 @@ function refused(
 /** -1 matches any epoch. */
 const anyEpoch = -1;
 
-function newIsr(asked: AlterPartitionRequestPartitionData, apiVersion: number): AlterPartitionRequestBrokerState[] {
-  if (apiVersion >= 3) return asked.newIsrWithEpochs;
-  return asked.newIsr.map((brokerId) => ({ brokerId, brokerEpoch: anyEpoch }));
+function newIsr(requested: AlterPartitionRequestPartitionData, apiVersion: number): AlterPartitionRequestBrokerState[] {
+  if (apiVersion >= 3) return requested.newIsrWithEpochs;
+  return requested.newIsr.map((brokerId) => ({ brokerId, brokerEpoch: anyEpoch }));
 }
 
 interface Alteration {
   /** The broker that sent the request. */
   readonly brokerId: number;
-  readonly asked: AlterPartitionRequestPartitionData;
+  readonly requested: AlterPartitionRequestPartitionData;
   readonly isr: readonly AlterPartitionRequestBrokerState[];
 }
 
 function alterOne(
   { state, changes }: { state: ControlState; changes: RequestedChanges },
-  place: PartitionOfTopic,
+  partitionOfTopic: PartitionOfTopic,
   alteration: Alteration,
 ): AlterPartitionResponsePartitionData {
-  const { partition, partitionIndex } = place;
-  const { asked, brokerId, isr } = alteration;
+  const { partition, partitionIndex } = partitionOfTopic;
+  const { requested, brokerId, isr } = alteration;
   const code =
     epochError(partition, alteration) ?? isrError(partition, alteration) ?? eligibilityError(state, alteration);
-  if (code !== undefined) return refused(asked, code);
-  const target = { isr: isr.map((replica) => replica.brokerId), leaderRecoveryState: asked.leaderRecoveryState };
-  const change = changes.change(place, { target });
+  if (code !== undefined) return refused(requested, code);
+  const target = { isr: isr.map((replica) => replica.brokerId), leaderRecoveryState: requested.leaderRecoveryState };
+  const change = changes.change(partitionOfTopic, { target });
   if (change === undefined) return accepted(partitionIndex, partition);
   // The last replica in sync completes a reassignment, which may remove the requesting leader itself.
   const { leader } = change.message;
-  if (leader !== noLeaderChange && leader !== brokerId) return refused(asked, errorCode.NEW_LEADER_ELECTED);
+  if (leader !== noLeaderChange && leader !== brokerId) return refused(requested, errorCode.NEW_LEADER_ELECTED);
   return accepted(partitionIndex, change.partition);
 }
 
@@ -109,27 +109,27 @@ function accepted(partitionIndex: number, partition: PartitionImage): AlterParti
 }
 
 /** Checks that the requesting broker is the leader and has current epochs. */
-function epochError(partition: PartitionImage, { asked, brokerId }: Alteration): number | undefined {
+function epochError(partition: PartitionImage, { requested, brokerId }: Alteration): number | undefined {
   // The broker knows a newer epoch, so it comes from another controller: this one is behind, or no longer the leader.
-  if (asked.leaderEpoch > partition.leaderEpoch) return errorCode.NOT_CONTROLLER;
-  if (asked.partitionEpoch > partition.partitionEpoch) return errorCode.NOT_CONTROLLER;
-  if (asked.leaderEpoch < partition.leaderEpoch) return errorCode.FENCED_LEADER_EPOCH;
+  if (requested.leaderEpoch > partition.leaderEpoch) return errorCode.NOT_CONTROLLER;
+  if (requested.partitionEpoch > partition.partitionEpoch) return errorCode.NOT_CONTROLLER;
+  if (requested.leaderEpoch < partition.leaderEpoch) return errorCode.FENCED_LEADER_EPOCH;
   if (brokerId !== partition.leader) return errorCode.INVALID_REQUEST;
-  return asked.partitionEpoch < partition.partitionEpoch ? errorCode.INVALID_UPDATE_VERSION : undefined;
+  return requested.partitionEpoch < partition.partitionEpoch ? errorCode.INVALID_UPDATE_VERSION : undefined;
 }
 
 /** Checks that the requested ISR is valid for this partition and leader. */
-function isrError(partition: PartitionImage, { asked, isr }: Alteration): number | undefined {
+function isrError(partition: PartitionImage, { requested, isr }: Alteration): number | undefined {
   const ids = new Set(isr.map(({ brokerId }) => brokerId));
   const { recovering, recovered } = leaderRecoveryState;
   const isPossible =
     ids.size === isr.length &&
     isr.every(({ brokerId }) => partition.replicas.includes(brokerId)) &&
     ids.has(partition.leader) &&
-    asked.leaderRecoveryState <= recovering &&
+    requested.leaderRecoveryState <= recovering &&
     // While the leader recovers from an unclean election it must be the only replica in the ISR, and a recovered leader
     // cannot go back to recovering.
-    !(asked.leaderRecoveryState === recovering && (ids.size > 1 || partition.leaderRecoveryState === recovered));
+    !(requested.leaderRecoveryState === recovering && (ids.size > 1 || partition.leaderRecoveryState === recovered));
   return isPossible ? undefined : errorCode.INVALID_REQUEST;
 }
 

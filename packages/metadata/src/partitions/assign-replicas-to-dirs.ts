@@ -12,9 +12,9 @@ import {
   type ControlOperation,
   type ControlState,
   recordsPerRequestMax,
-  tooLarge,
+  recordsTooLargeError,
 } from "../operation/control-operation.ts";
-import { oncePerKey } from "../operation/repeated.ts";
+import { lastPerKey } from "../operation/duplicates.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { isOnlineDirectory } from "../replicas/broker-availability.ts";
 import { noPartitionChange } from "./partition-change.ts";
@@ -37,8 +37,8 @@ export const assignReplicasToDirs: ControlOperation<AssignReplicasToDirsRequest,
         }),
       })),
     }));
-    const records = assignmentRecords(state, brokerId, oncePerKey(assignments, partitionKey));
-    if (records.length > recordsPerRequestMax) return { records: [], response: refuse(tooLarge.code) };
+    const records = assignmentRecords(state, brokerId, lastPerKey(assignments, partitionKey));
+    if (records.length > recordsPerRequestMax) return { records: [], response: refuse(recordsTooLargeError.code) };
     return { records, response: { throttleTimeMs: 0, errorCode: errorCode.NONE, directories } };
   },
   refuse: (_request, error) => refuse(error.code),

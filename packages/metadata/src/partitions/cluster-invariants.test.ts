@@ -8,12 +8,12 @@ import { errorCode } from "@samsa/protocol";
 import fc from "fast-check";
 import {
   alterIsr,
-  beat,
   committedImage,
   configure,
   createTestBed,
   createTopic,
   registration,
+  sendHeartbeat,
   type TestBed,
 } from "../controller/controller-test-bed.ts";
 import type { MetadataImage } from "../image/metadata-image.ts";
@@ -54,13 +54,13 @@ class Cluster {
     const incarnationId = `incarnation${++this.#incarnations}`.padEnd(22, "A");
     const request = { ...registration(id), incarnationId, previousBrokerEpoch: this.#stoppedEpochs.get(id) ?? -1 };
     const { bed } = this;
-    const answer = await bed.committed(bed.controller.requests.registerBroker(request, { apiVersion: 4 }));
+    const response = await bed.committed(bed.controller.requests.registerBroker(request, { apiVersion: 4 }));
     // The session of its last incarnation may not have expired yet.
-    if (answer.errorCode !== 0) return;
-    this.#epochs.set(id, Number(answer.brokerEpoch));
+    if (response.errorCode !== 0) return;
+    this.#epochs.set(id, Number(response.brokerEpoch));
     this.#stoppedEpochs.delete(id);
     this.#alive.add(id);
-    await beat(bed, id);
+    await sendHeartbeat(bed, id);
   }
 
   /** Changes that were not flushed are lost. */
@@ -76,13 +76,13 @@ class Cluster {
   async stop(id: number): Promise<void> {
     for (let beats = 0; beats < 10 && this.#alive.has(id); beats++) {
       this.bed.clock.advance(2000);
-      const { shouldShutDown } = await beat(this.bed, id, { shutDown: true });
+      const { shouldShutDown } = await sendHeartbeat(this.bed, id, { shutDown: true });
       this.check();
       if (shouldShutDown) {
         this.#alive.delete(id);
         this.#stoppedEpochs.set(id, this.#epochs.get(id) ?? -1);
       }
-      for (const other of this.#alive) if (other !== id) await beat(this.bed, other);
+      for (const other of this.#alive) if (other !== id) await sendHeartbeat(this.bed, other);
     }
     assert(!this.#alive.has(id), "a broker that wants to stop may stop");
   }
@@ -91,22 +91,22 @@ class Cluster {
   async pass(): Promise<void> {
     for (let step = 0; step < 3; step++) {
       this.bed.clock.advance(4000);
-      for (const id of this.#alive) await beat(this.bed, id);
+      for (const id of this.#alive) await sendHeartbeat(this.bed, id);
       this.check();
     }
   }
 
   /** The leader reports these replicas as in sync, and the others as behind. */
-  async alter(topicName: string, wanted: readonly number[]): Promise<void> {
+  async alter(topicName: string, requested: readonly number[]): Promise<void> {
     const topic = committedImage(this.bed).topics.topic(topicName);
     const partition = topic?.partitions.get(0);
     if (topic === undefined || partition === undefined || !this.#alive.has(partition.leader)) return;
-    const others = wanted.filter(
+    const others = requested.filter(
       (id) => partition.replicas.includes(id) && this.#alive.has(id) && id !== partition.leader,
     );
-    const answer = await alterIsr(this.bed, topic.id, [partition.leader, ...others]);
+    const response = await alterIsr(this.bed, topic.id, [partition.leader, ...others]);
     const complete = this.#complete.get(topicName);
-    const isChanged = [errorCode.NONE, errorCode.NEW_LEADER_ELECTED].some((code) => code === answer.errorCode);
+    const isChanged = [errorCode.NONE, errorCode.NEW_LEADER_ELECTED].some((code) => code === response.errorCode);
     if (isChanged && complete?.has(partition.leader)) for (const id of others) complete.add(id);
   }
 

@@ -4,13 +4,13 @@ import test from "node:test";
 import { errorCode } from "@samsa/protocol";
 import {
   alterIsr,
-  beat,
   committedImage,
   configure,
   createTestBed,
   createTopic,
   newRecords,
   partitionOf,
+  sendHeartbeat,
   type TestBed,
 } from "../controller/controller-test-bed.ts";
 
@@ -20,9 +20,9 @@ const [preferred, unclean] = [0, 1];
 async function elect(bed: TestBed, electionType: number, partitions: number[] | null, topic = "t") {
   const topicPartitions = partitions === null ? null : [{ topic, partitions }];
   const request = { electionType, topicPartitions, timeoutMs: 1000 };
-  const answer = await bed.committed(bed.controller.requests.electLeaders(request, { apiVersion: 2 }));
-  const results = answer.replicaElectionResults.flatMap((each) => each.partitionResult);
-  return [answer.errorCode, ...results.map((each) => [each.partitionId, each.errorCode])];
+  const response = await bed.committed(bed.controller.requests.electLeaders(request, { apiVersion: 2 }));
+  const results = response.replicaElectionResults.flatMap((each) => each.partitionResult);
+  return [response.errorCode, ...results.map((each) => [each.partitionId, each.errorCode])];
 }
 
 /** Two brokers with replicas of the partitions 0 and 1. Broker 1 leads neither, as after its restart. */
@@ -35,8 +35,8 @@ async function afterRestart(configuration: Record<string, string> = {}) {
     [1, 2],
     [2, 1],
   ]);
-  await beat(bed, 1, { fence: true });
-  await beat(bed, 1);
+  await sendHeartbeat(bed, 1, { fence: true });
+  await sendHeartbeat(bed, 1);
   return { bed, topicId, leaders: () => [0, 1, 2].map((index) => partitionOf(bed, topicId, index).leader) };
 }
 
@@ -62,7 +62,7 @@ test("ElectLeaders elects the preferred replica if it is in sync", async () => {
 async function leaderless() {
   const { bed, topicId } = await afterRestart();
   await alterIsr(bed, topicId, [2]);
-  await beat(bed, 2, { fence: true });
+  await sendHeartbeat(bed, 2, { fence: true });
   assert.deepStrictEqual([partitionOf(bed, topicId).leader, partitionOf(bed, topicId).elr], [-1, [2]]);
   return { bed, state: () => partitionOf(bed, topicId) };
 }
@@ -73,7 +73,7 @@ test("an unclean election elects an out-of-sync replica, and only for a partitio
   const { leader, isr, elr, leaderRecoveryState } = state();
   assert.deepStrictEqual([leader, isr, elr, leaderRecoveryState], [1, [1], [], 1]);
   assert.deepStrictEqual(await elect(bed, unclean, [0]), [0, [0, errorCode.ELECTION_NOT_NEEDED]]);
-  await beat(bed, 1, { fence: true });
+  await sendHeartbeat(bed, 1, { fence: true });
   assert.deepStrictEqual(await elect(bed, unclean, [0]), [0, [0, errorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE]]);
 });
 
@@ -96,8 +96,8 @@ test("preferred leaders are elected automatically unless auto.leader.rebalance.e
     await bed.addBroker(1);
     await bed.addBroker(2);
     const topicId = await createTopic(bed, "t", [[1, 2]]);
-    await beat(bed, 1, { fence: true });
-    await beat(bed, 1);
+    await sendHeartbeat(bed, 1, { fence: true });
+    await sendHeartbeat(bed, 1);
     await alterIsr(bed, topicId, [2, 1]);
     const records = newRecords(bed);
     bed.clock.advance(5000);
@@ -117,9 +117,9 @@ test("elections above the limit of one round are held in the following rounds", 
     "t",
     Array.from({ length: 1500 }, () => [1, 2]),
   );
-  await beat(bed, 1, { fence: true });
-  await beat(bed, 2, { fence: true });
-  await beat(bed, 1);
+  await sendHeartbeat(bed, 1, { fence: true });
+  await sendHeartbeat(bed, 2, { fence: true });
+  await sendHeartbeat(bed, 1);
   const leaders = () => {
     const { partitions } = committedImage(bed).topics.topicById(topicId) ?? assert.fail("the topic is there");
     return [...partitions.values()].filter(({ leader }) => leader === 1).length;

@@ -14,7 +14,7 @@ import {
   type ControlOperation,
   type ControlState,
   recordsPerRequestMax,
-  tooLarge,
+  recordsTooLargeError,
 } from "../operation/control-operation.ts";
 import { RequestedChanges } from "./requested-changes.ts";
 
@@ -46,7 +46,8 @@ export const electLeaders: ControlOperation<ElectLeadersRequest, ElectLeadersRes
       request.topicPartitions === null
         ? electEverywhere(state, changes, kind)
         : results(request.topicPartitions, (topic, partition) => elect({ state, changes, kind }, topic, partition));
-    if (changes.records.length > recordsPerRequestMax) return { records: [], response: refuse(request, tooLarge) };
+    if (changes.records.length > recordsPerRequestMax)
+      return { records: [], response: refuse(request, recordsTooLargeError) };
     return {
       records: changes.records,
       response: { throttleTimeMs: 0, errorCode: errorCode.NONE, replicaElectionResults },
@@ -98,9 +99,11 @@ function elect(
   const unknown = (message: string) => ({ code: errorCode.UNKNOWN_TOPIC_OR_PARTITION, message });
   const topic = state.image.topics.topic(topicName);
   if (topic === undefined) return unknown(`No such topic as ${topicName}`);
-  const place = changes.partition(topic, partitionId);
-  if (place === undefined) return unknown(`No such partition as ${topicName}-${partitionId}`);
-  const { leader, replicas } = place.partition;
+  const partitionOfTopic = changes.partition(topic, partitionId);
+  if (partitionOfTopic === undefined) return unknown(`No such partition as ${topicName}-${partitionId}`);
+  const { leader, replicas } = partitionOfTopic.partition;
   if (kind === "preferred" ? leader === replicas[0] : leader !== noLeader) return notNeeded;
-  return changes.change(place, { target: {}, election: kind }) === undefined ? notAvailable[kind] : undefined;
+  return changes.change(partitionOfTopic, { target: {}, election: kind }) === undefined
+    ? notAvailable[kind]
+    : undefined;
 }

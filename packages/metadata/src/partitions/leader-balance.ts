@@ -26,9 +26,9 @@ function electEach(state: ControlState, election: "preferred" | "unclean"): Meta
     for (const [partitionIndex, partition] of topic.partitions) {
       if (records.length >= electionsPerRoundMax) return records;
       const { leader, replicas } = partition;
-      const isWanted =
+      const isRequested =
         election === "preferred" ? leader !== replicas[0] : leader === noLeader && elections.mayBeUnclean(topic);
-      if (!isWanted) continue;
+      if (!isRequested) continue;
       const message = elections.change({ topic, partitionIndex, partition }, { target: {}, election });
       if (message !== undefined) records.push({ type: "PartitionChangeRecord", version: 2, message });
     }

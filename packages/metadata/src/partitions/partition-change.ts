@@ -146,9 +146,9 @@ function leaderChange(partition: PartitionImage, { replicas }: Assignment, leade
 }
 
 function recoveryStateChange({ partition, target }: PartitionChangeInput, unclean: boolean): number {
-  const wanted = target.leaderRecoveryState ?? partition.leaderRecoveryState;
-  if (wanted !== partition.leaderRecoveryState) return wanted;
-  return unclean && wanted !== leaderRecoveryState.recovering
+  const requested = target.leaderRecoveryState ?? partition.leaderRecoveryState;
+  if (requested !== partition.leaderRecoveryState) return requested;
+  return unclean && requested !== leaderRecoveryState.recovering
     ? leaderRecoveryState.recovering
     : leaderRecoveryState.noChange;
 }

@@ -47,7 +47,7 @@ export interface PartitionOfTopic {
   readonly partition: PartitionImage;
 }
 
-export interface WantedChange extends Pick<PartitionChangeInput, "target"> {
+export interface RequestedChange extends Pick<PartitionChangeInput, "target"> {
   /** If omitted, the topic's configuration determines whether an unclean election is allowed. */
   readonly election?: Election;
   /** If omitted, the brokers are in the state that the image shows. */
@@ -74,7 +74,7 @@ export class PartitionElections {
 
   change(
     { topic, partitionIndex, partition }: PartitionOfTopic,
-    { target, election, change = {} }: WantedChange,
+    { target, election, change = {} }: RequestedChange,
   ): PartitionChangeRecord | undefined {
     const { uncleanElection, minInSyncReplicas } = this.#policy(topic);
     return partitionChange({

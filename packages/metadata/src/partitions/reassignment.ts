@@ -33,11 +33,11 @@ export function completedReassignment(assignment: Assignment): Assignment {
  * others are in sync. Replicas that an earlier reassignment was adding are still being added if they are wanted here
  * too.
  */
-export function reassignedTo(partition: PartitionImage, wanted: readonly number[]): Omit<Assignment, "isr"> {
+export function reassignedTo(partition: PartitionImage, requested: readonly number[]): Omit<Assignment, "isr"> {
   const { replicas, addingReplicas } = partition;
-  const removing = replicas.filter((replica) => !wanted.includes(replica)).sort(ascending);
-  const adding = wanted.filter((replica) => !replicas.includes(replica) || addingReplicas.includes(replica));
-  return { replicas: [...wanted, ...removing], removingReplicas: removing, addingReplicas: adding.sort(ascending) };
+  const removing = replicas.filter((replica) => !requested.includes(replica)).sort(ascending);
+  const adding = requested.filter((replica) => !replicas.includes(replica) || addingReplicas.includes(replica));
+  return { replicas: [...requested, ...removing], removingReplicas: removing, addingReplicas: adding.sort(ascending) };
 }
 
 /**

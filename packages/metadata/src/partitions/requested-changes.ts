@@ -7,7 +7,7 @@ import { changePartition, type PartitionImage } from "../image/partition-image.t
 import type { TopicImage } from "../image/topics-image.ts";
 import type { ControlState } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { PartitionElections, type PartitionOfTopic, type WantedChange } from "./partition-elections.ts";
+import { PartitionElections, type PartitionOfTopic, type RequestedChange } from "./partition-elections.ts";
 
 export class RequestedChanges {
   readonly records: MetadataRecord[] = [];
@@ -25,14 +25,14 @@ export class RequestedChanges {
 
   /** Records the change and returns it with the resulting partition, or undefined if nothing changes. */
   change(
-    place: PartitionOfTopic,
-    wanted: WantedChange,
+    partitionOfTopic: PartitionOfTopic,
+    requested: RequestedChange,
   ): { message: PartitionChangeRecord; partition: PartitionImage } | undefined {
-    const message = this.elections.change(place, wanted);
+    const message = this.elections.change(partitionOfTopic, requested);
     if (message === undefined) return undefined;
     this.records.push({ type: "PartitionChangeRecord", version: 2, message });
-    const partition = changePartition(place.partition, message);
-    this.#changed.set(`${place.topic.id}-${place.partitionIndex}`, partition);
+    const partition = changePartition(partitionOfTopic.partition, message);
+    this.#changed.set(`${partitionOfTopic.topic.id}-${partitionOfTopic.partitionIndex}`, partition);
     return { message, partition };
   }
 }

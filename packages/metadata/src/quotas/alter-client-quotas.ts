@@ -15,9 +15,9 @@ import {
   type ControlOperation,
   invalidRequest,
   recordsPerRequestMax,
-  tooLarge,
+  recordsTooLargeError,
 } from "../operation/control-operation.ts";
-import { repeated } from "../operation/repeated.ts";
+import { duplicatesOf } from "../operation/duplicates.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { addressQuotaKeys, clientQuotaKeys, quotaValueError } from "./quota-keys.ts";
 
@@ -30,14 +30,14 @@ export const alterClientQuotas: ControlOperation<AlterClientQuotasRequest, Alter
     for (const each of request.entries) {
       const entry = { ...each, entity: oncePerType(each.entity) };
       const key = entityKey(entry.entity);
-      const isRepeated = outcomes.has(key) || repeated(entry.ops.map(({ key: name }) => name)).size > 0;
+      const isRepeated = outcomes.has(key) || duplicatesOf(entry.ops.map(({ key: name }) => name)).size > 0;
       const changed = isRepeated ? ignored(entry) : changeRecords(image.clientQuotas, entry);
       const isRefused = "code" in changed;
       // Not `push(...changed)`: a call cannot take a hundred thousand arguments.
       if (!isRefused) for (const record of changed) records.push(record);
       outcomes.set(key, { entry, error: isRefused ? changed : undefined });
     }
-    if (records.length > recordsPerRequestMax) return { records: [], response: refuse(request, tooLarge) };
+    if (records.length > recordsPerRequestMax) return { records: [], response: refuse(request, recordsTooLargeError) };
     return {
       records: request.validateOnly ? [] : records,
       response: { throttleTimeMs: 0, entries: [...outcomes.values()].map(({ entry, error }) => result(entry, error)) },

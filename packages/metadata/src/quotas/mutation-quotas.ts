@@ -6,8 +6,8 @@
  */
 import { errorCode } from "@samsa/protocol";
 import type { ApiError, ControlState, RequestContext } from "../operation/control-operation.ts";
-import { heldQuota, isLimited } from "./held-quota.ts";
-import { RecentNames } from "./recent-names.ts";
+import { ClientStateCache } from "./client-state-cache.ts";
+import { effectiveQuota, hasQuota } from "./effective-quota.ts";
 import { TokenBucket } from "./token-bucket.ts";
 
 const key = "controller_mutation_rate";
@@ -27,7 +27,7 @@ export interface MutationQuota {
 const unlimited: MutationQuota = { take: () => undefined, throttleTimeMs: 0 };
 
 export class MutationQuotas {
-  readonly #buckets = new RecentNames<TokenBucket>();
+  readonly #buckets = new ClientStateCache<TokenBucket>();
 
   /** `strictVersion`: the first version of the API with the error code for an exceeded quota. */
   ofRequest(
@@ -36,8 +36,8 @@ export class MutationQuotas {
     strictVersion: number,
   ): MutationQuota {
     const { clientQuotas } = image;
-    if (client === undefined || !isLimited(clientQuotas, key)) return unlimited;
-    const held = heldQuota(clientQuotas, key, { user: client.principal.name, clientId: clientId ?? "" });
+    if (client === undefined || !hasQuota(clientQuotas, key)) return unlimited;
+    const held = effectiveQuota(clientQuotas, key, { user: client.principal.name, clientId: clientId ?? "" });
     if (held === undefined) return unlimited;
     const { limit, sharedBy } = held;
     const bucket = this.#buckets.get(sharedBy, nowMs, () => new TokenBucket(limit, nowMs));

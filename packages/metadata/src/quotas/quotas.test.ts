@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { committedImage, createTestBed, type TestBed } from "../controller/controller-test-bed.ts";
+import { ClientStateCache, cachedClientsMax } from "./client-state-cache.ts";
 import { describeClientQuotas } from "./describe-client-quotas.ts";
 import { MutationQuotas } from "./mutation-quotas.ts";
-import { namesMax, RecentNames } from "./recent-names.ts";
 
 type Names = Readonly<Record<string, string | null>>;
 
@@ -85,7 +85,7 @@ test("the controller mutation quota allows a burst of eleven seconds, which the 
 });
 
 test("quota state is evicted for names that are idle, or when there are too many", () => {
-  const names = new RecentNames<{ readonly made: number }>();
+  const names = new ClientStateCache<{ readonly made: number }>();
   let made = 0;
   const get = (name: string, nowMs: number) => names.get(name, nowMs, () => ({ made: ++made })).made;
   assert.equal(get("mia", 0), 1);
@@ -94,6 +94,6 @@ test("quota state is evicted for names that are idle, or when there are too many
   get("joe", 8 * 3_600_000);
   get("joe", 9 * 3_600_000);
   assert.equal(get("mia", 9 * 3_600_000), 3);
-  for (let count = 0; count < 2 * namesMax; count++) get(`client-${count}`, 9 * 3_600_000);
-  assert(names.size <= namesMax);
+  for (let count = 0; count < 2 * cachedClientsMax; count++) get(`client-${count}`, 9 * 3_600_000);
+  assert(names.size <= cachedClientsMax);
 });

@@ -15,9 +15,9 @@ export type Assignment =
 /** Returns INVALID_REPLICATION_FACTOR if there are not enough brokers. */
 export function placePartitions(
   state: ControlState,
-  wanted: { partitions: number; replicationFactor: number },
+  requested: { partitions: number; replicationFactor: number },
 ): Assignment {
-  const placement = placeReplicas(usableBrokers(state), wanted, state.random);
+  const placement = placeReplicas(usableBrokers(state), requested, state.random);
   const refused = (message: string) => ({ error: { code: errorCode.INVALID_REPLICATION_FACTOR, message } });
   if (placement.error !== undefined) return refused(placement.error);
   const isLive = (id: number) => isLiveBroker(state.image.cluster, id);

@@ -24,25 +24,25 @@ export type Placement =
  */
 export function placeReplicas(
   brokers: readonly UsableBroker[],
-  wanted: { partitions: number; replicationFactor: number },
+  requested: { partitions: number; replicationFactor: number },
   random: Random,
 ): Placement {
-  if (wanted.replicationFactor <= 0) {
+  if (requested.replicationFactor <= 0) {
     return {
-      error: `Invalid replication factor ${wanted.replicationFactor}: the replication factor must be positive.`,
+      error: `Invalid replication factor ${requested.replicationFactor}: the replication factor must be positive.`,
     };
   }
   if (!brokers.some((broker) => !broker.fenced)) {
     return { error: "All brokers are currently fenced, or have all their log directories cordoned." };
   }
-  if (wanted.replicationFactor > brokers.length) {
+  if (requested.replicationFactor > brokers.length) {
     const only = `only ${brokers.length} broker(s) are registered or some brokers have all their log directories cordoned`;
     return {
-      error: `The target replication factor of ${wanted.replicationFactor} cannot be reached because ${only}.`,
+      error: `The target replication factor of ${requested.replicationFactor} cannot be reached because ${only}.`,
     };
   }
   const racks = new Racks(brokers, random);
-  return { replicas: Array.from({ length: wanted.partitions }, () => racks.place(wanted.replicationFactor)) };
+  return { replicas: Array.from({ length: requested.partitions }, () => racks.place(requested.replicationFactor)) };
 }
 
 /** Returns brokers in turn; each round (one partition) starts one further. */

@@ -80,8 +80,8 @@ function decrypted(info: Buffer, password: string): Buffer {
 }
 
 /** Returns the bytes of a nested ASN.1 value, by its index at each level. */
-function valueAt(node: forge.asn1.Asn1, ...places: readonly number[]): Buffer {
-  const [place, ...further] = places;
+function valueAt(node: forge.asn1.Asn1, ...directories: readonly number[]): Buffer {
+  const [place, ...further] = directories;
   if (place === undefined) return Buffer.from(typeof node.value === "string" ? node.value : "", "latin1");
   const inner = typeof node.value === "string" ? undefined : node.value[place];
   if (inner === undefined) throw new StoreError("its private key has an unsupported format");

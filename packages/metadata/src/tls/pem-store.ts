@@ -1,10 +1,10 @@
 /** Keys and certificates in PEM, from a file or from the value of a setting (KIP-651). */
 import { createPrivateKey } from "node:crypto";
-import { blocksOf, certificatesOf, type StoreContent, StoreError } from "./store-content.ts";
+import { certificatesOf, pemBlocksOf, type StoreContent, StoreError } from "./store-content.ts";
 
 /** `keyPassword`: the password of an encrypted private key. Throws `StoreError`. */
 export function readPem(text: string, keyPassword: string | undefined): StoreContent {
-  const [key] = blocksOf(text, "[A-Z ]*PRIVATE KEY");
+  const [key] = pemBlocksOf(text, "[A-Z ]*PRIVATE KEY");
   return { key: key === undefined ? undefined : plainKey(key, keyPassword), certificates: certificatesOf(text) };
 }
 

@@ -14,14 +14,14 @@ export class StoreError extends Error {
 }
 
 export function certificatesOf(pem: string): string[] {
-  return blocksOf(pem, "CERTIFICATE");
+  return pemBlocksOf(pem, "CERTIFICATE");
 }
 
 /**
  * Returns the PEM blocks with that label, which may be a regular expression. Restores line breaks, which settings,
  * shells and container variables turn into spaces, and which OpenSSL needs.
  */
-export function blocksOf(pem: string, label: string): string[] {
+export function pemBlocksOf(pem: string, label: string): string[] {
   const blocks = pem.matchAll(new RegExp(`-----BEGIN (${label})-----([^-]*)-----END \\1-----`, "g"));
   return Array.from(
     blocks,

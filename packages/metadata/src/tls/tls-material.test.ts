@@ -5,14 +5,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { readTlsMaterial } from "./tls-material.ts";
-import { settingsOf } from "./tls-options.ts";
+import { tlsSettingsOf } from "./tls-options.ts";
 
 const stores = join(import.meta.dirname, "testdata");
 const files = { readWhole: async (path: string) => readFileSync(join(stores, path)) };
 const read = (settings: Record<string, string>) =>
   readTlsMaterial(
     files,
-    settingsOf((key) => settings[key]),
+    tlsSettingsOf((key) => settings[key]),
   );
 const keystore = (location: string, more: Record<string, string> = {}) => ({
   "ssl.keystore.location": location,

@@ -42,10 +42,10 @@ async function ownCertificate(files: Files, settings: TlsSettings): Promise<TlsM
   const inline = key === undefined ? undefined : `${key}\n${chain}`;
   const store = await readStore(files, settings, { name: "keystore", inline, setting: "ssl.keystore.key" });
   if (store === undefined) return undefined;
-  const { content, place } = store;
-  if (content.key === undefined) throw new ConfigurationError(`${place} contains no private key`);
+  const { content, place: location } = store;
+  if (content.key === undefined) throw new ConfigurationError(`${location} contains no private key`);
   const cert = chainOf(content.key, content.certificates);
-  if (cert === undefined) throw new ConfigurationError(`${place} contains no certificate for its private key`);
+  if (cert === undefined) throw new ConfigurationError(`${location} contains no certificate for its private key`);
   return { key: content.key, cert };
 }
 
@@ -54,8 +54,8 @@ async function trustedCertificates(files: Files, settings: TlsSettings): Promise
   const setting = "ssl.truststore.certificates";
   const store = await readStore(files, settings, { name: "truststore", inline, setting });
   if (store === undefined) return undefined;
-  const { content, place } = store;
-  if (content.certificates.length === 0) throw new ConfigurationError(`${place} contains no certificates`);
+  const { content, place: location } = store;
+  if (content.certificates.length === 0) throw new ConfigurationError(`${location} contains no certificates`);
   return content.certificates;
 }
 
@@ -86,29 +86,30 @@ async function readStore(
     );
   if (inline !== undefined)
     return { content: withErrorsAt(setting, () => readPem(inline, keyPassword)), place: setting };
-  const place = `ssl.${name}.location=${location}`;
+  const position = `ssl.${name}.location=${location}`;
   const bytes = await files.readWhole(location ?? "").catch((error: Error) => {
-    throw new ConfigurationError(`${place} cannot be read: ${error.message}`);
+    throw new ConfigurationError(`${position} cannot be read: ${error.message}`);
   });
-  if (isPem) return { content: withErrorsAt(place, () => readPem(bytes.toString("utf8"), keyPassword)), place };
+  if (isPem)
+    return { content: withErrorsAt(position, () => readPem(bytes.toString("utf8"), keyPassword)), place: position };
   // As in Java, a store without a password is read without checking its integrity.
   const content = await readJavaStore(bytes, { password: password ?? "", keyPassword }).catch((error: unknown) => {
-    if (password !== undefined || !(error instanceof StoreError)) return refuse(place, error);
-    throw new ConfigurationError(`${place} requires a password: ssl.${name}.password. Without it, ${error.message}`);
+    if (password !== undefined || !(error instanceof StoreError)) return refuse(position, error);
+    throw new ConfigurationError(`${position} requires a password: ssl.${name}.password. Without it, ${error.message}`);
   });
-  return { content, place };
+  return { content, place: position };
 }
 
-function withErrorsAt<T>(place: string, read: () => T): T {
+function withErrorsAt<T>(location: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    return refuse(place, error);
+    return refuse(location, error);
   }
 }
 
-function refuse(place: string, error: unknown): never {
-  if (error instanceof StoreError) throw new ConfigurationError(`${place}: ${error.message}`);
+function refuse(location: string, error: unknown): never {
+  if (error instanceof StoreError) throw new ConfigurationError(`${location}: ${error.message}`);
   throw error;
 }
 

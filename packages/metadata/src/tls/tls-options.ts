@@ -9,9 +9,9 @@ const versions: readonly TlsVersion[] = ["TLSv1.2", "TLSv1.3"];
 type ClientAuth = TlsListenerOptions["clientAuth"];
 
 /** The settings of one listener: `listener.name.<listener>.ssl.*` overrides `ssl.*`. */
-export function settingsOfListener(config: BrokerConfig, listener: string): TlsSettings {
+export function listenerTlsSettings(config: BrokerConfig, listener: string): TlsSettings {
   const own = ownSettings(config, listener);
-  return settingsOf((key) => own(key) ?? config.texts.get(key));
+  return tlsSettingsOf((key) => own(key) ?? config.texts.get(key));
 }
 
 function ownSettings(config: BrokerConfig, listener: string): TlsSettings {
@@ -20,7 +20,7 @@ function ownSettings(config: BrokerConfig, listener: string): TlsSettings {
 }
 
 /** Trims the values. An empty value counts as not set, as in Kafka's own sample files. */
-export function settingsOf(textOf: (key: string) => string | undefined): TlsSettings {
+export function tlsSettingsOf(textOf: (key: string) => string | undefined): TlsSettings {
   return (key) => {
     const text = textOf(key)?.trim();
     return text === "" && key !== "ssl.endpoint.identification.algorithm" ? undefined : text;
@@ -33,14 +33,14 @@ export async function listenerTls(
   config: BrokerConfig,
   { name: listener, securityProtocol }: { readonly name: string; readonly securityProtocol: string },
 ): Promise<TlsListenerOptions> {
-  const settings = settingsOfListener(config, listener);
+  const settings = listenerTlsSettings(config, listener);
   const { own, ca } = await readTlsMaterial(files, settings);
   if (own === undefined)
     throw new ConfigurationError(
       `Listener ${listener} uses TLS but has no certificate: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain`,
     );
   // As in Kafka, clients that use SASL only need a certificate if the listener's own setting requires it.
-  const text = securityProtocol === "SASL_SSL" ? settingsOf(ownSettings(config, listener)) : settings;
+  const text = securityProtocol === "SASL_SSL" ? tlsSettingsOf(ownSettings(config, listener)) : settings;
   const clientAuth = clientAuthOf(text("ssl.client.auth") ?? "none");
   return { ...own, ca, clientAuth, ...protocolOptions(settings) };
 }

@@ -14,7 +14,7 @@ import { nodeConfiguration } from "../operation/effective-configuration.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { tokenByHmac, tokenSecretKey } from "./token-hmac.ts";
 import { isOwnerOrRenewer, principalText } from "./token-principals.ts";
-import { endAfter, isOver, periodWithin } from "./token-times.ts";
+import { cappedPeriodMs, expiryTimeAfter, isTokenExpired } from "./token-times.ts";
 
 /** Both responses have the same fields. */
 type Response = RenewDelegationTokenResponse & ExpireDelegationTokenResponse;
@@ -24,12 +24,12 @@ export const renewDelegationToken: ControlOperation<RenewDelegationTokenRequest,
     const { wallClockMs: nowMs } = state;
     const found = tokenOf(state, hmac);
     if (typeof found === "number") return refuse(found);
-    if (isOver(found, nowMs)) return refuse(errorCode.DELEGATION_TOKEN_EXPIRED);
+    if (isTokenExpired(found, nowMs)) return refuse(errorCode.DELEGATION_TOKEN_EXPIRED);
     if (!isOwnerOrRenewer(found, clientOf(context))) return refuse(errorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
     const longestMs = nodeConfiguration(state.image.configurations, state.config).number(
       "delegation.token.expiry.time.ms",
     );
-    return endAt(found, endAfter(nowMs, periodWithin(longestMs, renewPeriodMs)));
+    return endAt(found, expiryTimeAfter(nowMs, cappedPeriodMs(longestMs, renewPeriodMs)));
   },
   refuse: (_request, { code }) => refuse(code).response,
 };
@@ -40,17 +40,17 @@ export const expireDelegationToken: ControlOperation<ExpireDelegationTokenReques
     const found = tokenOf(state, hmac);
     if (typeof found === "number") return refuse(found);
     if (!isOwnerOrRenewer(found, clientOf(context))) return refuse(errorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
-    if (periodMs < 0) return { records: [removal(found)], response: answer(errorCode.NONE, nowMs) };
-    if (isOver(found, nowMs)) return refuse(errorCode.DELEGATION_TOKEN_EXPIRED);
-    return endAt(found, endAfter(nowMs, periodMs));
+    if (periodMs < 0) return { records: [removal(found)], response: response(errorCode.NONE, nowMs) };
+    if (isTokenExpired(found, nowMs)) return refuse(errorCode.DELEGATION_TOKEN_EXPIRED);
+    return endAt(found, expiryTimeAfter(nowMs, periodMs));
   },
   refuse: (_request, { code }) => refuse(code).response,
 };
 
 /** Returns the records that remove expired tokens; the controller runs this periodically. */
-export function overTokenRecords({ image, wallClockMs }: ControlState): MetadataRecord[] {
+export function expiredTokenRecords({ image, wallClockMs }: ControlState): MetadataRecord[] {
   const tokens = [...image.security.delegationTokens.values()];
-  return tokens.filter((token) => isOver(token, wallClockMs)).map(removal);
+  return tokens.filter((token) => isTokenExpired(token, wallClockMs)).map(removal);
 }
 
 function removal({ tokenId }: DelegationTokenRecord): MetadataRecord {
@@ -74,14 +74,14 @@ function endAt(token: DelegationTokenRecord, endMs: number): ControlResult<Respo
   const expirationTimestamp = Math.min(Number(token.maxTimestamp), endMs);
   return {
     records: [{ type: "DelegationTokenRecord", version: 0, message: { ...token, expirationTimestamp } }],
-    response: answer(errorCode.NONE, expirationTimestamp),
+    response: response(errorCode.NONE, expirationTimestamp),
   };
 }
 
 function refuse(code: number): ControlResult<Response> {
-  return { records: [], response: answer(code, 0) };
+  return { records: [], response: response(code, 0) };
 }
 
-function answer(code: number, expiryTimestampMs: number): Response {
+function response(code: number, expiryTimestampMs: number): Response {
   return { errorCode: code, expiryTimestampMs, throttleTimeMs: 0 };
 }

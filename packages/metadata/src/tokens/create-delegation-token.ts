@@ -10,7 +10,7 @@ import type { ControlOperation, RequestContext } from "../operation/control-oper
 import { nodeConfiguration } from "../operation/effective-configuration.ts";
 import { tokenHmac, tokenSecretKey } from "./token-hmac.ts";
 import { type PrincipalParts, principalText } from "./token-principals.ts";
-import { endAfter, periodWithin } from "./token-times.ts";
+import { cappedPeriodMs, expiryTimeAfter } from "./token-times.ts";
 
 type Request = CreateDelegationTokenRequest;
 type Response = CreateDelegationTokenResponse;
@@ -33,15 +33,18 @@ const nothing = {
 
 export const createDelegationToken: ControlOperation<Request, Response> = {
   handle({ image, config, random, wallClockMs: nowMs }, request, context) {
-    const { owner, requester } = tokenParties(request, context);
-    const parties = { ...nothing, ...namedParties({ owner, requester }, context.apiVersion) };
+    const { owner, requester } = tokenOwnerAndRequester(request, context);
+    const parties = { ...nothing, ...tokenPrincipalFields({ owner, requester }, context.apiVersion) };
     const own = nodeConfiguration(image.configurations, config);
     const secretKey = tokenSecretKey(own);
     if (secretKey === undefined)
       return { records: [], response: { ...parties, errorCode: errorCode.DELEGATION_TOKEN_AUTH_DISABLED } };
-    const lifetimeMs = periodWithin(own.number("delegation.token.max.lifetime.ms"), request.maxLifetimeMs);
-    const maxTimestamp = endAfter(nowMs, lifetimeMs);
-    const expirationTimestamp = Math.min(maxTimestamp, endAfter(nowMs, own.number("delegation.token.expiry.time.ms")));
+    const lifetimeMs = cappedPeriodMs(own.number("delegation.token.max.lifetime.ms"), request.maxLifetimeMs);
+    const maxTimestamp = expiryTimeAfter(nowMs, lifetimeMs);
+    const expirationTimestamp = Math.min(
+      maxTimestamp,
+      expiryTimeAfter(nowMs, own.number("delegation.token.expiry.time.ms")),
+    );
     let tokenId = randomUuid(random.bytes(16));
     while (image.security.delegationTokens.has(tokenId)) tokenId = randomUuid(random.bytes(16));
     const message = {
@@ -70,7 +73,7 @@ export const createDelegationToken: ControlOperation<Request, Response> = {
 };
 
 /** The owner defaults to the requester. */
-export function tokenParties(
+export function tokenOwnerAndRequester(
   { ownerPrincipalType, ownerPrincipalName }: Request,
   { client }: Pick<RequestContext, "client">,
 ): { readonly owner: PrincipalParts; readonly requester: PrincipalParts } {
@@ -81,8 +84,8 @@ export function tokenParties(
 }
 
 /** In the form of the response. */
-export function namedParties(
-  { owner, requester }: ReturnType<typeof tokenParties>,
+export function tokenPrincipalFields(
+  { owner, requester }: ReturnType<typeof tokenOwnerAndRequester>,
   apiVersion: number,
 ): PrincipalParts & Partial<Pick<Response, "tokenRequesterPrincipalType" | "tokenRequesterPrincipalName">> {
   if (apiVersion < requesterVersion) return owner;

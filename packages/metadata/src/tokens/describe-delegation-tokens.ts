@@ -19,9 +19,9 @@ export function describeDelegationTokens(
   { owners }: DescribeDelegationTokenRequest,
   { secretKey, reader }: { readonly secretKey: string; readonly reader: TokenReader },
 ): DescribeDelegationTokenResponseDescribedDelegationToken[] {
-  const wanted = owners?.map(principalText);
+  const requested = owners?.map(principalText);
   return [...delegationTokens.values()]
-    .filter((token) => wanted === undefined || wanted.some((principal) => isOwnerOrRenewer(token, principal)))
+    .filter((token) => requested === undefined || requested.some((principal) => isOwnerOrRenewer(token, principal)))
     .filter((token) => isOwnerOrRenewer(token, reader.principal) || reader.mayDescribe(token))
     .map((token) => {
       const { principalType, principalName } = principalParts(token.requester);

@@ -5,15 +5,15 @@ import type { DelegationTokenRecord } from "@samsa/protocol/messages/delegation-
 /** The latest expiry time, in the year 287396. */
 const latestMs = Number.MAX_SAFE_INTEGER;
 
-export function endAfter(nowMs: number, periodMs: Int64): number {
+export function expiryTimeAfter(nowMs: number, periodMs: Int64): number {
   return Math.min(latestMs, nowMs + Number(periodMs));
 }
 
 /** The requested period only counts if it is positive and below the maximum. */
-export function periodWithin(longestMs: number, wantedMs: Int64): number {
-  return wantedMs > 0 ? Math.min(longestMs, Number(wantedMs)) : longestMs;
+export function cappedPeriodMs(longestMs: number, requestedMs: Int64): number {
+  return requestedMs > 0 ? Math.min(longestMs, Number(requestedMs)) : longestMs;
 }
 
-export function isOver({ maxTimestamp, expirationTimestamp }: DelegationTokenRecord, nowMs: number): boolean {
+export function isTokenExpired({ maxTimestamp, expirationTimestamp }: DelegationTokenRecord, nowMs: number): boolean {
   return maxTimestamp < nowMs || expirationTimestamp < nowMs;
 }

@@ -7,11 +7,11 @@ import { committedImage, createTestBed, type TestBed, testConfig } from "../cont
 
 const hourMs = 3_600_000;
 const secretKey = "the key of the tests";
-const askedBy = (name: string) => ({
+const requestedBy = (name: string) => ({
   apiVersion: 3,
   client: { principal: { type: "User", name }, remoteAddress: "10.0.0.1" },
 });
-const [mia, joe, zoe] = [askedBy("mia"), askedBy("joe"), askedBy("zoe")];
+const [mia, joe, zoe] = [requestedBy("mia"), requestedBy("joe"), requestedBy("zoe")];
 type Context = typeof mia;
 
 function bedWith(settings: Readonly<Record<string, string>> = { "delegation.token.secret.key": secretKey }): TestBed {
@@ -34,9 +34,9 @@ test("a delegation token has an owner, a requester and an expiry time, and its H
   const nowMs = bed.clock.nowMs();
   const renewers = [{ principalType: "User", principalName: "joe" }];
   const owner = { ownerPrincipalType: "User", ownerPrincipalName: "zoe" };
-  const { tokenId, hmac, ...answer } = await create(bed, mia, { ...owner, renewers, maxLifetimeMs: hourMs });
+  const { tokenId, hmac, ...response } = await create(bed, mia, { ...owner, renewers, maxLifetimeMs: hourMs });
   assert.deepEqual(hmac, createHmac("sha512", secretKey).update(tokenId).digest());
-  assert.deepEqual(answer, {
+  assert.deepEqual(response, {
     errorCode: errorCode.NONE,
     principalType: "User",
     principalName: "zoe",

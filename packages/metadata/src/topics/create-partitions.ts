@@ -11,9 +11,9 @@ import {
   type ControlOperation,
   type ControlState,
   recordsPerRequestMax,
-  tooLarge,
+  recordsTooLargeError,
 } from "../operation/control-operation.ts";
-import { oncePerKey, repeated } from "../operation/repeated.ts";
+import { duplicatesOf, lastPerKey } from "../operation/duplicates.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import {
   type Assignment,
@@ -32,7 +32,7 @@ const refusingVersion = 3;
 export const createPartitions: ControlOperation<CreatePartitionsRequest, CreatePartitionsResponse> = {
   handle(state, request, context) {
     const mutations = state.mutationQuotas.ofRequest(state, context, refusingVersion);
-    const again = repeated(request.topics.map(nameOf));
+    const again = duplicatesOf(request.topics.map(nameOf));
     const records: MetadataRecord[] = [];
     const results: CreatePartitionsResponse["results"] = [];
     for (const topic of uniqueTopics(request)) {
@@ -60,7 +60,7 @@ function result(name: string, error: ApiError | undefined) {
 
 /** Removes duplicate names. */
 function uniqueTopics(request: CreatePartitionsRequest): CreatePartitionsRequestCreatePartitionsTopic[] {
-  return oncePerKey(request.topics, nameOf);
+  return lastPerKey(request.topics, nameOf);
 }
 
 const nameOf = ({ name }: CreatePartitionsRequestCreatePartitionsTopic) => name;
@@ -102,7 +102,7 @@ function countError(
   }
   const additional = request.count - existing;
   if (request.assignments === null || request.assignments.length === additional) {
-    return additional <= room ? undefined : tooLarge;
+    return additional <= room ? undefined : recordsTooLargeError;
   }
   const given = `only ${request.assignments.length} assignment(s) were specified.`;
   const message = `Attempted to add ${additional} additional partition(s), but ${given}`;

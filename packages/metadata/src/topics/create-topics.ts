@@ -21,10 +21,10 @@ import {
   type ControlState,
   type RequestContext,
   recordsPerRequestMax,
-  tooLarge,
+  recordsTooLargeError,
 } from "../operation/control-operation.ts";
+import { duplicatesOf, lastPerKey } from "../operation/duplicates.ts";
 import { nodeConfiguration } from "../operation/effective-configuration.ts";
-import { oncePerKey, repeated } from "../operation/repeated.ts";
 import {
   clusterMetadataTopic,
   collisionKey,
@@ -41,7 +41,7 @@ import {
   newPartitionRecord,
   placePartitions,
 } from "../replicas/partition-assignment.ts";
-import { takeIdentity } from "./recovered-topic.ts";
+import { extractTopicIdentity } from "./recovered-topic.ts";
 
 /** The first version with THROTTLING_QUOTA_EXCEEDED (KIP-599). */
 const refusingVersion = 6;
@@ -54,7 +54,7 @@ export const createTopics: ControlOperation<CreateTopicsRequest, CreateTopicsRes
     }
     const records: MetadataRecord[] = [];
     const taken = namesByCollisionKey(state, request);
-    const again = repeated(request.topics.map(nameOf));
+    const again = duplicatesOf(request.topics.map(nameOf));
     const mutations = state.mutationQuotas.ofRequest(state, context, refusingVersion);
     const creation = { described: configDescriber(state), mutations, context };
     const topics = uniqueTopics(request).map((topic) => {
@@ -65,7 +65,7 @@ export const createTopics: ControlOperation<CreateTopicsRequest, CreateTopicsRes
       return created.result;
     });
     if (records.length > recordsPerRequestMax) {
-      return { records: [], response: refuse(request, tooLarge) };
+      return { records: [], response: refuse(request, recordsTooLargeError) };
     }
     return {
       records: request.validateOnly ? [] : records,
@@ -103,7 +103,7 @@ function totalPartitions(state: ControlState, request: CreateTopicsRequest): num
 
 /** Removes duplicate names. */
 function uniqueTopics(request: CreateTopicsRequest): CreateTopicsRequestCreatableTopic[] {
-  return oncePerKey(request.topics, nameOf);
+  return lastPerKey(request.topics, nameOf);
 }
 
 const nameOf = ({ name }: CreateTopicsRequestCreatableTopic) => name;
@@ -169,7 +169,7 @@ function createTopic(
 ): CreatedTopic | ApiError {
   const configs = topicConfigs(topic);
   if ("code" in configs) return configs;
-  const identity = takeIdentity(configs, state, context);
+  const identity = extractTopicIdentity(configs, state, context);
   if (identity !== undefined && "code" in identity) return identity;
   const configChange = newTopicConfigs(state, topic.name, configs);
   if (configChange.error !== undefined) return configChange.error;
@@ -220,13 +220,13 @@ function automaticAssignment(state: ControlState, topic: CreateTopicsRequestCrea
     const message = "Number of partitions was set to an invalid non-positive value.";
     return { error: { code: errorCode.INVALID_PARTITIONS, message } };
   }
-  const wanted = {
+  const requested = {
     partitions: numPartitions === -1 ? state.config.defaultPartitions : numPartitions,
     replicationFactor: replicationFactor === -1 ? defaultReplicationFactor(state) : replicationFactor,
   };
-  const placed = placePartitions(state, wanted);
+  const placed = placePartitions(state, requested);
   if (placed.error === undefined) return placed;
-  const message = `Unable to replicate the partition ${wanted.replicationFactor} time(s): ${placed.error.message}`;
+  const message = `Unable to replicate the partition ${requested.replicationFactor} time(s): ${placed.error.message}`;
   return { error: { ...placed.error, message } };
 }
 

@@ -4,7 +4,7 @@ import type { DeleteTopicsRequest } from "@samsa/protocol/messages/delete-topics
 import type { DeleteTopicsResponse } from "@samsa/protocol/messages/delete-topics-response";
 import { isTiered } from "../configuration/topic-config.ts";
 import type { ApiError, ControlOperation, ControlState } from "../operation/control-operation.ts";
-import { oncePerKey, repeated } from "../operation/repeated.ts";
+import { duplicatesOf, lastPerKey } from "../operation/duplicates.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
 /** A topic as the request identifies it. */
@@ -26,8 +26,8 @@ export const deleteTopics: ControlOperation<DeleteTopicsRequest, DeleteTopicsRes
     const mutations = state.mutationQuotas.ofRequest(state, context, refusingVersion);
     const records: MetadataRecord[] = [];
     const deleted = new Set<string>();
-    const again = repeated(named.map(keyOf));
-    const responses = oncePerKey(named, keyOf).map((each) => {
+    const again = duplicatesOf(named.map(keyOf));
+    const responses = lastPerKey(named, keyOf).map((each) => {
       const found = formError(again, each) ?? find(state, each);
       if ("code" in found) return result(each, found);
       if (deleted.has(found.topicId)) {

@@ -19,8 +19,8 @@ async function bedWithBroker() {
     const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }));
     const topic = { name, numPartitions: 2, replicationFactor: 1, assignments: [], configs };
     const request = { topics: [topic], timeoutMs: 1000, validateOnly: false };
-    const answer = bed.controller.requests.createTopics(request, { apiVersion: 7, isForwarded });
-    return (await bed.committed(answer)).topics[0];
+    const response = bed.controller.requests.createTopics(request, { apiVersion: 7, isForwarded });
+    return (await bed.committed(response)).topics[0];
   };
   return { bed, create };
 }

@@ -21,7 +21,7 @@ export function identitySettings({ topicId, leaderEpoch }: TopicIdentity): Reado
 }
 
 /** Takes the identity out of a new topic's settings. Returns undefined if it has none. */
-export function takeIdentity(
+export function extractTopicIdentity(
   configs: Map<string, string>,
   { image }: ControlState,
   { isForwarded }: RequestContext,

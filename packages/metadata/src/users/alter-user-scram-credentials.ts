@@ -34,17 +34,17 @@ export const alterUserScramCredentials: ControlOperation<Request, Response> = {
     ];
     for (const { name, change } of changes) outcomes.set(name, outcomes.has(name) ? twice : change());
     const records = [...outcomes.values()].filter((outcome) => "type" in outcome);
-    return { records, response: answer([...outcomes].map(([name, outcome]) => result(name, outcome))) };
+    return { records, response: response([...outcomes].map(([name, outcome]) => result(name, outcome))) };
   },
   refuse: (request, error) =>
-    answer(
+    response(
       [...new Set([...request.deletions, ...request.upsertions].map(({ name }) => name))].map((name) =>
         result(name, error),
       ),
     ),
 };
 
-function answer(results: Response["results"]): Response {
+function response(results: Response["results"]): Response {
   return { throttleTimeMs: 0, results };
 }
 

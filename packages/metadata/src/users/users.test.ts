@@ -14,12 +14,12 @@ async function alter(
   bed: TestBed,
   request: { readonly deletions?: { name: string; mechanism: number }[]; readonly upsertions?: (typeof pencil)[] },
 ) {
-  const answer = bed.controller.requests.alterUserScramCredentials(
+  const response = bed.controller.requests.alterUserScramCredentials(
     { deletions: [], upsertions: [], ...request },
     { apiVersion: 0 },
   );
   bed.raft.commit();
-  return (await answer).results.map(({ user, errorCode: code, errorMessage }) => [user, code, errorMessage]);
+  return (await response).results.map(({ user, errorCode: code, errorMessage }) => [user, code, errorMessage]);
 }
 
 test("SCRAM credentials are added, described, changed and deleted", async () => {

@@ -7,7 +7,7 @@
 import type { CodecWork } from "./codec-work.ts";
 import { crc32Range } from "./crc32c-table.ts";
 import { Inflater } from "./deflate.ts";
-import { malformed } from "./inflate-error.ts";
+import { malformedCompressedData } from "./inflate-error.ts";
 import { storeLz4Frame } from "./lz4-frame.ts";
 import { storeSnappyBlock } from "./snappy-block.ts";
 import { zstdDecompress } from "./zstd-in-browsers.ts";
@@ -80,7 +80,7 @@ export function lz4FrameWork(bytes: Buffer): CodecWork<Buffer> {
 }
 
 /** Does nothing: the garbage collector frees the memory. */
-export function letGoInflated(_inflated: Buffer): void {}
+export function releaseInflated(_inflated: Buffer): void {}
 
 /** Several gzip members are concatenated. */
 export function gunzip(bytes: Buffer, bytesMax: number, _expectedBytes?: number): Buffer {
@@ -91,9 +91,10 @@ export function gunzip(bytes: Buffer, bytesMax: number, _expectedBytes?: number)
     const inflater = new Inflater(bytes, afterGzipHeader(bytes, at), left);
     const content = inflater.run();
     at = inflater.position;
-    if (bytes.length - at < gzipTrailerBytes) throw malformed("gzip", "the stream is truncated");
-    if (bytes.readUInt32LE(at) !== crc32Range(content, 0, content.length)) throw malformed("gzip", "the checksum");
-    if (bytes.readUInt32LE(at + 4) !== content.length >>> 0) throw malformed("gzip", "the length");
+    if (bytes.length - at < gzipTrailerBytes) throw malformedCompressedData("gzip", "the stream is truncated");
+    if (bytes.readUInt32LE(at) !== crc32Range(content, 0, content.length))
+      throw malformedCompressedData("gzip", "the checksum");
+    if (bytes.readUInt32LE(at + 4) !== content.length >>> 0) throw malformedCompressedData("gzip", "the length");
     at += gzipTrailerBytes;
     left -= content.length;
     contents.push(content);
@@ -105,17 +106,18 @@ export function gunzip(bytes: Buffer, bytesMax: number, _expectedBytes?: number)
 function afterGzipHeader(bytes: Buffer, start: number): number {
   const flags = bytes[start + 3];
   if (flags === undefined || bytes.length - start < gzipHeader.length)
-    throw malformed("gzip", "the stream is truncated");
-  if (bytes.readUIntBE(start, 3) !== 0x1f8b08 || (flags & 0xe0) !== 0) throw malformed("gzip", "incorrect header");
+    throw malformedCompressedData("gzip", "the stream is truncated");
+  if (bytes.readUIntBE(start, 3) !== 0x1f8b08 || (flags & 0xe0) !== 0)
+    throw malformedCompressedData("gzip", "incorrect header");
   let at = start + gzipHeader.length;
   if ((flags & 4) !== 0) {
-    if (bytes.length - at < 2) throw malformed("gzip", "the stream is truncated");
+    if (bytes.length - at < 2) throw malformedCompressedData("gzip", "the stream is truncated");
     at += 2 + bytes.readUInt16LE(at);
   }
   for (const text of [8, 16]) {
     if ((flags & text) === 0) continue;
     const end = bytes.indexOf(0, at);
-    if (end < 0) throw malformed("gzip", "the stream is truncated");
+    if (end < 0) throw malformedCompressedData("gzip", "the stream is truncated");
     at = end + 1;
   }
   return (flags & 2) === 0 ? at : at + 2;

@@ -11,7 +11,7 @@ import assert from "node:assert";
 import zlib, { type ZlibOptions, type ZstdOptions } from "node:zlib";
 import { ProtocolError } from "../protocol-error.ts";
 import type { CodecWork } from "./codec-work.ts";
-import { malformed, tooLarge } from "./inflate-error.ts";
+import { inflatesTooFar, malformedCompressedData } from "./inflate-error.ts";
 import { storeLz4Frame } from "./lz4-frame.ts";
 import { nativeLz4, nativeSnappy } from "./native.ts";
 import { storeSnappyBlock } from "./snappy-block.ts";
@@ -24,7 +24,7 @@ export function gzip(bytes: Buffer, level: number): Buffer {
 }
 
 export function gzipWork(bytes: Buffer, level: number): CodecWork<Buffer> {
-  return { now: () => gzip(bytes, level), start: (done) => zlib.gzip(bytes, { level }, told(done)) };
+  return { now: () => gzip(bytes, level), start: (done) => zlib.gzip(bytes, { level }, callbackOf(done)) };
 }
 
 export function gunzip(bytes: Buffer, bytesMax: number, expectedBytes: number | undefined): Buffer {
@@ -52,7 +52,7 @@ export function zstdCompressWork(bytes: Buffer, level: number): CodecWork<Buffer
   const options = zstdOptions(bytes, level);
   return {
     now: () => zstdCompress(bytes, level),
-    start: (done) => zlib.zstdCompress(bytes, options, told(done)),
+    start: (done) => zlib.zstdCompress(bytes, options, callbackOf(done)),
   };
 }
 
@@ -75,7 +75,8 @@ export function zstdWork(bytes: Buffer, bytesMax: number, expectedBytes: number 
 /** zlib ignores trailing data after the last frame, but Kafka's reader would fail. */
 function wholeZstd(bytes: Buffer, result: unknown): Buffer {
   assert(isWithEngine(result), "zlib must return the buffer and the engine");
-  if (result.engine.bytesWritten < bytes.length) throw malformed("zstd", "trailing bytes after the last frame");
+  if (result.engine.bytesWritten < bytes.length)
+    throw malformedCompressedData("zstd", "trailing bytes after the last frame");
   return result.buffer;
 }
 
@@ -111,7 +112,7 @@ export function lz4FrameWork(bytes: Buffer): CodecWork<Buffer> {
  * Frees the memory of decompressed data at once. The garbage collector would do so much later, and new memory costs a
  * page fault for every 4 KiB. `inflated` must not be used afterwards.
  */
-export function letGoInflated(inflated: Buffer): void {
+export function releaseInflated(inflated: Buffer): void {
   const { buffer } = inflated;
   // Small buffers share their memory with others.
   if ("transfer" in buffer && inflated.length > Buffer.poolSize) buffer.transfer(0);
@@ -131,7 +132,7 @@ function inflateOptions(bytesMax: number, expectedBytes: number | undefined): Zl
 function inflate(codec: string, bytesMax: number, call: () => Buffer): Buffer {
   try {
     const inflated = call();
-    if (inflated.length > bytesMax) throw tooLarge(codec, bytesMax);
+    if (inflated.length > bytesMax) throw inflatesTooFar(codec, bytesMax);
     return inflated;
   } catch (error) {
     throw inflateError(codec, bytesMax, error);
@@ -155,11 +156,11 @@ function finish(codec: string, bytesMax: number, error: unknown, inflated: () =>
 function inflateError(codec: string, bytesMax: number, error: unknown): ProtocolError {
   if (error instanceof ProtocolError) return error;
   if (Error.isError(error) && "code" in error && error.code === "ERR_BUFFER_TOO_LARGE")
-    return tooLarge(codec, bytesMax);
-  return malformed(codec, Error.isError(error) ? error.message : String(error));
+    return inflatesTooFar(codec, bytesMax);
+  return malformedCompressedData(codec, Error.isError(error) ? error.message : String(error));
 }
 
-function told(done: Done): (error: Error | null, result: Buffer) => void {
+function callbackOf(done: Done): (error: Error | null, result: Buffer) => void {
   return (error, result) => (error === null ? done(undefined, result) : done(error, undefined));
 }
 

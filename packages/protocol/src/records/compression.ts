@@ -93,7 +93,7 @@ export function inflatesInSteps(codec: Compression): codec is typeof compression
  * Returns whether the decompressed size exceeds the limit, as far as that is known without decompressing. Throws
  * ProtocolError.
  */
-export function isContentOver(
+export function inflatesBeyond(
   codec: typeof compression.LZ4 | typeof compression.SNAPPY,
   bytes: Buffer,
   limit: number,
@@ -124,7 +124,7 @@ export function inflateWork(
 }
 
 /** `compress` for the thread pool, or in steps for codecs that consist of many short calls. */
-export function compressElsewhere(
+export function compressInBackground(
   codec: Compression,
   level: number | undefined,
   bytes: Buffer,
@@ -154,7 +154,7 @@ const believedBytesMin = 64 * 1024;
  * there is only one. zstd: an upper limit; Infinity if computing it would take too long. Undefined if there is no
  * plausible size.
  */
-export function claimedBytes(
+export function declaredInflatedBytes(
   codec: typeof compression.GZIP | typeof compression.ZSTD,
   bytes: Buffer,
 ): number | undefined {
@@ -172,7 +172,7 @@ function expectedBytes(
   bytes: Buffer,
   bytesMax: number,
 ): number | undefined {
-  const claimed = claimedBytes(codec, bytes);
+  const claimed = declaredInflatedBytes(codec, bytes);
   if (claimed === undefined || claimed > bytesMax) return undefined;
   return Math.min(claimed, Math.max(believedBytesMin, bytes.length * believedInflationMax));
 }

@@ -4,8 +4,8 @@
  * Invariants: throws only ProtocolError; the output buffer doubles as needed but never exceeds `bytesMax`; never reads
  * beyond the input.
  */
-import { malformed, tooLarge } from "./inflate-error.ts";
-import { repeat } from "./lz4-block.ts";
+import { inflatesTooFar, malformedCompressedData } from "./inflate-error.ts";
+import { copyLongMatch } from "./lz4-block.ts";
 
 const codeBitsMax = 15;
 const endOfBlock = 256;
@@ -30,15 +30,15 @@ function prefixCode(lengths: readonly number[]): PrefixCode {
   let free = 1;
   for (let bits = 1; bits <= codeBitsMax; bits++) {
     free = free * 2 - (counts[bits] as number);
-    if (free < 0) throw malformed("gzip", "a Huffman code is oversubscribed");
+    if (free < 0) throw malformedCompressedData("gzip", "a Huffman code is oversubscribed");
     next[bits + 1] = (next[bits] as number) + (counts[bits] as number);
   }
   const symbols = new Uint16Array(lengths.length);
   for (const [symbol, length] of lengths.entries()) {
     if (length === 0) continue;
-    const place = next[length] as number;
-    symbols[place] = symbol;
-    next[length] = place + 1;
+    const index = next[length] as number;
+    symbols[index] = symbol;
+    next[length] = index + 1;
   }
   return { counts, symbols };
 }
@@ -73,7 +73,7 @@ export class Inflater {
       if (kind === 0) this.#stored();
       else if (kind === 1) this.#compressed(fixedLiterals, fixedDistances);
       else if (kind === 2) this.#compressed(...this.#readCodes());
-      else throw malformed("gzip", "invalid block type");
+      else throw malformedCompressedData("gzip", "invalid block type");
     }
     return this.#output.subarray(0, this.#length);
   }
@@ -82,7 +82,7 @@ export class Inflater {
   #take(count: number): number {
     while (this.#bitCount < count) {
       const byte = this.#input[this.position];
-      if (byte === undefined) throw malformed("gzip", "the stream is truncated");
+      if (byte === undefined) throw malformedCompressedData("gzip", "the stream is truncated");
       this.#bits |= byte << this.#bitCount;
       this.#bitCount += 8;
       this.position++;
@@ -105,14 +105,14 @@ export class Inflater {
       first = (first + count) * 2;
       code *= 2;
     }
-    throw malformed("gzip", "invalid Huffman code");
+    throw malformedCompressedData("gzip", "invalid Huffman code");
   }
 
   /** Makes room for `more` bytes and returns their position. */
   #grow(more: number): number {
     const at = this.#length;
     const needed = at + more;
-    if (needed > this.#bytesMax) throw tooLarge("gzip", this.#bytesMax);
+    if (needed > this.#bytesMax) throw inflatesTooFar("gzip", this.#bytesMax);
     if (needed > this.#output.length) {
       const larger = Buffer.allocUnsafe(Math.min(this.#bytesMax, Math.max(needed, this.#output.length * 2, 1024)));
       this.#output.copy(larger, 0, 0, at);
@@ -126,11 +126,12 @@ export class Inflater {
     this.#bits = 0;
     this.#bitCount = 0;
     const input = this.#input;
-    if (input.length - this.position < 4) throw malformed("gzip", "a stored block is truncated");
+    if (input.length - this.position < 4) throw malformedCompressedData("gzip", "a stored block is truncated");
     const length = input.readUInt16LE(this.position);
-    if ((length ^ input.readUInt16LE(this.position + 2)) !== 0xffff) throw malformed("gzip", "invalid length of a stored block");
+    if ((length ^ input.readUInt16LE(this.position + 2)) !== 0xffff)
+      throw malformedCompressedData("gzip", "invalid length of a stored block");
     const start = this.position + 4;
-    if (input.length - start < length) throw malformed("gzip", "a stored block is truncated");
+    if (input.length - start < length) throw malformedCompressedData("gzip", "a stored block is truncated");
     const to = this.#grow(length);
     input.copy(this.#output, to, start, start + length);
     this.position = start + length;
@@ -140,11 +141,11 @@ export class Inflater {
     const literalCount = this.#take(5) + 257;
     const distanceCount = this.#take(5) + 1;
     const codeLengthCount = this.#take(4) + 4;
-    if (literalCount > 286 || distanceCount > 30) throw malformed("gzip", "too many symbols");
+    if (literalCount > 286 || distanceCount > 30) throw malformedCompressedData("gzip", "too many symbols");
     const codeLengths = new Array<number>(19).fill(0);
     for (const symbol of codeLengthOrder.slice(0, codeLengthCount)) codeLengths[symbol] = this.#take(3);
     const lengths = this.#readLengths(prefixCode(codeLengths), literalCount + distanceCount);
-    if (lengths[endOfBlock] === 0) throw malformed("gzip", "missing end-of-block code");
+    if (lengths[endOfBlock] === 0) throw malformedCompressedData("gzip", "missing end-of-block code");
     return [prefixCode(lengths.slice(0, literalCount)), prefixCode(lengths.slice(literalCount))];
   }
 
@@ -157,9 +158,9 @@ export class Inflater {
         continue;
       }
       const previous = symbol === 16 ? lengths.at(-1) : 0;
-      if (previous === undefined) throw malformed("gzip", "a repeat code has no previous length");
+      if (previous === undefined) throw malformedCompressedData("gzip", "a repeat code has no previous length");
       const times = symbol === 16 ? 3 + this.#take(2) : symbol === 17 ? 3 + this.#take(3) : 11 + this.#take(7);
-      if (times > count - lengths.length) throw malformed("gzip", "too many lengths");
+      if (times > count - lengths.length) throw malformedCompressedData("gzip", "too many lengths");
       for (let time = 0; time < times; time++) lengths.push(previous);
     }
     return lengths;
@@ -175,19 +176,20 @@ export class Inflater {
         continue;
       }
       const base = lengthBases[symbol - 257];
-      if (base === undefined) throw malformed("gzip", "invalid length code");
+      if (base === undefined) throw malformedCompressedData("gzip", "invalid length code");
       const length = base + this.#take(lengthExtraBits[symbol - 257] as number);
       const distance = this.#distance(distances);
-      if (distance > this.#length) throw malformed("gzip", "a distance points before the start of the output");
+      if (distance > this.#length)
+        throw malformedCompressedData("gzip", "a distance points before the start of the output");
       const to = this.#grow(length);
-      repeat(this.#output, to, distance, length);
+      copyLongMatch(this.#output, to, distance, length);
     }
   }
 
   #distance(distances: PrefixCode): number {
     const symbol = this.#symbol(distances);
     if (symbol < 2) return symbol + 1;
-    if (symbol > 29) throw malformed("gzip", "invalid distance code");
+    if (symbol > 29) throw malformedCompressedData("gzip", "invalid distance code");
     const extraBits = (symbol >>> 1) - 1;
     return ((2 + (symbol & 1)) << extraBits) + 1 + this.#take(extraBits);
   }

@@ -1,20 +1,20 @@
 /** Record batches, records, control records, compression and checksums; and reading message sets v0 and v1. */
 
-export { letGoInflated } from "#compression";
+export { releaseInflated } from "#compression";
 export { crc32c } from "#crc32c";
 export { decompress, loadCodecs } from "#decompression";
-export { batchesToFollow } from "./batches-to-follow.ts";
+export { batchesUpToEpoch } from "./batches-up-to-epoch.ts";
 export type { BlockInflation } from "./block-inflation.ts";
 export { type BatchToWrite, buildRecordBatch, type RecordToWrite } from "./build-record-batch.ts";
 export type { CodecWork } from "./codec-work.ts";
 export {
   beginInflation,
-  claimedBytes,
   compress,
-  compressElsewhere,
+  compressInBackground,
+  declaredInflatedBytes,
+  inflatesBeyond,
   inflatesInSteps,
   inflateWork,
-  isContentOver,
 } from "./compression.ts";
 export { buildControlBatch, type ControlRecord, decodeControlRecord, isAbortMarker } from "./control-records.ts";
 export { InflatesTooFarError } from "./inflate-error.ts";
@@ -29,12 +29,12 @@ export {
   type TimestampType,
   timestampType,
 } from "./record-batch.ts";
-export { type HeaderToWrite, RecordBatchWriter, type Writable } from "./record-batch-writer.ts";
+export { type HeaderToWrite, RecordBatchWriter, type WritableValue } from "./record-batch-writer.ts";
 export {
   forEachRecord,
   type Record,
+  type RecordCursor,
   type RecordHeader,
-  type RecordPlace,
   RecordView,
   readRecords,
   visitRecords,

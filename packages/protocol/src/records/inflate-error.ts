@@ -4,10 +4,10 @@ import { ProtocolError } from "../protocol-error.ts";
 /** The data may be valid, but is larger than the caller allows. */
 export class InflatesTooFarError extends ProtocolError {}
 
-export function tooLarge(codec: string, bytesMax: number): InflatesTooFarError {
+export function inflatesTooFar(codec: string, bytesMax: number): InflatesTooFarError {
   return new InflatesTooFarError("", `${codec} data decompresses to more than ${bytesMax} bytes`);
 }
 
-export function malformed(codec: string, why: string): ProtocolError {
-  return new ProtocolError("", `${codec} data is malformed: ${why}`);
+export function malformedCompressedData(codec: string, reason: string): ProtocolError {
+  return new ProtocolError("", `${codec} data is malformed: ${reason}`);
 }

@@ -10,11 +10,11 @@ import { ProtocolError } from "../protocol-error.ts";
 import type { CodecWork } from "./codec-work.ts";
 import {
   beginInflation,
-  claimedBytes,
-  compressElsewhere,
+  compressInBackground,
+  declaredInflatedBytes,
+  inflatesBeyond,
   inflatesInSteps,
   inflateWork,
-  isContentOver,
 } from "./compression.ts";
 import * as browser from "./compression-browser.ts";
 import * as native from "./compression-native.ts";
@@ -105,7 +105,7 @@ for (const [name, codec] of codecs) {
 
   test(`${name} compression gives the same result in one call, in steps and on the thread pool`, async () => {
     const property = fc.asyncProperty(anyBytes, async (bytes) => {
-      const work = compressElsewhere(codec, undefined, bytes);
+      const work = compressInBackground(codec, undefined, bytes);
       let compressed: Buffer | string | undefined;
       if ("start" in work) compressed = await elsewhere(work);
       else while (compressed === undefined) compressed = work.step(70_000);
@@ -131,10 +131,10 @@ test("the browser codecs' thread pool tasks give the same results as their synch
 
 test("releasing a decompressed buffer frees it, unless it shares its memory", () => {
   const large = native.gunzip(gzipSync(Buffer.alloc(1 << 20, "x")), 1 << 20, 1 << 20);
-  native.letGoInflated(large);
+  native.releaseInflated(large);
   assert.strictEqual(large.length, 0);
   const small = native.gunzip(gzipSync(Buffer.alloc(100, "x")), 100, 100);
-  native.letGoInflated(small);
+  native.releaseInflated(small);
   assert.strictEqual(small.toString(), "x".repeat(100));
 });
 
@@ -179,10 +179,10 @@ test("the size estimate of zstd data stops early at very many blocks or frames",
 
 test("the size in a gzip trailer is used only if it is plausible", () => {
   const stored = gzipSync(Buffer.alloc(5000));
-  assert.strictEqual(claimedBytes(compression.GZIP, stored), 5000);
+  assert.strictEqual(declaredInflatedBytes(compression.GZIP, stored), 5000);
   stored.writeUInt32LE(0xffffffff, stored.length - 4);
-  assert.strictEqual(claimedBytes(compression.GZIP, stored), undefined);
-  assert.strictEqual(claimedBytes(compression.GZIP, Buffer.alloc(10)), undefined);
+  assert.strictEqual(declaredInflatedBytes(compression.GZIP, stored), undefined);
+  assert.strictEqual(declaredInflatedBytes(compression.GZIP, Buffer.alloc(10)), undefined);
 });
 
 test("every codec distinguishes output over the limit from malformed data", async () => {
@@ -230,9 +230,9 @@ test("lz4 and snappy detect output over a limit before decompression", () => {
     const limit = bytes.length + difference;
     fc.pre(limit >= 0);
     for (const codec of [compression.LZ4, compression.SNAPPY] as const) {
-      assert.strictEqual(isContentOver(codec, compress(codec, undefined, [bytes]), limit), difference < 0);
+      assert.strictEqual(inflatesBeyond(codec, compress(codec, undefined, [bytes]), limit), difference < 0);
     }
-    assert.strictEqual(isContentOver(compression.SNAPPY, native.snappyCompressBlock(bytes), limit), difference < 0);
+    assert.strictEqual(inflatesBeyond(compression.SNAPPY, native.snappyCompressBlock(bytes), limit), difference < 0);
   });
   fc.assert(property, { numRuns: 200 });
 });

@@ -5,14 +5,14 @@
  * Invariant: never reads outside the block or writes outside the output, whatever the block contains. Up to 15 bytes of
  * the output after a short copy may be overwritten, because whole words are copied.
  */
-import { malformed } from "./inflate-error.ts";
+import { malformedCompressedData } from "./inflate-error.ts";
 
 /** Up to this length, copying in JavaScript is faster than a native call. */
 const shortBytesMax = 64;
 const wordsBytes = 16;
 
 /** Returns a view for copying whole words, for `inflateLz4Block` and similar functions. */
-export function wordsOf(bytes: Buffer): DataView {
+export function dataViewOf(bytes: Buffer): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
@@ -23,7 +23,7 @@ export interface InflateInput {
 }
 
 /** The progress within a block. */
-export interface BlockPlace {
+export interface BlockCursor {
   /** The current position in the input. */
   at: number;
   end: number;
@@ -37,53 +37,54 @@ export interface BlockPlace {
 }
 
 /**
- * Decompresses the block from `place`, which is updated, until its end or until the output reaches `pauseAt`. Returns
+ * Decompresses the block from `cursor`, which is updated, until its end or until the output reaches `pauseAt`. Returns
  * true at the end. The output may exceed `pauseAt` by one sequence.
  */
 export function inflateLz4Block(
   input: InflateInput,
-  place: BlockPlace,
+  cursor: BlockCursor,
   output: InflateInput,
   pauseAt: number,
 ): boolean {
   const { bytes } = input;
-  const { end, base, limit } = place;
-  let { at, to } = place;
+  const { end, base, limit } = cursor;
+  let { at, to } = cursor;
   for (;;) {
     if (to >= pauseAt) {
-      place.at = at;
-      place.to = to;
+      cursor.at = at;
+      cursor.to = to;
       return false;
     }
-    if (at >= end) throw malformed("lz4", "a block does not end in literals");
+    if (at >= end) throw malformedCompressedData("lz4", "a block does not end in literals");
     const token = bytes[at++] as number;
     let length = token >>> 4;
     if (length === 15) {
       let byte = 255;
       for (; byte === 255 && at < end; length += byte) byte = bytes[at++] as number;
-      if (byte === 255) throw malformed("lz4", "a length is truncated");
+      if (byte === 255) throw malformedCompressedData("lz4", "a length is truncated");
     }
-    if (length > end - at || length > limit - to) throw malformed("lz4", "literals exceed the block");
+    if (length > end - at || length > limit - to) throw malformedCompressedData("lz4", "literals exceed the block");
     copyLiterals(input, at, output, to, length);
     at += length;
     to += length;
     if (at === end) {
-      place.at = at;
-      place.to = to;
+      cursor.at = at;
+      cursor.to = to;
       return true;
     }
-    if (end - at < 2) throw malformed("lz4", "a match is truncated");
+    if (end - at < 2) throw malformedCompressedData("lz4", "a match is truncated");
     const distance = (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
     at += 2;
     length = token & 15;
     if (length === 15) {
       let byte = 255;
       for (; byte === 255 && at < end; length += byte) byte = bytes[at++] as number;
-      if (byte === 255) throw malformed("lz4", "a length is truncated");
+      if (byte === 255) throw malformedCompressedData("lz4", "a length is truncated");
     }
     length += 4;
-    if (distance === 0 || distance > to - base || length > limit - to) throw malformed("lz4", "a match is out of bounds");
-    copyBack(output, to, distance, length);
+    if (distance === 0 || distance > to - base || length > limit - to)
+      throw malformedCompressedData("lz4", "a match is out of bounds");
+    copyMatch(output, to, distance, length);
     to += length;
   }
 }
@@ -107,10 +108,10 @@ export function copyLiterals(input: InflateInput, at: number, output: InflateInp
  * Repeats `length` bytes of the output, starting `distance` bytes before `to`. If `length` is larger than `distance`,
  * the copied bytes are repeated.
  */
-export function copyBack(output: InflateInput, to: number, distance: number, length: number): void {
+export function copyMatch(output: InflateInput, to: number, distance: number, length: number): void {
   const { bytes, words } = output;
   if (length > shortBytesMax) {
-    repeat(bytes, to, distance, length);
+    copyLongMatch(bytes, to, distance, length);
     return;
   }
   let from = to - distance;
@@ -134,8 +135,8 @@ export function copyBack(output: InflateInput, to: number, distance: number, len
   }
 }
 
-/** `copyBack` for long copies: the copied length doubles with each step. */
-export function repeat(output: Buffer, to: number, distance: number, length: number): void {
+/** `copyMatch` for long copies: the copied length doubles with each step. */
+export function copyLongMatch(output: Buffer, to: number, distance: number, length: number): void {
   let there = Math.min(distance, length);
   output.copyWithin(to, to - distance, to - distance + there);
   while (there < length) {

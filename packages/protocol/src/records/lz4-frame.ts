@@ -7,8 +7,8 @@
  * frame's content, and at most the caller's limit.
  */
 import type { BlockInflation } from "./block-inflation.ts";
-import { malformed, tooLarge } from "./inflate-error.ts";
-import { type BlockPlace, type InflateInput, inflateLz4Block, wordsOf } from "./lz4-block.ts";
+import { inflatesTooFar, malformedCompressedData } from "./inflate-error.ts";
+import { type BlockCursor, dataViewOf, type InflateInput, inflateLz4Block } from "./lz4-block.ts";
 import { XxHash32, xxHash32 } from "./xxhash32.ts";
 
 const magic = 0x184d2204;
@@ -41,7 +41,7 @@ export function measureLz4Frame(bytes: Buffer, bytesMax: number, ignoreHeaderChe
   const headerChecksumAt = header.blocksAt - 1;
   const headerChecksum = (xxHash32(bytes, magicBytes, headerChecksumAt) >>> 8) & 255;
   const isHeaderRight = bytes[headerChecksumAt] === headerChecksum;
-  if (!isHeaderRight && !ignoreHeaderChecksum) throw malformed("lz4", "wrong header checksum");
+  if (!isHeaderRight && !ignoreHeaderChecksum) throw malformedCompressedData("lz4", "wrong header checksum");
   const { end, outputBytesMax } = walkBlocks(bytes, header, bytesMax);
   const frame = bytes.subarray(0, end);
   if (isHeaderRight) return { bytes: frame, outputBytesMax };
@@ -56,7 +56,7 @@ export class Lz4Inflation implements BlockInflation {
   readonly #header: Lz4FrameHeader;
   readonly #input: InflateInput;
   #output: InflateInput;
-  readonly #place: BlockPlace;
+  readonly #cursor: BlockCursor;
   /** The position of the next block's size. */
   #nextBlockAt: number;
   #isInBlock = false;
@@ -66,37 +66,38 @@ export class Lz4Inflation implements BlockInflation {
     const { bytes } = frame;
     this.memoryBytes = frame.outputBytesMax;
     this.#header = readLz4Header(bytes);
-    this.#input = { bytes, words: wordsOf(bytes) };
+    this.#input = { bytes, words: dataViewOf(bytes) };
     this.#output = this.#input;
     this.#nextBlockAt = this.#header.blocksAt;
-    this.#place = { at: 0, end: 0, base: 0, to: 0, limit: 0 };
+    this.#cursor = { at: 0, end: 0, base: 0, to: 0, limit: 0 };
   }
 
   begin(memory: Buffer): void {
-    this.#output = { bytes: memory, words: wordsOf(memory) };
+    this.#output = { bytes: memory, words: dataViewOf(memory) };
   }
 
   step(bytesMax: number): Buffer | undefined {
-    if (this.#checksum === undefined && !this.#inflate(this.#place.to + bytesMax)) return undefined;
-    const inflated = this.#output.bytes.subarray(0, this.#place.to);
+    if (this.#checksum === undefined && !this.#inflate(this.#cursor.to + bytesMax)) return undefined;
+    const inflated = this.#output.bytes.subarray(0, this.#cursor.to);
     if (!this.#header.hasContentChecksum) return inflated;
     this.#checksum ??= new XxHash32(inflated, 0, inflated.length);
     const checksum = this.#checksum.step(bytesMax);
     if (checksum === undefined) return undefined;
     const { bytes } = this.#input;
     // `measureLz4Frame` has removed trailing bytes, so the checksum is at the end.
-    if (bytes.readUInt32LE(bytes.length - 4) !== checksum) throw malformed("lz4", "wrong content checksum");
+    if (bytes.readUInt32LE(bytes.length - 4) !== checksum)
+      throw malformedCompressedData("lz4", "wrong content checksum");
     return inflated;
   }
 
   /** Returns true when all blocks are done; false if the output has reached `pauseAt`. */
   #inflate(pauseAt: number): boolean {
-    const place = this.#place;
+    const cursor = this.#cursor;
     for (;;) {
       if (!this.#isInBlock && !this.#nextBlock()) return true;
-      if (this.#isInBlock && !inflateLz4Block(this.#input, place, this.#output, pauseAt)) return false;
+      if (this.#isInBlock && !inflateLz4Block(this.#input, cursor, this.#output, pauseAt)) return false;
       this.#isInBlock = false;
-      if (place.to >= pauseAt) return false;
+      if (cursor.to >= pauseAt) return false;
     }
   }
 
@@ -111,32 +112,34 @@ export class Lz4Inflation implements BlockInflation {
     const end = start + size;
     this.#nextBlockAt = end + (hasBlockChecksums ? 4 : 0);
     if (hasBlockChecksums && bytes.readUInt32LE(end) !== xxHash32(bytes, start, end)) {
-      throw malformed("lz4", "wrong block checksum");
+      throw malformedCompressedData("lz4", "wrong block checksum");
     }
-    const place = this.#place;
-    place.at = start;
-    place.end = end;
-    place.base = place.to;
-    place.limit = Math.min(this.#output.bytes.length, place.to + blockBytesMax);
+    const cursor = this.#cursor;
+    cursor.at = start;
+    cursor.end = end;
+    cursor.base = cursor.to;
+    cursor.limit = Math.min(this.#output.bytes.length, cursor.to + blockBytesMax);
     this.#isInBlock = (word & storedBlockBit) === 0;
     if (this.#isInBlock) return true;
-    if (size > place.limit - place.to) throw malformed("lz4", "a stored block exceeds the output size");
-    place.to += bytes.copy(this.#output.bytes, place.to, start, end);
+    if (size > cursor.limit - cursor.to) throw malformedCompressedData("lz4", "a stored block exceeds the output size");
+    cursor.to += bytes.copy(this.#output.bytes, cursor.to, start, end);
     return true;
   }
 }
 
 function readLz4Header(bytes: Buffer): Lz4FrameHeader {
-  if (bytes.length < 7) throw malformed("lz4", "a frame header is truncated");
-  if (bytes.readUInt32LE(0) !== magic) throw malformed("lz4", "invalid magic number");
+  if (bytes.length < 7) throw malformedCompressedData("lz4", "a frame header is truncated");
+  if (bytes.readUInt32LE(0) !== magic) throw malformedCompressedData("lz4", "invalid magic number");
   const flags = bytes.readUInt8(4);
-  if (flags >>> versionShift !== 1 || (flags & reservedBits) !== 0) throw malformed("lz4", `flags ${flags}`);
-  if ((flags & independentBit) === 0) throw malformed("lz4", "linked blocks are not supported");
+  if (flags >>> versionShift !== 1 || (flags & reservedBits) !== 0)
+    throw malformedCompressedData("lz4", `flags ${flags}`);
+  if ((flags & independentBit) === 0) throw malformedCompressedData("lz4", "linked blocks are not supported");
   const descriptor = bytes.readUInt8(5);
   const sizeCode = descriptor >>> 4;
-  if ((descriptor & 0x8f) !== 0 || sizeCode < 4) throw malformed("lz4", `invalid block descriptor ${descriptor}`);
+  if ((descriptor & 0x8f) !== 0 || sizeCode < 4)
+    throw malformedCompressedData("lz4", `invalid block descriptor ${descriptor}`);
   const blocksAt = (flags & contentSizeBit) === 0 ? 7 : 15;
-  if (bytes.length < blocksAt) throw malformed("lz4", "a frame header is truncated");
+  if (bytes.length < blocksAt) throw malformedCompressedData("lz4", "a frame header is truncated");
   return {
     blocksAt,
     blockBytesMax: 2 ** (2 * sizeCode + 8),
@@ -156,19 +159,19 @@ function forEachLz4Block(
 ): number {
   let at = header.blocksAt;
   for (;;) {
-    if (bytes.length - at < 4) throw malformed("lz4", "the frame is truncated");
+    if (bytes.length - at < 4) throw malformedCompressedData("lz4", "the frame is truncated");
     const word = bytes.readUInt32LE(at);
     const size = word & ~storedBlockBit;
     at += 4;
     if (size === 0) break;
-    if (size > header.blockBytesMax) throw malformed("lz4", `invalid block size ${size}`);
+    if (size > header.blockBytesMax) throw malformedCompressedData("lz4", `invalid block size ${size}`);
     const next = at + size + (header.hasBlockChecksums ? 4 : 0);
-    if (next > bytes.length) throw malformed("lz4", "a block is truncated");
+    if (next > bytes.length) throw malformedCompressedData("lz4", "a block is truncated");
     visit(at, at + size, (word & storedBlockBit) !== 0);
     at = next;
   }
   const end = at + (header.hasContentChecksum ? 4 : 0);
-  if (end > bytes.length) throw malformed("lz4", "the content checksum is truncated");
+  if (end > bytes.length) throw malformedCompressedData("lz4", "the content checksum is truncated");
   return end;
 }
 
@@ -182,7 +185,7 @@ function walkBlocks(bytes: Buffer, header: Lz4FrameHeader, bytesMax: number): { 
   let exactly = 0;
   forEachLz4Block(bytes, header, (start, blockEnd, isStored) => {
     exactly += isStored ? blockEnd - start : measureBlock(bytes, start, blockEnd, bytesMax - exactly);
-    if (exactly > bytesMax) throw tooLarge("lz4", bytesMax);
+    if (exactly > bytesMax) throw inflatesTooFar("lz4", bytesMax);
   });
   return { end, outputBytesMax: exactly };
 }

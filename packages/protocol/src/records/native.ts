@@ -14,11 +14,11 @@ export const nativeSnappy = lazy<typeof import("snappy")>("snappy");
 export const nativeLz4 = lazy<typeof import("lz4-napi")>("lz4-napi");
 
 function lazy<T>(name: string): () => T | undefined {
-  let isAsked = false;
+  let isRequested = false;
   let module: T | undefined;
   return () => {
-    if (isAsked) return module;
-    isAsked = true;
+    if (isRequested) return module;
+    isRequested = true;
     try {
       module = require(name) as T;
     } catch {

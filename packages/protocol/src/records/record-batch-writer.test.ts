@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { buildRecordBatch } from "./build-record-batch.ts";
 import { compression } from "./record-batch.ts";
-import { RecordBatchWriter, type Writable } from "./record-batch-writer.ts";
+import { RecordBatchWriter, type WritableValue } from "./record-batch-writer.ts";
 
 const writable = fc.oneof(
   fc.constant(null),
@@ -23,7 +23,7 @@ const records = fc.array(
   { minLength: 1, maxLength: 20, size: "max" },
 );
 
-function bytesOf(value: Writable): Buffer | null {
+function bytesOf(value: WritableValue): Buffer | null {
   return value === null ? null : Buffer.from(value as string);
 }
 

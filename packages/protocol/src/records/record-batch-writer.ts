@@ -19,11 +19,11 @@ import {
 import { varintBytes, varlongBytes, writeVarint, writeVarlong } from "./varint.ts";
 
 /** Strings are encoded in UTF-8. */
-export type Writable = string | Uint8Array | null;
+export type WritableValue = string | Uint8Array | null;
 
 export interface HeaderToWrite {
   readonly key: string;
-  readonly value: Writable;
+  readonly value: WritableValue;
 }
 
 export interface FinishOptions {
@@ -58,7 +58,11 @@ export class RecordBatchWriter {
   }
 
   /** Returns the maximum size of a record; with strings the actual size may be smaller. */
-  static recordBytesMax(key: Writable, value: Writable, headers: readonly HeaderToWrite[] | undefined): number {
+  static recordBytesMax(
+    key: WritableValue,
+    value: WritableValue,
+    headers: readonly HeaderToWrite[] | undefined,
+  ): number {
     const overhead = 32;
     let bytes = overhead + lengthMax(key) + lengthMax(value);
     for (const header of headers ?? []) bytes += 2 * overhead + lengthMax(header.key) + lengthMax(header.value);
@@ -66,7 +70,7 @@ export class RecordBatchWriter {
   }
 
   /** `timestamp` is in milliseconds. */
-  append(timestamp: number, key: Writable, value: Writable, headers?: readonly HeaderToWrite[]): void {
+  append(timestamp: number, key: WritableValue, value: WritableValue, headers?: readonly HeaderToWrite[]): void {
     if (this.count === 0) {
       this.#baseTimestamp = timestamp;
       this.#maxTimestamp = timestamp;
@@ -144,13 +148,13 @@ export class RecordBatchWriter {
   }
 }
 
-function lengthMax(value: Writable): number {
+function lengthMax(value: WritableValue): number {
   if (value === null) return 0;
   return typeof value === "string" ? value.length * 3 : value.length;
 }
 
 /** Returns -1 for null. */
-function lengthOf(value: Writable): number {
+function lengthOf(value: WritableValue): number {
   if (value === null) return -1;
   if (typeof value !== "string") return value.length;
   if (value.length > shortTextCharactersMax) return Buffer.byteLength(value);
@@ -180,7 +184,7 @@ function writeHeaders(buffer: Buffer, start: number, headers: readonly HeaderToW
 }
 
 /** Writes the length and the content. */
-function write(buffer: Buffer, start: number, value: Writable, length: number): number {
+function write(buffer: Buffer, start: number, value: WritableValue, length: number): number {
   const at = writeVarint(buffer, start, length);
   if (value === null) return at;
   if (typeof value !== "string") {

@@ -162,18 +162,18 @@ export function forEachRecord(
   if (recordBatch.recordCount(b, at) === 0) return;
   const isPlain = recordBatch.compression(b, at) === compression.NONE;
   const bytes = isPlain ? b : inflateRecords(b, at, end, options.decompressedBytesMax);
-  const place = { at: isPlain ? at + recordBatchHeaderBytes : 0, index: 0 };
-  visitRecords(b, at, bytes, isPlain ? end : bytes.length, place, Number.POSITIVE_INFINITY, visit);
+  const cursor = { at: isPlain ? at + recordBatchHeaderBytes : 0, index: 0 };
+  visitRecords(b, at, bytes, isPlain ? end : bytes.length, cursor, Number.POSITIVE_INFINITY, visit);
 }
 
 /** The position of the next record and its index in the batch. */
-export interface RecordPlace {
+export interface RecordCursor {
   at: number;
   index: number;
 }
 
 /**
- * Visits up to `recordsMax` records between `place`, which is updated, and `end` of `bytes`. Their header is at
+ * Visits up to `recordsMax` records between `position`, which is updated, and `end` of `bytes`. Their header is at
  * `batchAt` of `batch`. Returns true after the last record. Throws like `forEachRecord`. This is one long loop for
  * performance: reading one-byte integers inline is several times as fast as a function call for each.
  */
@@ -182,13 +182,15 @@ export function visitRecords(
   batchAt: number,
   bytes: Buffer,
   end: number,
-  place: RecordPlace,
+  position: RecordCursor,
   recordsMax: number,
   visit: (record: RecordView) => void,
 ): boolean {
   const count =
-    place.index === 0 ? checkedRecordCount(batch, batchAt, end - place.at) : recordBatch.recordCount(batch, batchAt);
-  const until = Math.min(count, place.index + recordsMax);
+    position.index === 0
+      ? checkedRecordCount(batch, batchAt, end - position.at)
+      : recordBatch.recordCount(batch, batchAt);
+  const until = Math.min(count, position.index + recordsMax);
   const baseOffset = recordBatch.baseOffset(batch, batchAt);
   const baseTimestamp = recordBatch.baseTimestamp(batch, batchAt);
   const isLogAppendTime = recordBatch.timestampType(batch, batchAt) === timestampType.LOG_APPEND_TIME;
@@ -198,8 +200,8 @@ export function visitRecords(
     typeof baseTimestamp === "number" && Math.abs(baseTimestamp) < exactSumLimit ? baseTimestamp : Number.NaN;
   const view = new RecordView();
   view.bytes = bytes;
-  let at = place.at;
-  for (let index = place.index; index < until; index++) {
+  let at = position.at;
+  for (let index = position.index; index < until; index++) {
     let byte = bytes[at] as number;
     let length = (byte >>> 1) ^ -(byte & 1);
     at++;
@@ -272,8 +274,8 @@ export function visitRecords(
     at = recordEnd;
     visit(view);
   }
-  place.at = at;
-  place.index = until;
+  position.at = at;
+  position.index = until;
   if (until < count) return false;
   if (at !== end) throw new ProtocolError("records", `${end - at} bytes after the last record`);
   return true;

@@ -23,7 +23,7 @@ const threeRecords: RecordToWrite[] = [
 ];
 /** The first record of `threeRecords`: length, attributes, two deltas, key, value, header count, header. */
 const first = recordBatchHeaderBytes;
-const place = {
+const location = {
   length: first,
   timestamp: first + 2,
   offset: first + 3,
@@ -77,13 +77,13 @@ test("walkRecords reports each corruption at its record", () => {
   );
   const malformed = { error: "malformed", firstBadIndex: -1 };
   for (const [what, at, values] of [
-    ["length", place.length, [-1, 0, 1, 11, 13, 63]],
-    ["timestamp", place.timestamp, []],
-    ["key", place.key, [0, 3, 63, -64]],
-    ["value", place.value, [0, 2, 63]],
-    ["header count", place.headerCount, [-1, 0, 2, 63]],
-    ["header key", place.headerKey, [-1, 0, 2, 63]],
-    ["header value", place.headerValue, [0, 2, 63]],
+    ["length", location.length, [-1, 0, 1, 11, 13, 63]],
+    ["timestamp", location.timestamp, []],
+    ["key", location.key, [0, 3, 63, -64]],
+    ["value", location.value, [0, 2, 63]],
+    ["header count", location.headerCount, [-1, 0, 2, 63]],
+    ["header key", location.headerKey, [-1, 0, 2, 63]],
+    ["header value", location.headerValue, [0, 2, 63]],
   ] as const) {
     for (const value of values) {
       assert.deepStrictEqual(
@@ -100,11 +100,11 @@ test("walkRecords reports each corruption at its record", () => {
 
 test("walkRecords requires consecutive offset deltas from 0 to lastOffsetDelta", () => {
   assert.deepStrictEqual(
-    walkAfter((b) => void writeVarint(b, place.offset, 1)),
+    walkAfter((b) => void writeVarint(b, location.offset, 1)),
     { error: "offsets", firstBadIndex: 0 },
   );
   assert.deepStrictEqual(
-    walkAfter((b) => void writeVarint(b, place.offset, -1)),
+    walkAfter((b) => void writeVarint(b, location.offset, -1)),
     { error: "offsets", firstBadIndex: 0 },
   );
   for (const last of [0, 1, 3, -1]) {

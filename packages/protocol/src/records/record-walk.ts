@@ -235,7 +235,11 @@ export class RecordWalker {
     if (firstWrongOffset >= 0) {
       this.#fail("offsets", `records[${firstWrongOffset}]: its offset delta is not consecutive`, firstWrongOffset);
     } else if (lastOffsetDelta !== count - 1) {
-      this.#fail("offsets", `the count of ${count} records does not match the last offset delta ${lastOffsetDelta}`, -1);
+      this.#fail(
+        "offsets",
+        `the count of ${count} records does not match the last offset delta ${lastOffsetDelta}`,
+        -1,
+      );
     } else if (this.#requireKeys && firstNullKey >= 0) {
       this.#fail("null-key", `records[${firstNullKey}]: has no key`, firstNullKey);
     }

@@ -4,8 +4,8 @@
  * Invariant: never reads outside the block or writes outside the output, whatever the block contains. As in
  * lz4-block.ts, up to 15 bytes after a copy may be overwritten.
  */
-import { malformed } from "./inflate-error.ts";
-import { type BlockPlace, copyBack, copyLiterals, type InflateInput } from "./lz4-block.ts";
+import { malformedCompressedData } from "./inflate-error.ts";
+import { type BlockCursor, copyLiterals, copyMatch, type InflateInput } from "./lz4-block.ts";
 
 const literalTag = 0;
 const shortCopyTag = 1;
@@ -14,34 +14,35 @@ const copyExtraBytes = [0, 1, 2, 4];
 const byteWeights = [1, 0x100, 0x1_0000, 0x100_0000];
 
 /**
- * Decompresses the block from `place`, which is updated, until its end or until the output reaches `pauseAt`. Returns
+ * Decompresses the block from `cursor`, which is updated, until its end or until the output reaches `pauseAt`. Returns
  * true at the end. The output may exceed `pauseAt` by one element. snappy-framing.ts has already read and checked the
- * length; `place.limit` is the resulting end.
+ * length; `cursor.limit` is the resulting end.
  */
 export function inflateSnappyBlock(
   input: InflateInput,
-  place: BlockPlace,
+  cursor: BlockCursor,
   output: InflateInput,
   pauseAt: number,
 ): boolean {
   const block = input.bytes;
-  const { end, base, limit } = place;
-  let { at, to } = place;
+  const { end, base, limit } = cursor;
+  let { at, to } = cursor;
   while (at < end) {
     if (to >= pauseAt) {
-      place.at = at;
-      place.to = to;
+      cursor.at = at;
+      cursor.to = to;
       return false;
     }
     const tag = block[at++] as number;
     const kind = tag & 3;
     const extraBytes = kind === literalTag ? Math.max(0, (tag >>> 2) - 59) : (copyExtraBytes[kind] as number);
-    if (extraBytes > end - at) throw malformed("snappy", "an element is truncated");
+    if (extraBytes > end - at) throw malformedCompressedData("snappy", "an element is truncated");
     let extra = 0;
     for (let index = 0; index < extraBytes; index++) extra += (block[at++] as number) * (byteWeights[index] as number);
     if (kind === literalTag) {
       const literals = (extraBytes === 0 ? tag >>> 2 : extra) + 1;
-      if (literals > end - at || literals > limit - to) throw malformed("snappy", "literals exceed the block");
+      if (literals > end - at || literals > limit - to)
+        throw malformedCompressedData("snappy", "literals exceed the block");
       copyLiterals(input, at, output, to, literals);
       at += literals;
       to += literals;
@@ -50,13 +51,14 @@ export function inflateSnappyBlock(
     const isShort = kind === shortCopyTag;
     const copied = isShort ? ((tag >>> 2) & 7) + 4 : (tag >>> 2) + 1;
     const distance = isShort ? ((tag >>> 5) << 8) | extra : extra;
-    if (distance === 0 || distance > to - base || copied > limit - to) throw malformed("snappy", "a copy is out of bounds");
-    copyBack(output, to, distance, copied);
+    if (distance === 0 || distance > to - base || copied > limit - to)
+      throw malformedCompressedData("snappy", "a copy is out of bounds");
+    copyMatch(output, to, distance, copied);
     to += copied;
   }
-  if (to !== limit) throw malformed("snappy", "invalid block length");
-  place.at = at;
-  place.to = to;
+  if (to !== limit) throw malformedCompressedData("snappy", "invalid block length");
+  cursor.at = at;
+  cursor.to = to;
   return true;
 }
 

@@ -7,8 +7,8 @@
  * against the maximum compression ratio.
  */
 import type { BlockInflation } from "./block-inflation.ts";
-import { malformed, tooLarge } from "./inflate-error.ts";
-import { type BlockPlace, type InflateInput, wordsOf } from "./lz4-block.ts";
+import { inflatesTooFar, malformedCompressedData } from "./inflate-error.ts";
+import { type BlockCursor, dataViewOf, type InflateInput } from "./lz4-block.ts";
 import { inflateSnappyBlock } from "./snappy-block.ts";
 
 const header = Buffer.from("82534e4150505900" + "00000001" + "00000001", "hex");
@@ -57,74 +57,74 @@ export class SnappyInflation implements BlockInflation {
   readonly #input: InflateInput;
   #output: InflateInput;
   readonly #isFramed: boolean;
-  readonly #place: BlockPlace = { at: 0, end: 0, base: 0, to: 0, limit: 0 };
+  readonly #cursor: BlockCursor = { at: 0, end: 0, base: 0, to: 0, limit: 0 };
   #isInBlock = false;
 
   constructor(bytes: Buffer, bytesMax: number) {
-    this.#input = { bytes, words: wordsOf(bytes) };
+    this.#input = { bytes, words: dataViewOf(bytes) };
     this.#output = this.#input;
     this.#isFramed = isFramed(bytes);
     let total = 0;
     while (this.#nextBlock()) {
-      const { at, end, base, limit } = this.#place;
+      const { at, end, base, limit } = this.#cursor;
       const length = limit - base;
       total += length;
-      if (total > bytesMax) throw tooLarge("snappy", bytesMax);
+      if (total > bytesMax) throw inflatesTooFar("snappy", bytesMax);
       if (length > (end - at) * inflationMax)
-        throw malformed("snappy", "a block is too short for its decompressed size");
-      this.#place.at = end;
+        throw malformedCompressedData("snappy", "a block is too short for its decompressed size");
+      this.#cursor.at = end;
     }
     this.memoryBytes = total;
-    this.#place.end = 0;
+    this.#cursor.end = 0;
   }
 
   begin(memory: Buffer): void {
-    this.#output = { bytes: memory.subarray(0, this.memoryBytes), words: wordsOf(memory) };
+    this.#output = { bytes: memory.subarray(0, this.memoryBytes), words: dataViewOf(memory) };
   }
 
   step(bytesMax: number): Buffer | undefined {
-    const pauseAt = this.#place.to + bytesMax;
+    const pauseAt = this.#cursor.to + bytesMax;
     for (;;) {
       if (!this.#isInBlock) {
         if (!this.#nextBlock()) return this.#output.bytes;
         this.#isInBlock = true;
       }
-      if (!inflateSnappyBlock(this.#input, this.#place, this.#output, pauseAt)) return undefined;
+      if (!inflateSnappyBlock(this.#input, this.#cursor, this.#output, pauseAt)) return undefined;
       this.#isInBlock = false;
-      if (this.#place.to >= pauseAt) return undefined;
+      if (this.#cursor.to >= pauseAt) return undefined;
     }
   }
 
   /** Moves to the next block. Returns false if there is none. */
   #nextBlock(): boolean {
     const { bytes } = this.#input;
-    const place = this.#place;
+    const cursor = this.#cursor;
     if (!this.#isFramed) {
-      if (place.end === bytes.length && place.end > 0) return false;
-      place.at = 0;
-      place.end = bytes.length;
+      if (cursor.end === bytes.length && cursor.end > 0) return false;
+      cursor.at = 0;
+      cursor.end = bytes.length;
     } else {
-      const start = framedBlockAt(bytes, place.end);
+      const start = framedBlockAt(bytes, cursor.end);
       if (start < 0) return false;
-      place.at = start;
-      place.end = start + bytes.readInt32BE(start - 4);
+      cursor.at = start;
+      cursor.end = start + bytes.readInt32BE(start - 4);
     }
-    const length = uncompressedLength(bytes, place);
-    place.base = place.to;
-    place.limit = place.to + length;
+    const length = uncompressedLength(bytes, cursor);
+    cursor.base = cursor.to;
+    cursor.limit = cursor.to + length;
     return true;
   }
 }
 
 /** Returns whether the sum of the blocks' claimed sizes exceeds `limit`. Throws ProtocolError. */
 export function isSnappyContentOver(bytes: Buffer, limit: number): boolean {
-  const place: BlockPlace = { at: 0, end: bytes.length, base: 0, to: 0, limit: 0 };
-  if (!isFramed(bytes)) return uncompressedLength(bytes, place) > limit;
+  const cursor: BlockCursor = { at: 0, end: bytes.length, base: 0, to: 0, limit: 0 };
+  if (!isFramed(bytes)) return uncompressedLength(bytes, cursor) > limit;
   let total = 0;
-  for (let at = framedBlockAt(bytes, 0); at >= 0; at = framedBlockAt(bytes, place.end)) {
-    place.at = at;
-    place.end = at + bytes.readInt32BE(at - 4);
-    total += uncompressedLength(bytes, place);
+  for (let at = framedBlockAt(bytes, 0); at >= 0; at = framedBlockAt(bytes, cursor.end)) {
+    cursor.at = at;
+    cursor.end = at + bytes.readInt32BE(at - 4);
+    total += uncompressedLength(bytes, cursor);
     if (total > limit) return true;
   }
   return false;
@@ -144,25 +144,26 @@ function framedBlockAt(bytes: Buffer, from: number): number {
       continue;
     }
     at += 4;
-    if (size < 0 || size > bytes.length - at) throw malformed("snappy", `invalid block size ${size}`);
+    if (size < 0 || size > bytes.length - at) throw malformedCompressedData("snappy", `invalid block size ${size}`);
     return at;
   }
   return -1;
 }
 
 function afterHeader(bytes: Buffer, at: number): number {
-  if (bytes.length - at < header.length) throw malformed("snappy", "a header is truncated");
-  if (bytes.compare(header, 0, magicBytes, at, at + magicBytes) !== 0) throw malformed("snappy", "invalid magic in the header");
+  if (bytes.length - at < header.length) throw malformedCompressedData("snappy", "a header is truncated");
+  if (bytes.compare(header, 0, magicBytes, at, at + magicBytes) !== 0)
+    throw malformedCompressedData("snappy", "invalid magic in the header");
   return at + header.length;
 }
 
-/** Reads the size of a block's content, an unsigned variable-length integer of 32 bits, and moves `place` after it. */
-function uncompressedLength(bytes: Buffer, place: BlockPlace): number {
+/** Reads the size of a block's content, an unsigned variable-length integer of 32 bits, and moves `cursor` after it. */
+function uncompressedLength(bytes: Buffer, cursor: BlockCursor): number {
   let length = 0;
-  for (let index = 0; index < 5 && place.at < place.end; index++) {
-    const byte = bytes[place.at++] as number;
+  for (let index = 0; index < 5 && cursor.at < cursor.end; index++) {
+    const byte = bytes[cursor.at++] as number;
     length += (byte & 0x7f) * 2 ** (index * 7);
     if (byte < 0x80) return length;
   }
-  throw malformed("snappy", "a block has no length");
+  throw malformedCompressedData("snappy", "a block has no length");
 }

@@ -6,7 +6,7 @@
  * smaller, which changes nothing.
  */
 import { decompress } from "fzstd";
-import { malformed, tooLarge } from "./inflate-error.ts";
+import { inflatesTooFar, malformedCompressedData } from "./inflate-error.ts";
 import { frameAt } from "./zstd-frame.ts";
 
 const windowAt = 5;
@@ -19,16 +19,17 @@ export function zstdDecompress(bytes: Buffer, bytesMax: number, _expectedBytes?:
   let left = bytesMax;
   for (let at = 0; at < bytes.length; ) {
     const frame = frameAt(bytes, at, Number.POSITIVE_INFINITY);
-    if (frame === undefined || frame.end > bytes.length) throw malformed("zstd", "the stream is truncated");
+    if (frame === undefined || frame.end > bytes.length)
+      throw malformedCompressedData("zstd", "the stream is truncated");
     const { claimedBytes = 0, blockBytesMax, end } = frame;
-    if (claimedBytes > blockBytesMax) throw malformed("zstd", "invalid frame size");
-    if (claimedBytes > left) throw tooLarge("zstd", bytesMax);
+    if (claimedBytes > blockBytesMax) throw malformedCompressedData("zstd", "invalid frame size");
+    if (claimedBytes > left) throw inflatesTooFar("zstd", bytesMax);
     if (blockBytesMax > 0) {
       const content = contentOf(withSmallWindow(bytes.subarray(at, end), blockBytesMax));
       if (frame.claimedBytes !== undefined && content.length !== claimedBytes)
-        throw malformed("zstd", "invalid frame size");
+        throw malformedCompressedData("zstd", "invalid frame size");
       left -= content.length;
-      if (left < 0) throw tooLarge("zstd", bytesMax);
+      if (left < 0) throw inflatesTooFar("zstd", bytesMax);
       contents.push(content);
     }
     at = end;
@@ -41,7 +42,7 @@ function contentOf(frame: Uint8Array): Buffer {
     const { buffer, byteOffset, length } = decompress(frame);
     return Buffer.from(buffer as ArrayBuffer, byteOffset, length);
   } catch (error) {
-    throw malformed("zstd", String(error));
+    throw malformedCompressedData("zstd", String(error));
   }
 }
 

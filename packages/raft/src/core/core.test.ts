@@ -9,14 +9,14 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { describeQuorum } from "./describe.ts";
 import type { ElectionState } from "./election-state.ts";
-import type { Effect, Input, Moment, RaftState } from "./state.ts";
+import type { Effect, Input, RaftState, StepContext } from "./state.ts";
 import { initialRaftState, step } from "./step.ts";
 import { localVoter, staticVoter, type Voter, type VoterSet } from "./voter-set.ts";
 
 const timings = { electionTimeoutMs: 1000, electionBackoffMaxMs: 1000, fetchTimeoutMs: 2000 };
 const initial = (local: Voter, staticVoters: VoterSet): RaftState =>
   initialRaftState({ local, listenerName: "", staticVoters, timings, hasBootstrapServers: false });
-const at = (nowMs: number): Moment => ({ nowMs, monotonicMs: nowMs, chance: 0 });
+const at = (nowMs: number): StepContext => ({ nowMs, monotonicMs: nowMs, chance: 0 });
 
 const directory = join(import.meta.dirname, "testdata");
 
@@ -24,24 +24,24 @@ for (const name of readdirSync(directory)) {
   test(`the Raft state machine matches the transcript: ${name.replace(".txt", "").replaceAll("-", " ")}`, () => {
     const path = join(directory, name);
     const recorded = readFileSync(path, "utf8");
-    const told = retell(recorded);
-    if (process.env.SAMSA_RECORD === "1") writeFileSync(path, told);
-    else assert.equal(told, recorded);
+    const actual = retell(recorded);
+    if (process.env.SAMSA_RECORD === "1") writeFileSync(path, actual);
+    else assert.equal(actual, recorded);
   });
 }
 
 function retell(text: string): string {
-  const story = new Story();
+  const transcript = new Transcript();
   const lines = text.split("\n").filter((line) => !line.startsWith("  "));
-  return lines.flatMap((line) => [line, ...story.tell(line).map((outcome) => `  ${outcome}`)]).join("\n");
+  return lines.flatMap((line) => [line, ...transcript.run(line).map((outcome) => `  ${outcome}`)]).join("\n");
 }
 
-class Story {
+class Transcript {
   #local = localVoter(0, "", []);
   #voters: ReturnType<typeof staticVoter>[] = [];
   #state = initial(this.#local, []);
 
-  tell(line: string): string[] {
+  run(line: string): string[] {
     if (line === "" || line.startsWith("#")) return [];
     const [command, argument] = /^(\w+) ?(.*)$/.exec(line)?.slice(1) ?? [];
     const given = argument === undefined || argument === "" ? undefined : JSON.parse(argument);

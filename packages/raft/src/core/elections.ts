@@ -1,40 +1,40 @@
 /** Elections: granting votes and counting them. */
 import { lastVoters } from "./control-history.ts";
 import { becomeLeader } from "./leading.ts";
-import { becomeUnattached, electionDeadline, isLocalVoter, moved, stepOf, votedKeyOf } from "./roles.ts";
+import { becomeUnattached, buildStep, electionDeadline, isLocalVoter, transitionTo, votedKeyOf } from "./roles.ts";
 import {
   type Candidate,
   type Effect,
   type Input,
-  type Moment,
   type Prospective,
   type RaftState,
   type Role,
   type Step,
-  unchanged,
+  type StepContext,
+  unchangedStep,
   type Votes,
 } from "./state.ts";
 import { isSameReplica } from "./voter-set.ts";
 
 /** Starts a pre-vote. If the replica's own vote is a majority, it becomes leader at once. */
-export function becomeProspective(state: RaftState, effects: Effect[], moment: Moment): RaftState {
+export function becomeProspective(state: RaftState, effects: Effect[], moment: StepContext): RaftState {
   const { role: before } = state;
   const leaderId = "leaderId" in before ? before.leaderId : -1;
   const votes: Votes = { granting: [state.local.key.id], refusing: [] };
   const deadlineMs = electionDeadline(state, moment);
   const role: Role = { name: "prospective", leaderId, votedKey: votedKeyOf(state), votes, deadlineMs };
-  const next = moved(state, { role, epoch: state.epoch }, effects);
+  const next = transitionTo(state, { role, epoch: state.epoch }, effects);
   return isMajority(next, votes.granting) ? elected(next, effects, moment) : next;
 }
 
-export function becomeCandidate(state: RaftState, effects: Effect[], moment: Moment): RaftState {
+export function becomeCandidate(state: RaftState, effects: Effect[], moment: StepContext): RaftState {
   const votes: Votes = { granting: [state.local.key.id], refusing: [] };
   const role: Role = { name: "candidate", votes, deadlineMs: electionDeadline(state, moment) };
-  return moved(state, { role, epoch: state.epoch + 1 }, effects);
+  return transitionTo(state, { role, epoch: state.epoch + 1 }, effects);
 }
 
 /** A majority has voted for this replica: a prospective replica becomes a candidate, a candidate becomes leader. */
-function elected(state: RaftState, effects: Effect[], moment: Moment): RaftState {
+function elected(state: RaftState, effects: Effect[], moment: StepContext): RaftState {
   if (state.role.name === "candidate") return becomeLeader(state, effects, moment);
   const candidate = becomeCandidate(state, effects, moment);
   if (candidate.role.name !== "candidate" || !isMajority(candidate, candidate.role.votes.granting)) return candidate;
@@ -46,22 +46,22 @@ function isMajority({ history }: RaftState, ids: readonly number[]): boolean {
   return ids.filter((id) => voters.some(({ key }) => key.id === id)).length > voters.length / 2;
 }
 
-export function stepVoteAnswered(
+export function stepVoteResponse(
   state: RaftState,
   { voterId, epoch, isPreVote, isGranted }: Extract<Input, { type: "voteAnswered" }>,
-  moment: Moment,
+  moment: StepContext,
 ): Step {
   const { role } = state;
-  const asked = isPreVote ? "prospective" : "candidate";
-  if (role.name !== asked || epoch !== state.epoch) return unchanged(state);
+  const expectedRole = isPreVote ? "prospective" : "candidate";
+  if (role.name !== expectedRole || epoch !== state.epoch) return unchangedStep(state);
   const { votes } = role;
-  if (votes.granting.includes(voterId) || votes.refusing.includes(voterId)) return unchanged(state);
+  if (votes.granting.includes(voterId) || votes.refusing.includes(voterId)) return unchangedStep(state);
   const counted: Votes = isGranted
     ? { ...votes, granting: [...votes.granting, voterId] }
     : { ...votes, refusing: [...votes.refusing, voterId] };
   const next = { ...state, role: { ...role, votes: counted } };
-  if (isMajority(next, counted.granting)) return stepOf(state, (effects) => elected(next, effects, moment));
-  return unchanged(canStillWin(next, counted) ? next : { ...next, role: lost(next.role, state, moment) });
+  if (isMajority(next, counted.granting)) return buildStep(state, (effects) => elected(next, effects, moment));
+  return unchangedStep(canStillWin(next, counted) ? next : { ...next, role: lost(next.role, state, moment) });
 }
 
 function canStillWin({ history }: RaftState, { refusing }: Votes): boolean {
@@ -73,18 +73,18 @@ function canStillWin({ history }: RaftState, { refusing }: Votes): boolean {
 function lost<Standing extends Prospective | Candidate>(
   role: Standing,
   { timings }: RaftState,
-  { monotonicMs, chance }: Moment,
+  { monotonicMs, chance }: StepContext,
 ): Standing {
   return { ...role, deadlineMs: Math.min(role.deadlineMs, monotonicMs + timings.electionBackoffMaxMs * chance) };
 }
 
-export function stepVoteRequested(
+export function stepVoteRequest(
   state: RaftState,
   request: Extract<Input, { type: "voteRequested" }>,
-  moment: Moment,
+  moment: StepContext,
 ): Step {
   const { candidate, epoch, isPreVote } = request;
-  return stepOf(state, (effects) => {
+  return buildStep(state, (effects) => {
     const current = epoch > state.epoch ? becomeUnattached(state, { epoch }, effects, moment) : state;
     const isGranted = epoch === current.epoch && grants(current, request);
     const votes = isGranted && !isPreVote && votedKeyOf(current) === undefined;
@@ -95,7 +95,7 @@ export function stepVoteRequested(
 }
 
 /** A replica that has granted its vote restarts its election timeout. */
-function voted(state: RaftState, votedKey: { id: number; directoryId: string }, moment: Moment): RaftState {
+function voted(state: RaftState, votedKey: { id: number; directoryId: string }, moment: StepContext): RaftState {
   const role: Role = { name: "unattached", leaderId: -1, votedKey, deadlineMs: electionDeadline(state, moment) };
   return { ...state, role };
 }
@@ -111,7 +111,7 @@ function grants(state: RaftState, request: Extract<Input, { type: "voteRequested
 }
 
 /** Returns the role if this replica can still win the election, else undefined. */
-export function standingOf(state: RaftState): Prospective | Candidate | undefined {
+export function candidacyOf(state: RaftState): Prospective | Candidate | undefined {
   const { role } = state;
   if (role.name !== "prospective" && role.name !== "candidate") return undefined;
   return isLocalVoter(state) && canStillWin(state, role.votes) ? role : undefined;

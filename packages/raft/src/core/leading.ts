@@ -5,18 +5,18 @@
 import assert from "node:assert";
 import type { ControlRecord } from "../control-records.ts";
 import { lastKraftVersion, lastVoters, lastVotersOffset } from "./control-history.ts";
-import { electionDeadline, isLocalVoter, moved, withControlRecords } from "./roles.ts";
+import { electionDeadline, isLocalVoter, transitionTo, withControlRecords } from "./roles.ts";
 import {
   type Effect,
   type Input,
   type Leader,
-  type Moment,
   type RaftState,
   type ReplicaProgress,
   type Role,
   replicaName,
   type Step,
-  unchanged,
+  type StepContext,
+  unchangedStep,
 } from "./state.ts";
 import { isSameReplica, majorityOffset, type ReplicaKey, type Voter, withUpdatedVoter } from "./voter-set.ts";
 
@@ -25,7 +25,7 @@ const quorumTimeoutFactor = 1.5;
 /** An observer that has not fetched for this long is no longer listed. */
 const observerSessionMs = 300_000;
 
-export function becomeLeader(state: RaftState, effects: Effect[], moment: Moment): RaftState {
+export function becomeLeader(state: RaftState, effects: Effect[], moment: StepContext): RaftState {
   assert(state.role.name === "candidate", "only a candidate can become leader");
   const { granting } = state.role.votes;
   const leaderId = state.local.key.id;
@@ -40,7 +40,7 @@ export function becomeLeader(state: RaftState, effects: Effect[], moment: Moment
     fetchedVoters: [],
     quorumDeadlineMs: quorumDeadline(state, moment),
   };
-  const leader = moved(state, { role, epoch: state.epoch }, effects);
+  const leader = transitionTo(state, { role, epoch: state.epoch }, effects);
   const records: ControlRecord[] = [
     { type: "leaderChange", leaderId, voterIds, grantingVoterIds: granting },
     ...voterRecordsAtEpochStart(state),
@@ -67,7 +67,12 @@ function voterRecordsAtEpochStart(state: RaftState): ControlRecord[] {
 }
 
 /** Appends a control batch. Voter changes in it take effect at once. */
-function appended(state: RaftState, records: readonly ControlRecord[], effects: Effect[], moment: Moment): RaftState {
+function appended(
+  state: RaftState,
+  records: readonly ControlRecord[],
+  effects: Effect[],
+  moment: StepContext,
+): RaftState {
   const { endOffset: baseOffset, epoch } = state;
   effects.push({ type: "appendControlBatch", baseOffset, epoch, timestampMs: moment.nowMs, records });
   const loaded = records.map((record, index) => ({ offset: baseOffset + index, record }));
@@ -75,7 +80,7 @@ function appended(state: RaftState, records: readonly ControlRecord[], effects: 
   return { ...state, history, endOffset: baseOffset + records.length, lastEpoch: epoch };
 }
 
-export function stepAppendControl(state: RaftState, records: readonly ControlRecord[], moment: Moment): Step {
+export function stepAppendControl(state: RaftState, records: readonly ControlRecord[], moment: StepContext): Step {
   const { role } = state;
   assert(role.name === "leader", "only a leader can append");
   const renewed = { ...state, role: { ...role, fetchedVoters: [], quorumDeadlineMs: quorumDeadline(state, moment) } };
@@ -83,7 +88,7 @@ export function stepAppendControl(state: RaftState, records: readonly ControlRec
   return { state: appended(renewed, records, effects, moment), effects };
 }
 
-export function stepAppend(state: RaftState, input: Extract<Input, { type: "append" }>, { nowMs }: Moment): Step {
+export function stepAppend(state: RaftState, input: Extract<Input, { type: "append" }>, { nowMs }: StepContext): Step {
   assert(input.recordCount > 0, "a batch must have at least one record");
   if (state.role.name !== "leader" || input.epoch !== state.epoch) {
     const reason = `node ${state.local.key.id} is ${state.role.name} in epoch ${state.epoch}, not leader of epoch ${input.epoch}`;
@@ -99,7 +104,7 @@ export function stepAppend(state: RaftState, input: Extract<Input, { type: "appe
 export function stepSynced(state: RaftState, endOffset: number): Step {
   const { role } = state;
   // Records of an earlier epoch may have been truncated since they were appended.
-  if (role.name !== "leader") return unchanged(state);
+  if (role.name !== "leader") return unchangedStep(state);
   assert(endOffset <= state.endOffset, "the synced offset must not exceed what was appended");
   assert(role.durableOffset <= endOffset, "the synced offset must not decrease");
   return withHighWatermark({ ...state, role: { ...role, durableOffset: endOffset } });
@@ -110,20 +115,20 @@ export function stepReplicaFetched(
   state: RaftState,
   key: ReplicaKey,
   offset: number | undefined,
-  moment: Moment,
+  moment: StepContext,
 ): Step {
   const { role } = state;
-  if (role.name !== "leader" || key.id < 0 || key.id === state.local.key.id) return unchanged(state);
-  const heard = noteVoter(state, role, key, moment);
-  if (offset === undefined) return unchanged({ ...state, role: heard });
+  if (role.name !== "leader" || key.id < 0 || key.id === state.local.key.id) return unchangedStep(state);
+  const withContact = noteVoter(state, role, key, moment);
+  if (offset === undefined) return unchangedStep({ ...state, role: withContact });
   const replicas = new Map(role.replicas);
   replicas.set(replicaName(key), progressed(replicas.get(replicaName(key)), { key, offset, state, moment }));
-  return withHighWatermark({ ...state, role: { ...heard, replicas } });
+  return withHighWatermark({ ...state, role: { ...withContact, replicas } });
 }
 
 function progressed(
   before: ReplicaProgress | undefined,
-  { key, offset, state, moment }: { key: ReplicaKey; offset: number; state: RaftState; moment: Moment },
+  { key, offset, state, moment }: { key: ReplicaKey; offset: number; state: RaftState; moment: StepContext },
 ): ReplicaProgress {
   const { nowMs } = moment;
   const isCaughtUp = offset >= state.endOffset;
@@ -135,13 +140,13 @@ function progressed(
     endOffset: offset,
     lastFetchMs: nowMs,
     lastCaughtUpMs: Math.max(before?.lastCaughtUpMs ?? -1, caughtUpMs),
-    heardAtMs: moment.monotonicMs,
+    lastContactMs: moment.monotonicMs,
     leaderEndOffset: state.endOffset,
   };
 }
 
 /** Records the voter's fetch. Fetches from a majority extend the leader's deadline. */
-function noteVoter(state: RaftState, role: Leader, key: ReplicaKey, moment: Moment): Leader {
+function noteVoter(state: RaftState, role: Leader, key: ReplicaKey, moment: StepContext): Leader {
   const voters = lastVoters(state.history);
   const isCounted = role.fetchedVoters.includes(key.id) || !voters.some((voter) => isSameReplica(voter.key, key));
   const fetchedVoters = isCounted ? role.fetchedVoters : [...role.fetchedVoters, key.id];
@@ -150,7 +155,7 @@ function noteVoter(state: RaftState, role: Leader, key: ReplicaKey, moment: Mome
   return { ...role, fetchedVoters: [], quorumDeadlineMs: quorumDeadline(state, moment) };
 }
 
-function quorumDeadline({ history, timings, local }: RaftState, { monotonicMs }: Moment): number {
+function quorumDeadline({ history, timings, local }: RaftState, { monotonicMs }: StepContext): number {
   const isAlone = lastVoters(history).every(({ key }) => key.id === local.key.id);
   return isAlone ? Number.POSITIVE_INFINITY : monotonicMs + quorumTimeoutFactor * timings.fetchTimeoutMs;
 }
@@ -160,7 +165,7 @@ function withHighWatermark(state: RaftState): Step {
   assert(role.name === "leader", "the leader must have its own progress");
   const reached = majorityOffset(lastVoters(state.history).map((voter) => endOffsetOf(state, role, voter)));
   // Records of earlier epochs are committed only together with one of the leader's own epoch (Raft, figure 8).
-  if (reached <= role.epochStartOffset || reached <= (state.highWatermark ?? -1)) return unchanged(state);
+  if (reached <= role.epochStartOffset || reached <= (state.highWatermark ?? -1)) return unchangedStep(state);
   return { state: { ...state, highWatermark: reached }, effects: [{ type: "advanceHighWatermark", offset: reached }] };
 }
 
@@ -173,7 +178,7 @@ export function endOffsetOf({ local }: RaftState, role: Leader, { key }: Voter):
 export function progressOf({ replicas }: Leader, key: ReplicaKey): ReplicaProgress | undefined {
   return [...replicas.values()]
     .filter((replica) => isSameReplica(key, replica.key))
-    .toSorted((left, right) => right.heardAtMs - left.heardAtMs)[0];
+    .toSorted((left, right) => right.lastContactMs - left.lastContactMs)[0];
 }
 
 /** Returns the replicas that fetch but do not vote. */
@@ -185,7 +190,7 @@ export function observersOf(state: RaftState, role: Leader, nowMs: number): Repl
   );
 }
 
-export function resign(state: RaftState, effects: Effect[], moment: Moment): RaftState {
+export function resign(state: RaftState, effects: Effect[], moment: StepContext): RaftState {
   const { role } = state;
   if (role.name !== "leader") return state;
   const successors = lastVoters(state.history)
@@ -194,7 +199,7 @@ export function resign(state: RaftState, effects: Effect[], moment: Moment): Raf
     .map(({ key }) => key);
   const deadlineMs = electionDeadline(state, moment);
   const resigned: Role = { name: "resigned", untold: successors, successors, deadlineMs };
-  const next = moved(state, { role: resigned, epoch: state.epoch }, effects);
+  const next = transitionTo(state, { role: resigned, epoch: state.epoch }, effects);
   effects.push({ type: "announceLeader", leaderId: -1, epoch: state.epoch, epochStartOffset: -1 });
   return next;
 }

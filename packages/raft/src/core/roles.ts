@@ -9,16 +9,16 @@ import {
   type Effect,
   type Input,
   type LoadedControlRecord,
-  type Moment,
   type RaftState,
   type Role,
   type Step,
-  unchanged,
+  type StepContext,
+  unchangedStep,
 } from "./state.ts";
 import { endpointAt, isSameReplica, isVoter, type ReplicaKey } from "./voter-set.ts";
 
 /** Runs `build`. If it changed the election state, that is persisted before all other effects except log lines. */
-export function stepOf(before: RaftState, build: (effects: Effect[]) => RaftState): Step {
+export function buildStep(before: RaftState, build: (effects: Effect[]) => RaftState): Step {
   const effects: Effect[] = [];
   const state = build(effects);
   const election = electionOf(state);
@@ -53,7 +53,7 @@ function isSameElection(left: ElectionState | undefined, right: ElectionState): 
   return isSameReplica(left.votedKey, right.votedKey);
 }
 
-export function moved(state: RaftState, to: { role: Role; epoch: number }, effects: Effect[]): RaftState {
+export function transitionTo(state: RaftState, to: { role: Role; epoch: number }, effects: Effect[]): RaftState {
   assert(to.epoch >= state.epoch, "the epoch must not decrease");
   effects.push({ type: "transition", from: state.role.name, to: to.role.name, epoch: to.epoch });
   return { ...state, role: to.role, epoch: to.epoch };
@@ -64,7 +64,7 @@ export function isLocalVoter({ history, local }: RaftState): boolean {
 }
 
 /** Timeouts are random, so that one replica asks for votes before the others do. */
-export function electionDeadline({ timings }: RaftState, { monotonicMs, chance }: Moment): number {
+export function electionDeadline({ timings }: RaftState, { monotonicMs, chance }: StepContext): number {
   return monotonicMs + timings.electionTimeoutMs * (1 + chance);
 }
 
@@ -72,12 +72,12 @@ export function becomeUnattached(
   state: RaftState,
   to: { readonly epoch: number; readonly leaderId?: number; readonly votedKey?: ReplicaKey | undefined },
   effects: Effect[],
-  moment: Moment,
+  moment: StepContext,
 ): RaftState {
   const { epoch, leaderId = -1 } = to;
   const votedKey = to.votedKey ?? (epoch === state.epoch ? votedKeyOf(state) : undefined);
   const role: Role = { name: "unattached", leaderId, votedKey, deadlineMs: electionDeadline(state, moment) };
-  const next = moved(state, { role, epoch }, effects);
+  const next = transitionTo(state, { role, epoch }, effects);
   effects.push({ type: "announceLeader", leaderId: -1, epoch, epochStartOffset: -1 });
   return next;
 }
@@ -94,12 +94,12 @@ interface KnownLeader {
   readonly leaderEndpoint: Endpoint;
 }
 
-function becomeFollower(state: RaftState, leader: KnownLeader, effects: Effect[], moment: Moment): RaftState {
+function becomeFollower(state: RaftState, leader: KnownLeader, effects: Effect[], moment: StepContext): RaftState {
   const { epoch, leaderId, leaderEndpoint } = leader;
   const votedKey = epoch === state.epoch ? votedKeyOf(state) : undefined;
   const deadlineMs = moment.monotonicMs + state.timings.fetchTimeoutMs;
   const role: Role = { name: "follower", leaderId, leaderEndpoint, votedKey, hasFetched: false, deadlineMs };
-  const next = moved(state, { role, epoch }, effects);
+  const next = transitionTo(state, { role, epoch }, effects);
   effects.push({ type: "announceLeader", leaderId, epoch, epochStartOffset: -1 });
   return next;
 }
@@ -114,17 +114,17 @@ export function voterEndpoint({ history, listenerName }: RaftState, voterId: num
 export function stepEpochSeen(
   state: RaftState,
   { epoch, leaderId, leaderEndpoint }: Extract<Input, { type: "epochSeen" }>,
-  moment: Moment,
+  moment: StepContext,
 ): Step {
-  if (epoch < state.epoch || state.role.name === "loading") return unchanged(state);
+  if (epoch < state.epoch || state.role.name === "loading") return unchangedStep(state);
   const isOther = leaderId >= 0 && leaderId !== state.local.key.id;
   const endpoint = leaderEndpoint ?? voterEndpoint(state, leaderId);
   if (isOther && endpoint !== undefined && (epoch > state.epoch || seeksLeader(state.role))) {
     const leader = { epoch, leaderId, leaderEndpoint: endpoint };
-    return stepOf(state, (effects) => becomeFollower(state, leader, effects, moment));
+    return buildStep(state, (effects) => becomeFollower(state, leader, effects, moment));
   }
-  if (epoch === state.epoch) return unchanged(state);
-  return stepOf(state, (effects) => becomeUnattached(state, { epoch }, effects, moment));
+  if (epoch === state.epoch) return unchangedStep(state);
+  return buildStep(state, (effects) => becomeUnattached(state, { epoch }, effects, moment));
 }
 
 function seeksLeader({ name }: Role): boolean {
@@ -138,16 +138,16 @@ function seeksLeader({ name }: Role): boolean {
 export function stepEpochEnded(
   state: RaftState,
   { leaderId, epoch, successors }: Extract<Input, { type: "epochEnded" }>,
-  { monotonicMs }: Moment,
+  { monotonicMs }: StepContext,
 ): Step {
   const { role, timings } = state;
-  if (role.name !== "follower" || role.leaderId !== leaderId || state.epoch !== epoch) return unchanged(state);
-  const place = successors.findIndex((key) => isSameReplica(key, state.local.key));
+  if (role.name !== "follower" || role.leaderId !== leaderId || state.epoch !== epoch) return unchangedStep(state);
+  const index = successors.findIndex((key) => isSameReplica(key, state.local.key));
   const { electionBackoffMaxMs: waitMsMax } = timings;
-  const waitMs = place === -1 ? waitMsMax : (waitMsMax / 2 ** (successors.length - 1)) * 2 ** (place - 1);
-  const deadlineMs = monotonicMs + (place === 0 ? 0 : Math.min(waitMsMax, waitMs));
+  const waitMs = index === -1 ? waitMsMax : (waitMsMax / 2 ** (successors.length - 1)) * 2 ** (index - 1);
+  const deadlineMs = monotonicMs + (index === 0 ? 0 : Math.min(waitMsMax, waitMs));
   // With `hasFetched` false, it votes for the successors before it.
-  return unchanged({
+  return unchangedStep({
     ...state,
     role: { ...role, hasFetched: false, deadlineMs: Math.min(role.deadlineMs, deadlineMs) },
   });

@@ -9,7 +9,7 @@ import type { ElectionState } from "./election-state.ts";
 import type { ReplicaKey, Voter } from "./voter-set.ts";
 
 /** The current time and a random number: the core has neither clock nor randomness. */
-export interface Moment {
+export interface StepContext {
   /** Wall-clock time, for timestamps. */
   readonly nowMs: number;
   /** For deadlines. */
@@ -39,7 +39,7 @@ export interface ReplicaProgress {
   readonly lastFetchMs: number;
   readonly lastCaughtUpMs: number;
   /** `monotonicMs` of the last fetch. */
-  readonly heardAtMs: number;
+  readonly lastContactMs: number;
   /** The end of this leader's log at the replica's last fetch. */
   readonly leaderEndOffset: number;
 }
@@ -238,6 +238,6 @@ export function replicaName({ id, directoryId }: ReplicaKey): string {
   return `${id} ${directoryId}`;
 }
 
-export function unchanged(state: RaftState): Step {
+export function unchangedStep(state: RaftState): Step {
   return { state, effects: [] };
 }

@@ -24,22 +24,22 @@
 import assert from "node:assert";
 import { epochMax } from "../raft-client.ts";
 import { emptyControlHistory, lastKraftVersion, lastVoters, withoutEntriesBefore } from "./control-history.ts";
-import { becomeCandidate, becomeProspective, stepVoteAnswered, stepVoteRequested } from "./elections.ts";
-import { stepFollowed, stepSnapshotInstalled, stepTruncated } from "./following.ts";
+import { becomeCandidate, becomeProspective, stepVoteRequest, stepVoteResponse } from "./elections.ts";
+import { stepFetchResponse, stepSnapshotInstalled, stepTruncated } from "./following.ts";
 import { becomeLeader, resign, stepAppend, stepAppendControl, stepReplicaFetched, stepSynced } from "./leading.ts";
 import {
   becomeUnattached,
+  buildStep,
   electionDeadline,
   isLocalVoter,
-  moved,
   stepEpochEnded,
   stepEpochSeen,
-  stepOf,
+  transitionTo,
   voterEndpoint,
   withControlRecords,
 } from "./roles.ts";
-import type { ElectionTimings, Input, Moment, RaftState, Role, Step } from "./state.ts";
-import { unchanged } from "./state.ts";
+import type { ElectionTimings, Input, RaftState, Role, Step, StepContext } from "./state.ts";
+import { unchangedStep } from "./state.ts";
 import { isVoter, kraftVersionMax, kraftVersionMin, type Voter, type VoterSet } from "./voter-set.ts";
 
 export function initialRaftState(options: {
@@ -61,11 +61,11 @@ export function initialRaftState(options: {
   };
 }
 
-export function step(state: RaftState, input: Input, moment: Moment): Step {
+export function step(state: RaftState, input: Input, moment: StepContext): Step {
   switch (input.type) {
     case "controlRecordLoaded":
       assert(state.role.name === "loading", "control records must be loaded before the start");
-      return unchanged({ ...state, history: withControlRecords(state.history, [input]) });
+      return unchangedStep({ ...state, history: withControlRecords(state.history, [input]) });
     case "start":
       return stepStart(state, input, moment);
     case "timePassed":
@@ -77,15 +77,15 @@ export function step(state: RaftState, input: Input, moment: Moment): Step {
     case "synced":
       return stepSynced(state, input.endOffset);
     case "snapshotTaken":
-      return unchanged({ ...state, history: withoutEntriesBefore(state.history, input.endOffset) });
+      return unchangedStep({ ...state, history: withoutEntriesBefore(state.history, input.endOffset) });
     case "resign":
-      return stepOf(state, (effects) => resign(state, effects, moment));
+      return buildStep(state, (effects) => resign(state, effects, moment));
     case "resignationAcknowledged":
       return stepResignationAcknowledged(state, input.voterId);
     case "voteRequested":
-      return stepVoteRequested(state, input, moment);
+      return stepVoteRequest(state, input, moment);
     case "voteAnswered":
-      return stepVoteAnswered(state, input, moment);
+      return stepVoteResponse(state, input, moment);
     case "epochSeen":
       return stepEpochSeen(state, input, moment);
     case "epochEnded":
@@ -95,7 +95,7 @@ export function step(state: RaftState, input: Input, moment: Moment): Step {
     case "replicaFetchedSnapshot":
       return stepReplicaFetched(state, input.key, undefined, moment);
     case "followed":
-      return stepFollowed(state, input, moment);
+      return stepFetchResponse(state, input, moment);
     case "truncated":
       return stepTruncated(state, input);
     case "snapshotInstalled":
@@ -118,10 +118,10 @@ export function nextDeadlineMs(state: RaftState): number {
   }
 }
 
-function stepTimePassed(state: RaftState, moment: Moment): Step {
-  if (nextDeadlineMs(state) > moment.monotonicMs) return unchanged(state);
+function stepTimePassed(state: RaftState, moment: StepContext): Step {
+  if (nextDeadlineMs(state) > moment.monotonicMs) return unchangedStep(state);
   const { role } = state;
-  return stepOf(state, (effects) => {
+  return buildStep(state, (effects) => {
     switch (role.name) {
       case "leader":
         return resign(state, effects, moment);
@@ -138,18 +138,18 @@ function stepTimePassed(state: RaftState, moment: Moment): Step {
 
 function stepResignationAcknowledged(state: RaftState, voterId: number): Step {
   const { role } = state;
-  if (role.name !== "resigned") return unchanged(state);
-  return unchanged({ ...state, role: { ...role, untold: role.untold.filter(({ id }) => id !== voterId) } });
+  if (role.name !== "resigned") return unchangedStep(state);
+  return unchangedStep({ ...state, role: { ...role, untold: role.untold.filter(({ id }) => id !== voterId) } });
 }
 
-function stepStart(state: RaftState, input: Extract<Input, { type: "start" }>, moment: Moment): Step {
+function stepStart(state: RaftState, input: Extract<Input, { type: "start" }>, moment: StepContext): Step {
   assert(state.role.name === "loading", "the replica has already started");
   const startsAs = roleAtStart(state, input, moment);
   const reason = reasonToRefuse(state, startsAs.epoch);
   if (reason !== undefined) return { state, effects: [{ type: "refuseStart", reason }] };
   const loaded = { ...state, endOffset: input.endOffset, lastEpoch: input.lastEpoch };
-  return stepOf(loaded, (effects) => {
-    const begun = moved(loaded, startsAs, effects);
+  return buildStep(loaded, (effects) => {
+    const begun = transitionTo(loaded, startsAs, effects);
     const isAlone = lastVoters(state.history).length === 1 && isLocalVoter(state);
     if (!isAlone) {
       effects.push({ type: "announceLeader", leaderId: leaderIdOf(begun), epoch: begun.epoch, epochStartOffset: -1 });
@@ -170,7 +170,7 @@ function leaderIdOf({ role }: RaftState): number {
 function roleAtStart(
   state: RaftState,
   { election, lastEpoch }: Extract<Input, { type: "start" }>,
-  moment: Moment,
+  moment: StepContext,
 ): { role: Role; epoch: number } {
   const localKey = state.local.key;
   const deadlineMs = electionDeadline(state, moment);

@@ -19,7 +19,7 @@ const waitingFetchesMax = 10_000;
 const replicaStateVersion = 15;
 const leaderVersion = 16;
 
-type AskedPartition = FetchRequest["topics"][number]["partitions"][number];
+type RequestedPartition = FetchRequest["topics"][number]["partitions"][number];
 
 interface Fetched {
   readonly error: number;
@@ -58,7 +58,7 @@ export class FetchService {
       const fetched = await this.#read(partition, key);
       const leftMs = deadlineMs - this.#replica.world.clock.monotonicMs();
       const isFull = this.#waiting.size >= waitingFetchesMax;
-      if (leftMs <= 0 || isFull || this.#isWorthTelling(fetched, partition)) return this.#answer(fetched, version);
+      if (leftMs <= 0 || isFull || this.#hasUpdate(fetched, partition)) return this.#respond(fetched, version);
       await this.#changeWithin(leftMs);
     }
   }
@@ -75,8 +75,8 @@ export class FetchService {
       : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
     const read = error === errorCode.NONE ? await this.#readSnapshot(request, partition) : { errorCode: error };
     const { nodeEndpoints, ...currentLeader } = leaderFields(this.#replica.state);
-    const answered = { index: partition.partition, currentLeader, ...read };
-    return { topics: [{ name: topic.name, partitions: [answered] }], nodeEndpoints };
+    const responded = { index: partition.partition, currentLeader, ...read };
+    return { topics: [{ name: topic.name, partitions: [responded] }], nodeEndpoints };
   }
 
   async #readSnapshot(
@@ -96,18 +96,19 @@ export class FetchService {
     return { errorCode: errorCode.NONE, snapshotId, size, position: from, unalignedRecords };
   }
 
-  async #read(partition: AskedPartition, key: ReplicaKey): Promise<Fetched> {
+  async #read(partition: RequestedPartition, key: ReplicaKey): Promise<Fetched> {
     const { currentLeaderEpoch, lastFetchedEpoch } = partition;
     const offset = offsetOf(partition.fetchOffset);
-    const place = await this.#replica.inTurn(async (): Promise<Fetched> => {
+    const position = await this.#replica.inTurn(async (): Promise<Fetched> => {
       const isPossible = offset >= 0 && lastFetchedEpoch >= 0 && lastFetchedEpoch <= currentLeaderEpoch;
       const error = isPossible ? leaderError(this.#replica, currentLeaderEpoch) : errorCode.INVALID_REQUEST;
       if (error !== errorCode.NONE) return { error, records: nothing };
-      const elsewhere = this.#placeOf(offset, lastFetchedEpoch);
+      const elsewhere = this.#positionOf(offset, lastFetchedEpoch);
       if (elsewhere === undefined) await this.#replica.apply({ type: "replicaFetched", key, offset });
       return { error, records: nothing, ...elsewhere };
     });
-    if (place.error !== errorCode.NONE || place.diverging !== undefined || place.snapshot !== undefined) return place;
+    if (position.error !== errorCode.NONE || position.diverging !== undefined || position.snapshot !== undefined)
+      return position;
     const records = await this.#records(offset);
     // If the leadership was lost meanwhile, these records may have been truncated since.
     const error = leaderError(this.#replica, currentLeaderEpoch);
@@ -115,7 +116,7 @@ export class FetchService {
   }
 
   /** Returns undefined if the replica's log is a prefix of this one, so that it can fetch from its own end. */
-  #placeOf(offset: number, lastEpoch: number): Pick<Fetched, "diverging" | "snapshot"> | undefined {
+  #positionOf(offset: number, lastEpoch: number): Pick<Fetched, "diverging" | "snapshot"> | undefined {
     const { log, snapshots } = this.#replica;
     const { latest } = snapshots;
     if (latest !== undefined && latest.offset > 0) {
@@ -140,11 +141,11 @@ export class FetchService {
     });
   }
 
-  #isWorthTelling({ error, records, diverging, snapshot }: Fetched, { highWatermark }: AskedPartition): boolean {
+  #hasUpdate({ error, records, diverging, snapshot }: Fetched, { highWatermark }: RequestedPartition): boolean {
     const known = typeof highWatermark === "number" ? highWatermark : Number.POSITIVE_INFINITY;
-    const isNews = known < (this.#replica.state.highWatermark ?? -1);
+    const hasChanged = known < (this.#replica.state.highWatermark ?? -1);
     return (
-      error !== errorCode.NONE || records.length > 0 || diverging !== undefined || snapshot !== undefined || isNews
+      error !== errorCode.NONE || records.length > 0 || diverging !== undefined || snapshot !== undefined || hasChanged
     );
   }
 
@@ -160,7 +161,7 @@ export class FetchService {
     });
   }
 
-  #answer({ error, records, diverging, snapshot }: Fetched, version: number) {
+  #respond({ error, records, diverging, snapshot }: Fetched, version: number) {
     const { state, log } = this.#replica;
     const { nodeEndpoints, ...currentLeader } = leaderFields(state);
     const partition = {

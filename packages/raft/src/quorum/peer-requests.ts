@@ -6,13 +6,13 @@ import type { Timer } from "@samsa/env";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { batchBytesMax } from "../batches.ts";
 import { lastKraftVersion, lastVoters } from "../core/control-history.ts";
-import { standingOf } from "../core/elections.ts";
+import { candidacyOf } from "../core/elections.ts";
 import { progressOf } from "../core/leading.ts";
 import { isLocalVoter } from "../core/roles.ts";
 import type { RaftState } from "../core/state.ts";
 import { endpointAt, isVoter, type ReplicaKey, type Voter, withUpdatedVoter } from "../core/voter-set.ts";
 import type { Endpoint } from "../raft-client.ts";
-import type { Following } from "./following.ts";
+import type { FollowerReplication } from "./follower-replication.ts";
 import {
   addVoterApi,
   beginEpochApi,
@@ -32,7 +32,7 @@ import type { Replica } from "./replica.ts";
 export interface PeerRequestsOptions {
   readonly replica: Replica;
   readonly network: QuorumNetwork;
-  readonly following: Following;
+  readonly following: FollowerReplication;
   /** `controller.quorum.bootstrap.servers`, or the configured voters if that is empty. */
   readonly bootstrapServers: readonly Pick<Endpoint, "host" | "port">[];
   readonly retryBackoffMs: number;
@@ -41,10 +41,10 @@ export interface PeerRequestsOptions {
 }
 
 /** A request that should be sent in the current state. */
-interface Wanted {
+interface PendingRequest {
   readonly slot: string;
   /** Resolves to whether it succeeded; rejects if there was no response. */
-  readonly ask: () => Promise<boolean>;
+  readonly send: () => Promise<boolean>;
   /** The delay before the same request is sent again after a success. */
   readonly pauseMs?: number;
 }
@@ -73,16 +73,16 @@ export class PeerRequests {
     if (this.#isClosed) return;
     const { clock } = this.#options.replica.world;
     const nowMs = clock.monotonicMs();
-    const wanted = this.#wanted(nowMs);
+    const pending = this.#pendingRequests(nowMs);
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const each of wanted) {
+    for (const each of pending) {
       const slot = this.#slots.get(each.slot) ?? { isUnderWay: false, notBeforeMs: 0 };
       this.#slots.set(each.slot, slot);
       if (slot.isUnderWay) continue;
       if (slot.notBeforeMs > nowMs) nextMs = Math.min(nextMs, slot.notBeforeMs);
       else this.#begin(each, slot);
     }
-    this.#forget(wanted);
+    this.#forget(pending);
     this.#timer?.cancel();
     this.#timer = undefined;
     if (this.#options.replica.state.role.name === "leader") nextMs = Math.min(nextMs, nowMs + this.#silenceMs);
@@ -100,12 +100,12 @@ export class PeerRequests {
     return this.#options.replica.state.timings.fetchTimeoutMs / 2;
   }
 
-  #forget(wanted: readonly Wanted[]): void {
-    const names = new Set(wanted.map(({ slot }) => slot));
+  #forget(pending: readonly PendingRequest[]): void {
+    const names = new Set(pending.map(({ slot }) => slot));
     for (const [name, { isUnderWay }] of this.#slots) if (!isUnderWay && !names.has(name)) this.#slots.delete(name);
   }
 
-  #begin({ ask, pauseMs = 0 }: Wanted, slot: Slot): void {
+  #begin({ send, pauseMs = 0 }: PendingRequest, slot: Slot): void {
     const { replica, retryBackoffMs } = this.#options;
     slot.isUnderWay = true;
     const end = (waitMs: number): void => {
@@ -113,20 +113,22 @@ export class PeerRequests {
       slot.notBeforeMs = replica.world.clock.monotonicMs() + waitMs;
       this.update();
     };
-    ask().then(
+    send().then(
       (isOfUse) => end(isOfUse ? pauseMs : retryBackoffMs),
       () => end(retryBackoffMs),
     );
   }
 
-  #wanted(nowMs: number): Wanted[] {
+  #pendingRequests(nowMs: number): PendingRequest[] {
     const { state, isStopping } = this.#options.replica;
     const { role } = state;
     if (role.name === "resigned") return role.untold.flatMap((key) => this.#endEpoch(state, key, role.successors));
     if (isStopping || role.name === "loading") return [];
     if (role.name === "leader") {
       return this.#others(state)
-        .filter(({ key }) => nowMs - (progressOf(role, key)?.heardAtMs ?? Number.NEGATIVE_INFINITY) >= this.#silenceMs)
+        .filter(
+          ({ key }) => nowMs - (progressOf(role, key)?.lastContactMs ?? Number.NEGATIVE_INFINITY) >= this.#silenceMs,
+        )
         .map((voter) => this.#beginEpoch(state, voter));
     }
     if (role.name === "follower")
@@ -135,7 +137,7 @@ export class PeerRequests {
         ...this.#correct(state, role.leaderEndpoint),
         ...this.#join(state, role.leaderEndpoint),
       ];
-    const standing = standingOf(state);
+    const standing = candidacyOf(state);
     if (standing === undefined) return this.#findLeader(state);
     const { granting, refusing } = standing.votes;
     return this.#others(state)
@@ -147,12 +149,12 @@ export class PeerRequests {
     return lastVoters(history).filter(({ key }) => key.id !== local.key.id);
   }
 
-  #vote(state: RaftState, { key, endpoints }: Voter): Wanted {
+  #vote(state: RaftState, { key, endpoints }: Voter): PendingRequest {
     const isPreVote = state.role.name === "prospective";
     const { replica, network } = this.#options;
     return {
       slot: `${isPreVote ? "pre-vote" : "vote"} ${state.epoch} ${key.id}`,
-      ask: async () => {
+      send: async () => {
         const partition = {
           partitionIndex: metadataPartition,
           replicaEpoch: state.epoch,
@@ -165,15 +167,15 @@ export class PeerRequests {
         };
         const topics = [{ topicName: metadataTopic, partitions: [partition] }];
         const message = { clusterId: replica.clusterId, voterId: key.id, topics };
-        const answer = await network.call(addressOf(state, endpoints), "votes", voteApi, message);
-        const told = answer.topics[0]?.partitions[0];
-        if (!this.#isAccepted("vote", key, answer.errorCode, told?.errorCode)) {
-          if (told !== undefined) await this.#hear(told, answer.nodeEndpoints);
+        const response = await network.call(addressOf(state, endpoints), "votes", voteApi, message);
+        const reported = response.topics[0]?.partitions[0];
+        if (!this.#isAccepted("vote", key, response.errorCode, reported?.errorCode)) {
+          if (reported !== undefined) await this.#noteLeader(reported, response.nodeEndpoints);
           return false;
         }
-        const isGranted = told?.voteGranted === true;
+        const isGranted = reported?.voteGranted === true;
         // A voter that grants its vote may still return the previous leader.
-        if (!isGranted) await this.#hear(told, answer.nodeEndpoints);
+        if (!isGranted) await this.#noteLeader(reported, response.nodeEndpoints);
         const input = { type: "voteAnswered", voterId: key.id, epoch: state.epoch, isPreVote, isGranted } as const;
         await replica.inTurn(() => replica.apply(input));
         return true;
@@ -181,32 +183,32 @@ export class PeerRequests {
     };
   }
 
-  #beginEpoch(state: RaftState, { key, endpoints }: Voter): Wanted {
+  #beginEpoch(state: RaftState, { key, endpoints }: Voter): PendingRequest {
     const { replica, network } = this.#options;
     return {
       slot: `begin ${state.epoch} ${key.id}`,
       pauseMs: this.#silenceMs,
-      ask: async () => {
+      send: async () => {
         const leader = { leaderId: state.local.key.id, leaderEpoch: state.epoch };
         const partition = { partitionIndex: metadataPartition, voterDirectoryId: key.directoryId, ...leader };
-        const answer = await network.call(addressOf(state, endpoints), "votes", beginEpochApi, {
+        const response = await network.call(addressOf(state, endpoints), "votes", beginEpochApi, {
           clusterId: replica.clusterId,
           voterId: key.id,
           topics: [{ topicName: metadataTopic, partitions: [partition] }],
           leaderEndpoints: state.local.endpoints,
         });
-        const told = answer.topics[0]?.partitions[0];
-        if (told !== undefined) await this.#hear(told, answer.nodeEndpoints);
-        return this.#isAccepted("BeginQuorumEpoch request", key, answer.errorCode, told?.errorCode);
+        const reported = response.topics[0]?.partitions[0];
+        if (reported !== undefined) await this.#noteLeader(reported, response.nodeEndpoints);
+        return this.#isAccepted("BeginQuorumEpoch request", key, response.errorCode, reported?.errorCode);
       },
     };
   }
 
-  #endEpoch(state: RaftState, key: ReplicaKey, successors: readonly ReplicaKey[]): Wanted[] {
+  #endEpoch(state: RaftState, key: ReplicaKey, successors: readonly ReplicaKey[]): PendingRequest[] {
     const { replica, network } = this.#options;
     const voter = lastVoters(state.history).find((each) => each.key.id === key.id);
     if (voter === undefined) return [];
-    const ask = async (): Promise<boolean> => {
+    const send = async (): Promise<boolean> => {
       const partition = {
         partitionIndex: metadataPartition,
         leaderId: state.local.key.id,
@@ -216,55 +218,60 @@ export class PeerRequests {
           candidateDirectoryId: directoryId,
         })),
       };
-      const answer = await network.call(addressOf(state, voter.endpoints), "votes", endEpochApi, {
+      const response = await network.call(addressOf(state, voter.endpoints), "votes", endEpochApi, {
         clusterId: replica.clusterId,
         topics: [{ topicName: metadataTopic, partitions: [partition] }],
         leaderEndpoints: state.local.endpoints,
       });
-      const told = answer.topics[0]?.partitions[0];
+      const reported = response.topics[0]?.partitions[0];
       await replica.inTurn(() => replica.apply({ type: "resignationAcknowledged", voterId: key.id }));
-      if (told !== undefined) await this.#hear(told, answer.nodeEndpoints);
+      if (reported !== undefined) await this.#noteLeader(reported, response.nodeEndpoints);
       return true;
     };
-    return [{ slot: `end ${state.epoch} ${key.id}`, ask }];
+    return [{ slot: `end ${state.epoch} ${key.id}`, send }];
   }
 
-  #follow(state: RaftState, leader: Address): Wanted {
+  #follow(state: RaftState, leader: Address): PendingRequest {
     const { replica, network, following } = this.#options;
     return {
       slot: `fetch ${state.epoch} ${leader.host}:${leader.port}`,
-      ask: async () => {
-        const asked = replica.state;
+      send: async () => {
+        const stateAtRequest = replica.state;
         const { download } = following;
         if (download === undefined) {
-          const answer = await network.call(leader, "fetches", fetchApi, fetchMessage(asked, replica.clusterId));
-          return replica.inTurn(() => following.take(answer, asked));
+          const response = await network.call(
+            leader,
+            "fetches",
+            fetchApi,
+            fetchMessage(stateAtRequest, replica.clusterId),
+          );
+          return replica.inTurn(() => following.take(response, stateAtRequest));
         }
         const partition = {
           partition: metadataPartition,
-          currentLeaderEpoch: asked.epoch,
+          currentLeaderEpoch: stateAtRequest.epoch,
           snapshotId: { endOffset: download.id.offset, epoch: download.id.epoch },
           position: download.position,
-          replicaDirectoryId: asked.local.key.directoryId,
+          replicaDirectoryId: stateAtRequest.local.key.directoryId,
         };
-        const answer = await network.call(leader, "fetches", fetchSnapshotApi, {
+        const response = await network.call(leader, "fetches", fetchSnapshotApi, {
           clusterId: replica.clusterId,
-          replicaId: asked.local.key.id,
+          replicaId: stateAtRequest.local.key.id,
           maxBytes: batchBytesMax,
           topics: [{ name: metadataTopic, partitions: [partition] }],
         });
-        return replica.inTurn(() => following.takeSnapshotPart(answer, asked));
+        return replica.inTurn(() => following.takeSnapshotPart(response, stateAtRequest));
       },
     };
   }
 
   /** Sends UpdateRaftVoter if this replica's entry in the voters record is outdated (KIP-853). */
-  #correct(state: RaftState, leader: Address): Wanted[] {
+  #correct(state: RaftState, leader: Address): PendingRequest[] {
     const { replica, network } = this.#options;
     const { local, history, epoch, timings } = state;
     if (lastKraftVersion(history) === 0 || withUpdatedVoter(lastVoters(history), local) === undefined) return [];
-    const ask = async (): Promise<boolean> => {
-      const answer = await network.call(leader, "votes", updateVoterApi, {
+    const send = async (): Promise<boolean> => {
+      const response = await network.call(leader, "votes", updateVoterApi, {
         clusterId: replica.clusterId,
         currentLeaderEpoch: epoch,
         voterId: local.key.id,
@@ -275,23 +282,23 @@ export class PeerRequests {
           maxSupportedVersion: local.kraftVersionMax,
         },
       });
-      return answer.errorCode === errorCode.NONE;
+      return response.errorCode === errorCode.NONE;
     };
-    return [{ slot: `update ${epoch}`, ask, pauseMs: timings.fetchTimeoutMs }];
+    return [{ slot: `update ${epoch}`, send, pauseMs: timings.fetchTimeoutMs }];
   }
 
   /**
    * Adds this controller to the voters once it has caught up. If its id is registered with another directory, that
    * voter is removed first: its disk was replaced.
    */
-  #join({ local, history, epoch, highWatermark, endOffset, timings }: RaftState, leader: Address): Wanted[] {
+  #join({ local, history, epoch, highWatermark, endOffset, timings }: RaftState, leader: Address): PendingRequest[] {
     const { replica, network, joins } = this.#options;
     const voters = lastVoters(history);
     const hasCaughtUp = highWatermark !== undefined && endOffset >= highWatermark;
     if (!joins || lastKraftVersion(history) === 0 || !hasCaughtUp || isVoter(voters, local.key)) return [];
     const { clusterId } = replica;
     const old = voters.find(({ key }) => key.id === local.key.id)?.key;
-    const ask = async (): Promise<boolean> => {
+    const send = async (): Promise<boolean> => {
       const { errorCode: error } =
         old === undefined
           ? await network.call(leader, "votes", addVoterApi, {
@@ -309,40 +316,40 @@ export class PeerRequests {
             });
       return error === errorCode.NONE;
     };
-    return [{ slot: `join ${epoch} ${old?.directoryId}`, ask, pauseMs: timings.fetchTimeoutMs }];
+    return [{ slot: `join ${epoch} ${old?.directoryId}`, send, pauseMs: timings.fetchTimeoutMs }];
   }
 
   /** Fetches from a random voter or bootstrap server, since every response contains the leader. */
-  #findLeader(state: RaftState): Wanted[] {
+  #findLeader(state: RaftState): PendingRequest[] {
     const { replica, network, bootstrapServers, retryBackoffMs } = this.#options;
     const known =
       isLocalVoter(state) || bootstrapServers.length === 0
         ? this.#others(state).map(({ endpoints }) => addressOf(state, endpoints))
         : [];
-    const asked = [...known, ...bootstrapServers];
-    if (asked.length === 0) return [];
-    const ask = async (): Promise<boolean> => {
-      const to = asked[replica.world.random.integer(asked.length)] ?? asked[0];
+    const stateAtRequest = [...known, ...bootstrapServers];
+    if (stateAtRequest.length === 0) return [];
+    const send = async (): Promise<boolean> => {
+      const to = stateAtRequest[replica.world.random.integer(stateAtRequest.length)] ?? stateAtRequest[0];
       if (to === undefined) return false;
-      const answer = await network.call(to, "votes", fetchApi, {
+      const response = await network.call(to, "votes", fetchApi, {
         ...fetchMessage(state, replica.clusterId),
         maxWaitMs: 0,
       });
-      const partition = answer.responses[0]?.partitions[0];
-      if (partition !== undefined) await this.#hear(partition.currentLeader, answer.nodeEndpoints);
-      else this.#isAccepted("request for the current leader", state.local.key, answer.errorCode, undefined);
+      const partition = response.responses[0]?.partitions[0];
+      if (partition !== undefined) await this.#noteLeader(partition.currentLeader, response.nodeEndpoints);
+      else this.#isAccepted("request for the current leader", state.local.key, response.errorCode, undefined);
       return true;
     };
-    return [{ slot: `look ${state.epoch}`, ask, pauseMs: retryBackoffMs }];
+    return [{ slot: `look ${state.epoch}`, send, pauseMs: retryBackoffMs }];
   }
 
-  async #hear(
-    told: { readonly leaderId: number; readonly leaderEpoch: number } | undefined,
+  async #noteLeader(
+    reported: { readonly leaderId: number; readonly leaderEpoch: number } | undefined,
     nodes: readonly { readonly nodeId: number; readonly host: string; readonly port: number }[],
   ): Promise<void> {
     const { replica } = this.#options;
-    if (told === undefined || told.leaderEpoch < 0) return;
-    const { leaderId, leaderEpoch: epoch } = told;
+    if (reported === undefined || reported.leaderEpoch < 0) return;
+    const { leaderId, leaderEpoch: epoch } = reported;
     const node = nodes.find(({ nodeId }) => nodeId === leaderId);
     const leaderEndpoint = node === undefined ? undefined : { ...node, name: replica.state.listenerName };
     await replica.inTurn(() => replica.apply({ type: "epochSeen", epoch, leaderId, leaderEndpoint }));

@@ -11,39 +11,39 @@ import type { UpdateRaftVoterRequest } from "@samsa/protocol/messages/update-raf
 import type { VoteRequest } from "@samsa/protocol/messages/vote-request";
 import { describeQuorum } from "../core/describe.ts";
 import type { RaftState } from "../core/state.ts";
-import type { AskedAt, QuorumRequests } from "../raft-client.ts";
+import type { QuorumRequestContext, QuorumRequests } from "../raft-client.ts";
 import type { QuorumOptions } from "../raft-driver.ts";
 import { FetchService } from "./fetch-service.ts";
-import { Following, type FollowingOptions } from "./following.ts";
+import { FollowerReplication, type FollowerReplicationOptions } from "./follower-replication.ts";
 import { PeerRequests } from "./peer-requests.ts";
 import { quorumResponse } from "./quorum-description.ts";
-import { asAskedAt, type Replica } from "./replica.ts";
+import { type Replica, withListenerEndpoint } from "./replica.ts";
+import { VoteHandler } from "./vote-handler.ts";
 import { VoterChanges } from "./voter-changes.ts";
-import { Voting } from "./voting.ts";
 
-export interface QuorumMemberOptions extends FollowingOptions {
+export interface QuorumMemberOptions extends FollowerReplicationOptions {
   readonly quorum: QuorumOptions;
 }
 
 export class QuorumMember implements QuorumRequests {
   readonly #replica: Replica;
-  readonly #voting: Voting;
+  readonly #voting: VoteHandler;
   readonly #fetches: FetchService;
   readonly #changes: VoterChanges;
-  readonly #following: Following;
+  readonly #following: FollowerReplication;
   readonly #peers: PeerRequests;
   #isUpdateDue = false;
   /** The state when `#wakeWaiting` last woke the waiting requests. */
-  #told: (Pick<RaftState, "highWatermark" | "epoch"> & { readonly role: string }) | undefined;
+  #notified: (Pick<RaftState, "highWatermark" | "epoch"> & { readonly role: string }) | undefined;
 
   constructor(options: QuorumMemberOptions) {
     const { replica, quorum } = options;
     const { network, bootstrapServers, timings, joins = false } = quorum;
     this.#replica = replica;
-    this.#voting = new Voting(replica);
+    this.#voting = new VoteHandler(replica);
     this.#fetches = new FetchService(replica);
     this.#changes = new VoterChanges(replica, network);
-    this.#following = new Following(options);
+    this.#following = new FollowerReplication(options);
     const { retryBackoffMs } = timings;
     this.#peers = new PeerRequests({
       replica,
@@ -74,9 +74,9 @@ export class QuorumMember implements QuorumRequests {
   /** Only if a value that they wait for has changed: every fetch changes the state and would wake all others. */
   #wakeWaiting(): void {
     const { highWatermark, epoch, role } = this.#replica.state;
-    const told = this.#told;
-    if (told?.highWatermark === highWatermark && told?.epoch === epoch && told.role === role.name) return;
-    this.#told = { highWatermark, epoch, role: role.name };
+    const reported = this.#notified;
+    if (reported?.highWatermark === highWatermark && reported?.epoch === epoch && reported.role === role.name) return;
+    this.#notified = { highWatermark, epoch, role: role.name };
     this.#fetches.changed();
     this.#changes.changed();
   }
@@ -104,24 +104,24 @@ export class QuorumMember implements QuorumRequests {
     this.#changes.changed();
   }
 
-  async vote(request: VoteRequest, { listenerName }: AskedAt) {
-    return asAskedAt(listenerName, await this.#voting.vote(request));
+  async vote(request: VoteRequest, { listenerName }: QuorumRequestContext) {
+    return withListenerEndpoint(listenerName, await this.#voting.vote(request));
   }
 
-  async beginQuorumEpoch(request: BeginQuorumEpochRequest, { listenerName }: AskedAt) {
-    return asAskedAt(listenerName, await this.#voting.beginEpoch(request));
+  async beginQuorumEpoch(request: BeginQuorumEpochRequest, { listenerName }: QuorumRequestContext) {
+    return withListenerEndpoint(listenerName, await this.#voting.beginEpoch(request));
   }
 
-  async endQuorumEpoch(request: EndQuorumEpochRequest, { listenerName }: AskedAt) {
-    return asAskedAt(listenerName, await this.#voting.endEpoch(request));
+  async endQuorumEpoch(request: EndQuorumEpochRequest, { listenerName }: QuorumRequestContext) {
+    return withListenerEndpoint(listenerName, await this.#voting.endEpoch(request));
   }
 
-  async fetch(request: FetchRequest, { listenerName, version }: AskedAt) {
-    return asAskedAt(listenerName, await this.#fetches.fetch(request, version));
+  async fetch(request: FetchRequest, { listenerName, version }: QuorumRequestContext) {
+    return withListenerEndpoint(listenerName, await this.#fetches.fetch(request, version));
   }
 
-  async fetchSnapshot(request: FetchSnapshotRequest, { listenerName }: AskedAt) {
-    return asAskedAt(listenerName, await this.#fetches.fetchSnapshot(request));
+  async fetchSnapshot(request: FetchSnapshotRequest, { listenerName }: QuorumRequestContext) {
+    return withListenerEndpoint(listenerName, await this.#fetches.fetchSnapshot(request));
   }
 
   async addRaftVoter(request: AddRaftVoterRequest) {
@@ -137,7 +137,7 @@ export class QuorumMember implements QuorumRequests {
     return Promise.resolve(quorumResponse(describeQuorum(state, world.clock.nowMs()), request, version));
   }
 
-  updateRaftVoter(request: UpdateRaftVoterRequest, { listenerName }: AskedAt) {
+  updateRaftVoter(request: UpdateRaftVoterRequest, { listenerName }: QuorumRequestContext) {
     return this.#changes.update(request, listenerName);
   }
 

@@ -1,7 +1,7 @@
 /** Several replicas with faults. `SAMSA_SEEDS=500` runs that many seeds, `SAMSA_SEED=7` a single one. */
 import assert from "node:assert";
 import { test } from "node:test";
-import { liveThrough } from "./quorum-fates.ts";
+import { runWithRandomFaults } from "./random-faults.ts";
 import { SimulatedQuorum } from "./simulated-quorum.ts";
 
 const { SAMSA_SEED: one, SAMSA_SEEDS: many } = process.env;
@@ -36,8 +36,8 @@ test("voters are added and removed one at a time, including the leader", async (
     const whole = { ...request, listeners: [endpoint], ackWhenCommitted: true };
     await quorum.until("it has caught up", () => quorum.members[id - 1]?.nextOffset === first?.nextOffset);
     await quorum.pass(1000);
-    const answer = await quorum.settle(first?.client?.requests.addRaftVoter(whole) ?? assert.fail());
-    assert.equal(answer.errorCode, 0, String(answer.errorMessage));
+    const response = await quorum.settle(first?.client?.requests.addRaftVoter(whole) ?? assert.fail());
+    assert.equal(response.errorCode, 0, String(response.errorMessage));
   }
   assert.equal(first?.client?.describeQuorum()?.voters.length, 3);
   const request = { clusterId: null, voterId: 1, voterDirectoryId: first?.directoryId ?? "" };
@@ -98,7 +98,7 @@ test("all quorum members end with the same log after random faults", async () =>
   let committed = 0;
   for (const seed of seeds) {
     try {
-      committed += await liveThrough(seed);
+      committed += await runWithRandomFaults(seed);
     } catch (error) {
       throw new Error(`seed ${seed}`, { cause: error });
     }

@@ -45,7 +45,7 @@ export function leaderEndpoints(state: RaftState): readonly Endpoint[] {
 }
 
 /**
- * Returns the fields of a response that identify the leader. `nodeEndpoints` contains all listeners: see `asAskedAt`.
+ * Returns the fields of a response that identify the leader. `nodeEndpoints` contains all listeners: see `withListenerEndpoint`.
  */
 export function leaderFields(state: RaftState) {
   const { leaderId, leaderEpoch } = knownLeader(state);
@@ -57,12 +57,12 @@ export function leaderFields(state: RaftState) {
  * Returns the response with only the leader's endpoint for the listener that the request came to. While a cluster
  * changes from plaintext to TLS, its nodes use different listeners.
  */
-export function asAskedAt<Answer extends object>(
+export function withListenerEndpoint<Answer extends object>(
   listenerName: string,
-  answer: Answer & { readonly nodeEndpoints?: readonly Endpoint[] },
+  response: Answer & { readonly nodeEndpoints?: readonly Endpoint[] },
 ): Answer {
-  if (answer.nodeEndpoints === undefined) return answer;
-  return { ...answer, nodeEndpoints: answer.nodeEndpoints.filter(({ name }) => name === listenerName) };
+  if (response.nodeEndpoints === undefined) return response;
+  return { ...response, nodeEndpoints: response.nodeEndpoints.filter(({ name }) => name === listenerName) };
 }
 
 /** Returns the error for a request with that epoch; NONE if this replica is its leader. */

@@ -10,7 +10,7 @@ import type { World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { decodeMessage, type Encodable, encodeMessage, type MessageCodec, randomUuid } from "@samsa/protocol";
 import { formatMetadataDirectory } from "../format-metadata-directory.ts";
-import type { AskedAt, Endpoint, QuorumRequests, RaftClient, RaftListener } from "../raft-client.ts";
+import type { Endpoint, QuorumRequestContext, QuorumRequests, RaftClient, RaftListener } from "../raft-client.ts";
 import { createRaftClient } from "../raft-driver.ts";
 import { bytesSerde, MemoryLog } from "../testing.ts";
 import type { QuorumApi, QuorumNetwork } from "./quorum-network.ts";
@@ -164,7 +164,11 @@ export class SimulatedQuorum {
         for (let offset = baseOffset; offset <= lastOffset; offset++) {
           const content = `${epoch}: ${records[offset - baseOffset] ?? "control"}`;
           this.#committed[offset] ??= content;
-          assert.equal(content, this.#committed[offset], `${member.host} must have the same record at ${offset} as the others`);
+          assert.equal(
+            content,
+            this.#committed[offset],
+            `${member.host} must have the same record at ${offset} as the others`,
+          );
         }
       },
       handleLoadSnapshot: ({ id }) => {
@@ -253,7 +257,7 @@ export class SimulatedQuorum {
           const arrive = () => {
             const { client } = member;
             if (client === undefined || !member.isStarted) return;
-            answerOf(client.requests, api, request, listenerName).then(
+            responseOf(client.requests, api, request, listenerName).then(
               (response) => {
                 if (member.client !== client || this.#isLost(member, from)) return;
                 sent.setTimer(this.random.integer(latencyMsMax), () => resolve(recoded(api.response, response)));
@@ -277,7 +281,7 @@ function recoded<T>(codec: MessageCodec<T>, message: Encodable<T>): T {
 }
 
 /** Returns the response of a started replica; one that is still starting does not answer. */
-async function answerOf<Request, Response>(
+async function responseOf<Request, Response>(
   requests: QuorumRequests,
   { request: { name, highestVersion } }: QuorumApi<Request, Response>,
   request: Request,
@@ -289,7 +293,9 @@ async function answerOf<Request, Response>(
     return { supportedFeatures: [kraftVersion] } as Encodable<Response>;
   }
   const at = { listenerName, version: highestVersion };
-  const answer = (requests as unknown as Record<string, (request: unknown, at: AskedAt) => Promise<unknown>>)[method];
-  assert(answer !== undefined, `no method ${method}`);
-  return (await answer.call(requests, request, at)) as Encodable<Response>;
+  const response = (
+    requests as unknown as Record<string, (request: unknown, at: QuorumRequestContext) => Promise<unknown>>
+  )[method];
+  assert(response !== undefined, `no method ${method}`);
+  return (await response.call(requests, request, at)) as Encodable<Response>;
 }

@@ -112,23 +112,23 @@ export class VoterChanges {
     const { state } = this.#replica;
     const { leaderId, leaderEpoch } = knownLeader(state);
     const endpoint = leaderEndpoints(state).find(({ name }) => name === listenerName);
-    const answer = (error: number) => ({
+    const response = (error: number) => ({
       errorCode: error,
       currentLeader: { leaderId, leaderEpoch, host: endpoint?.host ?? "", port: endpoint?.port ?? 0 },
     });
     const epochError = leaderError(this.#replica, request.currentLeaderEpoch);
     const refusal = this.#refusal(request.clusterId, "updating voter");
-    if (refusal !== undefined || epochError !== errorCode.NONE) return answer(refusal?.errorCode ?? epochError);
+    if (refusal !== undefined || epochError !== errorCode.NONE) return response(refusal?.errorCode ?? epochError);
     const { minSupportedVersion: kraftVersionMin, maxSupportedVersion } = request.kRaftVersionFeature;
     const kraftVersion = lastKraftVersion(state.history);
     const isPossible = kraftVersionMin <= kraftVersion && maxSupportedVersion >= kraftVersion;
-    if (!isPossible || request.listeners.length === 0) return answer(errorCode.INVALID_REQUEST);
+    if (!isPossible || request.listeners.length === 0) return response(errorCode.INVALID_REQUEST);
     const key = { id: request.voterId, directoryId: request.voterDirectoryId };
-    if (!this.#voters.some((voter) => isSameReplica(voter.key, key))) return answer(errorCode.VOTER_NOT_FOUND);
+    if (!this.#voters.some((voter) => isSameReplica(voter.key, key))) return response(errorCode.VOTER_NOT_FOUND);
     const voter = { key, endpoints: request.listeners, kraftVersionMin, kraftVersionMax: maxSupportedVersion };
     const voters = withUpdatedVoter(this.#voters, voter);
     if (voters !== undefined) void this.#append([{ type: "voters", voters }]);
-    return answer(errorCode.NONE);
+    return response(errorCode.NONE);
   }
 
   /**
@@ -214,12 +214,12 @@ export class VoterChanges {
     endpoint: Voter["endpoints"][number],
   ): Promise<Pick<Voter, "kraftVersionMin" | "kraftVersionMax"> | VoterChangeResult> {
     try {
-      const answer = await this.#network.call(endpoint, "votes", apiVersionsApi, software);
-      if (answer.errorCode !== errorCode.NONE) {
-        const { name } = errorByCode(answer.errorCode);
+      const response = await this.#network.call(endpoint, "votes", apiVersionsApi, software);
+      if (response.errorCode !== errorCode.NONE) {
+        const { name } = errorByCode(response.errorCode);
         return refused(errorCode.REQUEST_TIMED_OUT, `The new voter returned ${name} for ApiVersions`);
       }
-      const range = answer.supportedFeatures.find(({ name }) => name === kraftVersionFeature);
+      const range = response.supportedFeatures.find(({ name }) => name === kraftVersionFeature);
       const kraftVersion = lastKraftVersion(this.#replica.state.history);
       const { minVersion = 0, maxVersion = 0 } = range ?? {};
       if (minVersion <= kraftVersion && maxVersion >= kraftVersion)

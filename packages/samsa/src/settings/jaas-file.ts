@@ -12,7 +12,7 @@ import {
   loginModules,
   parseJaasFile,
   readListeners,
-  wantsLogin,
+  usesSasl,
 } from "@samsa/metadata/configuration";
 
 type Settings = ReadonlyMap<string, string>;
@@ -48,7 +48,7 @@ function listenersWithLogins(settings: Settings): readonly string[] {
   if (config.firstError() !== undefined) return [];
   try {
     const { protocolOf } = readListeners(config);
-    return [...protocolOf].filter(([, protocol]) => wantsLogin(protocol)).map(([name]) => name);
+    return [...protocolOf].filter(([, protocol]) => usesSasl(protocol)).map(([name]) => name);
   } catch {
     return [];
   }

@@ -11,8 +11,8 @@ import {
   connectionsPerIpOverrides,
   type ListenerEndpoint,
   logDirectories,
-  type OwnLogin,
-  ownLogins,
+  type NodeLogin,
+  nodeLogins,
   parseBootstrapServers,
   parseQuorumVoters,
   readListeners,
@@ -83,8 +83,8 @@ function roleOf(role: string): NodeRole {
 /** Throws `StartError`. */
 function ownLoginsOf(config: BrokerConfig, listeners: BrokerListeners): Required<NodeConfig>["ownLogins"] {
   try {
-    const { atBrokers, atControllers } = ownLogins(config, listeners);
-    const options = (login: OwnLogin | undefined) => (login === undefined ? undefined : saslOptionsOf(login));
+    const { atBrokers, atControllers } = nodeLogins(config, listeners);
+    const options = (login: NodeLogin | undefined) => (login === undefined ? undefined : saslOptionsOf(login));
     return { atBrokers: options(atBrokers), atControllers: options(atControllers) };
   } catch (error) {
     throw Error.isError(error) ? new StartError(error.message) : error;

@@ -8,14 +8,14 @@
 
 import { nearestKey, StartError } from "@samsa/commands/calling";
 import {
-  allowedPlacesKeys,
+  allowedLocationKeys,
   authorizerKeys,
   BrokerConfig,
   brokerConfigError,
   configDefinition,
   dynamicOnlyKeys,
   listenerKey,
-  unbuiltFeaturesOf,
+  unsupportedFeaturesOf,
 } from "@samsa/metadata/configuration";
 import { checkServerSettings } from "@samsa/servers";
 import { ownKeyNames, replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";
@@ -59,7 +59,7 @@ export function checkedProperties(
  * anyway need not be corrected.
  */
 function unbuilt(config: BrokerConfig): string | undefined {
-  const reasons = unbuiltFeaturesOf(config).map(({ reason }) => reason);
+  const reasons = unsupportedFeaturesOf(config).map(({ reason }) => reason);
   return reasons.length === 0 ? undefined : reasons.join("\n");
 }
 
@@ -79,7 +79,7 @@ const complaint = ({ name, hint }: UnknownKey) => `${unknownKey(name)}${hint}`;
 const keysOfNoTable = [
   ...ownKeyNames,
   ...authorizerKeys,
-  ...allowedPlacesKeys,
+  ...allowedLocationKeys,
   // A setting of Kafka's clients, which its brokers do not have.
   "sasl.oauthbearer.header.urlencode",
 ];

@@ -17,7 +17,7 @@ import {
   loginModules,
   parseJaasConfig,
   readListeners,
-  wantsLogin,
+  usesSasl,
 } from "@samsa/metadata/configuration";
 import { isOpenToAll, machineNameFor } from "@samsa/servers/machine-name";
 
@@ -117,7 +117,7 @@ async function settingsOf(admin: Admin, broker: number): Promise<Settings> {
  */
 function loginsOf(own: Settings, described: Settings, all: BrokerListeners): [string, string][] {
   const names = new Set([...all.listeners.map(({ name }) => name), ...all.controllerListenerNames]);
-  const wanting = [...names].filter((name) => wantsLogin(all.protocolOf.get(name) ?? "PLAINTEXT"));
+  const wanting = [...names].filter((name) => usesSasl(all.protocolOf.get(name) ?? "PLAINTEXT"));
   if (wanting.length === 0) return [];
   const ofNodes = [all.interBrokerListenerName, ...all.controllerListenerNames];
   const login = wanting.some((name) => ofNodes.includes(name)) ? passwordIn(own) : undefined;

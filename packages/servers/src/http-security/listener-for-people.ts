@@ -8,7 +8,7 @@ import {
   type ListenerEndpoint,
   listenerLogins,
   readListeners,
-  wantsLogin,
+  usesSasl,
 } from "@samsa/metadata/configuration";
 import { isLoopback, openListener, strangersMayDoAll, wantsCertificate } from "./open-listener.ts";
 
@@ -28,7 +28,7 @@ export function listenerForPeople(config: BrokerConfig, host: string): ListenerF
 
 /** Like `listenerForPeople`, for web pages, which can also log in by token. */
 export function listenerForPages(config: BrokerConfig, host: string): ListenerForPeople | undefined {
-  return listenerWithLogins(config, host, ({ securityProtocol }) => wantsLogin(securityProtocol));
+  return listenerWithLogins(config, host, ({ securityProtocol }) => usesSasl(securityProtocol));
 }
 
 function listenerWithLogins(
@@ -48,7 +48,7 @@ function listenerWithLogins(
   const nodesOwn = listeners.find(({ name }) => name === between);
   return {
     name: found.name,
-    wantsLogin: wantsLogin(found.securityProtocol),
+    wantsLogin: usesSasl(found.securityProtocol),
     isEncrypted: isEncrypted(found),
     withCertificate: [found, nodesOwn].find((listener) => listener !== undefined && isEncrypted(listener))?.name,
   };
@@ -70,7 +70,7 @@ function isEncrypted({ securityProtocol }: ListenerEndpoint): boolean {
 
 function takesPasswords(config: BrokerConfig, { name, securityProtocol }: ListenerEndpoint): boolean {
   return (
-    wantsLogin(securityProtocol) &&
+    usesSasl(securityProtocol) &&
     listenerLogins(config, name).mechanisms.some((mechanism) => mechanism !== "OAUTHBEARER")
   );
 }

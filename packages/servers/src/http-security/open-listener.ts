@@ -7,7 +7,7 @@ import {
   type BrokerConfig,
   type ListenerEndpoint,
   readListeners,
-  wantsLogin,
+  usesSasl,
 } from "@samsa/metadata/configuration";
 
 const loopback = /^(localhost|127\.[\d.]+|\[?::1\]?)$/i;
@@ -19,7 +19,7 @@ export function isLoopback(host: string): boolean {
 
 /** Whether the listener requires neither a login nor a certificate. */
 export function letsAnybodyIn(config: BrokerConfig, listener: ListenerEndpoint): boolean {
-  return !wantsLogin(listener.securityProtocol) && !wantsCertificate(config, listener);
+  return !usesSasl(listener.securityProtocol) && !wantsCertificate(config, listener);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** How a server connects to its node: as the node itself, and for its users. */
 import { shownAddress } from "@samsa/commands/terminal";
-import { ownLogins, readListeners } from "@samsa/metadata/configuration";
+import { nodeLogins, readListeners } from "@samsa/metadata/configuration";
 import type { SetupMessage } from "../definition/messages.ts";
 import type { ListenerForPeople } from "../http-security/listener-for-people.ts";
 import { voucherOf } from "../http-security/voucher-of-node.ts";
@@ -32,7 +32,7 @@ async function ownConnection(environment: ServerEnvironment): Promise<SetupMessa
   const { config, world, siblingToken } = environment;
   const listeners = readListeners(config);
   const name = listeners.interBrokerListenerName;
-  const own = { login: ownLogins(config, listeners).atBrokers, siblingToken };
+  const own = { login: nodeLogins(config, listeners).atBrokers, siblingToken };
   const brokers = addressOf(environment, name);
   if (listeners.protocolOf.get(name)?.endsWith("SSL") !== true) return { ...own, connection: { brokers } };
   const { readClientTls } = await import("@samsa/metadata/tls");

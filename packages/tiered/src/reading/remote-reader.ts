@@ -19,7 +19,7 @@ import {
   parseEpochEntries,
   type ReadRequest,
   type ReadResult,
-  type RemoteBeginning,
+  type RemoteStartState,
   withOnlyOpenTransactions,
 } from "@samsa/log";
 import { errorCode, type Int64 } from "@samsa/protocol";
@@ -108,7 +108,7 @@ export class RemoteReader {
   async stateBehind(
     partition: TieredPartition,
     segment: RemoteSegment,
-  ): Promise<Omit<RemoteBeginning, "logStartOffset">> {
+  ): Promise<Omit<RemoteStartState, "logStartOffset">> {
     const stored = new StoredSegment(this.#options, partition, segment);
     const { epochCheckpoint, producerSnapshot: all } = await loaded(() => stored.head());
     const epochs = parseEpochEntries(epochCheckpoint.toString("utf8"));

@@ -3,7 +3,7 @@
  * and the work does not depend on a connection.
  */
 import { type Clock, type Logger, messageOf, ObjectStoreError } from "@samsa/env";
-import { someAtOnce } from "@samsa/log";
+import { forEachConcurrently } from "@samsa/log";
 import { ProtocolError } from "@samsa/protocol";
 import { readSchemas, type SavedSchemas } from "./saved-schemas.ts";
 import { otherWriter, type StoredTopicState, storedTopicState } from "./stored-topic-state.ts";
@@ -124,7 +124,7 @@ export class Recoveries {
     };
     const stored = await findStoredTopics(store, prefix, { names, progress });
     const topics: TopicRecovery[] = [];
-    await someAtOnce(topicsAtOnce, stored, async (each) => {
+    await forEachConcurrently(topicsAtOnce, stored, async (each) => {
       try {
         const found = await storedTopicState(this.#options, each);
         if (found.partitions.length > 0) topics.push(await this.#found(found, stored, names));
@@ -141,7 +141,7 @@ export class Recoveries {
     recovery.topics = topics.sort((one, other) => (one.name < other.name ? -1 : 1));
     if (validateOnly) return;
     for (const topic of recoverable) topic.state = "waiting";
-    await someAtOnce(topicsAtOnce, recoverable, (topic) => this.#recover(topic));
+    await forEachConcurrently(topicsAtOnce, recoverable, (topic) => this.#recover(topic));
   }
 
   async #schemasOf(topics: readonly TopicRecovery[]): Promise<SavedSchemas[]> {

@@ -1,6 +1,6 @@
 /** What is known of a topic in the store before it is recovered, and why it must not be. */
 import { type ObjectStore, ObjectStoreError } from "@samsa/env";
-import { someAtOnce } from "@samsa/log";
+import { forEachConcurrently } from "@samsa/log";
 import { type Int64, ProtocolError } from "@samsa/protocol";
 import type { DescribedSegment } from "../layout/manifest.ts";
 import { segmentObjects } from "../layout/object-names.ts";
@@ -41,7 +41,7 @@ export async function storedTopicState(place: StorePlace, stored: StoredTopic): 
   const note = await readTopicNote(place.store, place.prefix, stored);
   const partitions: RecoverablePartition[] = [];
   let copiedMs = 0;
-  await someAtOnce(readsAtOnce, stored.partitions, async (partition) => {
+  await forEachConcurrently(readsAtOnce, stored.partitions, async (partition) => {
     const last = await lastSegment(place, partition);
     if (last === undefined) return;
     copiedMs = Math.max(copiedMs, last.createdMs);

@@ -7,7 +7,7 @@
  * is repeated.
  */
 import type { Clock } from "@samsa/env";
-import { someAtOnce } from "@samsa/log";
+import { forEachConcurrently } from "@samsa/log";
 import { recordOf } from "../copying/partition-upkeep.ts";
 import type { DescribedSegment } from "../layout/manifest.ts";
 import { segmentObjects, type TieredPartition } from "../layout/object-names.ts";
@@ -107,7 +107,7 @@ async function readSegments(
   progress: RecoveryProgress,
 ): Promise<DescribedSegment[]> {
   const segments: DescribedSegment[] = [];
-  await someAtOnce(readsAtOnce, partition.segments, async (segment) => {
+  await forEachConcurrently(readsAtOnce, partition.segments, async (segment) => {
     if (segment.isComplete) {
       const described = await readDescribed(tools, partition, segment);
       if (described === undefined) progress.segmentsDamaged++;

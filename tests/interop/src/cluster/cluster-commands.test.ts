@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { levelsOfRelease, releases } from "../../../../packages/metadata/src/features/kafka-releases.ts";
+import { kafkaReleases, levelsOfRelease } from "../../../../packages/metadata/src/features/kafka-releases.ts";
 import { type RunResult, run } from "../processes.ts";
 import {
   brokerUnderTest,
@@ -138,7 +138,7 @@ test("a reassignment that is held back is listed and cancelled", async () => {
 
 test("features: the levels of each release are those of Kafka's tool, and one goes down and up again", async () => {
   // The tools of 4.3.1 do not know later releases.
-  const known = releases.filter((release) => release !== "4.4");
+  const known = kafkaReleases.filter((release) => release !== "4.4");
   const theirs = await kafka(...known.map((release) => `kafka-features version-mapping --release-version ${release}`));
   for (const [index, release] of known.entries()) {
     const [metadata, ...others] = Array.from(levelsOfRelease(release) ?? [], ([name, level]) => `${name}=${level}`);

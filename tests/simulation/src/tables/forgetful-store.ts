@@ -1,8 +1,8 @@
 /** An object store that refuses requests, forgets answers, answers late, and carries out writes that have timed out. */
 import { type Clock, type ObjectStore, ObjectStoreError } from "@samsa/env";
-import { type BucketTrouble, SimulatedBucket, type Simulation } from "@samsa/env/simulated";
+import { type BucketFault, SimulatedBucket, type Simulation } from "@samsa/env/simulated";
 
-const troubles: readonly BucketTrouble[] = ["unavailable", "unavailable", "cut short", "unanswered", "unanswered"];
+const troubles: readonly BucketFault[] = ["unavailable", "unavailable", "cut short", "unanswered", "unanswered"];
 const delayMsMax = 20_000;
 
 export class ForgetfulStore {

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka, silentLogger, text } from "@samsa/client";
-import { type BucketRequest, type BucketTrouble, SimulatedBucket, type Simulation } from "@samsa/env/simulated";
+import { type BucketFault, type BucketRequest, SimulatedBucket, type Simulation } from "@samsa/env/simulated";
 
 const settings = {
   "remote.log.storage.system.enable": "true",
@@ -24,7 +24,7 @@ export const calm = { topic: "calm", partitions: 3 } as const;
 export const wild = { topic: "wild", partitions: 1 } as const;
 type Topic = typeof calm | typeof wild;
 
-const troubles: readonly BucketTrouble[] = ["refused", "unavailable", "cut short", "unanswered", "late"];
+const troubles: readonly BucketFault[] = ["refused", "unavailable", "cut short", "unanswered", "late"];
 const waitMsMax = 120_000;
 
 export class TieredCluster {
@@ -65,7 +65,7 @@ export class TieredCluster {
   /** From now on one of `oneOf` objects has a trouble, up to three times. */
   disturb(oneOf: number): void {
     const { random } = this.simulation.world("troubles");
-    const left = new Map<string, { readonly trouble: BucketTrouble; times: number } | undefined>();
+    const left = new Map<string, { readonly trouble: BucketFault; times: number } | undefined>();
     this.bucket.troubleOf = ({ kind, key }: BucketRequest) => {
       const name = `${kind} ${key}`;
       if (!left.has(name)) {

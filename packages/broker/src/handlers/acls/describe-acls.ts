@@ -3,7 +3,7 @@
  * (KIP-290); 2: flexible; 3: users as resources (KIP-373).
  */
 
-import { matches } from "@samsa/metadata/acls";
+import { matchesAclFilter } from "@samsa/metadata/acls";
 import type { Acl } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import { describeAclsRequest } from "@samsa/protocol/messages/describe-acls-request";
@@ -24,7 +24,7 @@ export const describeAcls = defineHandler({
       exchange.answer({ errorCode: errorCode.SECURITY_DISABLED, errorMessage });
       return;
     }
-    const meant = [...acls].filter((acl) => matches(exchange.request, acl));
+    const meant = [...acls].filter((acl) => matchesAclFilter(exchange.request, acl));
     const byResource = Map.groupBy(meant, resourceKey).values();
     const resources = [...byResource].flatMap((same) => same.slice(0, 1).map((first) => ({ ...first, acls: same })));
     exchange.answer({ resources });

@@ -2,7 +2,7 @@
  * AlterConfigs (key 33): replaces the whole dynamic configuration of a resource; keys that are not named return to
  * their defaults. Deprecated in favour of IncrementalAlterConfigs. Versions 0 to 2; 2: flexible.
  */
-import { incrementally } from "@samsa/metadata";
+import { toIncrementalAlterConfigs } from "@samsa/metadata";
 import { alterConfigsRequest } from "@samsa/protocol/messages/alter-configs-request";
 import { alterConfigsResponse } from "@samsa/protocol/messages/alter-configs-response";
 import { defineHandler } from "../handler.ts";
@@ -18,7 +18,9 @@ export const alterConfigs = defineHandler({
     const { request, context, connection } = exchange;
     const { configurations } = services.partitions.visible;
     // The request goes to the controller unconverted: only it knows what is set at that moment.
-    const named = new Map(request.resources.map((resource) => [incrementally(resource, configurations), resource]));
+    const named = new Map(
+      request.resources.map((resource) => [toIncrementalAlterConfigs(resource, configurations), resource]),
+    );
     const altered = {
       resources: [...named.keys()],
       validateOnly: request.validateOnly,

@@ -8,13 +8,13 @@ import { invalidTopicName, nodeConfiguration } from "@samsa/metadata";
 import {
   type BrokerConfig,
   type ConfigScope,
+  configDocumentation,
   type DescribedConfig,
   describeBrokerConfigs,
   describeClientMetricsConfigs,
   describeClusterWideBrokerConfigs,
   describeGroupConfigs,
   describeTopicConfigs,
-  meaningOf,
 } from "@samsa/metadata/configuration";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import {
@@ -98,7 +98,8 @@ function describeResource(
     configs: wanted.map((config) => ({
       ...config,
       synonyms: includeSynonyms ? config.synonyms.map((synonym) => ({ ...synonym })) : [],
-      documentation: includeDocumentation && scope !== undefined ? (meaningOf(scope, config.name) ?? null) : null,
+      documentation:
+        includeDocumentation && scope !== undefined ? (configDocumentation(scope, config.name) ?? null) : null,
     })),
   };
 }

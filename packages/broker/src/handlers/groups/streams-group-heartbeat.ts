@@ -4,7 +4,7 @@
  *
  * The internal topics of the application are created here, with the client's permissions.
  */
-import { streamsGroupHeartbeat as heartbeat, type StreamsHeartbeatAnswer, streamsStatus } from "@samsa/coordinator";
+import { streamsGroupHeartbeat as heartbeat, type StreamsHeartbeatResponse, streamsStatus } from "@samsa/coordinator";
 import { invalidTopicName } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import {
@@ -73,7 +73,7 @@ const errorsShownMax = 3;
 
 /** Starts the creation of missing topics. Errors of earlier attempts are added to the status for missing topics. */
 function withTopics(
-  { response, topicsToCreate }: StreamsHeartbeatAnswer,
+  { response, topicsToCreate }: StreamsHeartbeatResponse,
   connection: ClientConnection,
   applicationTopics: ApplicationTopics,
 ): StreamsGroupHeartbeatResponse {

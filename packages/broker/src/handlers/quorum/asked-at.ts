@@ -1,7 +1,10 @@
 /** How a request of another controller, or of a broker that follows the metadata log, has arrived. */
-import type { AskedAt } from "@samsa/raft";
+import type { QuorumRequestContext } from "@samsa/raft";
 import type { Exchange } from "../handler.ts";
 
-export function askedAt({ connection, version }: Pick<Exchange<unknown, unknown>, "connection" | "version">): AskedAt {
+export function askedAt({
+  connection,
+  version,
+}: Pick<Exchange<unknown, unknown>, "connection" | "version">): QuorumRequestContext {
   return { listenerName: connection.listenerName, version };
 }

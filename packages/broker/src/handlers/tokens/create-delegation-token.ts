@@ -2,7 +2,7 @@
  * CreateDelegationToken (key 38): creates a token that authenticates as its owner (KIP-48). Versions 1 to 3. 2:
  * flexible; 3: an owner other than the requester (KIP-373).
  */
-import { namedParties, principalText, tokenParties } from "@samsa/metadata";
+import { principalText, tokenOwnerAndRequester, tokenPrincipalFields } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import { createDelegationTokenRequest } from "@samsa/protocol/messages/create-delegation-token-request";
 import { createDelegationTokenResponse } from "@samsa/protocol/messages/create-delegation-token-response";
@@ -17,11 +17,11 @@ export const createDelegationToken: Handler = defineHandler({
   authorize: "each item",
   async handle(exchange, { controller }) {
     const { request, connection, context, version } = exchange;
-    const parties = tokenParties(request, context);
+    const parties = tokenOwnerAndRequester(request, context);
     const [owner, requester] = [principalText(parties.owner), principalText(parties.requester)];
     const refuse = (code: number) =>
       exchange.answer({
-        ...namedParties(parties, version),
+        ...tokenPrincipalFields(parties, version),
         errorCode: code,
         issueTimestampMs: noTimestamp,
         expiryTimestampMs: noTimestamp,

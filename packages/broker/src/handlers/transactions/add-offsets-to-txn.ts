@@ -4,7 +4,7 @@
  *
  * 2: PRODUCER_FENCED; 3: flexible; 4: TRANSACTION_ABORTABLE. Clients of transaction version 2 do not need it.
  */
-import { addPartitions, fencedAs, partitionSet } from "@samsa/coordinator";
+import { addPartitions, fencedErrorFor, partitionSet } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { addOffsetsToTxnRequest } from "@samsa/protocol/messages/add-offsets-to-txn-request";
 import { addOffsetsToTxnResponse } from "@samsa/protocol/messages/add-offsets-to-txn-response";
@@ -34,6 +34,6 @@ export const addOffsetsToTxn = defineHandler({
     const partitions = partitionSet([{ name: groups.topic.name, partitions: [partition] }]);
     const request = { transactionalId, producerId: Number(producerId), producerEpoch, partitions, version: 0 };
     const error = await transactions.run(transactionalId, addPartitions, request, requestContextOf(exchange));
-    exchange.answer({ errorCode: fencedAs(error, { knowsFenced: exchange.version >= knowsFencedVersion }) });
+    exchange.answer({ errorCode: fencedErrorFor(error, { knowsFenced: exchange.version >= knowsFencedVersion }) });
   },
 });

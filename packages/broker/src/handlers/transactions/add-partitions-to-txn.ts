@@ -8,7 +8,7 @@
 import {
   addPartitions,
   eachPartition,
-  fencedAs,
+  fencedErrorFor,
   type PartitionSet,
   partitionSet,
   verifyPartitions,
@@ -116,7 +116,7 @@ async function ask(
   }
   const version = exchange.version >= ofBrokersVersion ? raisedEpochVersion : 0;
   const error = await transactions.run(transactionalId, addPartitions, { ...asked, version }, context);
-  return () => fencedAs(error, { knowsFenced: exchange.version >= knowsFencedVersion });
+  return () => fencedErrorFor(error, { knowsFenced: exchange.version >= knowsFencedVersion });
 }
 
 function resultsOf(partitions: PartitionSet, errorOf: ErrorOf) {

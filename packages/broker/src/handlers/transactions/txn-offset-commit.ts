@@ -4,7 +4,7 @@
  * 2: leader epochs; 3: flexible, and the group member (KIP-447); 4: TRANSACTION_ABORTABLE; 5: the broker adds the
  * partition to the transaction (KIP-890); 6: topic ids, member epochs (KIP-1319).
  */
-import { type AnsweredTopic, txnOffsetCommit as commit, partitionSet, refusedTopics } from "@samsa/coordinator";
+import { txnOffsetCommit as commit, partitionSet, refusedTopics, type TopicResponse } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import {
   type TxnOffsetCommitRequest,
@@ -49,7 +49,7 @@ async function commitKnown(
   exchange: Exchange<TxnOffsetCommitRequest, TxnOffsetCommitResponse>,
   services: NodeServices,
   topics: Topics,
-): Promise<readonly AnsweredTopic[]> {
+): Promise<readonly TopicResponse[]> {
   const { request, version } = exchange;
   const error = request.groupId === "" ? errorCode.INVALID_GROUP_ID : await admissionError(exchange, services);
   if (error !== errorCode.NONE) return refusedTopics(topics, errorForClient(error, version));

@@ -5,16 +5,16 @@
  * the keys are reloaded at once, but at most every `unknownKeyReadsMsMin`, as any client can name unknown keys.
  */
 import { backoffMs, type Clock, type Logger, messageOf, type Timer } from "@samsa/env";
-import type { TokenKeysPlace } from "@samsa/metadata/configuration";
+import type { JwksEndpoint } from "@samsa/metadata/configuration";
 import { unknownKeyReadsMsMin } from "../../limits.ts";
 
 /** Rejects with the reason. Has a timeout. */
-export type ReadTokenKeys = (place: TokenKeysPlace) => Promise<string>;
+export type ReadTokenKeys = (place: JwksEndpoint) => Promise<string>;
 
 export interface TokenKeysOptions<Keys> {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly place: TokenKeysPlace;
+  readonly place: JwksEndpoint;
   readonly read: ReadTokenKeys;
   readonly parse: (text: string) => Keys | Promise<Keys>;
 }

@@ -2,7 +2,7 @@
 import { ShareGroupRequests } from "@samsa/coordinator";
 import type { World } from "@samsa/env";
 import type { ControllerRequests, MetadataRecord } from "@samsa/metadata";
-import { wantsLogin } from "@samsa/metadata/configuration";
+import { usesSasl } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { RaftClient } from "@samsa/raft";
 import type { Recoveries } from "@samsa/tiered";
@@ -109,7 +109,7 @@ function openTokenChecks(opening: Opening, configuration: ConfigurationInForce):
   const checks = new TokenChecks(opening.world, readTokenKeys);
   opening.closeWith(async () => checks.close());
   for (const { name, securityProtocol } of listeners) {
-    const tokens = wantsLogin(securityProtocol) ? loginsInForce(configuration.current, name).tokens : undefined;
+    const tokens = usesSasl(securityProtocol) ? loginsInForce(configuration.current, name).tokens : undefined;
     if (tokens === undefined) continue;
     checks.checkBy(tokens);
     for (const warning of warningsOf(tokens)) opening.world.logger.warn(`Listener ${name}: ${warning}`);

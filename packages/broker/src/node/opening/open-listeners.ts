@@ -2,7 +2,7 @@
  * Binds a node's listeners. Requests wait until each is opened, so port 0 has become a real port before it is
  * advertised.
  */
-import { BrokerConfig, wantsLogin } from "@samsa/metadata/configuration";
+import { BrokerConfig, usesSasl } from "@samsa/metadata/configuration";
 import { ConnectionCounts } from "@samsa/transport";
 import { isControllerListener } from "../../configuration/node-config-check.ts";
 import { PartialRequests } from "../../connections/partial-requests.ts";
@@ -52,7 +52,7 @@ export async function openListeners(
       clock: world.clock,
       counters,
       identify: tls.identifierOf(listenerConfig.name),
-      logins: wantsLogin(listenerConfig.securityProtocol) ? logins : undefined,
+      logins: usesSasl(listenerConfig.securityProtocol) ? logins : undefined,
       services: services[role],
       quotas: role === "broker" ? quotas.clients : undefined,
       budget,

@@ -3,15 +3,15 @@
  * or with the application's own function.
  */
 import { murmur2, partitionOfKey } from "@samsa/protocol";
-import type { Writable } from "@samsa/protocol/records";
+import type { WritableValue } from "@samsa/protocol/records";
 import { crc32 } from "./crc32.ts";
 import { kafkajsLegacyHash } from "./kafkajs-legacy-hash.ts";
 
 export interface PartitionChoice {
   readonly topic: string;
   /** The serialized key, as a string or bytes. */
-  readonly key: Writable;
-  readonly value: Writable;
+  readonly key: WritableValue;
+  readonly value: WritableValue;
   readonly partitionCount: number;
 }
 
@@ -54,7 +54,7 @@ export function partitionerOf(partitioner: Partitioner | PartitionerName | undef
 }
 
 /** Chooses the partition of a key as Java's producer does; undefined without a key. */
-export function partitionByKey(key: Writable, partitionCount: number): number | undefined {
+export function partitionByKey(key: WritableValue, partitionCount: number): number | undefined {
   return key === null ? undefined : partitionOfKey(bytesOf(key), partitionCount);
 }
 
@@ -64,6 +64,6 @@ function byKey(partitionOf: (key: Uint8Array, partitionCount: number) => number)
 
 const noBytes = Buffer.alloc(0);
 
-function bytesOf(key: Writable): Uint8Array {
+function bytesOf(key: WritableValue): Uint8Array {
   return typeof key === "string" ? Buffer.from(key) : (key ?? noBytes);
 }

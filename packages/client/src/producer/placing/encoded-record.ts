@@ -1,5 +1,5 @@
 /** A serialized record. The caller's values are validated here, so that an invalid one fails only its own record. */
-import type { HeaderToWrite, Writable } from "@samsa/protocol/records";
+import type { HeaderToWrite, WritableValue } from "@samsa/protocol/records";
 import { KafkaError } from "../../kafka-error.ts";
 import { listOfHeaders } from "../../values/repeated-headers.ts";
 import type { RecordToSend } from "../producer.ts";
@@ -7,8 +7,8 @@ import type { RecordToSend } from "../producer.ts";
 export interface EncodedRecord {
   readonly topic: string;
   readonly partition: number | ((partitionCount: number) => number | undefined) | undefined;
-  readonly key: Writable;
-  readonly value: Writable;
+  readonly key: WritableValue;
+  readonly value: WritableValue;
   readonly headers: readonly HeaderToWrite[] | undefined;
   /** Whole milliseconds since 1970. */
   readonly timestamp: number;
@@ -45,7 +45,7 @@ export function checkedTimestamp(timestamp: unknown, topic: string): number {
 }
 
 /** `what` returns the name of the key or value for the message. Throws KafkaError BAD_VALUE. */
-export function checkedBytes(bytes: Writable, what: () => string): Writable {
+export function checkedBytes(bytes: WritableValue, what: () => string): WritableValue {
   if (bytes === null || typeof bytes === "string" || isBytes(bytes)) return bytes;
   throw new KafkaError("BAD_VALUE", `${what()} is ${shownValue(bytes)}; expected a string or bytes`);
 }
@@ -87,11 +87,11 @@ export function ownedBytes({ key, value, headers = [] }: EncodedRecord): number 
   return bytes;
 }
 
-function bytesIn(bytes: Writable): number {
+function bytesIn(bytes: WritableValue): number {
   return bytes === null || typeof bytes === "string" ? 0 : bytes.length;
 }
 
-function ownBytes(bytes: Writable): Writable {
+function ownBytes(bytes: WritableValue): WritableValue {
   return bytes === null || typeof bytes === "string" ? bytes : Buffer.from(bytes);
 }
 

@@ -2,7 +2,7 @@
  * A batch of records for one partition. It has an entry for each record whose result somebody awaits, and none for the
  * others.
  */
-import { type HeaderToWrite, RecordBatchWriter, type Writable } from "@samsa/protocol/records";
+import { type HeaderToWrite, RecordBatchWriter, type WritableValue } from "@samsa/protocol/records";
 import type { KafkaError } from "../../kafka-error.ts";
 import type { SentRecord } from "../delivery.ts";
 import type { UnseenFailure } from "../unseen-failures.ts";
@@ -127,7 +127,12 @@ export class ProducerBatch {
   }
 
   /** Adds a record and returns its index in the batch. */
-  add(timestamp: number, key: Writable, value: Writable, headers: readonly HeaderToWrite[] | undefined): number {
+  add(
+    timestamp: number,
+    key: WritableValue,
+    value: WritableValue,
+    headers: readonly HeaderToWrite[] | undefined,
+  ): number {
     this.writer.append(timestamp, key, value, headers);
     return this.#timestamps.push(timestamp) - 1;
   }

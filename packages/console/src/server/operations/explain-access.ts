@@ -1,6 +1,6 @@
 /** Whether a user may do something, and what decides it: a rule, or a setting of the brokers. */
 import { KafkaError } from "@samsa/client";
-import { type AccessAnswer, explainAccess as decide, resourcesAsked } from "@samsa/metadata/acls";
+import { type AccessExplanation, explainAccess as decide, resourcesToCheck } from "@samsa/metadata/acls";
 import { Type } from "typebox";
 import { allowsWithoutRule } from "../access/allows-without-rule.ts";
 import { operationName, principal, resource } from "../access/rule-input.ts";
@@ -10,9 +10,9 @@ export interface ExplainedAccess {
   /** Null if that depends on a setting that the brokers do not say. */
   readonly isAllowed: boolean | null;
   readonly because: "rule" | "no-rule-allows" | "no-rule" | "no-authorizer";
-  readonly rule: AccessAnswer["rule"];
+  readonly rule: AccessExplanation["rule"];
   /** The addresses from which it is otherwise. */
-  readonly elsewhere: AccessAnswer["elsewhere"];
+  readonly elsewhere: AccessExplanation["elsewhere"];
 }
 
 export const explainAccess = operation({
@@ -23,7 +23,7 @@ export const explainAccess = operation({
     const none = { rule: null, elsewhere: [] };
     try {
       const lists = await Promise.all(
-        resourcesAsked(question).map((each) => admin.acls.list({ ...each, patternType: "MATCH" })),
+        resourcesToCheck(question).map((each) => admin.acls.list({ ...each, patternType: "MATCH" })),
       );
       const { isAllowed, rule, elsewhere } = decide(lists.flat(), question);
       if (isAllowed === null) return { isAllowed: await allowsWithoutRule(admin), because: "no-rule", ...none };

@@ -5,8 +5,8 @@ import { ClassicGroup } from "../../classic-groups/classic-group.ts";
 import type { GroupState } from "../../group-coordinator/group-state.ts";
 import { type ApiError, isError } from "../../groups/api-error.ts";
 import type { GroupChange } from "../../groups/group-change.ts";
+import { groupFullError, groupNotFoundError, memberOrError } from "../../groups/group-lookup.ts";
 import { memberEpoch, memberEpochError } from "../../groups/members/member-epoch.ts";
-import { fullError, missingGroup, namedMember } from "../../groups/named-group.ts";
 import { includesAll } from "../../groups/partition-epochs.ts";
 import type { RequestContext } from "../../runtime/coordinator-operation.ts";
 import { ConsumerGroup } from "../consumer-group.ts";
@@ -22,7 +22,7 @@ export function findGroup(
 ): ConsumerGroup | ApiError {
   const group = joinedGroup(state, request, change);
   if (isError(group)) return group;
-  return fullError(group, state.settings().consumerMembersMax, request.memberId) ?? group;
+  return groupFullError(group, state.settings().consumerMembersMax, request.memberId) ?? group;
 }
 
 /** An empty classic group is replaced by a new consumer group; one with members is upgraded. */
@@ -39,7 +39,7 @@ function joinedGroup(
     change.records.push(...(present?.deletionRecords() ?? []));
     return new ConsumerGroup(groupId);
   }
-  return missingGroup(groupId, present, "consumer", "Consumer group");
+  return groupNotFoundError(groupId, present, "consumer", "Consumer group");
 }
 
 export function findMember(
@@ -52,7 +52,7 @@ export function findMember(
   const memberId = request.memberId === "" ? randomUuid(state.services.random.bytes(16)) : request.memberId;
   const isJoining = epoch === memberEpoch.joining;
   if (instanceId === null) {
-    const member = isJoining ? (group.members.get(memberId) ?? newMember(memberId)) : namedMember(group, memberId);
+    const member = isJoining ? (group.members.get(memberId) ?? newMember(memberId)) : memberOrError(group, memberId);
     return isError(member) ? member : (epochError(member, request) ?? member);
   }
   const present = group.memberOfInstance(instanceId);

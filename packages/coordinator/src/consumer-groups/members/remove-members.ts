@@ -4,8 +4,8 @@ import type { GroupChange } from "../../groups/group-change.ts";
 import { cancelTimers } from "../../groups/members/member-timers.ts";
 import { metadataHash } from "../../groups/metadata-hash.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
-import { epochRecord, withoutMemberRecords, withoutRegexRecord } from "../consumer-group-records.ts";
-import { downgradeGroup, speakClassicOnly } from "../migration/downgrade-group.ts";
+import { epochRecord, memberTombstones, regexTombstone } from "../consumer-group-records.ts";
+import { allUseClassicProtocol, downgradeGroup } from "../migration/downgrade-group.ts";
 import { subscribedTopics } from "../subscribed-topics.ts";
 import type { ConsumerMember } from "./consumer-member.ts";
 
@@ -17,17 +17,17 @@ export function removeMembers(
 ): void {
   if (members.size === 0) return;
   const staying = [...group.members.values()].filter((member) => !members.has(member));
-  if (speakClassicOnly(state, staying)) {
+  if (allUseClassicProtocol(state, staying)) {
     downgradeGroup(state, group, { members: staying, needsRebalance: true }, change);
     return;
   }
   for (const { id } of members) {
-    change.records.push(...withoutMemberRecords(group.id, id));
+    change.records.push(...memberTombstones(group.id, id));
     change.whenAppended(() => cancelTimers(state, { groupId: group.id, memberId: id }));
   }
   const regexes = new Map(group.regexes);
   for (const regex of unusedRegexes(members, staying)) {
-    change.records.push(withoutRegexRecord(group.id, regex));
+    change.records.push(regexTombstone(group.id, regex));
     regexes.delete(regex);
   }
   const hash = metadataHash(subscribedTopics(staying, regexes), state.services.image());

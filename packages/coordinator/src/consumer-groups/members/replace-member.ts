@@ -5,12 +5,7 @@ import type { GroupChange } from "../../groups/group-change.ts";
 import { memberEpoch } from "../../groups/members/member-epoch.ts";
 import { cancelTimers } from "../../groups/members/member-timers.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
-import {
-  currentAssignmentRecord,
-  memberRecord,
-  targetRecord,
-  withoutMemberRecords,
-} from "../consumer-group-records.ts";
+import { currentAssignmentRecord, memberRecord, memberTombstones, targetRecord } from "../consumer-group-records.ts";
 import type { ConsumerMember } from "./consumer-member.ts";
 
 export function replaceMember(
@@ -22,7 +17,7 @@ export function replaceMember(
 ): ConsumerMember {
   const member = { ...present, id: memberId, epoch: memberEpoch.joining, previousEpoch: memberEpoch.joining };
   change.records.push(
-    ...withoutMemberRecords(group.id, present.id),
+    ...memberTombstones(group.id, present.id),
     memberRecord(group.id, member),
     targetRecord(group.id, memberId, group.targets.get(present.id) ?? noAssignment),
     currentAssignmentRecord(group.id, member),

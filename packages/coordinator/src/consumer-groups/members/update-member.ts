@@ -12,14 +12,14 @@ import {
   currentAssignmentRecord,
   epochRecord,
   memberRecord,
-  withoutPartitionMetadataRecord,
+  partitionMetadataTombstone,
 } from "../consumer-group-records.ts";
-import { reconciled, type Target } from "../reconciliation.ts";
+import { reconcileMember, type Target } from "../reconciliation.ts";
 import { type RegexSubscription, updateRegex } from "../regexes/topic-regexes.ts";
 import { subscribedTopics, topicsOf } from "../subscribed-topics.ts";
-import { membersWith, targetFor } from "../target-assignment.ts";
+import { membersIncluding, targetFor } from "../target-assignment.ts";
 import { type ConsumerMember, isReconciled, isSameMetadata, memberState } from "./consumer-member.ts";
-import { liftDeadline, setRevocationDeadline } from "./member-deadlines.ts";
+import { cancelDeadline, setRevocationDeadline } from "./member-deadlines.ts";
 
 export interface MemberUpdate extends RegexSubscription {
   /** The partitions that the member reports; null if the request does not include them. */
@@ -50,10 +50,10 @@ export function updateSubscription(
   };
 }
 
-function updateEpoch({ state, group, member }: MemberUpdate, isNews: boolean, change: GroupChange): number {
-  const topicNames = () => subscribedTopics(membersWith(group, member), group.regexes);
-  const epoch = updateGroupEpoch(state, group, { isNews, topicNames }, epochRecord, change);
-  if (group.hasPartitionMetadata) change.records.push(withoutPartitionMetadataRecord(group.id));
+function updateEpoch({ state, group, member }: MemberUpdate, hasChanged: boolean, change: GroupChange): number {
+  const topicNames = () => subscribedTopics(membersIncluding(group, member), group.regexes);
+  const epoch = updateGroupEpoch(state, group, { isNews: hasChanged, topicNames }, epochRecord, change);
+  if (group.hasPartitionMetadata) change.records.push(partitionMetadataTombstone(group.id));
   return epoch;
 }
 
@@ -67,7 +67,7 @@ function reconcile(
   if (!hasSubscriptionChanged && isReconciled(member, target.epoch)) return member;
   const names = topicsOf(member, group.regexes);
   const { topics } = state.services.image();
-  const next = reconciled(member, {
+  const next = reconcileMember(member, {
     target,
     hasSubscriptionChanged,
     owned,
@@ -88,7 +88,7 @@ const unknownState: ApiError = {
 
 function limitRevocation({ state, group }: MemberUpdate, member: ConsumerMember): void {
   if (member.state === memberState.unrevoked) setRevocationDeadline(state, group.id, member);
-  else liftDeadline(state, "rebalance", { groupId: group.id, memberId: member.id });
+  else cancelDeadline(state, "rebalance", { groupId: group.id, memberId: member.id });
 }
 
 function isSameAssignment(a: ConsumerMember, b: ConsumerMember): boolean {

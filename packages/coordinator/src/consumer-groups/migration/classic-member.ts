@@ -1,12 +1,12 @@
 /** Members of a consumer group with the classic protocol, as their requests identify them. */
 import { errorCode } from "@samsa/protocol";
 import { isError } from "../../groups/api-error.ts";
-import { namedMember } from "../../groups/named-group.ts";
+import { memberOrError } from "../../groups/group-lookup.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
 import { type ConsumerMember, memberState } from "../members/consumer-member.ts";
 import { fencedInstance, unknownInstance } from "../members/static-members.ts";
 
-export interface ClassicClaim {
+export interface ClassicMemberIdentity {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
 }
@@ -15,14 +15,14 @@ export interface ClassicClaim {
  * A member with the classic protocol, and its data from JoinGroup. Only its first protocol is used, since the
  * coordinator assigns.
  */
-export type ClassicSpeaker = ConsumerMember & { readonly classic: NonNullable<ConsumerMember["classic"]> };
+export type ClassicProtocolMember = ConsumerMember & { readonly classic: NonNullable<ConsumerMember["classic"]> };
 
 /** Returns the member or an error code. */
-export function findMember(group: ConsumerGroup, claim: ClassicClaim): ConsumerMember | number {
+export function findMember(group: ConsumerGroup, claim: ClassicMemberIdentity): ConsumerMember | number {
   const { memberId, groupInstanceId: instanceId } = claim;
   const member =
     instanceId === null
-      ? namedMember(group, memberId)
+      ? memberOrError(group, memberId)
       : (group.memberOfInstance(instanceId) ?? unknownInstance(instanceId));
   if (isError(member)) return member.code;
   const fenced = instanceId === null ? undefined : fencedInstance(member, memberId);
@@ -30,14 +30,14 @@ export function findMember(group: ConsumerGroup, claim: ClassicClaim): ConsumerM
 }
 
 /** Also checks the generation, which is the member epoch. */
-export function findSpeaker(
+export function findClassicProtocolMember(
   group: ConsumerGroup,
-  claim: ClassicClaim & { readonly generationId: number },
-): ClassicSpeaker | number {
+  claim: ClassicMemberIdentity & { readonly generationId: number },
+): ClassicProtocolMember | number {
   const member = findMember(group, claim);
   if (typeof member === "number") return member;
   if (member.classic === null) return errorCode.UNKNOWN_MEMBER_ID;
-  return member.epoch === claim.generationId ? (member as ClassicSpeaker) : errorCode.ILLEGAL_GENERATION;
+  return member.epoch === claim.generationId ? (member as ClassicProtocolMember) : errorCode.ILLEGAL_GENERATION;
 }
 
 /** Whether the member must rejoin to get closer to its target assignment. */

@@ -1,12 +1,12 @@
 /** Downgrades a consumer group to a classic group when its last member with the new protocol leaves (KIP-848). */
 import { ClassicGroup } from "../../classic-groups/classic-group.ts";
 import { type ClassicMember, metadataFor, noBytes } from "../../classic-groups/classic-member.ts";
-import { keepSession, rebalanceByItself } from "../../classic-groups/rebalance.ts";
+import { rebalanceWithoutRequest, renewSession } from "../../classic-groups/rebalance.ts";
 import type { GroupState } from "../../group-coordinator/group-state.ts";
 import { noAssignment } from "../../groups/assignment.ts";
 import type { GroupChange } from "../../groups/group-change.ts";
 import { cancelTimers } from "../../groups/members/member-timers.ts";
-import { merged, type Partitions } from "../../groups/partition-epochs.ts";
+import { mergePartitionEpochs, type Partitions } from "../../groups/partition-epochs.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
 import type { ConsumerMember } from "../members/consumer-member.ts";
 import { writeAssignment } from "./consumer-protocol.ts";
@@ -18,7 +18,7 @@ export interface Downgrade {
   readonly needsRebalance: boolean;
 }
 
-export function speakClassicOnly(state: GroupState, members: readonly ConsumerMember[]): boolean {
+export function allUseClassicProtocol(state: GroupState, members: readonly ConsumerMember[]): boolean {
   const { migrationPolicy, classicMembersMax } = state.settings();
   const isAllowed = migrationPolicy === "downgrade" || migrationPolicy === "bidirectional";
   const isSizable = members.length > 0 && members.length <= classicMembersMax;
@@ -71,7 +71,7 @@ function classicMember({ classic, ...member }: ConsumerMember): ClassicMember {
  * Apache Kafka records the target assignment instead, so that a partition can get a second owner.
  */
 function heldBy({ assigned, revoking }: ConsumerMember): Partitions {
-  return merged(assigned, revoking);
+  return mergePartitionEpochs(assigned, revoking);
 }
 
 /** A static member may have rejoined with another member id. */
@@ -87,7 +87,7 @@ function takeOver(state: GroupState, { id, members }: ClassicGroup, needsRebalan
   state.services.logger.info("A consumer group has become a classic group", { groupId: id, members: members.size });
   for (const member of group.members.values()) {
     member.protocols = members.get(member.id)?.protocols ?? member.protocols;
-    keepSession(state, group, member);
+    renewSession(state, group, member);
   }
-  if (needsRebalance) rebalanceByItself(state, group);
+  if (needsRebalance) rebalanceWithoutRequest(state, group);
 }

@@ -31,7 +31,7 @@ function sizeOf(regex: string): number {
   return size * times;
 }
 
-function invalid(regex: string, why: string): ApiError {
-  const message = `SubscribedTopicRegex \`${regex}\` is not a valid regular expression: ${why}.`;
+function invalid(regex: string, reason: string): ApiError {
+  const message = `SubscribedTopicRegex \`${regex}\` is not a valid regular expression: ${reason}.`;
   return { code: errorCode.INVALID_REGULAR_EXPRESSION, message };
 }

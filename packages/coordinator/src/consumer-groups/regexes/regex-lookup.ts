@@ -78,16 +78,16 @@ function resolved(state: GroupState, { groupId, found, topics, version, startedM
   const group = state.groups.get(groupId);
   if (!(group instanceof ConsumerGroup)) return change.result(undefined);
   const regexes = new Map<string, ResolvedRegex>(group.regexes);
-  let isNews = false;
+  let hasChanged = false;
   for (const [regex, topicNames] of found) {
     if (!group.regexUsers.has(regex)) continue;
     const known = regexes.get(regex)?.topicNames;
-    isNews ||= (known?.size ?? 0) !== topicNames.size || [...topicNames].some((name) => known?.has(name) !== true);
+    hasChanged ||= (known?.size ?? 0) !== topicNames.size || [...topicNames].some((name) => known?.has(name) !== true);
     const resolution = { topicNames, version, timestampMs: startedMs };
     regexes.set(regex, resolution);
     change.records.push(regexRecord(groupId, regex, resolution));
   }
-  change.records.push(...newEpoch(state, group, regexes, isNews));
+  change.records.push(...newEpoch(state, group, regexes, hasChanged));
   change.whenAppended(() => {
     group.searchedTopics = topics;
   });
@@ -98,8 +98,8 @@ function newEpoch(
   state: GroupState,
   group: ConsumerGroup,
   regexes: ReadonlyMap<string, ResolvedRegex>,
-  isNews: boolean,
+  hasChanged: boolean,
 ): GroupRecord[] {
   const hash = metadataHash(subscribedTopics(group.members.values(), regexes), state.services.image());
-  return isNews || hash !== group.metadataHash ? [epochRecord(group.id, group.epoch + 1, hash)] : [];
+  return hasChanged || hash !== group.metadataHash ? [epochRecord(group.id, group.epoch + 1, hash)] : [];
 }

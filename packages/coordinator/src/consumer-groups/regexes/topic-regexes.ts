@@ -8,9 +8,9 @@ import type { GroupState } from "../../group-coordinator/group-state.ts";
 import type { ApiError } from "../../groups/api-error.ts";
 import type { GroupChange } from "../../groups/group-change.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
-import { withoutRegexRecord } from "../consumer-group-records.ts";
+import { regexTombstone } from "../consumer-group-records.ts";
 import type { ConsumerMember } from "../members/consumer-member.ts";
-import { membersWith } from "../target-assignment.ts";
+import { membersIncluding } from "../target-assignment.ts";
 import { regexError } from "./regex-error.ts";
 import { isLookingUp, lookUpRegexes } from "./regex-lookup.ts";
 
@@ -32,9 +32,9 @@ export interface RegexSubscription {
 export function updateRegex(subscription: RegexSubscription, change: GroupChange): RegexChange | ApiError {
   const { group, before, member } = subscription;
   const [old, regex] = [before.topicRegex, member.topicRegex];
-  const users = (wanted: string): number => group.regexUsers.get(wanted) ?? 0;
+  const users = (regex: string): number => group.regexUsers.get(regex) ?? 0;
   const isChanged = old !== regex;
-  if (isChanged && old !== "" && users(old) === 1) change.records.push(withoutRegexRecord(group.id, old));
+  if (isChanged && old !== "" && users(old) === 1) change.records.push(regexTombstone(group.id, old));
   const isNew = isChanged && regex !== "" && users(regex) === 0;
   const error = isNew ? regexError(regex) : undefined;
   if (error !== undefined) return error;
@@ -49,7 +49,7 @@ function lookUpWhenDue(subscription: RegexSubscription, isNew: boolean, change: 
   const lastMs = group.regexes.values().next().value?.timestampMs ?? Number.NEGATIVE_INFINITY;
   const now = state.services.nowMs();
   if (now <= lastMs + lookUpIntervalMinMs) return;
-  const regexes = new Set(membersWith(group, member).map(({ topicRegex }) => topicRegex));
+  const regexes = new Set(membersIncluding(group, member).map(({ topicRegex }) => topicRegex));
   regexes.delete("");
   const isDue =
     isNew ||

@@ -23,7 +23,7 @@ export interface MemberDeadlines<Member> {
   setFirstDeadline(state: GroupState, kind: TimerKind, name: MemberName, delayMs: number): void;
   /** The deadline for releasing revoked partitions or tasks. */
   setRevocationDeadline(state: GroupState, groupId: string, member: Member): void;
-  liftDeadline(state: GroupState, kind: TimerKind, name: MemberName): void;
+  cancelDeadline(state: GroupState, kind: TimerKind, name: MemberName): void;
 }
 
 /** Returns the deadline functions of one type of group; `remove` removes a member from it. */
@@ -54,7 +54,7 @@ export function memberDeadlines<Member extends HeartbeatMember, Kind extends Hea
       const name = { groupId, memberId: member.id };
       setDeadline(state, "rebalance", name, member.rebalanceTimeoutMs, ({ epoch }) => epoch === member.epoch);
     },
-    liftDeadline({ services }, kind, name) {
+    cancelDeadline({ services }, kind, name) {
       services.cancel(timerKey(kind, name));
     },
   };

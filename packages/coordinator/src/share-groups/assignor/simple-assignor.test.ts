@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { randomUuid } from "@samsa/protocol";
 import fc from "fast-check";
 import { type Assignment, noAssignment } from "../../groups/assignment.ts";
-import { assignSimply, type ShareMemberToAssign } from "./simple-assignor.ts";
+import { type ShareMemberToAssign, simpleAssignment } from "./simple-assignor.ts";
 
 type Plain = Record<string, number[]>;
 
@@ -18,7 +18,7 @@ interface Vector {
 function assign(members: readonly ShareMemberToAssign[], counts: Readonly<Record<string, number>>) {
   const subscriptions = new Set(members.map(({ topicIds }) => [...topicIds].join()));
   const assignablePartitions = (topicId: string) => [...Array(counts[topicId]).keys()];
-  return assignSimply({ members, isUniform: subscriptions.size <= 1, assignablePartitions });
+  return simpleAssignment({ members, isUniform: subscriptions.size <= 1, assignablePartitions });
 }
 
 function plain(partitionsByTopic: Iterable<readonly [string, Iterable<number>]>): Plain {

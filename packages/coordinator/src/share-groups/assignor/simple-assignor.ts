@@ -7,7 +7,7 @@
 import type { Assignment } from "../../groups/assignment.ts";
 import { inHashOrder, uuidHash } from "../../runtime/hash-order.ts";
 import { javaHash } from "../../runtime/java-hash.ts";
-import { type Pool, type PooledPartition, shareOut } from "./share-out.ts";
+import { distributePartitions, type PartitionPool, type PooledPartition } from "./distribute-partitions.ts";
 
 export interface ShareMemberToAssign {
   readonly id: string;
@@ -26,11 +26,11 @@ export interface ShareGroupToAssign {
 }
 
 /** Returns the assignments by member id. */
-export function assignSimply(group: ShareGroupToAssign): ReadonlyMap<string, Assignment> {
+export function simpleAssignment(group: ShareGroupToAssign): ReadonlyMap<string, Assignment> {
   const members = inHashOrder(group.members, ({ id }) => javaHash(id));
   const assignments = members.map(() => new Map<string, Set<number>>());
   for (const pool of group.isUniform ? [wholePool(members, group)] : topicPools(members, group)) {
-    for (const [member, partitions] of shareOut(pool).entries()) {
+    for (const [member, partitions] of distributePartitions(pool).entries()) {
       for (const { topicId, partition } of partitions) {
         const assigned = assignments[member] as Map<string, Set<number>>;
         assigned.set(topicId, (assigned.get(topicId) ?? new Set()).add(partition));
@@ -40,7 +40,7 @@ export function assignSimply(group: ShareGroupToAssign): ReadonlyMap<string, Ass
   return new Map(members.map(({ id }, index) => [id, assignments[index] as Assignment]));
 }
 
-function wholePool(members: readonly ShareMemberToAssign[], group: ShareGroupToAssign): Pool {
+function wholePool(members: readonly ShareMemberToAssign[], group: ShareGroupToAssign): PartitionPool {
   const topicIds = members[0]?.topicIds ?? new Set<string>();
   const inPool = poolOf((topicId, partition) => Math.imul(javaRecordFactor, uuidHash(topicId)) + partition);
   return {
@@ -57,7 +57,7 @@ function wholePool(members: readonly ShareMemberToAssign[], group: ShareGroupToA
 /** The factor with which Java combines the hashes of a record's fields. */
 const javaRecordFactor = 31;
 
-function topicPools(members: readonly ShareMemberToAssign[], group: ShareGroupToAssign): Pool[] {
+function topicPools(members: readonly ShareMemberToAssign[], group: ShareGroupToAssign): PartitionPool[] {
   const topicIds = new Set(members.flatMap((member) => [...member.topicIds]));
   return Array.from(topicIds, (topicId) => {
     const inPool = poolOf((_topicId, partition) => partition);

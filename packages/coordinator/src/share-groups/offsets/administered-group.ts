@@ -8,7 +8,7 @@ import type { ApiError } from "../../groups/api-error.ts";
 import { ShareGroup } from "../share-group.ts";
 
 /** Returns undefined if the group does not exist. */
-export function administeredGroup({ groups }: GroupState, groupId: string): ShareGroup | ApiError | undefined {
+export function shareGroupForAdmin({ groups }: GroupState, groupId: string): ShareGroup | ApiError | undefined {
   const group = groups.get(groupId);
   if (group === undefined) return undefined;
   if (!(group instanceof ShareGroup)) {

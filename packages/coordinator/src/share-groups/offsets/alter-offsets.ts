@@ -14,7 +14,7 @@ import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
 import { initializingRecord, type NewState } from "../states/initialize-missing.ts";
 import type { StateTopic } from "../states/state-topics.ts";
-import { administeredGroup, unknownPartition } from "./administered-group.ts";
+import { shareGroupForAdmin, unknownPartition } from "./administered-group.ts";
 
 export interface OffsetAlteration {
   /** The response if all state can be initialized. */
@@ -29,7 +29,7 @@ export const alterOffsets: CoordinatorOperation<
   OffsetAlteration
 > = {
   handle(state, { groupId, topics }) {
-    const group = administeredGroup(state, groupId) ?? new ShareGroup(groupId);
+    const group = shareGroupForAdmin(state, groupId) ?? new ShareGroup(groupId);
     if (isError(group)) return { records: [], response: refused(group) };
     const image = state.services.image();
     const altered = new Map<string, StateTopic>();
@@ -77,9 +77,9 @@ export function withFailures(
     byTopic.get(topicId)?.find(([{ partition }]) => partition === index)?.[1];
   const responses = response.responses.map((topic) => ({
     ...topic,
-    partitions: topic.partitions.map((answered) => {
-      const error = errorOf(topic.topicId, answered.partitionIndex);
-      return error === undefined ? answered : { ...answered, errorCode: error };
+    partitions: topic.partitions.map((responded) => {
+      const error = errorOf(topic.topicId, responded.partitionIndex);
+      return error === undefined ? responded : { ...responded, errorCode: error };
     }),
   }));
   return { ...response, responses };

@@ -16,7 +16,7 @@ import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
 import { allPartitionsOf } from "../states/begin-deletion.ts";
 import { keysOf, stateTopicsRecord } from "../states/state-topics.ts";
-import { administeredGroup, unknownPartition } from "./administered-group.ts";
+import { shareGroupForAdmin, unknownPartition } from "./administered-group.ts";
 
 export interface OffsetDeletion {
   /** The error of the whole request, or the results of topics without anything to delete. */
@@ -38,7 +38,7 @@ export const deleteOffsets: CoordinatorOperation<
 > = {
   handle(state, { groupId, topics: named }) {
     const missing = { code: errorCode.GROUP_ID_NOT_FOUND, message: `Group ${groupId} not found.` };
-    const group = administeredGroup(state, groupId) ?? missing;
+    const group = shareGroupForAdmin(state, groupId) ?? missing;
     if (isError(group)) return { records: [], response: refused(group) };
     const { states } = group;
     if (states === undefined) return { records: [], response: { response: nothing, topics: [] } };
@@ -70,7 +70,7 @@ export interface DeletedTopics {
 }
 
 /** The response is an error code. */
-export const noteDeletedOffsets: CoordinatorOperation<GroupState, GroupRecord, DeletedTopics, number> = {
+export const recordDeletedOffsets: CoordinatorOperation<GroupState, GroupRecord, DeletedTopics, number> = {
   handle({ groups, services }, { groupId, topicIds }) {
     const group = groups.get(groupId);
     const states = group instanceof ShareGroup ? group.states : undefined;

@@ -10,7 +10,7 @@ import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
 import {
   keysOf,
-  merged,
+  mergeStateTopics,
   noStateTopics,
   type PartitionsWithState,
   type StateTopic,
@@ -32,7 +32,7 @@ export const beginDeletion: CoordinatorOperation<GroupState, GroupRecord, string
       return { records: [], response: { errorCode: error, states: [] } };
     }
     const { initialized, initializing, deleting } = group.states;
-    const topics = merged(merged(initialized, initializing), allPartitionsOf(state, deleting));
+    const topics = mergeStateTopics(mergeStateTopics(initialized, initializing), allPartitionsOf(state, deleting));
     const record = stateTopicsRecord(
       groupId,
       { ...noStateTopics, deleting: new Set(topics.keys()) },

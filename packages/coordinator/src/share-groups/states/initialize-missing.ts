@@ -8,7 +8,7 @@ import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import type { ShareGroup } from "../share-group.ts";
 import {
   keysOf,
-  merged,
+  mergeStateTopics,
   noStateTopics,
   type PartitionsWithState,
   type StateTopic,
@@ -67,7 +67,7 @@ export function initializingRecord(
   { id, states = noStateTopics }: ShareGroup,
   added: PartitionsWithState,
 ) {
-  const initializing = merged(states.initializing, added);
+  const initializing = mergeStateTopics(states.initializing, added);
   const deleting = new Set([...states.deleting].filter((topicId) => !initializing.has(topicId)));
   return stateTopicsRecord(id, { ...states, initializing, deleting }, services.image());
 }

@@ -74,7 +74,7 @@ function toList(topics: PartitionsWithState): RecordedTopics {
   }));
 }
 
-export function merged(a: PartitionsWithState, b: PartitionsWithState): PartitionsWithState {
+export function mergeStateTopics(a: PartitionsWithState, b: PartitionsWithState): PartitionsWithState {
   const both = new Map(a);
   for (const [topicId, { name, partitions }] of b) {
     both.set(topicId, { name, partitions: new Set([...(a.get(topicId)?.partitions ?? []), ...partitions]) });
@@ -82,7 +82,7 @@ export function merged(a: PartitionsWithState, b: PartitionsWithState): Partitio
   return both;
 }
 
-export function without(from: PartitionsWithState, others: PartitionsWithState): PartitionsWithState {
+export function subtractStateTopics(from: PartitionsWithState, others: PartitionsWithState): PartitionsWithState {
   const left = new Map<string, StateTopic>();
   for (const [topicId, { name, partitions }] of from) {
     const taken = others.get(topicId)?.partitions;
@@ -99,7 +99,7 @@ export function keysOf(groupId: string, topics: PartitionsWithState): ShareParti
 }
 
 /** Returns the partitions that the keys name. */
-export function selected(from: PartitionsWithState, keys: readonly SharePartitionKey[]): PartitionsWithState {
+export function selectStateTopics(from: PartitionsWithState, keys: readonly SharePartitionKey[]): PartitionsWithState {
   const chosen = new Map<string, { readonly name: string; readonly partitions: Set<number> }>();
   for (const { topicId, partition } of keys) {
     const topic = from.get(topicId);

@@ -15,7 +15,7 @@ export function taskName({ subtopologyId, partition }: TaskId): string {
   return `${subtopologyId}_${partition}`;
 }
 
-export interface GivenTasks {
+export interface AssignedTasks {
   readonly active: TaskId[];
   readonly standby: TaskId[];
 }
@@ -28,7 +28,7 @@ interface MemberLoad {
 export class ProcessTasks {
   readonly id: string;
   /** Member id → the tasks it has got. */
-  readonly given = new Map<string, GivenTasks>();
+  readonly given = new Map<string, AssignedTasks>();
   readonly #taskNames = new Set<string>();
   #taskCount = 0;
   /** Undefined if it must be rebuilt, because a task went to a member other than the least loaded one. */
@@ -57,13 +57,13 @@ export class ProcessTasks {
   }
 
   /** Returns the member's new number of tasks. */
-  assign(memberId: string, task: TaskId, kind: keyof GivenTasks): number {
+  assign(memberId: string, task: TaskId, kind: keyof AssignedTasks): number {
     this.#membersByLoad = undefined;
     return this.#add(memberId, task, kind);
   }
 
   /** Gives the task to the member with the fewest tasks; returns its new number of tasks. */
-  assignToLeastLoaded(task: TaskId, kind: keyof GivenTasks): number {
+  assignToLeastLoaded(task: TaskId, kind: keyof AssignedTasks): number {
     this.#membersByLoad ??= new JavaHeap(
       inHashOrder(this.given.keys(), javaHash).map((memberId) => ({ memberId, taskCount: this.taskCountOf(memberId) })),
       ({ taskCount }) => taskCount,
@@ -74,7 +74,7 @@ export class ProcessTasks {
     return member.taskCount;
   }
 
-  #add(memberId: string, task: TaskId, kind: keyof GivenTasks): number {
+  #add(memberId: string, task: TaskId, kind: keyof AssignedTasks): number {
     this.#taskCount++;
     this.#taskNames.add(taskName(task));
     this.given.get(memberId)?.[kind].push(task);

@@ -9,7 +9,7 @@ import { javaHash } from "../../runtime/java-hash.ts";
 import { noTasks, type TaskSet, type Tasks } from "../tasks.ts";
 import { JavaHeap } from "./java-heap.ts";
 import { ProcessTasks, type TaskId, taskName } from "./process-tasks.ts";
-import { Shares } from "./shares.ts";
+import { TaskQuotas } from "./task-quotas.ts";
 
 export interface MemberToAssign {
   readonly id: string;
@@ -41,7 +41,7 @@ export function assignSticky(group: GroupToAssign): Map<string, Tasks> {
 }
 
 /** A member and its process. */
-interface Place {
+interface Slot {
   readonly memberId: string;
   readonly process: ProcessTasks;
 }
@@ -51,9 +51,9 @@ class StickyAssignment {
   /** In the order of Java's hash table. */
   readonly #processes: readonly ProcessTasks[];
   /** Task → the member that had it in the previous target assignment. */
-  readonly #formerActive = new Map<string, Place>();
-  readonly #formerStandby = new Map<string, Place[]>();
-  readonly #shares: Shares;
+  readonly #formerActive = new Map<string, Slot>();
+  readonly #formerStandby = new Map<string, Slot[]>();
+  readonly #shares: TaskQuotas;
 
   constructor(group: GroupToAssign) {
     this.#group = group;
@@ -64,16 +64,16 @@ class StickyAssignment {
       const process = processes.get(processId) ?? new ProcessTasks(processId);
       processes.set(processId, process);
       process.addMember(memberId);
-      const place = { memberId, process };
-      for (const task of taskIdsOf(tasks.active)) this.#formerActive.set(taskName(task), place);
+      const slot = { memberId, process };
+      for (const task of taskIdsOf(tasks.active)) this.#formerActive.set(taskName(task), slot);
       for (const task of taskIdsOf(tasks.standby)) {
-        this.#formerStandby.set(taskName(task), [...(this.#formerStandby.get(taskName(task)) ?? []), place]);
+        this.#formerStandby.set(taskName(task), [...(this.#formerStandby.get(taskName(task)) ?? []), slot]);
       }
     }
     this.#processes = inHashOrder(processes.values(), ({ id }) => javaHash(id), "filled", members.length);
     const active = subtopologies.reduce((sum, { taskCount }) => sum + taskCount, 0);
     const stateful = subtopologies.reduce((sum, { taskCount, isStateful }) => sum + (isStateful ? taskCount : 0), 0);
-    this.#shares = new Shares(members.length, { active, all: active + stateful * standbyReplicas });
+    this.#shares = new TaskQuotas(members.length, { active, all: active + stateful * standbyReplicas });
   }
 
   assignActive(): void {
@@ -129,20 +129,20 @@ class StickyAssignment {
   }
 
   /** Returns false if the member has no room for it. */
-  #reassign(task: TaskId, place: Place | undefined): boolean {
-    if (place === undefined || place.process.taskCountOf(place.memberId) >= this.#shares.active) return false;
-    this.#shares.activeGiven(place.process.assign(place.memberId, task, "active"));
+  #reassign(task: TaskId, slot: Slot | undefined): boolean {
+    if (slot === undefined || slot.process.taskCountOf(slot.memberId) >= this.#shares.active) return false;
+    this.#shares.activeGiven(slot.process.assign(slot.memberId, task, "active"));
     return true;
   }
 
   /** Gives the copy to a member that had the task or a copy of it before. */
   #reassignCopy(task: TaskId): boolean {
-    const hasRoom = ({ process, memberId }: Place) => process.taskCountOf(memberId) < this.#shares.all;
+    const hasRoom = ({ process, memberId }: Slot) => process.taskCountOf(memberId) < this.#shares.all;
     const active = this.#formerActive.get(taskName(task));
     const mayBeActive = active !== undefined && !active.process.has(task) && hasRoom(active);
-    const place = mayBeActive ? active : leastLoaded(this.#formerStandby.get(taskName(task)) ?? [], task);
-    if (place === undefined || !hasRoom(place)) return false;
-    this.#shares.standbyGiven(place.process.assign(place.memberId, task, "standby"));
+    const slot = mayBeActive ? active : leastLoaded(this.#formerStandby.get(taskName(task)) ?? [], task);
+    if (slot === undefined || !hasRoom(slot)) return false;
+    this.#shares.standbyGiven(slot.process.assign(slot.memberId, task, "standby"));
     return true;
   }
 
@@ -167,18 +167,18 @@ class StickyAssignment {
  * Returns the least loaded of the members that had a copy of the task. If `task` is given, members whose process
  * already has it are skipped.
  */
-function leastLoaded(places: readonly Place[], task?: TaskId): Place | undefined {
-  const [first, ...others] = places;
+function leastLoaded(slots: readonly Slot[], task?: TaskId): Slot | undefined {
+  const [first, ...others] = slots;
   if (first === undefined) return undefined;
-  let least = { place: first, processLoad: first.process.load, memberLoad: first.process.taskCountOf(first.memberId) };
-  for (const place of others) {
-    const [processLoad, memberLoad] = [place.process.load, place.process.taskCountOf(place.memberId)];
-    const mayHave = task === undefined || !place.process.has(task);
+  let least = { slot: first, processLoad: first.process.load, memberLoad: first.process.taskCountOf(first.memberId) };
+  for (const slot of others) {
+    const [processLoad, memberLoad] = [slot.process.load, slot.process.taskCountOf(slot.memberId)];
+    const mayHave = task === undefined || !slot.process.has(task);
     if (mayHave && processLoad < least.processLoad && memberLoad < least.memberLoad)
-      least = { place, processLoad, memberLoad };
+      least = { slot, processLoad, memberLoad };
   }
   // As in Kafka, none of them gets the task back if the first one's process has it.
-  return task === undefined || !first.process.has(task) ? least.place : undefined;
+  return task === undefined || !first.process.has(task) ? least.slot : undefined;
 }
 
 function taskIdsOf(tasks: TaskSet): TaskId[] {

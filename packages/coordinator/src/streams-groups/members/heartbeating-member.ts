@@ -4,8 +4,8 @@ import { ClassicGroup } from "../../classic-groups/classic-group.ts";
 import type { GroupState } from "../../group-coordinator/group-state.ts";
 import { type ApiError, isError } from "../../groups/api-error.ts";
 import type { GroupChange } from "../../groups/group-change.ts";
+import { groupFullError, groupNotFoundError, memberOrError } from "../../groups/group-lookup.ts";
 import { memberEpoch, memberEpochError } from "../../groups/members/member-epoch.ts";
-import { fullError, missingGroup, namedMember } from "../../groups/named-group.ts";
 import type { RequestContext } from "../../runtime/coordinator-operation.ts";
 import { StreamsGroup } from "../streams-group.ts";
 import { includesAll, type Tasks, taskKinds } from "../tasks.ts";
@@ -20,12 +20,12 @@ export function findGroup(
   const present = state.groups.get(groupId);
   const isJoining = epoch === memberEpoch.joining;
   if (present instanceof StreamsGroup)
-    return isJoining ? (fullError(present, state.settings().streamsMembersMax) ?? present) : present;
+    return isJoining ? (groupFullError(present, state.settings().streamsMembersMax) ?? present) : present;
   if (isJoining && (present === undefined || (present instanceof ClassicGroup && present.memberCount === 0))) {
     change.records.push(...(present?.deletionRecords() ?? []));
     return new StreamsGroup(groupId);
   }
-  return missingGroup(groupId, present, "streams", "Streams group");
+  return groupNotFoundError(groupId, present, "streams", "Streams group");
 }
 
 export function findMember(
@@ -34,7 +34,7 @@ export function findMember(
   owned: Tasks | null,
 ): StreamsMember | ApiError {
   if (epoch === memberEpoch.joining) return group.members.get(memberId) ?? newMember(memberId);
-  const member = namedMember(group, memberId);
+  const member = memberOrError(group, memberId);
   return isError(member) ? member : (epochError(member, epoch, owned) ?? member);
 }
 

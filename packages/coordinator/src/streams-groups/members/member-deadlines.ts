@@ -6,9 +6,9 @@ import { removeMember } from "./remove-member.ts";
 import type { StreamsMember } from "./streams-member.ts";
 
 const deadlines: MemberDeadlines<StreamsMember> = memberDeadlines(StreamsGroup, removeMember);
-export const { setRevocationDeadline, liftDeadline } = deadlines;
+export const { setRevocationDeadline, cancelDeadline } = deadlines;
 
-export function setSession(state: GroupState, groupId: string, memberId: string): void {
+export function setSessionTimeout(state: GroupState, groupId: string, memberId: string): void {
   const { sessionTimeoutMs } = state.settings().streamsGroup(groupId);
   deadlines.setDeadline(state, "session", { groupId, memberId }, sessionTimeoutMs);
 }

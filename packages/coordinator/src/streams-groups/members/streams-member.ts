@@ -6,7 +6,7 @@ import type {
 } from "@samsa/protocol/messages/streams-group-member-metadata-value";
 import { type HeartbeatMember, isSameClient } from "../../groups/heartbeat-group.ts";
 import { memberEpoch } from "../../groups/members/member-epoch.ts";
-import { type HeldTasks, isSameHeldTasks, noHeldTasks } from "../tasks.ts";
+import { isSameOwnedTasks, noOwnedTasks, type OwnedTasks } from "../tasks.ts";
 
 /** Member states, as numbered in records; the numbers differ from those of consumer groups. */
 export const memberState = {
@@ -29,9 +29,9 @@ export interface StreamsMember extends HeartbeatMember {
   readonly clientTags: ReadonlyMap<string, string>;
   /** One of `memberState`; later versions of Kafka may add others. */
   readonly state: number;
-  readonly assigned: HeldTasks;
+  readonly assigned: OwnedTasks;
   /** Tasks that the member must revoke; nobody else gets them before that. */
-  readonly revoking: HeldTasks;
+  readonly revoking: OwnedTasks;
 }
 
 export function newMember(id: string): StreamsMember {
@@ -49,8 +49,8 @@ export function newMember(id: string): StreamsMember {
     epoch: memberEpoch.joining,
     previousEpoch: memberEpoch.joining,
     state: memberState.stable,
-    assigned: noHeldTasks,
-    revoking: noHeldTasks,
+    assigned: noOwnedTasks,
+    revoking: noOwnedTasks,
   };
 }
 
@@ -81,7 +81,7 @@ export function withAssignment(member: StreamsMember, value: StreamsGroupCurrent
 type RecordedTasks = StreamsGroupCurrentMemberAssignmentValue["activeTasks"];
 
 /** `epoch` is used for tasks that are recorded without one. */
-function heldOf(recorded: RecordedTasks, epoch: number): HeldTasks["active"] {
+function heldOf(recorded: RecordedTasks, epoch: number): OwnedTasks["active"] {
   return new Map(
     recorded.map(({ subtopologyId, partitions, assignmentEpochs: epochs }) => {
       const isWhole = epochs !== null && epochs.length === partitions.length;
@@ -116,7 +116,7 @@ export function isSameAssignment(a: StreamsMember, b: StreamsMember): boolean {
     a.epoch === b.epoch &&
     a.previousEpoch === b.previousEpoch &&
     a.state === b.state &&
-    isSameHeldTasks(a.assigned, b.assigned) &&
-    isSameHeldTasks(a.revoking, b.revoking)
+    isSameOwnedTasks(a.assigned, b.assigned) &&
+    isSameOwnedTasks(a.revoking, b.revoking)
   );
 }

@@ -8,14 +8,14 @@ import type { ApiError } from "../../groups/api-error.ts";
 import type { GroupChange } from "../../groups/group-change.ts";
 import { isTargetDue } from "../../groups/group-target.ts";
 import { beginInitialDelay, isDelayed } from "../initial-delay.ts";
-import { reconciled, type Target } from "../reconciliation.ts";
+import { reconcileMember, type Target } from "../reconciliation.ts";
 import { type GroupStatus, statusCode } from "../statuses.ts";
 import type { StreamsGroup } from "../streams-group.ts";
 import { currentAssignmentRecord, epochRecord } from "../streams-group-records.ts";
 import { assignTasks, standbyReplicasConfig } from "../target-assignment.ts";
 import { noTasks, type Tasks } from "../tasks.ts";
 import type { UpdatedTopology } from "../topology/update-topology.ts";
-import { liftDeadline, setRevocationDeadline } from "./member-deadlines.ts";
+import { cancelDeadline, setRevocationDeadline } from "./member-deadlines.ts";
 import { isReconciled, isSameAssignment, memberState, type StreamsMember } from "./streams-member.ts";
 
 export interface MemberUpdate extends UpdatedTopology {
@@ -33,11 +33,11 @@ interface GroupEpoch {
 }
 
 export function updateEpoch(update: MemberUpdate, change: GroupChange): GroupEpoch {
-  const { state, group, topology, configured, metadataHash, isNews } = update;
+  const { state, group, topology, configured, metadataHash, isNews: hasChanged } = update;
   const validatedTopologyEpoch = configured.status === undefined ? topology.epoch : -1;
   const replicas = String(state.settings().streamsGroup(group.id).standbyReplicas);
   const isRaised =
-    isNews ||
+    hasChanged ||
     metadataHash !== group.metadataHash ||
     validatedTopologyEpoch !== group.validatedTopologyEpoch ||
     group.assignmentConfigs.get(standbyReplicasConfig) !== replicas;
@@ -92,13 +92,13 @@ export function reconcile(
   change: GroupChange,
 ): StreamsMember | ApiError {
   if (isReconciled(member, target.epoch)) return member;
-  const next = reconciled(member, { target, owned, owners: group.owners });
+  const next = reconcileMember(member, { target, owned, owners: group.owners });
   if (next === undefined) return unknownState;
   if (isSameAssignment(member, next)) return next;
   change.records.push(currentAssignmentRecord(group.id, next));
   change.whenAppended(() => {
     if (next.state === memberState.unrevoked) setRevocationDeadline(state, group.id, next);
-    else liftDeadline(state, "rebalance", { groupId: group.id, memberId: next.id });
+    else cancelDeadline(state, "rebalance", { groupId: group.id, memberId: next.id });
   });
   return next;
 }

@@ -36,12 +36,12 @@ function subtopology(part: Part, index: number): Subtopology {
 /** Returns the partition counts of the topics to create, or why there are none. */
 function configured(topics: Readonly<Record<string, number>>, ...parts: readonly Part[]): object | string {
   const topic = (name: string) => (name in topics ? { partitions: { size: topics[name] } } : undefined);
-  const answer = configureTopology({ epoch: 0, subtopologies: parts.map(subtopology) }, {
+  const response = configureTopology({ epoch: 0, subtopologies: parts.map(subtopology) }, {
     topic,
   } as unknown as TopicsImage);
-  if ("error" in answer) return answer.error.message ?? "";
-  const counts = Object.fromEntries(answer.topicsToCreate.map(({ name, numPartitions }) => [name, numPartitions]));
-  return answer.topicsToCreate.length > 0 ? counts : (answer.status?.statusDetail ?? "nothing is missing");
+  if ("error" in response) return response.error.message ?? "";
+  const counts = Object.fromEntries(response.topicsToCreate.map(({ name, numPartitions }) => [name, numPartitions]));
+  return response.topicsToCreate.length > 0 ? counts : (response.status?.statusDetail ?? "nothing is missing");
 }
 
 test("a repartition topic gets the partition count of its upstream topics, across several subtopologies", () => {

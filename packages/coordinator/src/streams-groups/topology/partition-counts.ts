@@ -115,9 +115,9 @@ function alignCounts({ names }: JoinedTopics, known: KnownCounts): GroupStatus |
   const own = names.filter((name) => counts.has(name));
   const others = names.filter((name) => !counts.has(name));
   // Kafka compares all partition counts that the application has set, including those of topics outside this join.
-  const wanted = others.length > 0 ? new Set(others.map(countOf)) : fixedCounts;
-  if (wanted.size > 1) return uneven(others.length > 0 ? others : own, countOf);
-  const [common = Math.max(...own.map(countOf))] = wanted;
+  const required = others.length > 0 ? new Set(others.map(countOf)) : fixedCounts;
+  if (required.size > 1) return uneven(others.length > 0 ? others : own, countOf);
+  const [common = Math.max(...own.map(countOf))] = required;
   for (const name of own) {
     const before = countOf(name);
     counts.set(name, common);

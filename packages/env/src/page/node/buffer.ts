@@ -45,10 +45,10 @@ export class Buffer extends Bytes {
     return new Buffer(length);
   }
 
-  static from(source: string | ArrayBuffer | ArrayLike<number>, how?: unknown, length?: number): Buffer {
+  static from(source: string | ArrayBuffer | ArrayLike<number>, options?: unknown, length?: number): Buffer {
     const isMemory = typeof source === "object" && "byteLength" in source && !ArrayBuffer.isView(source);
-    if (isMemory) return new Buffer(source, how as number | undefined, length);
-    const bytes = typeof source === "string" ? bytesOf(source, (how as Encoding | undefined) ?? "utf8") : source;
+    if (isMemory) return new Buffer(source, options as number | undefined, length);
+    const bytes = typeof source === "string" ? bytesOf(source, (options as Encoding | undefined) ?? "utf8") : source;
     return new Buffer(bytes);
   }
 

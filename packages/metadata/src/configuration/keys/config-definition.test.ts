@@ -21,7 +21,7 @@ const scopes: ConfigScope[] = [
   "streams",
 ];
 
-interface KafkaAnswer {
+interface KafkaResult {
   scope: ConfigScope;
   name: string;
   text: string;
@@ -49,13 +49,13 @@ test("config values are parsed, formatted and rejected as in Kafka", () => {
     .split("\n");
   assert(lines.length > 900);
   for (const line of lines) {
-    const { scope, name, text, ...expected } = JSON.parse(line) as KafkaAnswer;
+    const { scope, name, text, ...expected } = JSON.parse(line) as KafkaResult;
     const key = configDefinition(scope).get(name);
     assert(key !== undefined, name);
     const parsed = key.parse(text);
-    const answer =
+    const response =
       parsed.error === undefined ? { value: formatConfigValue(key.type, parsed.value) } : { error: parsed.error };
-    assert.deepEqual(answer, expected, `${name}=${text}`);
+    assert.deepEqual(response, expected, `${name}=${text}`);
   }
 });
 

@@ -8,7 +8,7 @@ import assert from "node:assert";
 import { type ConfigKeyFacts, configKeys } from "@samsa/protocol/config-keys";
 import { type ConfigType, type ConfigValue, type ParsedConfig, parseConfigText } from "./config-value.ts";
 import { type Constraint, constraintOf, dropsDuplicates } from "./constraint.ts";
-import { ownTopicKeyFacts } from "./own-topic-keys.ts";
+import { samsaTopicKeyFacts } from "./samsa-topic-keys.ts";
 
 export type ConfigScope = ConfigKeyFacts["scope"];
 
@@ -87,7 +87,7 @@ const definitions = new Map<ConfigScope, ReadonlyMap<string, ConfigKey>>();
 export function configDefinition(scope: ConfigScope): ReadonlyMap<string, ConfigKey> {
   let definition = definitions.get(scope);
   if (definition === undefined) {
-    const facts = scope === "topic" ? [...configKeys(scope), ...ownTopicKeyFacts] : configKeys(scope);
+    const facts = scope === "topic" ? [...configKeys(scope), ...samsaTopicKeyFacts] : configKeys(scope);
     definition = new Map(facts.map((each) => [each.name, new ConfigKey(each)]));
     definitions.set(scope, definition);
   }

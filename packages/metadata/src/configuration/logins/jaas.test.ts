@@ -41,8 +41,8 @@ test("the sections of a JAAS file are parsed or rejected as in Java", () => {
       assert.throws(() => parseJaasFile(row.text), ConfigurationError, row.text);
       continue;
     }
-    const wanted = new Set(["KafkaServer", "KafkaClient", "internal.KafkaServer", "a b", "*"]);
-    const sections = [...parseJaasFile(row.text)].filter(([name]) => wanted.has(name));
+    const requested = new Set(["KafkaServer", "KafkaClient", "internal.KafkaServer", "a b", "*"]);
+    const sections = [...parseJaasFile(row.text)].filter(([name]) => requested.has(name));
     assert.deepEqual(
       sections.map(([name, modules]) => [name, modules.map(shown)]),
       Object.entries(row.sections).map(([name, modules]) => [name, modules.map(expected)]),

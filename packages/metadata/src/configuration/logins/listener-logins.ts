@@ -27,7 +27,7 @@ export interface ListenerLogins {
   readonly reauthMsMax: ReadonlyMap<SaslMechanism, number>;
 }
 
-export type OwnLogin =
+export type NodeLogin =
   | {
       readonly mechanism: Exclude<SaslMechanism, "OAUTHBEARER">;
       readonly username: string;
@@ -36,16 +36,16 @@ export type OwnLogin =
   | { readonly mechanism: "OAUTHBEARER"; readonly source: TokenSource };
 
 /** How this node logs in to other nodes; undefined where no login is needed. */
-export interface OwnLogins {
+export interface NodeLogins {
   /** `sasl.mechanism.inter.broker.protocol` */
-  readonly atBrokers: OwnLogin | undefined;
+  readonly atBrokers: NodeLogin | undefined;
   /** `sasl.mechanism.controller.protocol` */
-  readonly atControllers: OwnLogin | undefined;
+  readonly atControllers: NodeLogin | undefined;
 }
 
 const passwordPrefix = "user_";
 
-export function wantsLogin(protocol: SecurityProtocol): boolean {
+export function usesSasl(protocol: SecurityProtocol): boolean {
   return protocol.startsWith("SASL_");
 }
 
@@ -73,10 +73,10 @@ export function listenerLogins(config: BrokerConfig, listener: string): Listener
  * Throws `ConfigurationError` if they are missing, or if a listener of this node accepts PLAIN but has no users
  * configured.
  */
-export function ownLogins(config: BrokerConfig, all: BrokerListeners): OwnLogins {
+export function nodeLogins(config: BrokerConfig, all: BrokerListeners): NodeLogins {
   const { listeners, interBrokerListenerName, controllerListenerNames, protocolOf } = all;
   for (const { name, securityProtocol } of listeners) {
-    const isByPassword = wantsLogin(securityProtocol) && enabledMechanisms(config, name).includes("PLAIN");
+    const isByPassword = usesSasl(securityProtocol) && enabledMechanisms(config, name).includes("PLAIN");
     const key = jaasKey(name, "PLAIN");
     if (isByPassword && !config.isSet(key))
       throw new ConfigurationError(
@@ -84,7 +84,7 @@ export function ownLogins(config: BrokerConfig, all: BrokerListeners): OwnLogins
       );
   }
   const login = (listener: string, key: string) =>
-    wantsLogin(protocolOf.get(listener) ?? "PLAINTEXT") ? ownLogin(config, listener, key) : undefined;
+    usesSasl(protocolOf.get(listener) ?? "PLAINTEXT") ? ownLogin(config, listener, key) : undefined;
   const isBroker = config.list("process.roles").includes("broker");
   return {
     atBrokers: isBroker ? login(interBrokerListenerName, "sasl.mechanism.inter.broker.protocol") : undefined,
@@ -92,7 +92,7 @@ export function ownLogins(config: BrokerConfig, all: BrokerListeners): OwnLogins
   };
 }
 
-function ownLogin(config: BrokerConfig, listener: string, key: string): OwnLogin {
+function ownLogin(config: BrokerConfig, listener: string, key: string): NodeLogin {
   const mechanism = builtMechanism(key, config.string(key));
   const options = loginModule(config, listener, mechanism)?.options;
   if (mechanism === "OAUTHBEARER") return { mechanism, source: ownTokens(config, listener, options) };
@@ -113,9 +113,12 @@ function ownTokens(config: BrokerConfig, listener: string, options: ReadonlyMap<
 }
 
 /** Throws `ConfigurationError` if the login settings of a listener are invalid. */
-export function requireLogins(config: BrokerConfig, { listeners, interBrokerListenerName }: BrokerListeners): void {
+export function validateSaslConfig(
+  config: BrokerConfig,
+  { listeners, interBrokerListenerName }: BrokerListeners,
+): void {
   for (const { name, securityProtocol } of listeners) {
-    if (!wantsLogin(securityProtocol)) continue;
+    if (!usesSasl(securityProtocol)) continue;
     listenerLogins(config, name);
     const own = config.string("sasl.mechanism.inter.broker.protocol");
     if (name === interBrokerListenerName && !enabledMechanisms(config, name).includes(own))

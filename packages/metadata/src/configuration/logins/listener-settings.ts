@@ -40,19 +40,19 @@ function parsed(key: string, text: string): LoginModule {
   }
 }
 
-export interface LoginPlace {
+export interface ListenerMechanism {
   readonly listener: string;
   readonly mechanism?: SaslMechanism;
 }
 
 /** The value as written, for the mechanism at this listener, else for the listener, else for all listeners. */
-export function listenerText(config: BrokerConfig, name: string, place: LoginPlace): string | undefined {
-  return ownText(config, name, place) ?? config.texts.get(name);
+export function listenerText(config: BrokerConfig, name: string, scope: ListenerMechanism): string | undefined {
+  return ownText(config, name, scope) ?? config.texts.get(name);
 }
 
 /** Like `listenerText`, but parsed by the key's type. Throws `ConfigurationError`. */
-export function listenerValue(config: BrokerConfig, name: string, place: LoginPlace): ConfigValue {
-  const text = ownText(config, name, place);
+export function listenerValue(config: BrokerConfig, name: string, scope: ListenerMechanism): ConfigValue {
+  const text = ownText(config, name, scope);
   const key = configDefinition("broker").get(name);
   if (text === undefined || key === undefined) return config.value(name);
   const { value, error } = key.parse(text);
@@ -60,7 +60,7 @@ export function listenerValue(config: BrokerConfig, name: string, place: LoginPl
   return value;
 }
 
-function ownText(config: BrokerConfig, name: string, { listener, mechanism }: LoginPlace): string | undefined {
+function ownText(config: BrokerConfig, name: string, { listener, mechanism }: ListenerMechanism): string | undefined {
   const prefix = `listener.name.${listener.toLowerCase()}`;
   const ofMechanism =
     mechanism === undefined ? undefined : config.texts.get(`${prefix}.${mechanism.toLowerCase()}.${name}`);

@@ -6,8 +6,8 @@
  */
 import type { BrokerConfig } from "../broker-config.ts";
 import { ConfigurationError } from "../configuration-error.ts";
+import { allowedUrl, withStaticAllowedLocations } from "./allowed-locations.ts";
 import { listenerText, listenerValue, loginModule } from "./listener-settings.ts";
-import { allowedUrl, withFixedPlaces } from "./token-places.ts";
 
 const classes = "org.apache.kafka.common.security.oauthbearer";
 const signedHandler = `${classes}.OAuthBearerValidatorCallbackHandler`;
@@ -23,7 +23,7 @@ const validators: readonly string[] = [`${classes}.DefaultJwtValidator`, `${clas
 /** Validation of signed tokens. */
 export interface SignedTokenCheck {
   readonly kind: "signed";
-  readonly keys: TokenKeysPlace;
+  readonly keys: JwksEndpoint;
   readonly issuer: string | undefined;
   /** A token must name one of these audiences. If the list is empty, the token must not name any. */
   readonly audiences: readonly string[];
@@ -33,7 +33,7 @@ export interface SignedTokenCheck {
 }
 
 /** Where to get the public keys that verify the tokens' signatures. */
-export interface TokenKeysPlace {
+export interface JwksEndpoint {
   readonly url: string;
   /** `ssl.*` settings for the connection to that address, if it needs them. */
   readonly tls: ReadonlyMap<string, string>;
@@ -83,7 +83,7 @@ function signedTokenCheck(
     kind: "signed",
     keys: {
       url: allowedUrl(
-        withFixedPlaces((key) => listenerText(config, key, at), config.layers.fixed),
+        withStaticAllowedLocations((key) => listenerText(config, key, at), config.layers.fixed),
         "sasl.oauthbearer.jwks.endpoint.url",
       ),
       tls: new Map([...options].filter(([name]) => name.startsWith("ssl."))),

@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { BrokerConfig } from "../broker-config.ts";
 import { brokerConfigError } from "../broker-config-check.ts";
 import { readListeners } from "../listeners.ts";
-import { unbuiltFeaturesOf } from "../unbuilt-features.ts";
-import { listenerLogins, ownLogins } from "./listener-logins.ts";
+import { unsupportedFeaturesOf } from "../unsupported-features.ts";
+import { listenerLogins, nodeLogins } from "./listener-logins.ts";
 
 const classes = "org.apache.kafka.common.security.oauthbearer";
 const atListener = "listener.name.clients.oauthbearer";
@@ -49,7 +49,7 @@ test("signed OAUTHBEARER tokens are validated according to the listener's config
     [jaasKey]: `${module} ssl.truststore.location="/ca.pem";`,
   });
   assert.equal(brokerConfigError(config), undefined);
-  assert.deepEqual(unbuiltFeaturesOf(config), []);
+  assert.deepEqual(unsupportedFeaturesOf(config), []);
   assert.deepEqual(listenerLogins(config, "CLIENTS").tokens, {
     kind: "signed",
     keys: {
@@ -102,14 +102,14 @@ test("an invalid OAUTHBEARER config is reported, and a URL that is not allowed i
     assert.match(error, expected);
     assert(!error.includes("secret"), error);
   }
-  const [unbuilt] = unbuiltFeaturesOf(configOf({ [handlerKey]: "a.B" }));
+  const [unbuilt] = unsupportedFeaturesOf(configOf({ [handlerKey]: "a.B" }));
   assert.equal(unbuilt?.key, handlerKey);
 });
 
 test("a node's OAUTHBEARER token comes from a token endpoint or a file, or is unsigned", () => {
   const own = (settings: Readonly<Record<string, string>>) => {
     const config = configOf({ ...signed, ...settings });
-    const login = ownLogins(config, readListeners(config)).atBrokers;
+    const login = nodeLogins(config, readListeners(config)).atBrokers;
     return login?.mechanism === "OAUTHBEARER" ? login.source : undefined;
   };
   const handler = { [`${atListener}.sasl.login.callback.handler.class`]: `${classes}.OAuthBearerLoginCallbackHandler` };

@@ -3,7 +3,7 @@
  * locally, which is for tests.
  */
 import { ConfigurationError } from "../configuration-error.ts";
-import { allowedUrl, type TextOf } from "./token-places.ts";
+import { allowedUrl, type ConfigLookup } from "./allowed-locations.ts";
 
 const classes = "org.apache.kafka.common.security.oauthbearer";
 const unsignedHandler = `${classes}.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler`;
@@ -63,7 +63,7 @@ export type TokenSource = (TokenServer | TokenFile | UnsignedToken) & {
 export function tokenSource(
   handler: string | undefined,
   options: ReadonlyMap<string, string>,
-  textOf: TextOf,
+  textOf: ConfigLookup,
 ): TokenSource {
   const name = handler?.trim() || unsignedHandler;
   if (name === unsignedHandler)
@@ -84,14 +84,14 @@ export function tokenSource(
 }
 
 /** Returns the key that asks for an unsupported way to get tokens, if one is set. */
-function unbuiltWay(textOf: TextOf): string | undefined {
+function unbuiltWay(textOf: ConfigLookup): string | undefined {
   const retriever = textOf("sasl.oauthbearer.jwt.retriever.class")?.trim() || retrievers[0];
   if (retriever === undefined || !retrievers.includes(retriever)) return "sasl.oauthbearer.jwt.retriever.class";
   const assertions = ["sasl.oauthbearer.assertion.file", "sasl.oauthbearer.assertion.private.key.file"];
   return assertions.find((key) => (textOf(key)?.trim() ?? "") !== "");
 }
 
-function tokenServer(url: string, options: ReadonlyMap<string, string>, textOf: TextOf): TokenServer {
+function tokenServer(url: string, options: ReadonlyMap<string, string>, textOf: ConfigLookup): TokenServer {
   const text = (key: string, option: string) => textOf(key)?.trim() || options.get(option)?.trim() || undefined;
   const needed = (key: string, option: string) => {
     const value = text(key, option);
@@ -111,7 +111,7 @@ function tokenServer(url: string, options: ReadonlyMap<string, string>, textOf: 
   };
 }
 
-function milliseconds(textOf: TextOf, key: string): number | undefined {
+function milliseconds(textOf: ConfigLookup, key: string): number | undefined {
   const text = textOf(key)?.trim() || undefined;
   if (text === undefined) return undefined;
   if (!/^\d{1,9}$/.test(text)) throw new ConfigurationError(`${key} must be a number of milliseconds`);

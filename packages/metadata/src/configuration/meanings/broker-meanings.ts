@@ -1,5 +1,5 @@
 /** One sentence of documentation for each broker setting; the security settings have their own table. */
-export const brokerMeanings: Readonly<Record<string, string>> = {
+export const brokerConfigDocs: Readonly<Record<string, string>> = {
   "add.partitions.to.txn.retry.backoff.max.ms":
     "The longest time that a broker retries adding a partition to a transaction.",
   "add.partitions.to.txn.retry.backoff.ms":

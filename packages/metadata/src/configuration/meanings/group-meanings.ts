@@ -1,5 +1,5 @@
 /** One sentence of documentation for each setting of groups and of client metrics subscriptions. */
-export const groupMeanings: Readonly<Record<string, string>> = {
+export const groupConfigDocs: Readonly<Record<string, string>> = {
   "consumer.assignment.interval.ms": "The minimum time between two assignments of a consumer group.",
   "consumer.heartbeat.interval.ms": "The heartbeat interval of members of a consumer group.",
   "consumer.session.timeout.ms": "A member is removed from its consumer group after this time without a heartbeat.",
@@ -25,7 +25,7 @@ export const groupMeanings: Readonly<Record<string, string>> = {
   "streams.session.timeout.ms": "A member is removed from its streams group after this time without a heartbeat.",
 };
 
-export const clientMetricsMeanings: Readonly<Record<string, string>> = {
+export const clientMetricsConfigDocs: Readonly<Record<string, string>> = {
   "interval.ms": "The interval at which clients push these metrics.",
   match: "The clients that push these metrics, by patterns for their ids, versions and addresses.",
   metrics: "The name prefixes of the metrics that clients push.",

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ConfigScope, configDefinition } from "../keys/config-definition.ts";
-import { brokerMeanings } from "./broker-meanings.ts";
-import { clientMetricsMeanings, groupMeanings } from "./group-meanings.ts";
-import { meaningOf } from "./meanings.ts";
-import { securityMeanings } from "./security-meanings.ts";
-import { topicMeanings } from "./topic-meanings.ts";
+import { brokerConfigDocs } from "./broker-meanings.ts";
+import { clientMetricsConfigDocs, groupConfigDocs } from "./group-meanings.ts";
+import { configDocumentation } from "./meanings.ts";
+import { securityConfigDocs } from "./security-meanings.ts";
+import { topicConfigDocs } from "./topic-meanings.ts";
 
 const scopes: readonly ConfigScope[] = ["topic", "group", "client-metrics", "broker"];
 
@@ -14,7 +14,7 @@ test("every config key that DescribeConfigs returns has a description of one sen
   for (const scope of scopes) {
     const keys = [...configDefinition(scope).values()].filter(({ internal }) => !internal);
     assert.deepEqual(
-      keys.filter(({ name }) => !/^[A-Z].*\.$/.test(meaningOf(scope, name) ?? "")).map(({ name }) => name),
+      keys.filter(({ name }) => !/^[A-Z].*\.$/.test(configDocumentation(scope, name) ?? "")).map(({ name }) => name),
       [],
       scope,
     );
@@ -23,10 +23,10 @@ test("every config key that DescribeConfigs returns has a description of one sen
 
 test("every config description belongs to an existing key", () => {
   const tables = [
-    ["topic", topicMeanings],
-    ["group", groupMeanings],
-    ["client-metrics", clientMetricsMeanings],
-    ["broker", { ...brokerMeanings, ...securityMeanings }],
+    ["topic", topicConfigDocs],
+    ["group", groupConfigDocs],
+    ["client-metrics", clientMetricsConfigDocs],
+    ["broker", { ...brokerConfigDocs, ...securityConfigDocs }],
   ] as const;
   for (const [scope, meanings] of tables)
     assert.deepEqual(

@@ -1,18 +1,18 @@
 /** The documentation of settings that brokers return, one sentence each. The wording is our own, not Kafka's. */
 import type { ConfigScope } from "../keys/config-definition.ts";
-import { ownTopicKeys } from "../keys/own-topic-keys.ts";
+import { samsaTopicKeys } from "../keys/samsa-topic-keys.ts";
 import { topicSynonyms } from "../synonyms.ts";
-import { brokerMeanings } from "./broker-meanings.ts";
-import { clientMetricsMeanings, groupMeanings } from "./group-meanings.ts";
-import { securityMeanings } from "./security-meanings.ts";
-import { topicMeanings } from "./topic-meanings.ts";
+import { brokerConfigDocs } from "./broker-meanings.ts";
+import { clientMetricsConfigDocs, groupConfigDocs } from "./group-meanings.ts";
+import { securityConfigDocs } from "./security-meanings.ts";
+import { topicConfigDocs } from "./topic-meanings.ts";
 
 /** Broker settings that are the defaults of topic and group settings, under their own names. */
 function defaultsOfBrokers(): [string, string][] {
   const ofTopics = Array.from(topicSynonyms, ([name, synonyms]): [string, string][] =>
-    synonyms.map((synonym) => [synonym.name, `Topic default: ${topicMeanings[name]}`]),
+    synonyms.map((synonym) => [synonym.name, `Topic default: ${topicConfigDocs[name]}`]),
   );
-  const ofGroups = Object.entries(groupMeanings).map(([name, meaning]): [string, string] => [
+  const ofGroups = Object.entries(groupConfigDocs).map(([name, meaning]): [string, string] => [
     `group.${name}`,
     `Group default: ${meaning}`,
   ]);
@@ -21,15 +21,15 @@ function defaultsOfBrokers(): [string, string][] {
 
 const meanings: Readonly<Partial<Record<ConfigScope, ReadonlyMap<string, string>>>> = {
   topic: new Map([
-    ...Object.entries(topicMeanings),
-    ...ownTopicKeys.map(({ name, meaning }) => [name, meaning] as const),
+    ...Object.entries(topicConfigDocs),
+    ...samsaTopicKeys.map(({ name, meaning }) => [name, meaning] as const),
   ]),
-  group: new Map(Object.entries(groupMeanings)),
-  "client-metrics": new Map(Object.entries(clientMetricsMeanings)),
-  broker: new Map([...defaultsOfBrokers(), ...Object.entries(brokerMeanings), ...Object.entries(securityMeanings)]),
+  group: new Map(Object.entries(groupConfigDocs)),
+  "client-metrics": new Map(Object.entries(clientMetricsConfigDocs)),
+  broker: new Map([...defaultsOfBrokers(), ...Object.entries(brokerConfigDocs), ...Object.entries(securityConfigDocs)]),
 };
 
 /** Returns undefined for unknown settings and for Kafka's internal ones. */
-export function meaningOf(scope: ConfigScope, name: string): string | undefined {
+export function configDocumentation(scope: ConfigScope, name: string): string | undefined {
   return meanings[scope]?.get(name);
 }

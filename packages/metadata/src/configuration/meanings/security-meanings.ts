@@ -1,5 +1,5 @@
 /** One sentence of documentation for each setting of authentication, encryption and authorization. */
-export const securityMeanings: Readonly<Record<string, string>> = {
+export const securityConfigDocs: Readonly<Record<string, string>> = {
   "authorizer.class.name": "The class that authorizes requests; without one, all operations are allowed.",
   "connection.failed.authentication.delay.ms":
     "The delay before the broker reports a failed login, to slow down password guessing.",

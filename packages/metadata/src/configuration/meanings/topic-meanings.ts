@@ -1,5 +1,5 @@
 /** One sentence of documentation for each topic setting. */
-export const topicMeanings: Readonly<Record<string, string>> = {
+export const topicConfigDocs: Readonly<Record<string, string>> = {
   "cleanup.policy":
     "With delete, old segments are deleted by age or size; with compact, only the newest record of each key is kept; both can be combined.",
   "compression.gzip.level": "The compression level if compression.type is gzip.",

@@ -3,7 +3,7 @@
  * when their permissions are checked, and no broker reports the permissions of another user.
  */
 import { type Kafka, KafkaError } from "@samsa/client";
-import { type AclDecision, aclInNumbers, decideByAcls } from "@samsa/metadata/acls";
+import { type AclDecision, aclFromNames, decideByAcls } from "@samsa/metadata/acls";
 import { AclIndex } from "@samsa/metadata/image";
 import { type AclOperation, aclResourceType, wildcard } from "@samsa/protocol/acl-codes";
 import type { Author, ReadRules, TopicUse } from "@samsa/sql";
@@ -15,7 +15,7 @@ export const readRules: ReadRules = async (kafka) => {
   let mayAllowAll: boolean;
   try {
     const acls = await kafka.admin().acls.list();
-    rules = AclIndex.empty.withChanges({ added: acls.map(aclInNumbers) });
+    rules = AclIndex.empty.withChanges({ added: acls.map(aclFromNames) });
     mayAllowAll = await hasKeyThatAllowsAll(kafka);
   } catch (error) {
     if (KafkaError.is(error) && error.code === "SECURITY_DISABLED") return () => undefined;

@@ -1,0 +1,35 @@
+/**
+ * Records the results of initializing a share group's state. Members can only get partitions that have been
+ * initialized.
+ */
+import { errorCode } from "@samsa/protocol";
+import type { GroupState } from "../../group-coordinator/group-state.ts";
+import type { GroupRecord } from "../../groups/group-record.ts";
+import type { CoordinatorOperation } from "../../runtime/coordinator-operation.ts";
+import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
+import { ShareGroup } from "../share-group.ts";
+import { mergeStateTopics, selectStateTopics, stateTopicsRecord, subtractStateTopics } from "./state-topics.ts";
+
+export interface NewStatesOutcome {
+  readonly groupId: string;
+  readonly made: readonly SharePartitionKey[];
+  /** These are retried with the next heartbeat. */
+  readonly failed: readonly SharePartitionKey[];
+}
+
+/**
+ * The response is an error code. Partitions that are no longer being initialized, because the group or topic is gone,
+ * are ignored.
+ */
+export const recordInitializedStates: CoordinatorOperation<GroupState, GroupRecord, NewStatesOutcome, number> = {
+  handle({ groups, services }, { groupId, made, failed }) {
+    const group = groups.get(groupId);
+    const states = group instanceof ShareGroup ? group.states : undefined;
+    const over = selectStateTopics(states?.initializing ?? new Map(), [...made, ...failed]);
+    if (states === undefined || over.size === 0) return { records: [], response: errorCode.NONE };
+    const initialized = mergeStateTopics(states.initialized, selectStateTopics(states.initializing, made));
+    const next = { ...states, initialized, initializing: subtractStateTopics(states.initializing, over) };
+    return { records: [stateTopicsRecord(groupId, next, services.image())], response: errorCode.NONE };
+  },
+  refuse: (_outcome, error) => error,
+};

@@ -1,0 +1,70 @@
+/**
+ * When a directory counts as slow: not after one interruption, at once after a call that hangs, soon after many slow
+ * ones.
+ */
+import assert from "node:assert";
+import { test } from "node:test";
+import type { Clock } from "@samsa/env";
+import { createSimulation } from "@samsa/env/simulated";
+import { DiskLatencyGuard, type DiskLatencyLimits, loadingLimits } from "./disk-latency-guard.ts";
+
+function paced(limits?: DiskLatencyLimits) {
+  let nowMs = 0;
+  const clock: Clock = { ...createSimulation({ seed: 1 }).world("disk").clock, monotonicMs: () => nowMs };
+  const pace = new DiskLatencyGuard(clock, limits);
+  return {
+    pace,
+    call: (tookMs: number) =>
+      pace.timed(0, () => {
+        nowMs += tookMs;
+      }),
+    pass: (ms: number) => {
+      nowMs += ms;
+    },
+  };
+}
+
+test("one file call that is delayed by a few milliseconds does not mark the log directory as slow", () => {
+  const { pace, call, pass } = paced();
+  for (let count = 0; count < 100; count++) {
+    call(7);
+    pass(1000);
+  }
+  assert(pace.isQuick(1000));
+});
+
+test("a file call that hangs marks the log directory as slow for a second", () => {
+  const { pace, call, pass } = paced();
+  call(30);
+  assert(!pace.isQuick(1));
+  pass(999);
+  assert(!pace.isQuick(1));
+  pass(1);
+  assert(pace.isQuick(1));
+});
+
+test("consecutive slow file calls mark the log directory as slow", () => {
+  const { pace, call } = paced();
+  let calls = 0;
+  while (pace.isQuick(1)) {
+    call(6);
+    calls++;
+  }
+  assert.strictEqual(calls, 7);
+});
+
+test("a larger file call may take longer, and one over the size limit is not made synchronously", () => {
+  const { pace } = paced();
+  assert(pace.isQuick(1024 * 1024));
+  assert(!pace.isQuick(1024 * 1024 + 1));
+});
+
+test("during log loading, the limit for synchronous file calls is stricter and they resume sooner", () => {
+  const loading = paced(loadingLimits);
+  for (let count = 0; count < 100; count++) loading.call(0.1);
+  assert.ok(loading.pace.isQuick(0));
+  loading.call(6);
+  assert.ok(!loading.pace.isQuick(0));
+  loading.pass(100);
+  assert.ok(loading.pace.isQuick(0));
+});

@@ -1,0 +1,33 @@
+/** An ACL with Kafka's names, as clients have it. Brokers decide with the numbers. */
+import {
+  type AclOperation,
+  type AclResourceType,
+  aclOperation,
+  aclPatternType,
+  aclPermissionType,
+  aclResourceType,
+  allOperations,
+} from "@samsa/protocol/acl-codes";
+import type { Acl } from "../image/acl-index.ts";
+
+export interface NamedAcl {
+  readonly resourceType: AclResourceType;
+  readonly resourceName: string;
+  readonly patternType: "LITERAL" | "PREFIXED";
+  readonly principal: string;
+  readonly host: string;
+  readonly operation: "ALL" | AclOperation;
+  readonly permissionType: keyof typeof aclPermissionType;
+}
+
+export function aclFromNames(acl: NamedAcl): Acl {
+  return {
+    resourceType: aclResourceType[acl.resourceType],
+    resourceName: acl.resourceName,
+    patternType: aclPatternType[acl.patternType],
+    principal: acl.principal,
+    host: acl.host,
+    operation: acl.operation === "ALL" ? allOperations : aclOperation[acl.operation],
+    permissionType: aclPermissionType[acl.permissionType],
+  };
+}
