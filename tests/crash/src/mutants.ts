@@ -16,9 +16,9 @@ export const mutants: readonly Mutant[] = [
     changes: [
       {
         file: `${log}/appending/append-queue.ts`,
-        from: "const append = { batch, answer };",
-        to: `const append = { batch, answer: undefined };
-             if (answer !== undefined) this.#state.context.world.clock.defer(() => answer.done(answer.result));`,
+        from: "const append = { batch, completion };",
+        to: `const append = { batch, completion: undefined };
+             if (completion !== undefined) this.#state.context.world.clock.defer(() => completion.done(completion.result));`,
       },
       {
         file: `${log}/appending/write-turns.ts`,

@@ -88,7 +88,7 @@ export class UpkeepSchedule {
     const directories = () => partitions.store.directories.map(({ path }) => path);
     this.#disks = new DiskTimeLeft({
       ...{ world, logger, directories },
-      trouble: `Segments cannot be copied to ${store.place} and stay here`,
+      problem: `Segments cannot be copied to ${store.place} and stay here`,
       recovery: `Segments are copied to ${store.place} again`,
     });
   }

@@ -4,12 +4,12 @@
  */
 
 import {
+  featureDependencies,
   featureNames,
+  kafkaReleases,
   levelsOfRelease,
   metadataVersionName,
-  needsOf,
   newestRelease,
-  releases,
 } from "@samsa/metadata/releases";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -32,7 +32,7 @@ export function checkedName(name: string): string {
 export function releaseLevels(release: string): ReadonlyMap<string, number> {
   const levels = levelsOfRelease(release);
   if (levels === undefined)
-    throw new StartError(`Unknown release ${release}; expected one of: ${releases.join(", ")}.`);
+    throw new StartError(`Unknown release ${release}; expected one of: ${kafkaReleases.join(", ")}.`);
   return levels;
 }
 
@@ -46,7 +46,9 @@ export function showRelease(terminal: Terminal, release: string = newestRelease,
 
 export function showNeeds(terminal: Terminal, features: readonly string[], options: OutputOptions = {}): void {
   if (features.length === 0) throw new StartError("Missing feature: --feature NAME=LEVEL.");
-  const all = features.map(nameAndLevel).map(([name, level]) => ({ name, level, needs: [...needsOf(name, level)] }));
+  const all = features
+    .map(nameAndLevel)
+    .map(([name, level]) => ({ name, level, needs: [...featureDependencies(name, level)] }));
   print(terminal, options, all, () =>
     all
       .map(({ name, level, needs }) => {

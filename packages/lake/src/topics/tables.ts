@@ -83,7 +83,7 @@ export class Tables {
       world: options.world,
       logger: this.#logger,
       directories: () => options.logDirectories ?? [],
-      trouble: "Retention waits for a table that cannot be written",
+      problem: "Retention waits for a table that cannot be written",
     });
     this.#check();
   }

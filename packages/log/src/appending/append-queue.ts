@@ -80,14 +80,14 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
   }
 
   /** `batch` must start at or above `endOffset`. The queue takes over the caller's reference to its owner. */
-  push(batch: QueuedBatch | undefined, result: QueuedAppend["answer"]): void {
+  push(batch: QueuedBatch | undefined, completion: QueuedAppend["completion"]): void {
     if (batch !== undefined) {
-      assert(batch.baseOffset >= this.endOffset, "offsets rise");
+      assert(batch.baseOffset >= this.endOffset, "offsets must increase");
       this.endOffset = batch.lastOffset + 1;
       this.#queuedBytes += batch.sizeInBytes;
       if (batch.change !== undefined) this.#state.producers.queue(batch.change);
     }
-    const append = { batch, completion: result };
+    const append = { batch, completion };
     if (this.#slot >= 0) this.#turns.add(this.#slot, append);
     else if (this.#mayWrite()) this.#slot = this.#turns.enter(this, [append]);
     else if (this.#queue === undefined) this.#queue = [append];
@@ -227,7 +227,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
       bytes += batch.sizeInBytes;
     }
     if (parts.length === 0) {
-      this.#completion(group);
+      this.#complete(group);
       return;
     }
     const segment = this.#state.segments.active;
@@ -275,16 +275,16 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
       return;
     }
     if (isRolled) this.#flusher.flushInBackground();
-    this.#completion(group);
+    this.#complete(group);
   }
 
-  /** As in Kafka, an append that reaches `flush.messages` is answered only after the flush. */
+  /** As in Kafka, an append that reaches `flush.messages` completes only after the flush. */
   #completeDurable(group: readonly QueuedAppend[]): void {
     this.#writing = true;
     this.#flusher.flush((failure) => {
       this.#writing = false;
       // If only a checkpoint failed on a full disk, the batch itself is durable.
-      if (failure === undefined || isDiskFull(failure)) this.#completion(group);
+      if (failure === undefined || isDiskFull(failure)) this.#complete(group);
       else this.#completeWithFailure(group);
       this.#writeNext();
       this.#wakeIdle();
@@ -321,15 +321,16 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
     if (isBehind) state.assignEpoch(latestEpoch, lastOffset + 1);
   }
 
-  #completion(group: readonly QueuedAppend[]): void {
-    for (const { completion: result } of group) if (result !== undefined) this.#callDone(result.done, result.result);
+  #complete(group: readonly QueuedAppend[]): void {
+    for (const { completion } of group)
+      if (completion !== undefined) this.#callDone(completion.done, completion.result);
   }
 
   /** Appends that were already refused keep their own error. */
   #completeWithFailure(appends: readonly QueuedAppend[]): void {
-    for (const { completion: outcome } of appends) {
-      if (outcome === undefined) continue;
-      const { done, result } = outcome;
+    for (const { completion } of appends) {
+      if (completion === undefined) continue;
+      const { done, result } = completion;
       this.#callDone(done, result.error === 0 ? refusedAppend(errorCode.KAFKA_STORAGE_ERROR) : result);
     }
   }

@@ -10,8 +10,8 @@ import {
   aclPermissionType,
   aclResourceType,
   allOperations,
-  everybody,
   wildcard,
+  wildcardPrincipal,
 } from "@samsa/protocol/acl-codes";
 import type { Acl, AclIndex } from "../image/acl-index.ts";
 import { isAddressRange, isInRange } from "./address-range.ts";
@@ -83,7 +83,7 @@ function hasPrefixIn(name: string, prefixes: ReadonlySet<string>): boolean {
 }
 
 function isFor(acl: Acl, { principal, host }: AclRequest): boolean {
-  if (acl.principal !== principal && acl.principal !== everybody) return false;
+  if (acl.principal !== principal && acl.principal !== wildcardPrincipal) return false;
   return acl.host === wildcard || acl.host === host || (isAddressRange(acl.host) && isInRange(host, acl.host));
 }
 

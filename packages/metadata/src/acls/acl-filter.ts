@@ -1,5 +1,5 @@
 /** Matches ACLs against the filter of a DescribeAcls or DeleteAcls request. */
-import { aclPatternType, anyCode, wildcard } from "@samsa/protocol/acl-codes";
+import { aclAnyCode, aclPatternType, wildcard } from "@samsa/protocol/acl-codes";
 import type { DeleteAclsRequestDeleteAclsFilter } from "@samsa/protocol/messages/delete-acls-request";
 import type { Acl } from "../image/acl-index.ts";
 import { hostAddress } from "./host-address.ts";
@@ -21,7 +21,7 @@ export function matchesAclFilter(filter: AclFilter, acl: Acl): boolean {
 }
 
 function isMeant(requested: number, code: number): boolean {
-  return requested === anyCode || requested === code;
+  return requested === aclAnyCode || requested === code;
 }
 
 function isResourceMeant({ resourceNameFilter: name, patternTypeFilter: requested }: AclFilter, acl: Acl): boolean {

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import {
+  aclAnyCode,
   aclOperation,
   aclPatternType,
   aclPermissionType,
   aclResourceType,
   allOperations,
-  anyCode,
 } from "@samsa/protocol/acl-codes";
 import { standardAuthorizer } from "../configuration/authorizer-settings.ts";
 import {
@@ -37,13 +37,13 @@ const readOrders = {
 type Creation = typeof readOrders;
 
 const everything: AclFilter = {
-  resourceTypeFilter: anyCode,
+  resourceTypeFilter: aclAnyCode,
   resourceNameFilter: null,
-  patternTypeFilter: anyCode,
+  patternTypeFilter: aclAnyCode,
   principalFilter: null,
   hostFilter: null,
-  operation: anyCode,
-  permissionType: anyCode,
+  operation: aclAnyCode,
+  permissionType: aclAnyCode,
 };
 
 async function create(bed: TestBed, ...changes: readonly Partial<Creation>[]) {
@@ -82,10 +82,10 @@ test("CreateAcls rejects an invalid ACL with Kafka's message and creates the oth
   const problems: readonly (readonly [Partial<Creation>, string])[] = [
     [{ resourceType: aclResourceType.CLUSTER }, "The only valid name for the CLUSTER resource is kafka-cluster"],
     [{ resourceName: "" }, "Invalid empty resource name"],
-    [{ resourceType: anyCode }, "Invalid resourceType ANY"],
+    [{ resourceType: aclAnyCode }, "Invalid resourceType ANY"],
     [{ resourceType: 99 }, "Invalid resourceType UNKNOWN"],
     [{ resourcePatternType: aclPatternType.MATCH }, "Invalid patternType MATCH"],
-    [{ operation: anyCode }, "Invalid operation ANY"],
+    [{ operation: aclAnyCode }, "Invalid operation ANY"],
     [{ permissionType: 9 }, "Invalid permissionType UNKNOWN"],
     [
       { principal: "shop" },

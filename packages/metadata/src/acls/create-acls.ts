@@ -1,12 +1,12 @@
 /** CreateAcls: adds ACLs. Those that exist already are left unchanged. */
 import { errorCode, randomUuid } from "@samsa/protocol";
 import {
+  aclAnyCode,
   aclOperation,
   aclPatternType,
   aclPermissionType,
   aclResourceType,
   allOperations,
-  anyCode,
   clusterName,
 } from "@samsa/protocol/acl-codes";
 import type { CreateAclsRequest, CreateAclsRequestAclCreation } from "@samsa/protocol/messages/create-acls-request";
@@ -98,5 +98,5 @@ function creationProblem(creation: CreateAclsRequestAclCreation): string | undef
 }
 
 function nameOf(code: number): string {
-  return code === anyCode ? "ANY" : "UNKNOWN";
+  return code === aclAnyCode ? "ANY" : "UNKNOWN";
 }

@@ -1,12 +1,12 @@
 /** DeleteAcls: deletes every ACL that matches one of the filters. A filter that matches too many deletes none. */
 import { errorCode } from "@samsa/protocol";
 import {
+  aclAnyCode,
   aclOperation,
   aclPatternType,
   aclPermissionType,
   aclResourceType,
   allOperations,
-  anyCode,
 } from "@samsa/protocol/acl-codes";
 import type { DeleteAclsRequest } from "@samsa/protocol/messages/delete-acls-request";
 import type {
@@ -53,10 +53,10 @@ function refusal({ code, message }: ApiError): DeleteAclsResponseDeleteAclsFilte
   return { errorCode: code, errorMessage: message, matchingAcls: [] };
 }
 
-const knownResourceTypes: ReadonlySet<number> = new Set([anyCode, ...Object.values(aclResourceType)]);
-const knownPatternTypes: ReadonlySet<number> = new Set([anyCode, ...Object.values(aclPatternType)]);
-const knownOperations: ReadonlySet<number> = new Set([anyCode, allOperations, ...Object.values(aclOperation)]);
-const knownPermissions: ReadonlySet<number> = new Set([anyCode, ...Object.values(aclPermissionType)]);
+const knownResourceTypes: ReadonlySet<number> = new Set([aclAnyCode, ...Object.values(aclResourceType)]);
+const knownPatternTypes: ReadonlySet<number> = new Set([aclAnyCode, ...Object.values(aclPatternType)]);
+const knownOperations: ReadonlySet<number> = new Set([aclAnyCode, allOperations, ...Object.values(aclOperation)]);
+const knownPermissions: ReadonlySet<number> = new Set([aclAnyCode, ...Object.values(aclPermissionType)]);
 
 /** Returns why the filter is invalid, or undefined if it is valid. */
 function filterProblem(filter: AclFilter): string | undefined {

@@ -4,7 +4,7 @@ import { StartError } from "@samsa/commands/calling";
 import type { World } from "@samsa/env";
 import { lowestMetadataVersion } from "@samsa/metadata";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import { levelsOfRelease, metadataFeature, metadataVersionName, releases } from "@samsa/metadata/releases";
+import { kafkaReleases, levelsOfRelease, metadataFeature, metadataVersionName } from "@samsa/metadata/releases";
 import type { FormatRequest } from "./format-storage.ts";
 import { parseInitialVoters } from "./initial-voters.ts";
 import { scramUser } from "./scram-users.ts";
@@ -106,7 +106,9 @@ function checkMetadataVersion(option: string, level: number): void {
 }
 
 function writtenReleases(): string[] {
-  return releases.filter((release) => (levelsOfRelease(release)?.get(metadataFeature) ?? 0) >= lowestMetadataVersion);
+  return kafkaReleases.filter(
+    (release) => (levelsOfRelease(release)?.get(metadataFeature) ?? 0) >= lowestMetadataVersion,
+  );
 }
 
 function featureLevels(features: readonly string[], isDynamic: boolean): Map<string, number> {

@@ -80,12 +80,12 @@ class CombinationsScenario {
     const lake = this.#lake;
     const trouble = (["tables", "tables", "remote storage", "restart"] as const)[this.#random.integer(4)];
     if (trouble === "tables") lake.tableStore.oneOf = 1;
-    if (trouble === "remote storage") lake.remoteStorage.troubleOf = () => "unavailable";
+    if (trouble === "remote storage") lake.remoteStorage.faultOf = () => "unavailable";
     const restarted = lake.cluster.ids[this.#random.integer(lake.cluster.ids.length)] ?? 1;
     await Promise.all([this.#produce(), trouble === "restart" && lake.restart(restarted)]);
     await lake.sleep(this.#random.integer(6000));
     lake.tableStore.oneOf = 0;
-    lake.remoteStorage.troubleOf = () => undefined;
+    lake.remoteStorage.faultOf = () => undefined;
   }
 
   async #produce(): Promise<void> {

@@ -50,13 +50,13 @@ test("a table whose records are in unavailable remote storage reports a problem 
     const localStart = async () =>
       (await records.offsets([{ topic: "orders", partition: 0 }], "earliest-local"))[0]?.offset;
     await lake.until("a segment is only remote", async () => ((await localStart()) ?? 0) > 0);
-    lake.remoteStorage.troubleOf = () => "unavailable";
+    lake.remoteStorage.faultOf = () => "unavailable";
     await configs.alter([{ type: "topic", name: "orders", set: { "samsa.table.name": "orders" } }]);
     await lake.until(
       "there is a problem",
       async () => typeof (await lake.tablesAt(1).state("orders"))?.problem === "string",
     );
     assert(((await lake.versionOf("orders"))?.number ?? 0) <= 2);
-    lake.remoteStorage.troubleOf = () => undefined;
+    lake.remoteStorage.faultOf = () => undefined;
     await lake.until("the table catches up", async () => (await lake.rowsOf("orders")).length === 40);
   }));

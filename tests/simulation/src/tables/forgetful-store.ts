@@ -15,7 +15,7 @@ export class ForgetfulStore {
   constructor(simulation: Simulation) {
     this.#simulation = simulation;
     const { random } = simulation.world("store");
-    this.#bucket.troubleOf = () => {
+    this.#bucket.faultOf = () => {
       if (!this.#isHit()) return undefined;
       return random.integer(30) === 0 ? "late" : troubles[random.integer(troubles.length)];
     };

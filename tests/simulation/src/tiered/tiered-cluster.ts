@@ -66,7 +66,7 @@ export class TieredCluster {
   disturb(oneOf: number): void {
     const { random } = this.simulation.world("troubles");
     const left = new Map<string, { readonly trouble: BucketFault; times: number } | undefined>();
-    this.bucket.troubleOf = ({ kind, key }: BucketRequest) => {
+    this.bucket.faultOf = ({ kind, key }: BucketRequest) => {
       const name = `${kind} ${key}`;
       if (!left.has(name)) {
         const trouble = troubles[random.integer(troubles.length)] ?? "late";
@@ -78,7 +78,7 @@ export class TieredCluster {
   }
 
   calmDown(): void {
-    this.bucket.troubleOf = () => undefined;
+    this.bucket.faultOf = () => undefined;
   }
 
   /** Writes to all partitions at once, and to each in order. */

@@ -75,7 +75,7 @@ test("an object that the store refuses delays only its own partition, and its re
     const [stuck, ...others] = Array.from({ length: calm.partitions }, (_, partition) => partition);
     assert(stuck !== undefined);
     const isOfStuck = (key: string): boolean => key.includes(`/${stuck}/`);
-    t.bucket.troubleOf = ({ kind, key }) => (kind === "put" && isOfStuck(key) ? "refused" : undefined);
+    t.bucket.faultOf = ({ kind, key }) => (kind === "put" && isOfStuck(key) ? "refused" : undefined);
     await t.write(calm, 60);
     for (const partition of others)
       await t.until("the others are copied", async () => (await t.tieredEnd(calm.topic, partition)) > 30);
@@ -84,7 +84,7 @@ test("an object that the store refuses delays only its own partition, and its re
     t.calmDown();
     await t.until("it is copied later", async () => (await t.tieredEnd(calm.topic, stuck)) > 30);
     await t.sleep(5000);
-    t.bucket.troubleOf = ({ kind, key }) => (kind === "get" && isOfStuck(key) ? "unavailable" : undefined);
+    t.bucket.faultOf = ({ kind, key }) => (kind === "get" && isOfStuck(key) ? "unavailable" : undefined);
     let isRead = false;
     const waiting = t.checkOne(calm.topic, stuck).then(() => {
       isRead = true;

@@ -140,7 +140,7 @@ export class QuorumFamilies {
   }
 
   *write(text: MetricsText, nowMs: number): Steps {
-    const { leader, figures, highWatermark = -1, logEndOffset } = this.#raft;
+    const { leader, metrics: figures, highWatermark = -1, logEndOffset } = this.#raft;
     const isLeader = figures.role === "leader";
     const recordRate = this.#records.at(logEndOffset, nowMs);
     const commitRate = this.#commits.at(figures.commits, nowMs);

@@ -1,10 +1,10 @@
 /** `admin.acls`: access control lists, with Kafka's own names. */
 import {
   type AclResourceType,
+  aclAnyCode,
   aclPatternType,
   aclPermissionType,
   aclResourceType,
-  anyCode,
 } from "@samsa/protocol/acl-codes";
 import { createAclsRequest } from "@samsa/protocol/messages/create-acls-request";
 import { createAclsResponse } from "@samsa/protocol/messages/create-acls-response";
@@ -138,14 +138,14 @@ export class AclsAdmin {
 function messageOfFilter(filter: AclFilter) {
   const { resourceType, patternType, operation, permissionType } = filter;
   return {
-    resourceTypeFilter: resourceType === undefined ? anyCode : codeOf(aclResourceType, resourceType),
+    resourceTypeFilter: resourceType === undefined ? aclAnyCode : codeOf(aclResourceType, resourceType),
     resourceNameFilter: filter.resourceName ?? null,
     patternTypeFilter:
-      patternType === undefined ? anyCode : patternType === "MATCH" ? match : codeOf(patternTypes, patternType),
+      patternType === undefined ? aclAnyCode : patternType === "MATCH" ? match : codeOf(patternTypes, patternType),
     principalFilter: filter.principal ?? null,
     hostFilter: filter.host ?? null,
-    operation: operation === undefined ? anyCode : codeOf(operations, operation),
-    permissionType: permissionType === undefined ? anyCode : codeOf(aclPermissionType, permissionType),
+    operation: operation === undefined ? aclAnyCode : codeOf(operations, operation),
+    permissionType: permissionType === undefined ? aclAnyCode : codeOf(aclPermissionType, permissionType),
   };
 }
 

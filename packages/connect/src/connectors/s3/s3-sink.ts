@@ -4,7 +4,7 @@
  * Invariants: an object is named by its first offset, so a repeated write replaces it; the offset behind an object is
  * committed when the object is complete, and before the partition's next one is written. So every record is there once.
  */
-import { contentOf, leavesStore, type ObjectStore } from "@samsa/env";
+import { contentOf, hasParentSegment, type ObjectStore } from "@samsa/env";
 import { reasonOf } from "../../connect-error.ts";
 import {
   type PartitionOffset,
@@ -132,7 +132,8 @@ class S3Objects {
     if (isNull && onNull === "ignore") return;
     if (isNull && onNull === "fail")
       throw new RecordRefused(record, "It has no value, and behavior.on.null.values=fail.");
-    if (leavesStore(folder)) throw new RecordRefused(record, "A transform has given it a topic with .. as a folder.");
+    if (hasParentSegment(folder))
+      throw new RecordRefused(record, "A transform has given it a topic with .. as a folder.");
     const row = this.#format.rowOf(record);
     const interval = config["rotate.interval.ms"];
     const isLate = object !== undefined && interval >= 0 && timestampMs - object.firstTimestampMs >= interval;

@@ -1,11 +1,11 @@
 /** The settings of the connector `s3`. Where Confluent's sink for S3 has the same, they have its names. */
-import { leavesStore } from "@samsa/env";
+import { hasParentSegment } from "@samsa/env";
 import type { SettingRules, Settings } from "../../connector/index.ts";
 
 const lastName = (name: string): string => name.slice(name.lastIndexOf(".") + 1);
 
 const wrongKeyPart = (part: string): string | undefined =>
-  leavesStore(part) ? "The names of objects cannot have .. as a folder." : undefined;
+  hasParentSegment(part) ? "The names of objects cannot have .. as a folder." : undefined;
 
 export const definitions = {
   url: {
