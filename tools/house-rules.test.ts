@@ -235,7 +235,15 @@ function anchorsOf(page: string): Set<string> {
 test("links in the docs are valid", () => {
   const dead: string[] = [];
   for (const file of globSync(
-    ["*.md", "docs/**/*.md", "packages/*/*.md", "packages/*/src/**/*.md", "tests/**/*.md", "bench/*.md"],
+    [
+      "*.md",
+      "docs/**/*.md",
+      "packages/*/*.md",
+      "packages/*/src/**/*.md",
+      "tests/**/*.md",
+      "bench/*.md",
+      "examples/*/*.md",
+    ],
     {
       cwd: root,
     },

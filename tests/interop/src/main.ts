@@ -311,6 +311,7 @@ const suites: readonly Suite[] = [
   { name: "bundled-application", needs: [], brokers: ["samsa"] },
   { name: "typed-projects", needs: [], brokers: ["samsa"] },
   { name: "package-managers", needs: [], brokers: ["samsa"] },
+  { name: "shop", needs: ["postgres-server", "redis", "tables", "chromium"], brokers: ["samsa"] },
   { name: "testcontainers", needs: [], brokers: ["samsa"] },
   { name: "container", needs: ["kafka"], brokers: ["samsa"] },
   { name: "sql-postgres", needs: ["postgres"], brokers: ["samsa"] },

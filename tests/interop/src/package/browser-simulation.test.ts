@@ -9,18 +9,10 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { runScenario, type ScenarioResult } from "@samsa/simulation-tests/scenario";
 import { seeds } from "@samsa/simulation-tests/seeds";
-import { type Browser, chromium, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { type BrowserBundle, bundleForBrowser } from "../../../../packages/console/tools/bundle-for-browser.mjs";
+import { launchBrowser } from "./chromium.ts";
 
-const browserArguments = [
-  "--no-sandbox",
-  "--disable-gpu",
-  "--disable-quic",
-  "--no-first-run",
-  "--disable-background-networking",
-  "--disable-component-update",
-  "--disable-sync",
-];
 const page =
   '<!doctype html><meta charset="utf-8"><title>Samsa</title><script type="module" src="/scenario.js"></script>';
 
@@ -38,8 +30,7 @@ before(async () => {
     response.end(isScript ? bundle.script : page);
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const executablePath = process.env.SAMSA_CHROMIUM ?? "/usr/bin/chromium";
-  browser = await chromium.launch({ executablePath, args: browserArguments });
+  browser = await launchBrowser();
   tab = await browser.newPage();
   tab.on("pageerror", (error) => pageErrors.push(String(error)));
   await tab.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
