@@ -1,5 +1,6 @@
 /** Restores the schemas that are saved in remote storage, before the topics that need them are recovered. */
-import type { Kafka } from "@samsa/client";
+import { type Kafka, KafkaError } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import type { RecoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
 import { restoreRegistry } from "@samsa/registry/restore";
 import { StartError } from "../calling/start-error.ts";
@@ -19,8 +20,7 @@ export async function recoverSchemas(
     const topics = listed.topics.filter(({ schemasTopicId }) => schemasTopicId === topicId).map(({ name }) => name);
     const saved = records.map(({ key, value }) => ({ key: key.toString(), value: value.toString() }));
     const { versions, subjects, conflict } = await restoreRegistry(kafka, saved).catch((error: unknown) => {
-      const reason = Error.isError(error) ? error.message : String(error);
-      throw new StartError(`The schemas cannot be restored, so no topic is recovered: ${reason}\n${withoutSchemas}`);
+      throw notRestored(error);
     });
     if (conflict === undefined) {
       if (versions > 0) terminal.writeMessage(`Schema versions restored with their old ids: ${versions}.`);
@@ -39,6 +39,19 @@ export async function recoverSchemas(
 }
 
 const withoutSchemas = "--without-schemas recovers the topics alone.";
+const permissions =
+  "Restoring them needs READ, WRITE and DESCRIBE_CONFIGS for the topic _schemas, and WRITE for the transactional id schema-registry-_schemas.";
+
+/** Whether the user lacks a permission for the schemas. The recovery itself only needs one for the cluster. */
+export function isSchemasDenied(error: unknown): boolean {
+  if (!KafkaError.is(error)) return false;
+  return error.code === "TOPIC_AUTHORIZATION_FAILED" || error.code === "TRANSACTIONAL_ID_AUTHORIZATION_FAILED";
+}
+
+export function notRestored(error: unknown): StartError {
+  const hint = isSchemasDenied(error) ? `${permissions} ${withoutSchemas}` : withoutSchemas;
+  return new StartError(`The schemas cannot be restored, so no topic is recovered: ${messageOf(error)}\n${hint}`);
+}
 
 /** Subjects begin with their topic, unless they are named after the record alone. They may have a context. */
 function isSubjectOf(topic: string, subject: string): boolean {

@@ -14,7 +14,7 @@ import { print } from "../terminal/output.ts";
 import { readableSize, readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { recoverSchemas } from "./recover-schemas.ts";
+import { isSchemasDenied, notRestored, recoverSchemas } from "./recover-schemas.ts";
 
 export interface RecoverOptions extends ClusterOptions {
   readonly all?: true;
@@ -63,12 +63,10 @@ export async function recover(terminal: Terminal, names: readonly string[], opti
     const request = { topics: names.length === 0 ? null : [...names], validateOnly };
     let withSchemas: ReadonlySet<string> = new Set();
     if (!validateOnly && options.withoutSchemas !== true) {
-      const { topics, schemas } = await repeat(
-        terminal,
-        kafka,
-        { ...request, validateOnly: true, includeSchemas: true },
-        options,
-      );
+      const listing = { ...request, validateOnly: true, includeSchemas: true };
+      const { topics, schemas } = await repeat(terminal, kafka, listing, options).catch((error: unknown) => {
+        throw isSchemasDenied(error) ? notRestored(error) : error;
+      });
       const recoverable = topics.filter(({ state }) => states[state] === "recoverable");
       withSchemas = await recoverSchemas(terminal, kafka, { topics: recoverable, schemas });
     }

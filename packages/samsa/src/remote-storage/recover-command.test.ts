@@ -12,7 +12,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { writeRecorded } from "@samsa/tiered/testing";
 import { startNode } from "../start/start-node.ts";
 
-function startTiered(folder: string): ReturnType<typeof startNode> {
+function startTiered(folder: string, properties: Record<string, string> = {}): ReturnType<typeof startNode> {
   return startNode({
     logger: silentLogger,
     properties: {
@@ -22,6 +22,7 @@ function startTiered(folder: string): ReturnType<typeof startNode> {
       "transaction.state.log.num.partitions": "1",
       "rsm.config.storage.backend.class": "io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage",
       "rsm.config.storage.root": folder,
+      ...properties,
     },
   });
 }
@@ -52,9 +53,24 @@ test("schemas are restored with their ids, and no topic is recovered if an id me
       for (const timestamp of [1000, 2000]) await kafka.producer().send(topic, { value: "v", timestamp });
     while (globSync("**/*.rsm-manifest", { cwd: folder }).length < 2) await setImmediate();
   }
-  await using node = await startTiered(folder);
+  await using node = await startTiered(folder, {
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "allow.everyone.if.no.acl.found": "true",
+  });
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   await register(kafka, "users-value", "string");
+  const allow = async (...operations: string[]): Promise<void> => {
+    const rule = ["--allow", "User:ANONYMOUS", "--topic", "_schemas"];
+    const args = ["acls", "add", ...rule, ...operations.flatMap((operation) => ["--operation", operation])];
+    assert.equal((await callCommand({ brokers: node.bootstrapServers }, args)).code, 0);
+  };
+  // The broker denies the first attempt when it lists the schemas, and the second one when they are written.
+  for (const operations of [["DELETE"], ["READ", "WRITE"]]) {
+    await allow(...operations);
+    const denied = await recoverAt(node.bootstrapServers, "--all");
+    assert.match(denied.complaint, /READ, WRITE and DESCRIBE_CONFIGS for the topic _schemas.*--without-schemas/s);
+  }
+  await allow("DESCRIBE_CONFIGS");
   const refused = await recoverAt(node.bootstrapServers, "--all");
   assert.equal(refused.code, 1);
   assert.match(refused.complaint, /id 1 was version 1 of orders-value.* the records of orders would be decoded/);
