@@ -35,12 +35,12 @@ const calls: Readonly<Record<string, readonly [call: () => Promise<unknown>, say
   "no record to commit": [() => consumer.commit(5 as never), /consumer\.commit: records is 5; expected a record/],
 };
 
-describe("a wrong call is refused at once", () => {
+describe("a call with invalid arguments is rejected with BAD_OPTION", () => {
   for (const [name, [call, message]] of Object.entries(calls))
     test(name, () => assert.rejects(call(), { code: "BAD_OPTION", message }));
 });
 
-test("an unknown field has no effect, and a warning where it may be meant for another one", async () => {
+test("an unknown field is ignored, with a warning that suggests a similar name", async () => {
   const signal = AbortSignal.abort();
   const options = { signal, timeout: 5, other: 1 };
   const seen = [{ name: "orders", partitons: 3, id: "of an earlier answer" }];
@@ -52,17 +52,17 @@ test("an unknown field has no effect, and a warning where it may be meant for an
   ]);
 });
 
-describe("addresses of brokers", () => {
+describe("invalid broker addresses are rejected", () => {
   const create = (options: KafkaOptions) => new Kafka({ world, logger: silentLogger, ...options });
   for (const brokers of ["https://host:443", "amqp://host:1"])
     test(brokers, () =>
       assert.throws(() => create({ brokers }), { code: "BAD_OPTION", message: /only supports Kafka's protocol/ }),
     );
-  test("SSL without tls", async () => {
+  test("an SSL:// address without the option tls is rejected", async () => {
     const brokers = "SASL_SSL://host:9093";
     assert.throws(() => create({ brokers }), { code: "BAD_OPTION", message: /requires the option tls: true/ });
     await create({ brokers, tls: true }).close();
   });
-  test("listeners as a broker's configuration has them", () =>
+  test("broker addresses may be written like a broker's listeners setting", () =>
     create({ brokers: "PLAINTEXT://host:9092,OUTSIDE://[::1]:9094,kafka://host" }).close());
 });

@@ -78,16 +78,16 @@ export function warnTo(logger: Logger, part: object): void {
 
 /** Throws KafkaError BAD_OPTION, which names the first invalid argument or field. */
 export function checkCall(
-  { place, parameters }: FunctionShape,
+  { place: caller, parameters }: FunctionShape,
   given: readonly unknown[],
   logger = loggerOf({}),
 ): void {
   for (const [index, { name, shape, isOptional }] of parameters.entries()) {
     const value = given[index];
     if (isOptional && kinds.nothing.admits(value)) continue;
-    const mistake = mistakeIn(shape, value, name);
-    if (mistake !== undefined) throw new KafkaError("BAD_OPTION", `${place}: ${mistake}`);
-    for (const unknown of unknownFields(shape, value, name)) logger.warn(`${place}: ${unknown}`);
+    const problem = errorIn(shape, value, name);
+    if (problem !== undefined) throw new KafkaError("BAD_OPTION", `${caller}: ${problem}`);
+    for (const unknown of unknownFields(shape, value, name)) logger.warn(`${caller}: ${unknown}`);
   }
 }
 
@@ -119,26 +119,26 @@ function withDefaults({ parameters }: FunctionShape, given: readonly unknown[]):
   return given.map((value, index) => (value === null && parameters[index]?.isOptional === true ? undefined : value));
 }
 
-/** Returns a sentence about the first mistake. `name` is the path of the value, such as `topics[0].name`. */
-function mistakeIn(shape: Shape, value: unknown, name: string): string | undefined {
+/** Returns a sentence about the first error. `name` is the path of the value, such as `topics[0].name`. */
+function errorIn(shape: Shape, value: unknown, name: string): string | undefined {
   if (typeof shape === "string") return kinds[shape].admits(value) ? undefined : sentence(shape, value, name);
-  if ("oneOf" in shape) return mistakeInAll(shape.oneOf, value, name);
+  if ("oneOf" in shape) return errorInAll(shape.oneOf, value, name);
   if ("words" in shape) return shape.words.some((word) => word === value) ? undefined : sentence(shape, value, name);
   if ("list" in shape) {
     if (!Array.isArray(value)) return sentence(shape, value, name);
-    return firstMistake(value.entries(), ([index, item]) => mistakeIn(shape.list, item, `${name}[${index}]`));
+    return firstError(value.entries(), ([index, item]) => errorIn(shape.list, item, `${name}[${index}]`));
   }
   if ("made" in shape) return isObject(value) && shape.by in value ? undefined : sentence(shape, value, name);
   // A class may have the requested functions as static methods.
   const isClass = typeof value === "function" && fieldsOf(shape).some((field) => !field.endsWith("?"));
   if (!isClass && (!isObject(value) || Array.isArray(value))) return sentence(shape, value, name);
   if ("values" in shape)
-    return firstMistake(Object.entries(value), ([field, each]) => mistakeIn(shape.values, each, `${name}.${field}`));
-  return firstMistake(Object.entries(shape.fields), ([field, each]) => {
+    return firstError(Object.entries(value), ([field, each]) => errorIn(shape.values, each, `${name}.${field}`));
+  return firstError(Object.entries(shape.fields), ([field, each]) => {
     const own = nameOf(field);
     const given = (value as Readonly<Record<string, unknown>>)[own];
-    if (given !== undefined && given !== null) return mistakeIn(each, given, `${name}.${own}`);
-    const missing = own === field ? mistakeIn(each, given, `${name}.${own}`) : undefined;
+    if (given !== undefined && given !== null) return errorIn(each, given, `${name}.${own}`);
+    const missing = own === field ? errorIn(each, given, `${name}.${own}`) : undefined;
     const meant = Object.keys(value).find((key) => !hasField(shape, key) && suggestion(key, [own]) !== "");
     return missing === undefined || meant === undefined ? missing : `${missing}; ${meant} is unknown`;
   });
@@ -181,37 +181,37 @@ function nameOf(field: string): string {
  * The value must match one of the shapes. A field that only another shape has is checked too, because it would
  * otherwise count as unknown.
  */
-function mistakeInAll(shapes: readonly Shape[], value: unknown, name: string): string | undefined {
+function errorInAll(shapes: readonly Shape[], value: unknown, name: string): string | undefined {
   const ofFields = isObject(value)
-    ? firstMistake(Object.keys(value), (key) => mistakeInAnyField(shapes, value, key, name))
+    ? firstError(Object.keys(value), (key) => errorInAnyField(shapes, value, key, name))
     : undefined;
-  if (ofFields !== undefined || shapes.some((shape) => mistakeIn(shape, value, name) === undefined)) return ofFields;
+  if (ofFields !== undefined || shapes.some((shape) => errorIn(shape, value, name) === undefined)) return ofFields;
   // All present fields are valid, so one is missing.
-  const inside = shapes.filter((shape) => mistakeIn(shape, value, name) !== sentence(shape, value, name));
+  const inside = shapes.filter((shape) => errorIn(shape, value, name) !== sentence(shape, value, name));
   const shared = inside.map((shape) => rightFields(shape, value));
   const nearest = inside.filter((_, index) => shared[index] === Math.max(...shared));
   const [first] = nearest;
   if (first === undefined) return sentence({ oneOf: shapes }, value, name);
-  if (nearest.length === 1) return mistakeIn(first, value, name);
+  if (nearest.length === 1) return errorIn(first, value, name);
   const missing = nearest
     .flatMap(fieldsOf)
     .filter((field) => !field.endsWith("?") && !Object.hasOwn(Object(value), field));
   return `${name} needs one of ${[...new Set(missing)].join(", ")}`;
 }
 
-function mistakeInAnyField(shapes: readonly Shape[], value: object, key: string, name: string): string | undefined {
+function errorInAnyField(shapes: readonly Shape[], value: object, key: string, name: string): string | undefined {
   const given = (value as Readonly<Record<string, unknown>>)[key];
   const known = shapes.map((shape) => fieldOf(shape, key)).filter((shape) => shape !== undefined);
   return known.length === 0 || given === undefined || given === null
     ? undefined
-    : mistakeIn({ oneOf: known }, given, `${name}.${key}`);
+    : errorIn({ oneOf: known }, given, `${name}.${key}`);
 }
 
 function rightFields(shape: Shape, value: unknown): number {
   if (!isObject(value)) return 0;
   return Object.entries(value).filter(([key, given]) => {
     const field = fieldOf(shape, key);
-    return field !== undefined && mistakeIn(field, given, key) === undefined;
+    return field !== undefined && errorIn(field, given, key) === undefined;
   }).length;
 }
 
@@ -220,10 +220,10 @@ function fieldOf(shape: Shape, key: string): Shape | undefined {
   return shape.fields[key] ?? shape.fields[`${key}?`];
 }
 
-function firstMistake<Item>(items: Iterable<Item>, find: (item: Item) => string | undefined): string | undefined {
+function firstError<Item>(items: Iterable<Item>, find: (item: Item) => string | undefined): string | undefined {
   for (const item of items) {
-    const mistake = find(item);
-    if (mistake !== undefined) return mistake;
+    const problem = find(item);
+    if (problem !== undefined) return problem;
   }
   return undefined;
 }

@@ -8,7 +8,7 @@ import { Kafka } from "./kafka.ts";
 
 const brokers = "127.0.0.1:9092";
 
-describe("what cannot be meant so is refused with its name", () => {
+describe("an invalid option is rejected with its name", () => {
   for (const [options, says] of [
     [undefined, /new Kafka expects an object with options, not undefined/],
     [{}, /brokers is missing; expected a broker address such as "localhost:9092"/],
@@ -30,7 +30,7 @@ describe("what cannot be meant so is refused with its name", () => {
   }
 });
 
-test("undefined and null stand for the default, and an unknown name is warned about with the nearest one", async () => {
+test("undefined and null select an option's default, and an unknown option gets a warning with a suggestion", async () => {
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
   const options = { brokers, logger, timeoutMs: undefined, requestTimeoutMs: null, clientid: "a", retries: 5 };
@@ -41,7 +41,7 @@ test("undefined and null stand for the default, and an unknown name is warned ab
   ]);
 });
 
-test("a call refuses a time and a signal that are none, and waits for ever at most three weeks", () => {
+test("an invalid timeoutMs or signal is rejected, and an infinite timeout is capped at three weeks", () => {
   const { clock } = createSimulation({ seed: 1 }).world("client");
   for (const timeoutMs of [Number.NaN, -1, "5", undefined])
     assert.throws(() => new Deadline(clock, timeoutMs as never), { code: "BAD_OPTION", message: /timeoutMs/ });

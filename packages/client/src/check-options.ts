@@ -74,30 +74,30 @@ export function required(rule: Rule): Rule {
   return { ...rule, isRequired: true };
 }
 
-/** `place` says where the options were passed, such as `new Kafka`. */
+/** `caller` says where the options were passed, such as `new Kafka`. */
 export function checkOptions<Options extends object>(
-  place: string,
+  caller: string,
   options: Options,
   rules: OptionRules<Options>,
   logger: Logger,
 ): void {
   if (!isObject(options))
-    throw new KafkaError("BAD_OPTION", `${place} expects an object with options, not ${show(options)}`);
+    throw new KafkaError("BAD_OPTION", `${caller} expects an object with options, not ${show(options)}`);
   for (const name of Object.keys(options)) {
     if (!Object.hasOwn(rules, name))
-      logger.warn(`${place} has no option ${name}${suggestion(name, Object.keys(rules))}`);
+      logger.warn(`${caller} has no option ${name}${suggestion(name, Object.keys(rules))}`);
   }
   for (const [name, rule] of Object.entries<Rule>(rules)) {
-    checkOption(place, name, (options as Readonly<Record<string, unknown>>)[name], rule);
+    checkOption(caller, name, (options as Readonly<Record<string, unknown>>)[name], rule);
   }
 }
 
 /** Checks a value that is passed by itself and not in an object of options. */
-export function checkOption(place: string, name: string, value: unknown, rule: Rule): void {
+export function checkOption(caller: string, name: string, value: unknown, rule: Rule): void {
   const isAbsent = value === undefined || value === null;
   if (isAbsent ? rule.isRequired !== true : rule.admits(value)) return;
   const shown = isAbsent ? "missing" : rule.isSecret === true ? `a ${typeof value}` : show(value);
-  throw new KafkaError("BAD_OPTION", `${place}: ${name} is ${shown}; expected ${rule.says}`);
+  throw new KafkaError("BAD_OPTION", `${caller}: ${name} is ${shown}; expected ${rule.says}`);
 }
 
 export function isObject(value: unknown): value is object {

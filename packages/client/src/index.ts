@@ -3,11 +3,12 @@ import "#checked-classes";
 
 export { type Logger, silentLogger } from "@samsa/env";
 export type { Admin, AdminOptions } from "./admin/admin.ts";
-export type { OffsetGoal, PlannedOffset } from "./admin/groups/offset-plan.ts";
+export type { OffsetResetTarget, PlannedOffset } from "./admin/groups/offset-plan.ts";
 export type { OnMissing, Outcome } from "./admin/requests/requests.ts";
 export type { ConsumedRecord } from "./consumer/consumed-record.ts";
 export type { Consumer, PartitionLag } from "./consumer/consumer.ts";
 export type { BadRecord, ConsumerOptions, DeletedRecords } from "./consumer/consumer-options.ts";
+export type { OffsetGoal, OwnHeader } from "./deprecated.ts";
 export type {
   ClientConnectionEvent,
   ClientRebalanceEvent,
@@ -32,8 +33,8 @@ export { bigint64, float32, float64, int16, int32, int64, uuid } from "./values/
 export {
   bytes,
   nullable,
-  type OwnHeader,
   type RecordOrigin,
+  type TypeHeader,
   text,
   type ValueOf,
   type ValueType,

@@ -47,7 +47,7 @@ interface Part {
 export interface ClientStatistics {
   /** Connections that are open now. */
   readonly connections: number;
-  /** Requests that were answered or have failed. */
+  /** Requests that have completed or have failed. */
   readonly requests: number;
   readonly requestsFailed: number;
   readonly retries: number;
@@ -116,8 +116,8 @@ export class Kafka {
   }
 
   /** Manages topics, configurations, groups and everything else in the cluster. */
-  admin({ patienceMs }: AdminOptions = {}): Admin {
-    const admin = new Admin(this.#cluster, { timeoutMs: this.#settings.timeoutMs, patienceMs });
+  admin({ patienceMs, brokerTimeoutMs = patienceMs }: AdminOptions = {}): Admin {
+    const admin = new Admin(this.#cluster, { timeoutMs: this.#settings.timeoutMs, brokerTimeoutMs });
     for (const subject of Object.values(admin)) warnTo(this.#logger, subject);
     return admin;
   }

@@ -32,7 +32,7 @@ function functionsOf(part: object): string[] {
   });
 }
 
-test("each function of the client that returns a promise rejects it when it is called with nonsense", async () => {
+test("every asynchronous client method rejects instead of throwing when its arguments are invalid", async () => {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("client");
   const connect = () => new Kafka({ brokers: "nowhere", world, logger: silentLogger, timeoutMs: 10 });

@@ -7,7 +7,7 @@ import { Kafka } from "@samsa/client";
 import { startDaemon } from "@samsa/interop-tests/processes";
 import { nodePassword, securedSettings } from "@samsa/interop-tests/secured-settings";
 import { brokerUnderTest, freePorts, removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
-import { SmallGateway } from "../../../packages/client/src/testing/small-gateway.ts";
+import { FakeGateway } from "../../../packages/client/src/testing/fake-gateway.ts";
 import { createApp } from "./app-of-client.ts";
 import { launchBrowser } from "./browser.ts";
 
@@ -44,7 +44,7 @@ test("the page shows the prices of today and each new one, with a token that may
   const send = (product: string) => producer.send("prices", { value: JSON.stringify({ product, cents: 250 }) });
   await send("apples");
 
-  const gateway = await SmallGateway.open({ brokers: new Map([[1, setup.bootstrap]]) });
+  const gateway = await FakeGateway.open({ brokers: new Map([[1, setup.bootstrap]]) });
   open.defer(() => gateway.close());
   const app = await createApp({ html: html.replace("wss://shop.example.org/kafka", gateway.url) });
   open.defer(() => app.remove());

@@ -6,7 +6,7 @@ import { after } from "node:test";
 import { Kafka } from "@samsa/client";
 import { brokerUnderTest, removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
 import type { Browser, Page } from "playwright-core";
-import { SmallGateway } from "../../../packages/client/src/testing/small-gateway.ts";
+import { FakeGateway } from "../../../packages/client/src/testing/fake-gateway.ts";
 import { type Bundler, createApp } from "./app-of-client.ts";
 import { launchBrowser } from "./browser.ts";
 import type { FileServer } from "./serve-files.ts";
@@ -20,7 +20,7 @@ declare global {
 export interface PagesWithClient {
   /** A client in Node, which connects directly. */
   readonly kafka: Kafka;
-  readonly gateway: SmallGateway;
+  readonly gateway: FakeGateway;
   readonly browser: Browser;
   /** Opens a page whose `kafkaOfPage` uses the gateway. */
   openPage(bundler: Bundler): Promise<Page>;
@@ -38,7 +38,7 @@ export async function openPagesWithClient(properties: Record<string, string> = {
   open.defer(() => broker.stop());
   const kafka = open.use(new Kafka({ brokers: setup.bootstrap }));
   const [id = 1] = (await kafka.admin().cluster.describe()).brokers.map((each) => each.id);
-  const gateway = await SmallGateway.open({ brokers: new Map([[id, setup.bootstrap]]) });
+  const gateway = await FakeGateway.open({ brokers: new Map([[id, setup.bootstrap]]) });
   open.defer(() => gateway.close());
   const app = await createApp({ program });
   open.defer(() => app.remove());

@@ -79,8 +79,8 @@ const mutants: readonly ClusterMutant[] = [
     changes: [
       {
         file: "packages/client/src/producer/sending/partition-queue.ts",
-        from: "const place = batch.place ?? 0;",
-        to: "batch.identity = undefined; const place = batch.place ?? 0;",
+        from: "const order = batch.order ?? 0;",
+        to: "batch.identity = undefined; const order = batch.order ?? 0;",
       },
     ],
     scenario: refusedClients,
@@ -96,8 +96,8 @@ const mutants: readonly ClusterMutant[] = [
       },
       {
         file: "packages/client/src/cluster/metadata-source.ts",
-        from: "const questionsPerSecondMax = 8;",
-        to: "const questionsPerSecondMax = 800;",
+        from: "const requestsPerSecondMax = 8;",
+        to: "const requestsPerSecondMax = 800;",
       },
     ],
     scenario: refusedClients,
@@ -108,7 +108,7 @@ const mutants: readonly ClusterMutant[] = [
     changes: [
       {
         file: "packages/client/src/consumer/reading/fetcher.ts",
-        from: "if (!passes(refusal)) {",
+        from: "if (!isRetriablePartitionError(refusal)) {",
         to: 'if (refusal.code === "UNKNOWN_SERVER_ERROR") {',
       },
     ],

@@ -98,7 +98,7 @@ class TieredCluster {
     await this.until(() => cluster.isWhole);
     const deadline = new Deadline(kafka.cluster.world.clock, 30_000);
     for (;;) {
-      const { topics } = await kafka.cluster.ask({ broker: 2 }, recoverApi, () => ({ topics: ["orders"] }), {
+      const { topics } = await kafka.cluster.send({ broker: 2 }, recoverApi, () => ({ topics: ["orders"] }), {
         deadline,
       });
       if (topics[0]?.state === 3) return Number(topics[0].partitions[0]?.endOffset);

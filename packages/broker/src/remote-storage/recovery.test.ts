@@ -82,7 +82,7 @@ const passed = (simulation: Simulation, ms: number): Promise<void> =>
 async function recover(kafka: Kafka, topics: string[] | null, validateOnly = false): Promise<RecoverTopicsResponse> {
   for (;;) {
     const deadline = new Deadline(kafka.cluster.world.clock, 30_000);
-    const answer = await kafka.cluster.ask({ broker: 1 }, api, () => ({ topics, validateOnly }), { deadline });
+    const answer = await kafka.cluster.send({ broker: 1 }, api, () => ({ topics, validateOnly }), { deadline });
     if (!answer.isReading && !answer.topics.some(({ state }) => state === 1 || state === 2)) return answer;
   }
 }

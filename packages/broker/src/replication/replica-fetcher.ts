@@ -7,7 +7,7 @@
  * all of it is written; no request is sent while there is nothing to follow.
  */
 
-import type { AnswerOnLoan, BrokerAddress, BrokerConnection, Connections } from "@samsa/client/connections";
+import type { BrokerAddress, BrokerConnection, Connections, PooledResponse } from "@samsa/client/connections";
 import type { Logger, SharedBuffer, Timer, World } from "@samsa/env";
 import type { BrokerRegistration } from "@samsa/metadata/image";
 import { type Encodable, errorByCode, errorCode } from "@samsa/protocol";
@@ -180,7 +180,7 @@ export class ReplicaFetcher {
 
   async #fetch(): Promise<void> {
     const { backoffMs } = this.#surroundings.fetchSettings;
-    let answer: AnswerOnLoan<FetchResponse>;
+    let answer: PooledResponse<FetchResponse>;
     try {
       answer = await this.#ask();
     } catch (error) {
@@ -196,7 +196,7 @@ export class ReplicaFetcher {
     }
   }
 
-  async #answered({ message: response, frame }: AnswerOnLoan<FetchResponse>): Promise<void> {
+  async #answered({ message: response, frame }: PooledResponse<FetchResponse>): Promise<void> {
     const { backoffMs } = this.#surroundings.fetchSettings;
     if (!this.#session.answered(response)) {
       if (sessionErrors.has(response.errorCode)) return;
@@ -208,7 +208,7 @@ export class ReplicaFetcher {
     await this.#take(response, frame);
   }
 
-  async #ask(): Promise<AnswerOnLoan<FetchResponse>> {
+  async #ask(): Promise<PooledResponse<FetchResponse>> {
     const { nodeId, brokerEpoch, fetchSettings } = this.#surroundings;
     const connection = await this.#connect("replication");
     const { waitMsMax: maxWaitMs, bytesMin: minBytes, responseBytesMax: maxBytes } = fetchSettings;

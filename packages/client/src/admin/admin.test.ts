@@ -7,7 +7,7 @@ import { errorCode } from "@samsa/protocol";
 import { type RunningNode, startNode } from "samsa";
 import { Kafka } from "../kafka.ts";
 import type { KafkaError } from "../kafka-error.ts";
-import { alterAnswers } from "../testing/altered-answers.ts";
+import { alterResponses } from "../testing/altered-responses.ts";
 
 let node: RunningNode;
 let kafka: Kafka;
@@ -31,10 +31,10 @@ after(async () => {
 const codes = (outcomes: readonly { readonly error?: KafkaError | undefined }[]) =>
   outcomes.map(({ error }) => error?.code);
 
-test("topics are created, enlarged, described and deleted, each with its own outcome", async () => {
+test("admin.topics creates, adds partitions to, describes and deletes topics, with one result per topic", async () => {
   const { topics } = kafka.admin();
-  const wanted = [{ name: "new", partitions: 3 }, { name: "no name" }, { name: "orders" }];
-  const created = await topics.create(wanted);
+  const requested = [{ name: "new", partitions: 3 }, { name: "no name" }, { name: "orders" }];
+  const created = await topics.create(requested);
   assert.deepEqual(codes(created), [undefined, "INVALID_TOPIC_EXCEPTION", "TOPIC_ALREADY_EXISTS"]);
   const enlarged = await topics.addPartitions([
     { name: "gone", partitions: 9 },
@@ -44,14 +44,15 @@ test("topics are created, enlarged, described and deleted, each with its own out
   const [found, gone] = await topics.describe(["new", "gone"]);
   assert.equal(found?.error === undefined && found?.partitions.length, 4);
   assert.equal(gone?.error?.message, "topic gone does not exist");
-  const [own, none] = await kafka.admin().acls.ownOperations(["new", "gone"]);
+  const [own, none] = await kafka.admin().acls.authorizedOperations(["new", "gone"]);
+  assert.deepEqual(await kafka.admin().acls.ownOperations(["new"]), [own], "the deprecated name");
   assert(own?.operations?.has("WRITE") && !own.operations.has("CLUSTER_ACTION"));
   assert.equal(none?.error?.code, "UNKNOWN_TOPIC_OR_PARTITION");
   assert.deepEqual(codes(await topics.delete(["gone", "new"])), ["UNKNOWN_TOPIC_OR_PARTITION", undefined]);
   assert(!(await topics.list()).some(({ name }) => name === "new"));
 });
 
-test("configurations are changed by key, and one that is refused spoils no other", async () => {
+test("admin.configs alters configs by key, and a rejected change does not affect other resources", async () => {
   const { configs } = kafka.admin();
   const altered = await configs.alter([
     { type: "topic", name: "orders", set: { "retention.ms": "5000000000" } },
@@ -68,7 +69,7 @@ test("configurations are changed by key, and one that is refused spoils no other
   assert(explained?.configs?.every(({ documentation }) => documentation?.endsWith(".")));
 });
 
-test("a group is described with its members, its offsets and how long its records wait", async () => {
+test("admin.groups describes a group with its members, committed offsets and time lag", async () => {
   const { groups } = kafka.admin();
   const consumer = kafka.consumer({ group: "billing", topics: "orders", from: "earliest", commitIntervalMs: 0 });
   for await (const record of consumer) {
@@ -93,18 +94,18 @@ test("a group is described with its members, its offsets and how long its record
   assert.deepEqual(codes(await groups.delete(["none", "billing"])), ["GROUP_ID_NOT_FOUND", undefined]);
 });
 
-test("offsets of a time are found, and records before an offset deleted", async () => {
+test("admin.records finds offsets by timestamp and deletes records before an offset", async () => {
   const { records } = kafka.admin();
   const partition = { topic: "orders", partition: 1 };
-  const asked = [partition, { topic: "orders", partition: 7 }];
-  const latest = await records.offsets(asked, "latest");
+  const requested = [partition, { topic: "orders", partition: 7 }];
+  const latest = await records.offsets(requested, "latest");
   assert.deepEqual([latest[0]?.offset, latest[1]?.error?.message], [5, "topic orders has no partition 7"]);
   const [deleted] = await records.delete([{ ...partition, offset: 2 }]);
   assert.equal(deleted?.lowWatermark, 2);
   assert.equal((await records.offsets([partition], "earliest"))[0]?.offset, 2);
 });
 
-test("a transaction that is open is told of, and ended for its producer", async () => {
+test("admin.transactions lists an open transaction and ends it on behalf of its producer", async () => {
   const { transactions } = kafka.admin();
   const producer = kafka.producer({ transactionalId: "billing" });
   const work = producer.transaction(async (transaction) => {
@@ -135,7 +136,7 @@ test("brokers, features, quorum and log directories are described", async () => 
   assert.equal(broker?.directories?.[0]?.path, node.directory);
 });
 
-test("quotas are kept, and found again", async () => {
+test("admin.quotas stores client quotas and describes them", async () => {
   const { quotas } = kafka.admin();
   const [mia, shop] = [{ user: "mia" }, { user: "mia", clientId: "shop" }];
   const change = { entity: mia, set: { consumer_byte_rate: 1000 } };
@@ -148,7 +149,7 @@ test("quotas are kept, and found again", async () => {
   assert.deepEqual(await quotas.describe(), []);
 });
 
-test("users are kept, and permissions refused where no authorizer is", async () => {
+test("admin.users stores SCRAM credentials, and ACL calls fail without an authorizer", async () => {
   const { users, acls } = kafka.admin();
   const login = { name: "mia", mechanism: "SCRAM-SHA-256" } as const;
   assert.deepEqual(codes(await users.alter([{ ...login, password: "secret" }])), [undefined]);
@@ -161,17 +162,17 @@ test("users are kept, and permissions refused where no authorizer is", async () 
   await assert.rejects(acls.list(), { code: "SECURITY_DISABLED" });
 });
 
-test("what a single broker cannot do has its reason, and what is so already counts as done", async () => {
+test("on a single broker, impossible admin operations return their error, and unnecessary ones succeed", async () => {
   const { partitions, cluster, logDirs } = kafka.admin();
-  const asked = [
+  const requested = [
     { topic: "orders", partition: 0, replicas: [1] },
     { topic: "orders", partition: 1, replicas: [1, 2] },
     { topic: "gone", partition: 0, replicas: [1] },
   ];
   const refused = ["INVALID_REPLICA_ASSIGNMENT", "UNKNOWN_TOPIC_OR_PARTITION"];
-  assert.deepEqual(codes(await partitions.reassign(asked)), [undefined, ...refused]);
+  assert.deepEqual(codes(await partitions.reassign(requested)), [undefined, ...refused]);
   assert.deepEqual(await partitions.reassignments(), []);
-  const [orders, gone] = await partitions.electLeaders(asked.slice(1));
+  const [orders, gone] = await partitions.electLeaders(requested.slice(1));
   assert.deepEqual([orders?.isElected, gone?.error?.code], [false, "UNKNOWN_TOPIC_OR_PARTITION"]);
   const update = { name: "transaction.version", level: 1, change: "downgrade" } as const;
   assert.deepEqual(codes(await cluster.updateFeatures([update], { validateOnly: true })), [undefined]);
@@ -183,7 +184,7 @@ test("what a single broker cannot do has its reason, and what is so already coun
   ]);
 });
 
-test("a setting that is no text is named, and a time with a fraction is rounded", async () => {
+test("a config value that is not a string is reported by name, and a fractional timestamp is rounded", async () => {
   const { topics, configs, records } = kafka.admin();
   const wrong = { "retention.ms": 60_000 as unknown as string };
   const refused = { code: "BAD_OPTION", message: /retention\.ms is 60000; expected a string/ };
@@ -194,10 +195,10 @@ test("a setting that is no text is named, and a time with a fraction is rounded"
   assert.equal(none, undefined);
 });
 
-test("offsets of a group are changed as soon as its coordinator is there", async () => {
+test("altering a group's offsets succeeds as soon as its coordinator is available", async () => {
   await using other = new Kafka({ brokers: node.bootstrapServers });
   const refusals = [errorCode.NOT_COORDINATOR, errorCode.COORDINATOR_LOAD_IN_PROGRESS];
-  alterAnswers(other, {
+  alterResponses(other, {
     OffsetCommit({ topics }) {
       const code = refusals.shift() ?? 0;
       for (const { partitions } of topics) for (const partition of partitions) partition.errorCode = code;

@@ -7,7 +7,7 @@
  * if (orders?.error !== undefined) throw orders.error;
  * ```
  *
- * A call about several things returns a result or an `error` for each of them. It rejects only when no broker answers.
+ * A call about several things returns a result or an `error` for each of them. It rejects only when no broker responds.
  * A call about one thing rejects when that fails.
  */
 import type { Cluster } from "../cluster/cluster.ts";
@@ -31,6 +31,8 @@ export interface AdminOptions {
    * How long one unavailable broker may delay the results of the others. After that, everything that only this broker
    * knows has an `error`. By default there is no limit besides the timeout of the call.
    */
+  readonly brokerTimeoutMs?: number;
+  /** @deprecated Use `brokerTimeoutMs`. */
   readonly patienceMs?: number;
 }
 

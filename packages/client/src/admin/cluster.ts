@@ -48,7 +48,7 @@ export class ClusterAdmin {
   }
 
   /**
-   * With `includeFenced` the answer also has brokers that are registered but do not serve clients. This needs Kafka
+   * With `includeFenced` the response also has brokers that are registered but do not serve clients. This needs Kafka
    * 4.0.
    */
   async describe({
@@ -57,7 +57,7 @@ export class ClusterAdmin {
   }: CallOptions & { readonly includeFenced?: boolean } = {}): Promise<ClusterDescription> {
     const deadline = this.#requests.deadline(options);
     try {
-      const answer = await this.#requests.ask({
+      const response = await this.#requests.send({
         what: "describing the cluster",
         target: "any",
         api: { ...clusterApi, lowestVersion: includeFenced ? fencedBrokersVersion : 0 },
@@ -65,14 +65,14 @@ export class ClusterAdmin {
         message: () => (includeFenced ? { includeFencedBrokers: true } : {}),
         check: ({ errorCode, errorMessage }) => checkCode(errorCode, "DescribeCluster", errorMessage),
       });
-      const brokers = answer.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
+      const brokers = response.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
         id: brokerId,
         host,
         port,
         rack,
         isFenced,
       }));
-      return { clusterId: answer.clusterId, controllerId: answer.controllerId, brokers: brokers.toSorted(byId) };
+      return { clusterId: response.clusterId, controllerId: response.controllerId, brokers: brokers.toSorted(byId) };
     } catch (error) {
       if (!KafkaError.is(error) || error.code !== "UNSUPPORTED_VERSION" || includeFenced) throw error;
       return this.#fromMetadata(deadline);
@@ -109,7 +109,7 @@ export class ClusterAdmin {
 
   /** Unregisters a broker that will not return. */
   async unregister(broker: number, options: CallOptions = {}): Promise<void> {
-    await this.#requests.ask({
+    await this.#requests.send({
       what: `unregistering broker ${broker}`,
       target: "controller",
       api: unregisterApi,
@@ -119,7 +119,7 @@ export class ClusterAdmin {
     });
   }
 
-  /** Brokers before Kafka 2.8 describe the cluster only in their answer to Metadata. */
+  /** Brokers before Kafka 2.8 describe the cluster only in their response to Metadata. */
   async #fromMetadata(deadline: Deadline): Promise<ClusterDescription> {
     await this.#requests.brokers(deadline);
     const { clusterId, controllerId, brokers } = this.#requests.cluster.metadata;

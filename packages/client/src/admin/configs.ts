@@ -13,7 +13,7 @@ import { checkOption, text } from "../check-options.ts";
 import type { Target } from "../cluster/cluster.ts";
 import type { CallOptions } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { checkCode, type Outcome, outcomeByCode, type Requests, unanswered } from "./requests/requests.ts";
+import { checkCode, missingFromResponse, type Outcome, outcomeByCode, type Requests } from "./requests/requests.ts";
 import type { ChangeOptions } from "./topics.ts";
 
 export type ConfigType = keyof typeof configResourceType;
@@ -94,7 +94,7 @@ export class ConfigsAdmin {
   ): Promise<Outcome<ConfigResource, { readonly configs: readonly ConfigEntry[] }>[]> {
     const deadline = this.#requests.deadline(options);
     return this.#ofEach(resources, async (resource) => {
-      const { results } = await this.#requests.ask({
+      const { results } = await this.#requests.send({
         what: `describing the configuration of ${titleOf(resource)}`,
         target: targetOf(resource, "any"),
         api: describeApi,
@@ -105,9 +105,9 @@ export class ConfigsAdmin {
           ...(version >= documentationVersion ? { includeDocumentation: documentation } : {}),
         }),
       });
-      const [answered = unanswered] = results;
+      const [returned = missingFromResponse] = results;
       const what = `describing the configuration of ${titleOf(resource)}`;
-      return outcomeByCode(resource, answered, what, () => ({ configs: (results[0]?.configs ?? []).map(entryOf) }));
+      return outcomeByCode(resource, returned, what, () => ({ configs: (results[0]?.configs ?? []).map(entryOf) }));
     });
   }
 
@@ -119,21 +119,26 @@ export class ConfigsAdmin {
     const deadline = this.#requests.deadline(options);
     return this.#ofEach(changes, async (change) => {
       const what = `changing the configuration of ${titleOf(change)}`;
-      const { responses } = await this.#requests.ask({
+      const { responses } = await this.#requests.send({
         what,
         target: targetOf(change, "controller"),
         api: alterApi,
         deadline,
         message: () => ({ resources: [{ ...addressOf(change), configs: operationsOf(change) }], validateOnly }),
       });
-      return outcomeByCode({ type: change.type, name: change.name }, responses[0] ?? unanswered, what, () => ({}));
+      return outcomeByCode(
+        { type: change.type, name: change.name },
+        responses[0] ?? missingFromResponse,
+        what,
+        () => ({}),
+      );
     });
   }
 
   /** Returns the names of all resources with their own settings. For topics and brokers, these are all that exist. */
   async list(type: ConfigType, options: CallOptions = {}): Promise<string[]> {
     const deadline = this.#requests.deadline(options);
-    const { configResources } = await this.#requests.ask({
+    const { configResources } = await this.#requests.send({
       what: `listing the resources of type ${type}`,
       target: "any",
       api: { ...listApi, lowestVersion: type === "client-metrics" ? 0 : listAllTypesVersion },
@@ -150,11 +155,11 @@ export class ConfigsAdmin {
    */
   #ofEach<Resource extends ConfigResource, Result extends object>(
     resources: readonly Resource[],
-    ask: (resource: Resource) => Promise<Outcome<ConfigResource, Result>>,
+    send: (resource: Resource) => Promise<Outcome<ConfigResource, Result>>,
   ): Promise<Outcome<ConfigResource, Result>[]> {
     return Promise.all(
       resources.map((resource) =>
-        ask(resource).catch((error: unknown) => {
+        send(resource).catch((error: unknown) => {
           if (!KafkaError.is(error)) throw error;
           return { type: resource.type, name: resource.name, error };
         }),

@@ -9,7 +9,7 @@ import type { ChangeOptions } from "./topics.ts";
 
 export interface Feature {
   readonly name: string;
-  /** The levels that the asked broker supports. */
+  /** The levels that the queried broker supports. */
   readonly supported: { readonly lowest: number; readonly highest: number };
   /** The level that the cluster uses; 0 when the feature is off. */
   readonly level: number;
@@ -38,7 +38,7 @@ const versionsApi = { request: apiVersionsRequest, response: apiVersionsResponse
 const updateApi = { request: updateFeaturesRequest, response: updateFeaturesResponse, lowestVersion: 1 };
 
 export interface DescribeFeaturesOptions extends CallOptions {
-  /** The broker to ask; any broker by default. */
+  /** The broker to query; any broker by default. */
   readonly broker?: number;
 }
 
@@ -46,7 +46,7 @@ export async function describeFeatures(
   requests: Requests,
   { broker, ...options }: DescribeFeaturesOptions,
 ): Promise<Features> {
-  const answer = await requests.ask({
+  const response = await requests.send({
     what: "describing the features",
     target: broker === undefined ? "any" : { broker },
     api: versionsApi,
@@ -54,14 +54,14 @@ export async function describeFeatures(
     message: () => ({ clientSoftwareName: "samsa", clientSoftwareVersion: "admin" }),
     check: ({ errorCode }) => checkCode(errorCode, "ApiVersions"),
   });
-  const levels = new Map(answer.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
-  const features = answer.supportedFeatures.map(({ name, minVersion, maxVersion }) => ({
+  const levels = new Map(response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
+  const features = response.supportedFeatures.map(({ name, minVersion, maxVersion }) => ({
     name,
     supported: { lowest: minVersion, highest: maxVersion },
     level: levels.get(name) ?? 0,
   }));
   return {
-    epoch: Number(answer.finalizedFeaturesEpoch),
+    epoch: Number(response.finalizedFeaturesEpoch),
     features: features.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
   };
 }
@@ -72,7 +72,7 @@ export async function updateFeatures(
   { validateOnly = false, ...options }: ChangeOptions,
 ): Promise<Outcome<{ readonly name: string }>[]> {
   const deadline = requests.deadline(options);
-  const answer = await requests.ask({
+  const response = await requests.send({
     what: "changing features",
     target: "controller",
     api: updateApi,
@@ -89,8 +89,8 @@ export async function updateFeatures(
   });
   // From Kafka 4.0 on, a broker changes all features of a request or none.
   return updates.map(({ name }) => {
-    const own = answer.results.find(({ feature }) => feature === name);
-    const answered = own === undefined || answer.errorCode !== 0 ? answer : own;
-    return outcomeByCode({ name }, answered, `changing feature ${name}`, () => ({}));
+    const own = response.results.find(({ feature }) => feature === name);
+    const returned = own === undefined || response.errorCode !== 0 ? response : own;
+    return outcomeByCode({ name }, returned, `changing feature ${name}`, () => ({}));
   });
 }

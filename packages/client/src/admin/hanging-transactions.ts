@@ -4,14 +4,14 @@ import type { KafkaError } from "../kafka-error.ts";
 import type { OnMissing } from "./requests/requests.ts";
 import type { HangingTransaction, TransactionsAdmin } from "./transactions.ts";
 
-export interface HangingOptions extends CallOptions {
+export interface FindHangingOptions extends CallOptions {
   readonly onMissing?: OnMissing;
 }
 
-export async function hangingAmong<Open extends HangingTransaction>(
+export async function findHangingTransactions<Open extends HangingTransaction>(
   transactions: TransactionsAdmin,
   open: readonly Open[],
-  { onMissing, ...options }: HangingOptions,
+  { onMissing, ...options }: FindHangingOptions,
 ): Promise<Open[]> {
   if (open.length === 0) return [];
   const missing: KafkaError[] = [];

@@ -35,7 +35,7 @@ export interface LogDirectories {
 }
 
 /** A replica on one broker, and the log directory of that broker where it should be. */
-export interface ReplicaPlace extends TopicPartition {
+export interface ReplicaDirectory extends TopicPartition {
   readonly broker: number;
   readonly path: string;
 }
@@ -57,11 +57,11 @@ export class LogDirsAdmin {
     options: CallOptions = {},
   ): Promise<Outcome<{ readonly broker: number }, LogDirectories>[]> {
     const deadline = this.#requests.deadline(options);
-    const asked = brokers ?? (await this.#requests.brokers(deadline));
+    const requested = brokers ?? (await this.#requests.brokers(deadline));
     return Promise.all(
-      asked.map((broker) =>
+      requested.map((broker) =>
         outcomeOf({ broker }, async () => {
-          const { results } = await this.#requests.ask({
+          const { results } = await this.#requests.send({
             what: `describing the log directories of broker ${broker}`,
             target: { broker },
             api,
@@ -79,13 +79,13 @@ export class LogDirsAdmin {
    * Starts to copy each replica to its directory. Meanwhile `describe` shows the copy with `isFuture`. If the broker
    * does not have the replica yet, the call waits for it, and the broker creates it in that directory.
    */
-  async move(replicas: readonly ReplicaPlace[], options: CallOptions = {}): Promise<Outcome<ReplicaPlace>[]> {
+  async move(replicas: readonly ReplicaDirectory[], options: CallOptions = {}): Promise<Outcome<ReplicaDirectory>[]> {
     const deadline = this.#requests.deadline(options);
     return Promise.all(
       replicas.map(({ broker, path, topic, partition }) =>
         outcomeOf({ broker, path, topic, partition }, async () => {
           const what = `moving ${topic}-${partition} to ${path} on broker ${broker}`;
-          await this.#requests.ask({
+          await this.#requests.send({
             what,
             target: { broker },
             api: moveApi,
@@ -100,13 +100,13 @@ export class LogDirsAdmin {
   }
 }
 
-function directoryOf(answered: DescribeLogDirsResponseDescribeLogDirsResult): LogDirectories["directories"][number] {
-  const path = answered.logDir;
-  return outcomeByCode({ path }, answered, `log directory ${path}`, () => ({
-    totalBytes: Number(answered.totalBytes),
-    usableBytes: Number(answered.usableBytes),
-    isCordoned: answered.isCordoned,
-    replicas: answered.topics.flatMap(({ name: topic, partitions }) =>
+function directoryOf(returned: DescribeLogDirsResponseDescribeLogDirsResult): LogDirectories["directories"][number] {
+  const path = returned.logDir;
+  return outcomeByCode({ path }, returned, `log directory ${path}`, () => ({
+    totalBytes: Number(returned.totalBytes),
+    usableBytes: Number(returned.usableBytes),
+    isCordoned: returned.isCordoned,
+    replicas: returned.topics.flatMap(({ name: topic, partitions }) =>
       partitions.map((replica) => ({
         topic,
         partition: replica.partitionIndex,

@@ -10,7 +10,7 @@ import type { CallOptions } from "../cluster/deadline.ts";
 import { byTopic, partitionName, type TopicPartition } from "../offsets/topic-partition.ts";
 import {
   checkCode,
-  inOrderOf,
+  inRequestOrder,
   millisecondsLeft,
   type Outcome,
   outcomeByCode,
@@ -70,7 +70,7 @@ export class PartitionsAdmin {
   ): Promise<Outcome<TopicPartition>[]> {
     const deadline = this.#requests.deadline(options);
     const topics = byTopic(partitions, ({ partition, replicas }) => ({ partitionIndex: partition, replicas }));
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what: "reassigning partitions",
       target: "controller",
       api: { ...reassignApi, lowestVersion: allowReplicationFactorChange ? 0 : factorVersion },
@@ -82,10 +82,10 @@ export class PartitionsAdmin {
       }),
       check: ({ errorCode: code, errorMessage }) => checkCode(code, "reassigning partitions", errorMessage),
     });
-    const answered = answer.responses.flatMap(({ name: topic, partitions: ofTopic }) =>
+    const returned = response.responses.flatMap(({ name: topic, partitions: ofTopic }) =>
       ofTopic.map((each) => ({ topic, partition: each.partitionIndex, ...each })),
     );
-    return inOrderOf(partitions, answered, partitionName).map((each) =>
+    return inRequestOrder(partitions, returned, partitionName).map((each) =>
       outcomeByCode(partitionOf(each), each, `reassigning ${partitionName(each)}`, () => ({})),
     );
   }
@@ -93,7 +93,7 @@ export class PartitionsAdmin {
   /** Returns all reassignments that have not ended yet, in no fixed order. */
   async reassignments(options: CallOptions = {}): Promise<Reassignment[]> {
     const deadline = this.#requests.deadline(options);
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what: "listing the reassignments",
       target: "controller",
       api: listApi,
@@ -101,7 +101,7 @@ export class PartitionsAdmin {
       message: () => ({ topics: null, timeoutMs: millisecondsLeft(deadline) }),
       check: ({ errorCode: code, errorMessage }) => checkCode(code, "ListPartitionReassignments", errorMessage),
     });
-    return answer.topics.flatMap(({ name: topic, partitions }) =>
+    return response.topics.flatMap(({ name: topic, partitions }) =>
       partitions.map((each) => ({
         topic,
         partition: each.partitionIndex,
@@ -113,7 +113,7 @@ export class PartitionsAdmin {
   }
 
   /**
-   * Elects leaders for these partitions, or for all when `partitions` is null; then the answer has only those that
+   * Elects leaders for these partitions, or for all when `partitions` is null; then the response has only those that
    * needed an election. `isElected` is false when the right broker already leads.
    */
   async electLeaders(
@@ -128,7 +128,7 @@ export class PartitionsAdmin {
             topic,
             partitions: ofTopic,
           }));
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what: "electing leaders",
       target: "controller",
       api: { ...electApi, lowestVersion: election === "preferred" ? 0 : electionTypeVersion },
@@ -140,10 +140,10 @@ export class PartitionsAdmin {
       }),
       check: ({ errorCode: code }) => checkCode(code, "electing leaders"),
     });
-    const answered = answer.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
+    const returned = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
       partitionResult.map((each) => ({ topic, partition: each.partitionId, ...each })),
     );
-    return inOrderOf(partitions ?? [], answered, partitionName).map((each) => {
+    return inRequestOrder(partitions ?? [], returned, partitionName).map((each) => {
       if (each.errorCode === errorCode.ELECTION_NOT_NEEDED) return { ...partitionOf(each), isElected: false };
       return outcomeByCode(partitionOf(each), each, `electing a leader of ${partitionName(each)}`, () => ({
         isElected: true,

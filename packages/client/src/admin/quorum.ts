@@ -50,7 +50,7 @@ const removeApi = { request: removeRaftVoterRequest, response: removeRaftVoterRe
 const metadataTopic = "__cluster_metadata";
 
 export async function describeQuorum(requests: Requests, options: CallOptions): Promise<Quorum> {
-  const answer = await requests.ask({
+  const response = await requests.send({
     what: "describing the quorum",
     target: "any",
     api: describeApi,
@@ -62,7 +62,7 @@ export async function describeQuorum(requests: Requests, options: CallOptions): 
       checkCode(partition?.errorCode ?? 0, "DescribeQuorum", partition?.errorMessage);
     },
   });
-  const partition = answer.topics[0]?.partitions[0];
+  const partition = response.topics[0]?.partitions[0];
   if (partition === undefined) throw new KafkaError("UNKNOWN_SERVER_ERROR", "the response contains no quorum");
   return {
     leaderId: partition.leaderId,
@@ -70,7 +70,7 @@ export async function describeQuorum(requests: Requests, options: CallOptions): 
     highWatermark: Number(partition.highWatermark),
     voters: partition.currentVoters.map(replicaOf).toSorted(byId),
     observers: partition.observers.map(replicaOf).toSorted(byId),
-    nodes: answer.nodes.map(({ nodeId, listeners }) => ({
+    nodes: response.nodes.map(({ nodeId, listeners }) => ({
       id: nodeId,
       endpoints: listeners.map(({ name, host, port }) => `${name}://${host}:${port}`),
     })),
@@ -80,7 +80,7 @@ export async function describeQuorum(requests: Requests, options: CallOptions): 
 export async function addVoter(requests: Requests, voter: VoterToAdd, options: CallOptions): Promise<void> {
   const what = `adding controller ${voter.id}`;
   const deadline = requests.deadline(options);
-  await requests.ask({
+  await requests.send({
     what,
     target: "controller",
     api: addApi,
@@ -98,7 +98,7 @@ export async function addVoter(requests: Requests, voter: VoterToAdd, options: C
 
 export async function removeVoter(requests: Requests, voter: Voter, options: CallOptions): Promise<void> {
   const what = `removing controller ${voter.id}`;
-  await requests.ask({
+  await requests.send({
     what,
     target: "controller",
     api: removeApi,

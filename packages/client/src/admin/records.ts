@@ -5,8 +5,8 @@ import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-reques
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import type { CallOptions } from "../cluster/deadline.ts";
 import { byTopic, type TopicPartition, type TopicPartitionOffset } from "../offsets/topic-partition.ts";
-import { askLeaders } from "./requests/ask-leaders.ts";
 import { millisecondsLeft, type Outcome, outcomeByCode, type Requests } from "./requests/requests.ts";
+import { sendToLeaders } from "./requests/send-to-leaders.ts";
 
 /** Kafka's special timestamps for places in the log, and the versions of ListOffsets that know them. */
 const places = {
@@ -53,20 +53,20 @@ export class RecordsAdmin {
     const { timestamp, lowestVersion } =
       typeof at === "number" ? { timestamp: Math.ceil(at), lowestVersion: 1 } : places[at];
     const deadline = this.#requests.deadline(options);
-    return askLeaders(this.#requests, partitions, deadline, async (broker, led) => {
+    return sendToLeaders(this.#requests, partitions, deadline, async (broker, led) => {
       const topics = byTopic(led, ({ partition }) => ({
         partitionIndex: partition,
         currentLeaderEpoch: -1,
         timestamp,
       }));
-      const answer = await this.#requests.askOnce({
+      const response = await this.#requests.sendOnce({
         target: { broker },
         api: { ...listApi, lowestVersion },
         deadline,
         message: () => ({ replicaId: -1, isolationLevel: isolation === "read_committed" ? 1 : 0, topics }),
       });
-      return answer.topics.flatMap(({ name: topic, partitions: answered }) =>
-        answered.map((found) => {
+      return response.topics.flatMap(({ name: topic, partitions: returned }) =>
+        returned.map((found) => {
           const item = { topic, partition: found.partitionIndex };
           return outcomeByCode(item, found, `finding the offset of ${topic}-${found.partitionIndex}`, () => ({
             offset: Number(found.offset),
@@ -87,16 +87,16 @@ export class RecordsAdmin {
     options: CallOptions = {},
   ): Promise<Outcome<TopicPartitionOffset, { readonly lowWatermark: number }>[]> {
     const deadline = this.#requests.deadline(options);
-    return askLeaders(this.#requests, partitions, deadline, async (broker, led) => {
+    return sendToLeaders(this.#requests, partitions, deadline, async (broker, led) => {
       const topics = byTopic(led, ({ partition, offset }) => ({ partitionIndex: partition, offset }));
-      const answer = await this.#requests.askOnce({
+      const response = await this.#requests.sendOnce({
         target: { broker },
         api: deleteApi,
         deadline,
         message: () => ({ topics, timeoutMs: millisecondsLeft(deadline) }),
       });
-      return answer.topics.flatMap(({ name: topic, partitions: answered }) =>
-        answered.map((deleted) => {
+      return response.topics.flatMap(({ name: topic, partitions: returned }) =>
+        returned.map((deleted) => {
           const item = { topic, partition: deleted.partitionIndex };
           const what = `deleting records of ${topic}-${deleted.partitionIndex}`;
           return outcomeByCode(item, deleted, what, () => ({ lowWatermark: Number(deleted.lowWatermark) }));

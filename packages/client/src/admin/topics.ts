@@ -12,7 +12,7 @@ import { KafkaError } from "../kafka-error.ts";
 import { checkSettings } from "./configs.ts";
 import {
   checkCode,
-  inOrderOf,
+  inRequestOrder,
   millisecondsLeft,
   type Outcome,
   outcomeByCode,
@@ -39,7 +39,7 @@ export interface CreatedTopic {
   readonly replicationFactor: number;
 }
 
-export interface TopicToEnlarge {
+export interface NewPartitionCount {
   readonly name: string;
   /** The new total number of partitions. */
   readonly partitions: number;
@@ -88,15 +88,15 @@ export class TopicsAdmin {
     { validateOnly = false, ...options }: ChangeOptions = {},
   ): Promise<Outcome<Named, CreatedTopic>[]> {
     const deadline = this.#requests.deadline(options);
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what: "creating topics",
       target: "controller",
       api: createApi,
       deadline,
       message: () => ({ topics: topics.map(messageOf), timeoutMs: millisecondsLeft(deadline), validateOnly }),
-      check: ({ topics: answered }) => checkController(answered),
+      check: ({ topics: returned }) => checkController(returned),
     });
-    return inOrderOf(topics, answer.topics, byName).map((topic) =>
+    return inRequestOrder(topics, response.topics, byName).map((topic) =>
       outcomeByCode({ name: topic.name }, topic, `creating topic ${topic.name}`, () => ({
         id: topic.topicId,
         partitions: topic.numPartitions,
@@ -107,7 +107,7 @@ export class TopicsAdmin {
 
   async delete(names: readonly string[], options: CallOptions = {}): Promise<Outcome<Named>[]> {
     const deadline = this.#requests.deadline(options);
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what: "deleting topics",
       target: "controller",
       api: deleteApi,
@@ -118,8 +118,8 @@ export class TopicsAdmin {
       }),
       check: ({ responses }) => checkController(responses),
     });
-    const asked = names.map((name) => ({ name }));
-    return inOrderOf(asked, answer.responses, byName).map((topic) => {
+    const requested = names.map((name) => ({ name }));
+    return inRequestOrder(requested, response.responses, byName).map((topic) => {
       const name = topic.name ?? "";
       if (topic.errorCode === errorCode.NONE) this.#requests.cluster.removed(name);
       return outcomeByCode({ name }, topic, `deleting topic ${name}`, () => ({}));
@@ -127,11 +127,11 @@ export class TopicsAdmin {
   }
 
   async addPartitions(
-    topics: readonly TopicToEnlarge[],
+    topics: readonly NewPartitionCount[],
     { validateOnly = false, ...options }: ChangeOptions = {},
   ): Promise<Outcome<Named>[]> {
     const deadline = this.#requests.deadline(options);
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what: "adding partitions",
       target: "controller",
       api: partitionsApi,
@@ -147,7 +147,7 @@ export class TopicsAdmin {
       }),
       check: ({ results }) => checkController(results),
     });
-    return inOrderOf(topics, answer.results, byName).map((topic) =>
+    return inRequestOrder(topics, response.results, byName).map((topic) =>
       outcomeByCode({ name: topic.name }, topic, `adding partitions to topic ${topic.name}`, () => ({})),
     );
   }
@@ -167,7 +167,7 @@ function messageOf({ name, partitions, replicationFactor, assignments, configs =
 }
 
 /** Before KRaft another broker can become the controller. The old one then rejects each topic with NOT_CONTROLLER. */
-function checkController(answered: readonly { readonly errorCode: number }[]): void {
-  if (answered.some((topic) => topic.errorCode === errorCode.NOT_CONTROLLER))
+function checkController(returned: readonly { readonly errorCode: number }[]): void {
+  if (returned.some((topic) => topic.errorCode === errorCode.NOT_CONTROLLER))
     checkCode(errorCode.NOT_CONTROLLER, "changing the topics");
 }

@@ -15,8 +15,7 @@ import { writeTxnMarkersResponse } from "@samsa/protocol/messages/write-txn-mark
 import type { CallOptions } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { byTopic, type TopicPartition } from "../offsets/topic-partition.ts";
-import { type HangingOptions, hangingAmong } from "./hanging-transactions.ts";
-import { askLeaders } from "./requests/ask-leaders.ts";
+import { type FindHangingOptions, findHangingTransactions } from "./hanging-transactions.ts";
 import {
   checkCode,
   type OnMissing,
@@ -25,6 +24,7 @@ import {
   outcomeOf,
   type Requests,
 } from "./requests/requests.ts";
+import { sendToLeaders } from "./requests/send-to-leaders.ts";
 
 export interface ListedTransaction {
   readonly transactionalId: string;
@@ -107,7 +107,7 @@ export class TransactionsAdmin {
     const deadline = this.#requests.deadline(options);
     const lowestVersion =
       transactionalIdPattern !== undefined ? patternVersion : durationMs !== undefined ? durationVersion : 0;
-    const listed = await this.#requests.askBrokers(
+    const listed = await this.#requests.sendToBrokers(
       keptIn,
       {
         what: "listing the transactions",
@@ -124,8 +124,8 @@ export class TransactionsAdmin {
       onMissing,
     );
     return listed
-      .flatMap(({ broker: coordinator, answer }) =>
-        answer.transactionStates.map(({ transactionalId, producerId, transactionState }) => ({
+      .flatMap(({ broker: coordinator, response }) =>
+        response.transactionStates.map(({ transactionalId, producerId, transactionState }) => ({
           transactionalId,
           producerId: Number(producerId),
           state: transactionState,
@@ -144,13 +144,13 @@ export class TransactionsAdmin {
       transactionalIds.map((transactionalId) =>
         outcomeOf({ transactionalId }, async () => {
           const what = `describing the transaction of ${transactionalId}`;
-          const { transactionStates } = await this.#requests.ask({
+          const { transactionStates } = await this.#requests.send({
             what,
             target: { transactionalId },
             api: describeApi,
             deadline,
             message: () => ({ transactionalIds: [transactionalId] }),
-            check: (answer) => checkCode(answer.transactionStates[0]?.errorCode ?? 0, what),
+            check: (response) => checkCode(response.transactionStates[0]?.errorCode ?? 0, what),
           });
           const [found] = transactionStates;
           if (found === undefined)
@@ -176,9 +176,9 @@ export class TransactionsAdmin {
     options: CallOptions = {},
   ): Promise<Outcome<TopicPartition, { readonly producers: readonly ActiveProducer[] }>[]> {
     const deadline = this.#requests.deadline(options);
-    return askLeaders(this.#requests, partitions, deadline, async (broker, led) => {
+    return sendToLeaders(this.#requests, partitions, deadline, async (broker, led) => {
       const topics = byTopic(led, ({ partition }) => partition);
-      const answer = await this.#requests.askOnce({
+      const response = await this.#requests.sendOnce({
         target: { broker },
         api: producersApi,
         deadline,
@@ -186,8 +186,8 @@ export class TransactionsAdmin {
           topics: topics.map(({ name, partitions: indexes }) => ({ name, partitionIndexes: indexes })),
         }),
       });
-      return answer.topics.flatMap(({ name: topic, partitions: answered }) =>
-        answered.map((found) => {
+      return response.topics.flatMap(({ name: topic, partitions: returned }) =>
+        returned.map((found) => {
           const item = { topic, partition: found.partitionIndex };
           return outcomeByCode(item, found, `describing the producers of ${topic}-${found.partitionIndex}`, () => ({
             producers: found.activeProducers.map((producer) => ({
@@ -210,8 +210,11 @@ export class TransactionsAdmin {
    * call then rejects; with `onMissing`, that function receives the reason and no transaction is reported as hanging,
    * because aborting a healthy one loses a part of its records.
    */
-  async hanging<Open extends HangingTransaction>(open: readonly Open[], options: HangingOptions = {}): Promise<Open[]> {
-    return hangingAmong(this, open, options);
+  async hanging<Open extends HangingTransaction>(
+    open: readonly Open[],
+    options: FindHangingOptions = {},
+  ): Promise<Open[]> {
+    return findHangingTransactions(this, open, options);
   }
 
   /**
@@ -229,16 +232,16 @@ export class TransactionsAdmin {
       coordinatorEpoch: Math.max(0, coordinatorEpoch),
       transactionResult: false,
     };
-    const [outcome] = await askLeaders(this.#requests, [{ topic, partition }], deadline, async (broker) => {
-      const answer = await this.#requests.askOnce({
+    const [outcome] = await sendToLeaders(this.#requests, [{ topic, partition }], deadline, async (broker) => {
+      const response = await this.#requests.sendOnce({
         target: { broker },
         api: markersApi,
         deadline,
         message: () => ({ markers: [{ ...marker, topics }] }),
       });
-      const answered = answer.markers[0]?.topics[0]?.partitions[0] ?? { errorCode: -1 };
+      const returned = response.markers[0]?.topics[0]?.partitions[0] ?? { errorCode: -1 };
       return [
-        outcomeByCode({ topic, partition }, answered, `aborting a transaction in ${topic}-${partition}`, () => ({})),
+        outcomeByCode({ topic, partition }, returned, `aborting a transaction in ${topic}-${partition}`, () => ({})),
       ];
     });
     if (outcome?.error !== undefined) throw outcome.error;
@@ -247,7 +250,7 @@ export class TransactionsAdmin {
   /** Aborts the open transaction of the transactional id, and fences the producer that uses it. */
   async fence(transactionalId: string, options: CallOptions = {}): Promise<void> {
     const what = `fencing the transactional id ${transactionalId}`;
-    await this.#requests.ask({
+    await this.#requests.send({
       what,
       target: { transactionalId },
       api: initApi,

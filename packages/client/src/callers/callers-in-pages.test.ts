@@ -1,20 +1,20 @@
 /** What pages have instead of `AsyncLocalStorage` finds out by V8's stack traces who calls. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Callers } from "./callers-in-pages.ts";
+import { CallContext } from "./callers-in-pages.ts";
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("work is known as the caller, also after waiting and from other functions, and work beside it is not", async () => {
-  const callers = new Callers<string>();
-  const ask = async (): Promise<string | undefined> => {
+test("in browsers, the calling context survives awaits and nested calls, and does not leak to concurrent work", async () => {
+  const callers = new CallContext<string>();
+  const send = async (): Promise<string | undefined> => {
     await turn();
     return callers.current;
   };
   const [first, second, beside] = await Promise.all([
-    callers.run("first", async () => [callers.current, await ask(), (await Promise.all([ask()]))[0]]),
-    callers.run("second", async () => ask()),
-    ask(),
+    callers.run("first", async () => [callers.current, await send(), (await Promise.all([send()]))[0]]),
+    callers.run("second", async () => send()),
+    send(),
   ]);
   assert.deepEqual(first, ["first", "first", "first"]);
   assert.equal(second, "second");
@@ -22,15 +22,15 @@ test("work is known as the caller, also after waiting and from other functions, 
   assert.equal(callers.current, undefined);
 });
 
-test("a function that has read the mark is known from then on, and others are not", async () => {
-  const callers = new Callers<string>();
+test("in browsers, a function that has read the calling context keeps it, and other functions do not get it", async () => {
+  const callers = new CallContext<string>();
   const result = {
     get done(): boolean {
       callers.markReader("loop");
       return false;
     },
   };
-  const ask = async (): Promise<string | undefined> => {
+  const send = async (): Promise<string | undefined> => {
     await turn();
     return callers.current;
   };
@@ -38,14 +38,14 @@ test("a function that has read the mark is known from then on, and others are no
     const before = callers.current;
     if (result.done) return [];
     await turn();
-    return [before, callers.current, await ask()];
+    return [before, callers.current, await send()];
   };
   assert.deepEqual(await reader(), [undefined, "loop", "loop"]);
-  assert.equal(await ask(), undefined);
+  assert.equal(await send(), undefined);
 });
 
-test("without V8's frames only the running functions are known, and nothing fails", async () => {
-  const callers = new Callers<string>();
+test("without V8 stack traces, only synchronous calls have a calling context, and nothing throws", async () => {
+  const callers = new CallContext<string>();
   const { captureStackTrace } = Error;
   try {
     Object.assign(Error, { captureStackTrace: undefined });

@@ -4,9 +4,9 @@
  * of a function with a name of its own, and a reader is found again by the place of its source text.
  *
  * Firefox and Safari know only the functions that are running now. Whoever could wait for itself must therefore not wait
- * forever (`areCallersKnown`).
+ * forever (`isCallContextReliable`).
  */
-export const areCallersKnown = false;
+export const isCallContextReliable = false;
 
 /** The default of ten frames is often used up by a framework. */
 const framesMax = 200;
@@ -25,7 +25,7 @@ interface Mark<Value> {
   readonly value: Value;
 }
 
-export class Callers<Value> {
+export class CallContext<Value> {
   readonly #works = new Set<Mark<Value>>();
   #reader: Mark<Value> | undefined;
 
@@ -60,7 +60,7 @@ export class Callers<Value> {
   }
 }
 
-const currentOf = Object.getOwnPropertyDescriptor(Callers.prototype, "current")?.get;
+const currentOf = Object.getOwnPropertyDescriptor(CallContext.prototype, "current")?.get;
 
 /** Returns V8's frames without those up to `called`; in other browsers the text of the whole stack. */
 function stackBehind(called: unknown): readonly Frame[] | string {

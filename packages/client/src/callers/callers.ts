@@ -2,9 +2,9 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 
 /** Whether `current` finds the mark wherever the code was called from. */
-export const areCallersKnown = true;
+export const isCallContextReliable = true;
 
-export class Callers<Mark> {
+export class CallContext<Mark> {
   readonly #marks = new AsyncLocalStorage<Mark>();
 
   /** The mark of the running code. */

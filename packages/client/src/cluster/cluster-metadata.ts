@@ -46,10 +46,14 @@ export const noMetadata: ClusterMetadata = {
 };
 
 /** Returns the metadata after a response: the requested topics are replaced, and all others stay the same. */
-export function withAnswer(before: ClusterMetadata, answer: MetadataResponse, isOfAllTopics: boolean): ClusterMetadata {
+export function mergeMetadataResponse(
+  before: ClusterMetadata,
+  response: MetadataResponse,
+  isOfAllTopics: boolean,
+): ClusterMetadata {
   const topics = new Map(isOfAllTopics ? [] : before.topics);
   const errors = new Map(isOfAllTopics ? [] : before.errors);
-  for (const { errorCode, name, topicId, isInternal, partitions } of answer.topics) {
+  for (const { errorCode, name, topicId, isInternal, partitions } of response.topics) {
     if (name === null) continue;
     topics.delete(name);
     errors.delete(name);
@@ -67,19 +71,21 @@ export function withAnswer(before: ClusterMetadata, answer: MetadataResponse, is
     });
   }
   return {
-    clusterId: answer.clusterId ?? before.clusterId,
-    controllerId: answer.controllerId,
-    brokers: new Map(answer.brokers.map(({ nodeId, host, port, rack }) => [nodeId, { id: nodeId, host, port, rack }])),
+    clusterId: response.clusterId ?? before.clusterId,
+    controllerId: response.controllerId,
+    brokers: new Map(
+      response.brokers.map(({ nodeId, host, port, rack }) => [nodeId, { id: nodeId, host, port, rack }]),
+    ),
     topics,
     errors,
   };
 }
 
-type AnsweredPartition = MetadataResponse["topics"][number]["partitions"][number];
+type PartitionResponse = MetadataResponse["topics"][number]["partitions"][number];
 
 /** Brokers receive changes at different times. A response with an older leader must not replace a newer one. */
-function newest(topic: TopicInfo | undefined, answered: AnsweredPartition): PartitionInfo {
-  const { partitionIndex, leaderId, leaderEpoch, replicaNodes, isrNodes, offlineReplicas } = answered;
+function newest(topic: TopicInfo | undefined, returned: PartitionResponse): PartitionInfo {
+  const { partitionIndex, leaderId, leaderEpoch, replicaNodes, isrNodes, offlineReplicas } = returned;
   const known = topic?.partitions[partitionIndex];
   if (known !== undefined && leaderEpoch !== -1 && leaderEpoch < known.leaderEpoch) return known;
   return {

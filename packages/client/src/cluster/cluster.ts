@@ -3,7 +3,7 @@
  * a request to any of them.
  *
  * After a temporary error the client waits and tries again, and uses what the error says. It looks again for a leader
- * or coordinator that has moved, and asks another broker when one cannot be reached. When no known broker can be
+ * or coordinator that has moved, and tries another broker when one cannot be reached. When no known broker can be
  * reached, it starts again with the addresses from the options.
  *
  * Invariant: every call settles within its deadline.
@@ -20,10 +20,10 @@ import type { BrokerConnection } from "../connections/broker-connection.ts";
 import type { ConnectionPurpose, Connections } from "../connections/connections.ts";
 import type { ClientActivity } from "../diagnostics/activity.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { type ClusterMetadata, noMetadata, type TopicInfo, withAnswer } from "./cluster-metadata.ts";
+import { type ClusterMetadata, mergeMetadataResponse, noMetadata, type TopicInfo } from "./cluster-metadata.ts";
 import { CoordinatorSearches } from "./coordinator-searches.ts";
 import { Deadline } from "./deadline.ts";
-import { firstAnswer } from "./first-answer.ts";
+import { firstResponse } from "./first-response.ts";
 import { MetadataSource } from "./metadata-source.ts";
 import { purposeOf } from "./purposes.ts";
 
@@ -47,7 +47,7 @@ export interface ClusterOptions {
   readonly allowAutoTopicCreation: boolean;
 }
 
-export interface AskOptions {
+export interface SendRequestOptions {
   readonly deadline: Deadline;
   /** By default the connection for all requests of this kind. */
   readonly purpose?: ConnectionPurpose;
@@ -55,7 +55,7 @@ export interface AskOptions {
   readonly requestTimeoutMs?: number;
 }
 
-const metadataAnswerMsMax = 30_000;
+const metadataResponseMsMax = 30_000;
 const retryBackoffMs = { min: 100, max: 1000 };
 /** For a few milliseconds after each transaction a coordinator writes its markers, and cannot start the next one. */
 const concurrentBackoffMs = { min: 20, max: 200 };
@@ -82,8 +82,8 @@ export class Cluster {
     this.#searches = new CoordinatorSearches(options.world.clock);
     this.activity = options.activity;
     const { world, metadataAgeMsMax } = options;
-    const ask = (topics: readonly string[] | null, mayCreate: boolean) => this.#askMetadata(topics, mayCreate);
-    this.#source = new MetadataSource({ world, metadataAgeMsMax, ask });
+    const send = (topics: readonly string[] | null, mayCreate: boolean) => this.#requestMetadata(topics, mayCreate);
+    this.#source = new MetadataSource({ world, metadataAgeMsMax, send });
   }
 
   /** The latest metadata, which may be out of date. */
@@ -108,13 +108,13 @@ export class Cluster {
     const isUsed = this.#source.isUsed(name);
     // This also applies to topics that are known only from a request for all topics: from now on their metadata must be
     // kept current.
-    this.want(name, how);
+    this.trackTopic(name, how);
     const known = this.metadata.topics.get(name);
     if (known !== undefined) return known;
     try {
       return await this.persist(`requesting metadata of topic ${name}`, deadline, async () => {
-        this.want(name, how);
-        await deadline.within(this.#source.find(), this.#noAnswer);
+        this.trackTopic(name, how);
+        await deadline.within(this.#source.find(), this.#noResponse);
         const topic = this.metadata.topics.get(name);
         if (topic !== undefined) return topic;
         throw this.#topicError(name);
@@ -129,7 +129,7 @@ export class Cluster {
    * Includes the topic in later metadata requests. With `write`, a record waits for it, so the next request may create
    * it.
    */
-  want(name: string, how: "read" | "write" = "read"): void {
+  trackTopic(name: string, how: "read" | "write" = "read"): void {
     this.#source.use(name, how);
   }
 
@@ -144,15 +144,15 @@ export class Cluster {
    * responds.
    */
   refresh(deadline: Deadline): Promise<void> {
-    return deadline.within(this.#source.refresh(), this.#noAnswer);
+    return deadline.within(this.#source.refresh(), this.#noResponse);
   }
 
   /** Refreshes old metadata when there was no error. */
   refreshIfOld(deadline: Deadline): Promise<void> {
-    return deadline.within(this.#source.beRecent(), this.#noAnswer);
+    return deadline.within(this.#source.beRecent(), this.#noResponse);
   }
 
-  get #noAnswer(): string {
+  get #noResponse(): string {
     return `${this.#where} returned no metadata`;
   }
 
@@ -173,7 +173,7 @@ export class Cluster {
   /** Returns metadata with all topics of the cluster. */
   async allTopics(deadline: Deadline): Promise<ClusterMetadata> {
     await this.persist("requesting metadata of all topics", deadline, () =>
-      deadline.within(this.#source.findAll(), this.#noAnswer),
+      deadline.within(this.#source.findAll(), this.#noResponse),
     );
     return this.metadata;
   }
@@ -181,7 +181,11 @@ export class Cluster {
   /** Returns a broker's response to a request that is sent now. Null in `names` stands for all topics. */
   uncachedMetadata(names: readonly string[] | null, deadline: Deadline): Promise<ClusterMetadata> {
     return this.persist("requesting metadata", deadline, async () =>
-      withAnswer(noMetadata, await deadline.within(this.#askMetadata(names, false), this.#noAnswer), true),
+      mergeMetadataResponse(
+        noMetadata,
+        await deadline.within(this.#requestMetadata(names, false), this.#noResponse),
+        true,
+      ),
     );
   }
 
@@ -189,26 +193,26 @@ export class Cluster {
    * Sends a request once, and rejects with a KafkaError; `persist` retries. The caller must check the error codes in
    * the response.
    */
-  async ask<Request, Response>(
+  async send<Request, Response>(
     target: Target,
     api: Api<Request, Response>,
     messageOf: MessageOf<Request>,
-    { deadline, purpose = purposeOf(api.request), requestTimeoutMs }: AskOptions,
+    { deadline, purpose = purposeOf(api.request), requestTimeoutMs }: SendRequestOptions,
   ): Promise<Response> {
     const options = requestTimeoutMs === undefined ? {} : { timeoutMs: requestTimeoutMs };
     const name = api.request.name.replace(/Request$/, "");
     if (target === "any")
-      return this.#askAny(deadline, purpose, `response to ${name}`, async (connection) =>
+      return this.#sendToAny(deadline, purpose, `response to ${name}`, async (connection) =>
         connection.call(api, messageOf, options),
       );
     const connection = await this.connection(target, deadline, purpose);
-    const answering = connection.call(api, messageOf, options);
-    return deadline.within(answering, `${formatBroker(connection.address)} did not respond to ${name}`);
+    const responding = connection.call(api, messageOf, options);
+    return deadline.within(responding, `${formatBroker(connection.address)} did not respond to ${name}`);
   }
 
   async connection(target: Target, deadline: Deadline, purpose?: ConnectionPurpose): Promise<BrokerConnection> {
     const { connections } = this.#options;
-    if (target === "any") return this.#askAny(deadline, purpose, "connection", async (connection) => connection);
+    if (target === "any") return this.#sendToAny(deadline, purpose, "connection", async (connection) => connection);
     const address = await this.addressOf(target, deadline);
     try {
       return await deadline.within(connections.to(address, purpose), `${formatBroker(address)} did not respond`);
@@ -296,8 +300,8 @@ export class Cluster {
     const api = { request: findCoordinatorRequest, response: findCoordinatorResponse };
     const messageOf = (version: number) =>
       version >= severalKeysVersion ? { keyType, coordinatorKeys: [name] } : { keyType, key: name };
-    const answer = await this.ask("any", api, messageOf, { deadline });
-    const found = answer.coordinators[0] ?? answer;
+    const response = await this.send("any", api, messageOf, { deadline });
+    const found = response.coordinators[0] ?? response;
     const what = `finding the coordinator of ${isGroup ? "group" : "transactional id"} ${name}`;
     if (found.errorCode !== errorCode.NONE) throw KafkaError.ofCode(found.errorCode, what, found.errorMessage);
     const address = this.#reachable(found.nodeId, { host: found.host, port: found.port });
@@ -306,22 +310,22 @@ export class Cluster {
   }
 
   /** Null in `topics` stands for all topics. */
-  async #askMetadata(topics: readonly string[] | null, mayCreate: boolean): Promise<MetadataResponse> {
+  async #requestMetadata(topics: readonly string[] | null, mayCreate: boolean): Promise<MetadataResponse> {
     const { allowAutoTopicCreation: isAllowed, connections, bootstrap } = this.#options;
     const api = { request: metadataRequest, response: metadataResponse };
-    const deadline = new Deadline(this.world.clock, metadataAnswerMsMax);
+    const deadline = new Deadline(this.world.clock, metadataResponseMsMax);
     const messageOf = (version: number) => ({
       topics: topics === null ? (version === 0 ? [] : null) : topics.map((name) => ({ name })),
       ...(version >= autoCreationVersion ? { allowAutoTopicCreation: mayCreate && isAllowed } : {}),
     });
-    const answer = await this.ask("any", api, messageOf, { deadline }).catch((error: unknown) => {
+    const response = await this.send("any", api, messageOf, { deadline }).catch((error: unknown) => {
       this.#noteSilence(error);
       throw error;
     });
     this.#unanswered = 0;
-    if (answer.brokers.length > 0)
-      connections.keepOnly([...answer.brokers.map((each) => this.#reachable(each.nodeId, each)), ...bootstrap]);
-    return answer;
+    if (response.brokers.length > 0)
+      connections.keepOnly([...response.brokers.map((each) => this.#reachable(each.nodeId, each)), ...bootstrap]);
+    return response;
   }
 
   /** A client behind a gateway cannot use the addresses that brokers have among themselves. */
@@ -351,9 +355,9 @@ export class Cluster {
     const known = Array.from(this.metadata.brokers.values(), (broker) => this.#reachable(broker.id, broker));
     const start = this.world.random.integer(Math.max(1, known.length));
     const drawn = [...known.slice(start), ...known.slice(0, start), ...bootstrap];
-    const places = new Map(drawn.map((address) => [formatBroker(address), address]));
+    const addresses = new Map(drawn.map((address) => [formatBroker(address), address]));
     const load = (address: BrokerAddress) => connections.inFlight(address) ?? Number.MAX_SAFE_INTEGER;
-    return [...places.values()].toSorted((a, b) => load(a) - load(b));
+    return [...addresses.values()].toSorted((a, b) => load(a) - load(b));
   }
 
   /** If other addresses are tried too, the caller never sees the error of this one, so it is logged. */
@@ -383,23 +387,23 @@ export class Cluster {
   }
 
   /** Returns the first response of any broker. */
-  #askAny<T>(
+  #sendToAny<T>(
     deadline: Deadline,
     purpose: ConnectionPurpose | undefined,
     what: string,
-    ask: (connection: BrokerConnection) => Promise<T>,
+    send: (connection: BrokerConnection) => Promise<T>,
   ): Promise<T> {
-    const places = this.#candidates();
-    const where = places.map(formatBroker).join(", ");
-    const answering = firstAnswer({
+    const addresses = this.#candidates();
+    const where = addresses.map(formatBroker).join(", ");
+    const responding = firstResponse({
       clock: this.world.clock,
-      places,
-      ask: async (address) => ask(await this.#reach(address, purpose, places.length > 1)),
+      addresses,
+      send: async (address) => send(await this.#reach(address, purpose, addresses.length > 1)),
       isFinal: (error) => !KafkaError.is(error) || error.code === "CLOSED" || error.code === "BAD_OPTION",
       isOver: () => deadline.isOver,
       failed: (errors) => noneReached(errors.filter(KafkaError.is), where),
     });
-    return deadline.within(answering, `${where} sent no ${what}`);
+    return deadline.within(responding, `${where} sent no ${what}`);
   }
 }
 

@@ -7,19 +7,19 @@ import { createSimulation } from "@samsa/env/simulated";
 import { KafkaError } from "../kafka-error.ts";
 import { CoordinatorSearches } from "./coordinator-searches.ts";
 
-test("five callers that look for one coordinator ask four times a second together, and each finds it", async () => {
+test("five concurrent lookups of one coordinator share four FindCoordinator requests per second, and all succeed", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("client");
   const searches = new CoordinatorSearches(clock);
-  const asked: number[] = [];
-  const ask = async (): Promise<string> => {
-    asked.push(clock.monotonicMs());
+  const requested: number[] = [];
+  const send = async (): Promise<string> => {
+    requested.push(clock.monotonicMs());
     if (clock.monotonicMs() >= 5000) return "broker 1";
     throw new KafkaError("COORDINATOR_NOT_AVAILABLE", "there is none yet");
   };
   const look = async (): Promise<string> => {
     for (;;) {
-      const found = await searches.find("group readers", ask).catch(() => undefined);
+      const found = await searches.find("group readers", send).catch(() => undefined);
       if (found !== undefined) return found;
       await sleep(clock, 50);
     }
@@ -27,7 +27,7 @@ test("five callers that look for one coordinator ask four times a second togethe
   const found = await simulation.settle(Promise.all([look(), look(), look(), look(), look()]), { eventsMax: 10_000 });
   assert.deepEqual(new Set(found), new Set(["broker 1"]));
   assert(clock.monotonicMs() < 6100, "it is found soon");
-  const inSecond = asked.map((from) => asked.filter((atMs) => atMs >= from && atMs < from + 1000).length);
+  const inSecond = requested.map((from) => requested.filter((atMs) => atMs >= from && atMs < from + 1000).length);
   // The first questions do not count, because they all leave before one is refused.
   assert(Math.max(...inSecond.slice(5, -5)) <= 4, inSecond.join());
 });

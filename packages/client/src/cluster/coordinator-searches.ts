@@ -23,7 +23,7 @@ export class CoordinatorSearches {
     this.#clock = clock;
   }
 
-  async find<Found>(coordinator: string, ask: () => Promise<Found>): Promise<Found> {
+  async find<Found>(coordinator: string, send: () => Promise<Found>): Promise<Found> {
     const nowMs = this.#clock.monotonicMs();
     const search = this.#searches.get(coordinator) ?? { sentMs: [], refusal: undefined };
     const { sentMs, refusal } = search;
@@ -32,7 +32,7 @@ export class CoordinatorSearches {
     this.#searches.set(coordinator, search);
     sentMs.push(nowMs);
     try {
-      const found = await ask();
+      const found = await send();
       this.#searches.delete(coordinator);
       return found;
     } catch (error) {

@@ -9,7 +9,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
 }
 
-const patience = required(atLeast(0));
+const timeoutRule = required(atLeast(0));
 /** About three weeks. Requests carry the time that is left, in a field with room for a few days more. */
 const longestMs = 2_000_000_000;
 
@@ -24,7 +24,7 @@ export class Deadline {
    * Deadline, so they need no other check.
    */
   constructor(clock: Clock, timeoutMs: number, signal?: AbortSignal) {
-    checkOption("the call", "timeoutMs", timeoutMs, patience);
+    checkOption("the call", "timeoutMs", timeoutMs, timeoutRule);
     checkOption("the call", "signal", signal, abortSignal);
     this.#clock = clock;
     this.#timeoutMs = timeoutMs;

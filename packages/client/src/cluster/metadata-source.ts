@@ -8,22 +8,22 @@
  */
 import { Backoff, sleep, type World } from "@samsa/env";
 import type { MetadataResponse } from "@samsa/protocol/messages/metadata-response";
-import { type ClusterMetadata, noMetadata, withAnswer } from "./cluster-metadata.ts";
+import { type ClusterMetadata, mergeMetadataResponse, noMetadata } from "./cluster-metadata.ts";
 
 export interface MetadataSourceOptions {
   readonly world: World;
   /** Kafka's `metadata.max.age.ms`. */
   readonly metadataAgeMsMax: number;
   /** Sends one request. Null in `topics` stands for all topics. */
-  readonly ask: (topics: readonly string[] | null, mayCreate: boolean) => Promise<MetadataResponse>;
+  readonly send: (topics: readonly string[] | null, mayCreate: boolean) => Promise<MetadataResponse>;
 }
 
 /** The next request. All callers before it is sent share it. */
-interface Question {
+interface PendingRequest {
   isOfAllTopics: boolean;
 }
 
-const questionsPerSecondMax = 8;
+const requestsPerSecondMax = 8;
 /**
  * The backoff between requests for the same problem. A new leader is either elected within the longer time, or it takes
  * much longer. The shorter time is random, from 100 ms on.
@@ -52,8 +52,8 @@ export class MetadataSource {
    * waits for it.
    */
   readonly #written = new Set<string>();
-  #next: { readonly question: Question; readonly answered: Promise<void> } | undefined;
-  #underWay: Promise<void> = Promise.resolve();
+  #next: { readonly pending: PendingRequest; readonly done: Promise<void> } | undefined;
+  #inFlight: Promise<void> = Promise.resolve();
   #refreshing: Promise<void> | undefined;
   #refreshedMs = Number.NEGATIVE_INFINITY;
   /** Missing topics that a record waited for and that were already requested. */
@@ -147,12 +147,12 @@ export class MetadataSource {
 
   /** Resolves when there is a response about all topics in use. */
   find(): Promise<void> {
-    return this.#ask({ isOfAllTopics: false });
+    return this.#schedule({ isOfAllTopics: false });
   }
 
   /** Resolves when there is a response about all topics of the cluster. */
   findAll(): Promise<void> {
-    return this.#ask({ isOfAllTopics: true });
+    return this.#schedule({ isOfAllTopics: true });
   }
 
   /** Whether any topic in use was not requested yet. */
@@ -161,42 +161,42 @@ export class MetadataSource {
     return [...this.#read, ...this.#written].some((name) => !topics.has(name) && !errors.has(name));
   }
 
-  #ask({ isOfAllTopics }: Question): Promise<void> {
+  #schedule({ isOfAllTopics }: PendingRequest): Promise<void> {
     if (this.#next === undefined) {
-      const question = { isOfAllTopics };
-      this.#next = { question, answered: this.#askInTurn(question) };
+      const pending = { isOfAllTopics };
+      this.#next = { pending, done: this.#sendInTurn(pending) };
     }
-    this.#next.question.isOfAllTopics ||= isOfAllTopics;
-    return this.#next.answered;
+    this.#next.pending.isOfAllTopics ||= isOfAllTopics;
+    return this.#next.done;
   }
 
-  async #askInTurn(question: Question): Promise<void> {
-    await this.#underWay;
-    const waitMs = (this.#sentMs.at(-questionsPerSecondMax) ?? Number.NEGATIVE_INFINITY) + 1000 - this.#nowMs;
-    const first = question.isOfAllTopics ? [] : this.#askedFirst;
+  async #sendInTurn(pending: PendingRequest): Promise<void> {
+    await this.#inFlight;
+    const waitMs = (this.#sentMs.at(-requestsPerSecondMax) ?? Number.NEGATIVE_INFINITY) + 1000 - this.#nowMs;
+    const first = pending.isOfAllTopics ? [] : this.#requestedFirst;
     if (waitMs > 0 && first.length > 0) {
       this.#next = undefined;
-      const answering = this.#answerAbout(first, true);
-      this.#underWay = answering.catch(() => {});
-      return answering;
+      const responding = this.#fetchMetadata(first, true);
+      this.#inFlight = responding.catch(() => {});
+      return responding;
     }
     if (waitMs > 0) {
       await sleep(this.#options.world.clock, waitMs);
       // The application seems to use one topic after the other. A single request for all topics replaces many.
-      question.isOfAllTopics = true;
+      pending.isOfAllTopics = true;
     }
     this.#next = undefined;
-    const answering = this.#send(question);
-    this.#underWay = answering.catch(() => {});
-    return answering;
+    const responding = this.#send(pending);
+    this.#inFlight = responding.catch(() => {});
+    return responding;
   }
 
   /** Topics that a record waits for and that were not requested yet. */
-  get #askedFirst(): string[] {
+  get #requestedFirst(): string[] {
     return [...this.#written].filter((name) => !this.#metadata.topics.has(name) && !this.#missed.has(name));
   }
 
-  async #send({ isOfAllTopics }: Question): Promise<void> {
+  async #send({ isOfAllTopics }: PendingRequest): Promise<void> {
     const { topics } = this.#metadata;
     const awaited = [...this.#written].filter((name) => !topics.has(name));
     const others = [...new Set([...this.#read, ...this.#written])].filter((name) => !awaited.includes(name));
@@ -210,14 +210,14 @@ export class MetadataSource {
   /** Sends a request that counts for the limit per second. Null in `names` stands for all topics. */
   #learn(names: readonly string[] | null, mayCreate: boolean): Promise<void> {
     this.#sentMs.push(this.#nowMs);
-    if (this.#sentMs.length > questionsPerSecondMax) this.#sentMs.shift();
-    return this.#answerAbout(names, mayCreate);
+    if (this.#sentMs.length > requestsPerSecondMax) this.#sentMs.shift();
+    return this.#fetchMetadata(names, mayCreate);
   }
 
-  async #answerAbout(names: readonly string[] | null, mayCreate: boolean): Promise<void> {
+  async #fetchMetadata(names: readonly string[] | null, mayCreate: boolean): Promise<void> {
     if (mayCreate && names !== null) this.#remember(names);
-    const answer = await this.#options.ask(names, mayCreate);
-    this.#metadata = withAnswer({ ...this.#metadata, errors: this.#errorsOfRead }, answer, names === null);
+    const response = await this.#options.send(names, mayCreate);
+    this.#metadata = mergeMetadataResponse({ ...this.#metadata, errors: this.#errorsOfRead }, response, names === null);
     if (names === null) this.#listedMs = this.#nowMs;
     const { topics, errors } = this.#metadata;
     for (const name of this.#written)

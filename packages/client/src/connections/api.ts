@@ -12,7 +12,7 @@ export interface Api<Request, Response> {
 }
 
 /** A response in pooled memory. The receiver must release the frame exactly once. */
-export interface AnswerOnLoan<Response> {
+export interface PooledResponse<Response> {
   readonly message: Response;
   readonly frame: SharedBuffer;
 }

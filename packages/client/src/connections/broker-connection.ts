@@ -14,13 +14,13 @@ import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-reques
 import { type ApiVersionsResponse, apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import { connectForFrames, type FrameClient } from "@samsa/transport";
 import { KafkaError } from "../kafka-error.ts";
-import type { AnswerOnLoan, Api, MessageOf } from "./api.ts";
+import type { Api, MessageOf, PooledResponse } from "./api.ts";
 import { type BrokerAddress, formatBroker } from "./broker-address.ts";
-import { failedToAnswer, failedToConnect, notKafka, notWritable } from "./connection-errors.ts";
+import { connectError, encodingError, noResponseError, notKafkaError } from "./connection-errors.ts";
 import type { ConnectionSettings } from "./connection-settings.ts";
 import { freshBuffers, reusedBuffers } from "./fresh-buffers.ts";
 import { HeldRequests } from "./held-requests.ts";
-import { inTime } from "./in-time.ts";
+import { withTimeout } from "./with-timeout.ts";
 
 /** A response may be as large as one record, whatever limit a consumer sets. */
 const frameBytesMax = 2 ** 31 - 1;
@@ -31,7 +31,7 @@ const closeMsMax = 500;
 /** The client reauthenticates after this share of the session's lifetime. */
 const usedShareOfSession = 0.85;
 const renewalPauseMs = 1000;
-/** How long a connection may take to answer a short question when it is in doubt. */
+/** How long a connection may take to respond to a short request when it is in doubt. */
 const doubtMsMax = 3000;
 /** A connection that was used so recently is not in doubt. */
 const trustedMs = 1000;
@@ -50,7 +50,7 @@ interface VersionRange {
 /** The state that all connections of one client share. */
 export interface ClientState {
   /** True if a broker has responded to any request besides ApiVersions. */
-  wasAnswered: boolean;
+  hasResponse: boolean;
 }
 
 interface Opening {
@@ -121,13 +121,13 @@ export class BrokerConnection {
       signal,
     };
     const connecting = connectForFrames(world, options);
-    const frames = await inTime(world.clock, connecting, {
+    const frames = await withTimeout(world.clock, connecting, {
       timeoutMs: connectTimeoutMs,
       late: () => {},
       error: () => new KafkaError("TIMED_OUT", `${formatBroker(address)} did not accept a connection in time`),
     }).catch((error: unknown) => {
       ending.abort();
-      throw KafkaError.is(error) ? error : failedToConnect(address, error);
+      throw KafkaError.is(error) ? error : connectError(address, error);
     });
     const connection = new BrokerConnection(world, address, frames, opening);
     try {
@@ -208,7 +208,7 @@ export class BrokerConnection {
   async callOnLoan<Request, Response>(
     api: Api<Request, Response>,
     messageOf: MessageOf<Request>,
-  ): Promise<AnswerOnLoan<Response>> {
+  ): Promise<PooledResponse<Response>> {
     return this.#callIn(this.versionOf(api), api, messageOf, this.#settings.requestTimeoutMs);
   }
 
@@ -220,7 +220,7 @@ export class BrokerConnection {
       try {
         return encodeRequestFrame(api.request, version, id, clientId, messageOf(version));
       } catch (error) {
-        throw notWritable(error);
+        throw encodingError(error);
       }
     };
     await this.#sendInTurn(api.request, { version, timeoutMs: requestTimeoutMs }, async () =>
@@ -261,7 +261,7 @@ export class BrokerConnection {
    */
   get #hint(): string {
     const mayWantLogin =
-      this.#versions.size > 0 && !this.#client.wasAnswered && this.#settings.authenticate === undefined;
+      this.#versions.size > 0 && !this.#client.hasResponse && this.#settings.authenticate === undefined;
     return mayWantLogin ? "; does it require authentication? sasl: { mechanism, username, password }" : "";
   }
 
@@ -270,13 +270,13 @@ export class BrokerConnection {
     api: Api<Request, Response>,
     messageOf: MessageOf<Request>,
     timeoutMs: number,
-  ): Promise<AnswerOnLoan<Response>> {
+  ): Promise<PooledResponse<Response>> {
     const call = async () => this.#frames.call(api, version, messageOf(version));
-    const answer = await this.#sendInTurn(api.request, { version, timeoutMs }, call, ({ frame }) => frame.release());
-    if (api.request !== apiVersionsRequest) this.#client.wasAnswered = true;
-    const { throttleTimeMs = 0 } = answer.message as { readonly throttleTimeMs?: number };
+    const response = await this.#sendInTurn(api.request, { version, timeoutMs }, call, ({ frame }) => frame.release());
+    if (api.request !== apiVersionsRequest) this.#client.hasResponse = true;
+    const { throttleTimeMs = 0 } = response.message as { readonly throttleTimeMs?: number };
     if (throttleTimeMs > 0) this.#throttle(throttleTimeMs);
-    return answer;
+    return response;
   }
 
   /**
@@ -297,14 +297,14 @@ export class BrokerConnection {
     if (key === apiKey.SASL_HANDSHAKE) this.#beginLogin();
     const isHeld = this.#held.isHolding && !isLogin && !this.#isOver;
     const ended = (error?: KafkaError) => activity?.request(this.address, { api: name, version, sentMs }, error);
-    const patience = {
+    const timeout = {
       timeoutMs,
       putOffMs: () => this.#throttledMs,
       late,
       error: () =>
         new KafkaError("TIMED_OUT", `${formatBroker(this.address)} did not respond to ${name} within ${timeoutMs} ms`),
     };
-    const start = () => inTime(clock, send(), patience);
+    const start = () => withTimeout(clock, send(), timeout);
     this.#calls++;
     try {
       // The broker then has no responses in flight when the authentication starts.
@@ -316,7 +316,7 @@ export class BrokerConnection {
       ended();
       return result;
     } catch (error) {
-      const failure = failedToAnswer(this.address, name, error, this.#hint);
+      const failure = noResponseError(this.address, name, error, this.#hint);
       ended(failure);
       this.#isRetired ||= failure.code === "TIMED_OUT";
       throw failure;
@@ -358,13 +358,13 @@ export class BrokerConnection {
     this.#renewAtMs = Number.POSITIVE_INFINITY;
     if (isExpired) this.#beginLogin();
     const { clock } = this.#world;
-    const patience = {
+    const timeout = {
       timeoutMs: this.#settings.requestTimeoutMs,
       putOffMs: () => this.#throttledMs,
       late: () => {},
       error: () => new KafkaError("TIMED_OUT", `reauthentication to ${formatBroker(this.address)} timed out`),
     };
-    await inTime(clock, this.#logIn(), patience).catch(() => {
+    await withTimeout(clock, this.#logIn(), timeout).catch(() => {
       if (!this.#isLoggingIn) {
         this.#renewAtMs = clock.monotonicMs() + renewalPauseMs;
         return;
@@ -375,24 +375,27 @@ export class BrokerConnection {
   }
 
   /**
-   * A broker that does not support the version answers in version 0 and names the versions that it supports (KIP-511).
+   * A broker that does not support the version responds in version 0 and names the versions that it supports (KIP-511).
    */
   async #learnVersions(): Promise<void> {
     const message = () => ({ clientSoftwareName: softwareName, clientSoftwareVersion: softwareVersion });
     const { connectTimeoutMs } = this.#settings;
-    let answer: ApiVersionsResponse | undefined;
+    let response: ApiVersionsResponse | undefined;
     for (const version of [3, 0]) {
-      const answering = this.#callIn(version, versionsApi, version === 0 ? () => ({}) : message, connectTimeoutMs);
-      ({ message: answer } = await answering.catch((error: unknown) => {
-        throw notKafka(this.address, error);
+      const responding = this.#callIn(version, versionsApi, version === 0 ? () => ({}) : message, connectTimeoutMs);
+      ({ message: response } = await responding.catch((error: unknown) => {
+        throw notKafkaError(this.address, error);
       }));
-      if (answer.errorCode !== errorCode.UNSUPPORTED_VERSION) break;
+      if (response.errorCode !== errorCode.UNSUPPORTED_VERSION) break;
     }
-    if (answer === undefined || answer.errorCode !== errorCode.NONE)
-      throw KafkaError.ofCode(answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR, "ApiVersions");
+    if (response === undefined || response.errorCode !== errorCode.NONE)
+      throw KafkaError.ofCode(response?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR, "ApiVersions");
     this.#versions = new Map(
-      answer.apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, { lowest: minVersion, highest: maxVersion }]),
+      response.apiKeys.map(({ apiKey, minVersion, maxVersion }) => [
+        apiKey,
+        { lowest: minVersion, highest: maxVersion },
+      ]),
     );
-    this.#features = new Map(answer.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
+    this.#features = new Map(response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
   }
 }

@@ -4,9 +4,9 @@ import { KafkaError } from "../kafka-error.ts";
 import { type BrokerAddress, formatBroker } from "./broker-address.ts";
 
 /** `hint` is added to the message of a connection that was closed before the response. */
-export function failedToAnswer(address: BrokerAddress, api: string, error: unknown, hint: string): KafkaError {
+export function noResponseError(address: BrokerAddress, api: string, error: unknown, hint: string): KafkaError {
   if (KafkaError.is(error)) return error;
-  if (codeOf(error) === notWritableCode) return notWritable(error);
+  if (codeOf(error) === notWritableCode) return encodingError(error);
   return new KafkaError(
     "CONNECTION_FAILED",
     `${formatBroker(address)} did not respond to ${api}: ${textOf(error)}${hint}`,
@@ -22,11 +22,11 @@ function textOf(error: unknown): string {
 }
 
 /** The caller has passed a value that cannot be serialized. The message names its field. */
-export function notWritable(error: unknown): KafkaError {
+export function encodingError(error: unknown): KafkaError {
   return new KafkaError("BAD_OPTION", `the request cannot be encoded: ${textOf(error)}`, { cause: error });
 }
 
-export function failedToConnect(address: BrokerAddress, error: unknown): KafkaError {
+export function connectError(address: BrokerAddress, error: unknown): KafkaError {
   const code = codeOf(error);
   const where = formatBroker(address);
   const reasons: Readonly<Record<string, string>> = {
@@ -72,10 +72,10 @@ export function tlsReason(code: string, where: string): string | undefined {
 /**
  * The first request fails if the other side is not a Kafka broker, or if it expects TLS and the client does not use it.
  */
-export function notKafka(address: BrokerAddress, error: unknown): KafkaError {
+export function notKafkaError(address: BrokerAddress, error: unknown): KafkaError {
   const where = formatBroker(address);
   const cause = KafkaError.is(error) ? error.cause : error;
-  if (isForGood(codeOf(cause))) return failedToConnect(address, cause);
+  if (isForGood(codeOf(cause))) return connectError(address, cause);
   return new KafkaError(
     "CONNECTION_FAILED",
     `${where} accepts connections but does not speak Kafka's protocol; is it the right port, and does it require TLS? (${textOf(error)})`,

@@ -13,7 +13,7 @@ import type { ConnectionSettings } from "./connection-settings.ts";
 
 /**
  * The purpose of a connection. A waiting request delays everything that is sent after it on the same connection, so
- * "requests" are only those that a broker answers immediately, and all others have their own connections. Records,
+ * "requests" are only those that a broker responds to immediately, and all others have their own connections. Records,
  * commits and transactions wait for followers, a fetch waits for records, and a join waits for other members. Each
  * producer and consumer has its own connections for them; otherwise two members of one group could wait for each other
  * forever. The heartbeats and in-sync sets of a broker must not wait for what the controller does for its clients.
@@ -35,7 +35,7 @@ export type ConnectionPurpose =
 /** The producer or consumer whose connections are closed with it. */
 export type ConnectionOwner = `${"consumer" | "producer"} ${number}`;
 
-interface Place {
+interface PoolEntry {
   readonly backoff: Backoff;
   opening: Promise<BrokerConnection> | undefined;
   /** Aborts the opening of the connection. */
@@ -52,10 +52,10 @@ const gatewayBackoffMs = { min: 200, max: 30_000, jitterShare: 0.5 };
 export class Connections {
   readonly #world: World;
   readonly #settings: ConnectionSettings;
-  readonly #places = new Map<string, Place>();
+  readonly #entries = new Map<string, PoolEntry>();
   /** Includes replaced connections with requests in flight. */
   readonly #open = new Set<BrokerConnection>();
-  readonly #state: ClientState = { wasAnswered: false };
+  readonly #state: ClientState = { hasResponse: false };
   #isClosed = false;
   /** The timer that checks for idle connections; undefined without connections. */
   #idleTimer: Timer | undefined;
@@ -75,21 +75,21 @@ export class Connections {
   to(address: BrokerAddress, purpose: ConnectionPurpose = "requests"): Promise<BrokerConnection> {
     if (this.#isClosed) return Promise.reject(new KafkaError("CLOSED", "the client is closed"));
     const key = `${purpose} ${formatBroker(address)}`;
-    let place = this.#places.get(key);
-    if (place === undefined) {
+    let entry = this.#entries.get(key);
+    if (entry === undefined) {
       const backoff = new Backoff(this.#world, address.url === undefined ? reconnectBackoffMs : gatewayBackoffMs);
-      place = { backoff, opening: undefined, ending: undefined, connection: undefined };
-      this.#places.set(key, place);
+      entry = { backoff, opening: undefined, ending: undefined, connection: undefined };
+      this.#entries.set(key, entry);
     }
-    const { connection } = place;
+    const { connection } = entry;
     if (connection !== undefined && !connection.isRetired) return Promise.resolve(connection);
-    place.opening ??= this.#connect(place, address);
-    return place.opening;
+    entry.opening ??= this.#connect(entry, address);
+    return entry.opening;
   }
 
   /** Closes this connection at once. Only for requests that may be repeated, such as fetches. */
   cut(address: BrokerAddress, purpose: ConnectionPurpose): void {
-    this.#places.get(`${purpose} ${formatBroker(address)}`)?.connection?.cut();
+    this.#entries.get(`${purpose} ${formatBroker(address)}`)?.connection?.cut();
   }
 
   /**
@@ -98,7 +98,7 @@ export class Connections {
    */
   #doubt(): void {
     this.#gatewayBackoff.hurry();
-    for (const [key, { backoff, connection }] of this.#places) {
+    for (const [key, { backoff, connection }] of this.#entries) {
       backoff.hurry();
       connection?.doubt(key.startsWith("fetches of "));
     }
@@ -106,7 +106,7 @@ export class Connections {
 
   /** The number of requests in flight to this broker; undefined without a connection. */
   inFlight(address: BrokerAddress): number | undefined {
-    const connection = this.#places.get(`requests ${formatBroker(address)}`)?.connection;
+    const connection = this.#entries.get(`requests ${formatBroker(address)}`)?.connection;
     return connection?.isOver === false ? connection.inFlight : undefined;
   }
 
@@ -128,12 +128,12 @@ export class Connections {
     this.#end((key) => key.includes(`of ${owner} `));
   }
 
-  #end(isOver: (key: string, place: Place) => boolean): void {
-    for (const [key, place] of this.#places) {
-      if (!isOver(key, place)) continue;
-      place.ending?.abort();
-      place.connection?.close();
-      this.#places.delete(key);
+  #end(isOver: (key: string, entry: PoolEntry) => boolean): void {
+    for (const [key, entry] of this.#entries) {
+      if (!isOver(key, entry)) continue;
+      entry.ending?.abort();
+      entry.connection?.close();
+      this.#entries.delete(key);
     }
   }
 
@@ -153,7 +153,7 @@ export class Connections {
         (_, { backoff, connection, opening }) =>
           opening === undefined && backoff.leftMs === 0 && (connection?.idleSinceMs ?? idleSinceMs) <= idleSinceMs,
       );
-      if (this.#places.size > 0) this.#watchIdle();
+      if (this.#entries.size > 0) this.#watchIdle();
     };
     this.#idleTimer = clock.setTimer(idleMsMax / looksPerIdleTime, look, { background: true });
   }
@@ -163,25 +163,25 @@ export class Connections {
     this.#isClosed = true;
     this.#idleTimer?.cancel();
     this.#unwatch?.();
-    for (const { ending } of this.#places.values()) ending?.abort();
+    for (const { ending } of this.#entries.values()) ending?.abort();
     const open = [...this.#open];
     for (const connection of open) connection.close();
     await Promise.all(open.map(({ over }) => over));
   }
 
-  async #connect(place: Place, address: BrokerAddress): Promise<BrokerConnection> {
+  async #connect(entry: PoolEntry, address: BrokerAddress): Promise<BrokerConnection> {
     try {
       this.#unwatch ??= this.#world.network.watch?.(() => this.#doubt());
-      await place.backoff.pause();
+      await entry.backoff.pause();
       if (address.url !== undefined) await this.#gatewayBackoff.pause();
       this.#checkOpen();
       const ending = new AbortController();
-      place.ending = ending;
+      entry.ending = ending;
       const opening = { settings: this.#settings, ending, client: this.#state };
       const connection = await BrokerConnection.open(this.#world, address, opening);
-      place.connection = connection;
+      entry.connection = connection;
       this.#open.add(connection);
-      place.backoff.succeeded();
+      entry.backoff.succeeded();
       this.#gatewayBackoff.succeeded();
       const { activity } = this.#settings;
       activity?.connection(formatBroker(address), "opened");
@@ -195,13 +195,13 @@ export class Connections {
     } catch (error) {
       this.#checkOpen();
       if (isNotOpened(error)) this.#gatewayBackoff.failed();
-      else place.backoff.failed();
+      else entry.backoff.failed();
       const failure = this.#wasLetIn ? passing(error) : error;
       if (KafkaError.is(failure)) this.#settings.activity?.connection(formatBroker(address), "failed", failure);
       throw failure;
     } finally {
-      place.opening = undefined;
-      place.ending = undefined;
+      entry.opening = undefined;
+      entry.ending = undefined;
     }
   }
 

@@ -3,16 +3,16 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type RunningNode, startNode } from "samsa";
 import { Kafka } from "../kafka.ts";
-import { SmallGateway } from "../testing/small-gateway.ts";
+import { FakeGateway } from "../testing/fake-gateway.ts";
 import { text } from "../values/value-type.ts";
 import { behindGateway, formatBroker, parseBrokers } from "./broker-address.ts";
 
 let node: RunningNode;
-let gateway: SmallGateway;
+let gateway: FakeGateway;
 
 before(async () => {
   node = await startNode({ topics: { orders: 2 }, properties: { "group.initial.rebalance.delay.ms": "0" } });
-  gateway = await SmallGateway.open({ brokers: new Map([[1, node.bootstrapServers]]), pieceBytes: 7 });
+  gateway = await FakeGateway.open({ brokers: new Map([[1, node.bootstrapServers]]), pieceBytes: 7 });
 });
 
 after(async () => {
@@ -20,7 +20,7 @@ after(async () => {
   await node?.stop();
 });
 
-test("the gateway's URL leads to any broker, and its id behind that to one", () => {
+test("a gateway's URL connects to any broker, and with a broker id appended to that broker", () => {
   const [any] = parseBrokers("wss://shop.example.org/kafka/?via=eu", undefined);
   assert.deepEqual(any, { host: "shop.example.org", port: 443, url: "wss://shop.example.org/kafka/?via=eu" });
   const third = behindGateway(any?.url ?? "", 3, { host: "10.0.0.3", port: 9092 });
@@ -46,7 +46,7 @@ for (const { brokers, tls, says } of [
   });
 }
 
-test("records are written, and a group reads them, whatever the pieces are in which they arrive", async () => {
+test("producing and consuming through a gateway work however the WebSocket messages are fragmented", async () => {
   await using kafka = new Kafka({ brokers: gateway.url });
   const producer = kafka.producer();
   const large = "x".repeat(300_000);
@@ -65,14 +65,14 @@ test("records are written, and a group reads them, whatever the pieces are in wh
   assert.equal(`${group.coordinator.host}:${group.coordinator.port}`, node.bootstrapServers);
 });
 
-test("acks 0 is reported when the bytes are sent, and closing leaves no connection", async () => {
+test("through a gateway, acks 0 completes when the bytes are sent, and close leaves no connection", async () => {
   const kafka = new Kafka({ brokers: gateway.url });
   await kafka.producer({ acks: 0 }).send("orders", { value: "4" });
   await kafka.close();
   while (gateway.openCount > 0) await new Promise((resolve) => setImmediate(resolve));
 });
 
-test("a gateway that is not there, or does not know the broker, is named", async () => {
+test("the error names the gateway if it is unreachable or does not know the broker", async () => {
   const fails = async (brokers: string): Promise<string> => {
     await using kafka = new Kafka({ brokers, timeoutMs: 500 });
     return await kafka.connect().then(String, (error: Error) => error.message);

@@ -7,28 +7,28 @@ import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { Kafka } from "../kafka.ts";
 import { ScriptedBroker } from "../testing/scripted-broker.ts";
 
-test("a connection ends after three idle minutes, so that the next question is answered at once; a used one stays", async () => {
+test("a connection closes after three idle minutes and the next request is not delayed; a used one stays open", async () => {
   const simulation = createSimulation({ seed: 1 });
   const eventsMax = 100_000;
-  const broker = new ScriptedBroker(simulation.world("broker")).answers(metadataRequest, metadataResponse, () => ({
+  const broker = new ScriptedBroker(simulation.world("broker")).on(metadataRequest, metadataResponse, () => ({
     brokers: [{ nodeId: 1, host: "broker", port: 9092 }],
   }));
   await simulation.settle(broker.listen(), { eventsMax });
   const kafka = new Kafka({ brokers: "broker", world: simulation.world("client") });
-  const ask = async () => {
+  const send = async () => {
     const startedMs = simulation.nowMs;
     await simulation.settle(kafka.admin().topics.list(), { eventsMax });
     return simulation.nowMs - startedMs;
   };
   for (let minute = 0; minute < 6; minute++) {
-    await ask();
+    await send();
     await simulation.run({ eventsMax, forMs: 60_000 });
   }
   assert.equal(broker.count("ApiVersions"), 1, "one connection was enough");
   await simulation.run({ eventsMax, forMs: 180_000 });
   // This is four minutes after the last use.
   broker.forgetConnections();
-  assert((await ask()) < 1000);
+  assert((await send()) < 1000);
   assert.equal(broker.count("ApiVersions"), 2);
   await simulation.settle(kafka.close(), { eventsMax });
 });

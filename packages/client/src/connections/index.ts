@@ -1,7 +1,7 @@
 /** Only the connections to brokers, which brokers use among themselves. */
 
 export { KafkaError } from "../kafka-error.ts";
-export type { AnswerOnLoan, Api, MessageOf } from "./api.ts";
+export type { Api, MessageOf, PooledResponse } from "./api.ts";
 export type { BrokerAddress } from "./broker-address.ts";
 export type { BrokerConnection } from "./broker-connection.ts";
 export type { ConnectionSettings } from "./connection-settings.ts";

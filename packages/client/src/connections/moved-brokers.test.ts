@@ -15,7 +15,7 @@ for (const end of ["kill", "crash"] as const) {
     const world = simulation.world("client");
     let place = "first-place";
     const start = () => {
-      const broker = new ScriptedBroker(simulation.world(place)).answers(metadataRequest, metadataResponse, () => ({
+      const broker = new ScriptedBroker(simulation.world(place)).on(metadataRequest, metadataResponse, () => ({
         brokers: [{ nodeId: 1, host: "broker", port: 9092 }],
       }));
       return simulation.settle(broker.listen(), { eventsMax });

@@ -16,14 +16,14 @@ const sasl = { mechanism: "PLAIN", username: "shop", password: "secret" } as con
 
 async function startBroker(simulation: Simulation, host: string, isRefused: () => boolean): Promise<ScriptedBroker> {
   const broker = new ScriptedBroker(simulation.world(host))
-    .answers(saslHandshakeRequest, saslHandshakeResponse, () => ({ mechanisms: ["PLAIN"] }))
-    .answers(saslAuthenticateRequest, saslAuthenticateResponse, () => ({
+    .on(saslHandshakeRequest, saslHandshakeResponse, () => ({ mechanisms: ["PLAIN"] }))
+    .on(saslAuthenticateRequest, saslAuthenticateResponse, () => ({
       errorCode: isRefused() ? errorCode.SASL_AUTHENTICATION_FAILED : errorCode.NONE,
     }));
   return simulation.settle(broker.listen(), { eventsMax: 100 });
 }
 
-test("a refused login is for good only as long as none has worked", async () => {
+test("an authentication failure is fatal only if no login has succeeded before", async () => {
   const simulation = createSimulation({ seed: 1 });
   let refusals = 1;
   const broker = await startBroker(simulation, "broker", () => refusals-- > 0);
@@ -46,7 +46,7 @@ test("a refused login is for good only as long as none has worked", async () => 
   await connect();
 });
 
-test("a login that one broker refuses spoils no other broker; one that all refuse fails at once", async () => {
+test("a login rejected by one broker does not affect the others; one rejected by all fails at once", async () => {
   const simulation = createSimulation({ seed: 1 });
   let isTwoRefusing = true;
   await startBroker(simulation, "one", () => true);
@@ -65,8 +65,8 @@ test("credentials that expire are requested for each login", async () => {
   const simulation = createSimulation({ seed: 1 });
   const sent: string[] = [];
   const broker = new ScriptedBroker(simulation.world("broker"))
-    .answers(saslHandshakeRequest, saslHandshakeResponse, () => ({ mechanisms: ["PLAIN"] }))
-    .answers(saslAuthenticateRequest, saslAuthenticateResponse, ({ authBytes }) => {
+    .on(saslHandshakeRequest, saslHandshakeResponse, () => ({ mechanisms: ["PLAIN"] }))
+    .on(saslAuthenticateRequest, saslAuthenticateResponse, ({ authBytes }) => {
       sent.push(authBytes.toString());
       return {};
     });
@@ -91,7 +91,7 @@ test("credentials that expire are requested for each login", async () => {
   );
 });
 
-test("a token that is no string is not sent", async () => {
+test("an OAUTHBEARER token that is not a string is not sent", async () => {
   const simulation = createSimulation({ seed: 1 });
   await startBroker(simulation, "broker", () => false);
   for (const token of [{ value: "a.b.c" }, undefined, 5]) {

@@ -17,7 +17,7 @@ import { authenticator } from "./sasl/authenticator.ts";
 const api = { request: listOffsetsRequest, response: listOffsetsResponse };
 const sessionMs = 2000;
 
-interface Scene {
+interface ProducerFixture {
   readonly broker: ScriptedBroker;
   readonly connect: () => Promise<BrokerConnection>;
   readonly sleep: (ms: number) => Promise<void>;
@@ -27,16 +27,16 @@ interface Scene {
 /** The broker takes `delayMs(number)` to answer a call, and throttles the client for `throttleMs(number)`. */
 function play(
   { delayMs = () => 0, throttleMs = () => 0 }: Partial<Record<"delayMs" | "throttleMs", (number: number) => number>>,
-  scene: (scene: Scene) => Promise<void>,
+  producerFixture: (producerFixture: ProducerFixture) => Promise<void>,
   settings: Partial<ConnectionSettings> = {},
 ): Promise<void> {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("client");
   const sleep = (ms: number) => new Promise<void>((resolve) => void clock.setTimer(ms, resolve));
   const broker = new ScriptedBroker(simulation.world("broker"))
-    .answers(saslHandshakeRequest, saslHandshakeResponse, () => ({ mechanisms: ["PLAIN"] }))
-    .answers(saslAuthenticateRequest, saslAuthenticateResponse, () => ({ sessionLifetimeMs: sessionMs }))
-    .answers(listOffsetsRequest, listOffsetsResponse, async ({ replicaId }) => {
+    .on(saslHandshakeRequest, saslHandshakeResponse, () => ({ mechanisms: ["PLAIN"] }))
+    .on(saslAuthenticateRequest, saslAuthenticateResponse, () => ({ sessionLifetimeMs: sessionMs }))
+    .on(listOffsetsRequest, listOffsetsResponse, async ({ replicaId }) => {
       if (delayMs(replicaId) > 0) await sleep(delayMs(replicaId));
       return { throttleTimeMs: throttleMs(replicaId) };
     });
@@ -51,43 +51,44 @@ function play(
   const connect = () => connections.to({ host: "broker", port: 9092 });
   const playing = async (): Promise<void> => {
     await broker.listen();
-    await scene({ broker, connect, sleep, nowMs: () => simulation.nowMs });
+    await producerFixture({ broker, connect, sleep, nowMs: () => simulation.nowMs });
     await connections.close();
   };
   return simulation.settle(playing(), { eventsMax: 100_000 });
 }
 
-const ask = (connection: BrokerConnection, replicaId: number, options: { readonly timeoutMs?: number } = {}) =>
+const send = (connection: BrokerConnection, replicaId: number, options: { readonly timeoutMs?: number } = {}) =>
   connection.call(api, () => ({ replicaId }), options);
 
-function askedOf(broker: ScriptedBroker): (string | number)[] {
-  return broker.asked.map(({ api: name, request }) =>
+function requestsOf(broker: ScriptedBroker): (string | number)[] {
+  return broker.received.map(({ api: name, request }) =>
     name === "ListOffsets" ? (request as { readonly replicaId: number }).replicaId : name,
   );
 }
 
-test("an expiring login is renewed on the same connection, and calls keep their order", () =>
+test("an expiring SASL session is reauthenticated on the same connection, and requests keep their order", () =>
   play(
     { delayMs: () => 10 },
     async ({ broker, connect, sleep }) => {
-      const answers: Promise<unknown>[] = [];
+      const responses: Promise<unknown>[] = [];
       for (let number = 0; number < 1000; number++) {
-        answers.push(ask(await connect(), number));
+        responses.push(send(await connect(), number));
         await sleep(11);
       }
-      await Promise.all(answers);
-      const asked = askedOf(broker);
-      const calls = asked.filter((each) => typeof each === "number");
+      await Promise.all(responses);
+      const requested = requestsOf(broker);
+      const calls = requested.filter((each) => typeof each === "number");
       assert.deepEqual(calls, [...calls.keys()]);
       assert.equal(broker.count("ApiVersions"), 1, "one connection was enough");
       assert(broker.count("SaslHandshake") > 5);
-      for (const [index, name] of asked.entries())
-        if (name === "SaslHandshake") assert.equal(asked[index + 1], "SaslAuthenticate", "nothing comes between them");
+      for (const [index, name] of requested.entries())
+        if (name === "SaslHandshake")
+          assert.equal(requested[index + 1], "SaslAuthenticate", "nothing comes between them");
     },
     { authenticate: authenticator({ mechanism: "PLAIN", username: "shop", password: "secret" }) },
   ));
 
-test("a refused renewal ends the connection, and the next call logs in anew", () => {
+test("a failed reauthentication closes the connection, and the next request logs in again", () => {
   let isRefused = false;
   const plain = authenticator({ mechanism: "PLAIN", username: "shop", password: "secret" });
   const authenticate = async (connection: BrokerConnection): Promise<number> => {
@@ -99,14 +100,14 @@ test("a refused renewal ends the connection, and the next call logs in anew", ()
     {},
     async ({ broker, connect, sleep }) => {
       const first = await connect();
-      await ask(first, 1);
+      await send(first, 1);
       await sleep(sessionMs);
       isRefused = true;
-      await assert.rejects(ask(first, 2), { code: "CONNECTION_FAILED", retriable: true });
+      await assert.rejects(send(first, 2), { code: "CONNECTION_FAILED", retriable: true });
       isRefused = false;
-      await ask(await connect(), 3);
+      await send(await connect(), 3);
       assert.deepEqual(
-        askedOf(broker).filter((each) => typeof each === "number"),
+        requestsOf(broker).filter((each) => typeof each === "number"),
         [1, 3],
       );
     },
@@ -114,7 +115,7 @@ test("a refused renewal ends the connection, and the next call logs in anew", ()
   );
 });
 
-test("nothing is sent while the broker throttles the client, and no call runs out of time", () => {
+test("nothing is sent while the broker throttles the client, and no request times out", () => {
   const throttledMs = 5000;
   return play(
     { throttleMs: (number) => (number === 1 ? throttledMs : 0) },
@@ -122,25 +123,25 @@ test("nothing is sent while the broker throttles the client, and no call runs ou
       const connection = await connect();
       // The second request is sent before the client knows that it is throttled. The broker reads it after the throttle
       // time.
-      const early = [1, 2].map((number) => ask(connection, number));
+      const early = [1, 2].map((number) => send(connection, number));
       await early[0];
       const startedMs = nowMs();
-      const late = [3, 4].map((number) => ask(connection, number));
+      const late = [3, 4].map((number) => send(connection, number));
       await sleep(throttledMs - 1);
-      assert.deepEqual(askedOf(broker), ["ApiVersions", 1]);
+      assert.deepEqual(requestsOf(broker), ["ApiVersions", 1]);
       await Promise.all([...early, ...late]);
       assert(nowMs() - startedMs < throttledMs + 100);
-      assert.deepEqual(askedOf(broker), ["ApiVersions", 1, 2, 3, 4]);
+      assert.deepEqual(requestsOf(broker), ["ApiVersions", 1, 2, 3, 4]);
     },
   );
 });
 
-test("a call with little time fails alone", () =>
+test("a request with a short timeout fails without affecting others on its connection", () =>
   play({ delayMs: (number) => (number === 1 ? 500 : 0) }, async ({ broker, connect }) => {
     const connection = await connect();
-    const slow = ask(connection, 1);
-    await assert.rejects(ask(connection, 2, { timeoutMs: 100 }), { code: "TIMED_OUT" });
-    await ask(await connect(), 3);
+    const slow = send(connection, 1);
+    await assert.rejects(send(connection, 2, { timeoutMs: 100 }), { code: "TIMED_OUT" });
+    await send(await connect(), 3);
     await slow;
-    assert.deepEqual(askedOf(broker), ["ApiVersions", 1, "ApiVersions", 3, 2]);
+    assert.deepEqual(requestsOf(broker), ["ApiVersions", 1, "ApiVersions", 3, 2]);
   }));

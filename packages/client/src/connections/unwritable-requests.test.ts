@@ -14,9 +14,9 @@ const messageOf = (timestamp: unknown) => () => ({
   topics: [{ name: "orders", partitions: [{ timestamp: timestamp as number }] }],
 });
 
-test("a request that cannot be written names its field, and disturbs none before or after it", async () => {
+test("a request that cannot be encoded fails with the field's name, and does not affect other requests", async () => {
   const simulation = createSimulation({ seed: 1 });
-  const broker = new ScriptedBroker(simulation.world("broker")).answers(
+  const broker = new ScriptedBroker(simulation.world("broker")).on(
     listOffsetsRequest,
     listOffsetsResponse,
     ({ topics }) => ({ throttleTimeMs: Number(topics[0]?.partitions[0]?.timestamp) }),
@@ -29,7 +29,7 @@ test("a request that cannot be written names its field, and disturbs none before
     tls: undefined,
     authenticate: undefined,
   });
-  const asking = async () => {
+  const pending = async () => {
     const connection = await connections.to({ host: "broker", port: 9092 });
     const before = connection.call(api, messageOf(1));
     const refused = [1.5, "soon", Number.NaN].map((timestamp) =>
@@ -43,5 +43,5 @@ test("a request that cannot be written names its field, and disturbs none before
     await Promise.all(refused);
     return (await Promise.all([before, after])).map(({ throttleTimeMs }) => throttleTimeMs);
   };
-  assert.deepEqual(await simulation.settle(asking(), { eventsMax: 10_000 }), [1, 2]);
+  assert.deepEqual(await simulation.settle(pending(), { eventsMax: 10_000 }), [1, 2]);
 });

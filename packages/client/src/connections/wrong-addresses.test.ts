@@ -18,7 +18,7 @@ import type { KafkaOptions } from "../kafka-options.ts";
 
 const timeoutMs = 700;
 /** Long enough for a busy machine. */
-const patienceMs = 2500;
+const waitMsMax = 2500;
 
 let node: RunningNode;
 const servers: Server[] = [];
@@ -47,10 +47,10 @@ after(async () => {
   await node?.stop();
 });
 
-const httpAnswer = "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n";
+const httpResponse = "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n";
 const silent = (): Server => createServer({ allowHalfOpen: true }, (socket) => socket.resume());
 const closing = (): Server => createServer((socket) => socket.end());
-const http = (): Server => createServer((socket) => socket.once("data", () => socket.write(httpAnswer)));
+const http = (): Server => createServer((socket) => socket.once("data", () => socket.write(httpResponse)));
 
 interface Place {
   readonly what: string;
@@ -59,7 +59,7 @@ interface Place {
   readonly says: (address: string) => string;
 }
 
-const places: readonly Place[] = [
+const cases: readonly Place[] = [
   {
     what: "a port that ends each connection",
     address: () => listen(closing()),
@@ -93,7 +93,7 @@ async function failure(work: Promise<unknown>): Promise<KafkaError> {
   );
   assert(KafkaError.is(error), String(error));
   const tookMs = performance.now() - startedMs;
-  assert(tookMs < patienceMs, `took ${tookMs} ms: ${error.message}`);
+  assert(tookMs < waitMsMax, `took ${tookMs} ms: ${error.message}`);
   assert(!error.message.includes("\n"), error.message);
   return error;
 }
@@ -102,12 +102,12 @@ async function readOne(kafka: Kafka, options: { readonly group?: string }): Prom
   for await (const _ of kafka.consumer({ topics: "orders", ...options })) return;
 }
 
-describe("who asks at a wrong address hears what is wrong, in time", { concurrency: 3 }, () => {
-  for (const { what, address, options, says } of places) {
+describe("connecting to a wrong address fails in time, with an error that names the cause", { concurrency: 3 }, () => {
+  for (const { what, address, options, says } of cases) {
     test(what, async () => {
       const brokers = await address();
       const kafka = new Kafka({ brokers, timeoutMs, ...options });
-      const asked = [
+      const requested = [
         kafka.connect(),
         kafka.producer({ deliveryTimeoutMs: timeoutMs }).send("orders", { value: "1" }),
         kafka.producer({ deliveryTimeoutMs: timeoutMs, transactionalId: "t" }).transaction(() => {}),
@@ -115,16 +115,16 @@ describe("who asks at a wrong address hears what is wrong, in time", { concurren
         readOne(kafka, {}),
         readOne(kafka, { group: "g" }),
       ];
-      for (const error of await Promise.all(asked.map(failure)))
+      for (const error of await Promise.all(requested.map(failure)))
         assert(error.message.includes(says(brokers)), `${error.message}\nsays "${says(brokers)}"`);
       const closingMs = performance.now();
       await kafka.close();
-      assert(performance.now() - closingMs < patienceMs, "closed at once");
+      assert(performance.now() - closingMs < waitMsMax, "closed at once");
     });
   }
 });
 
-test("in the simulated world: a port where nothing listens, and a name that nobody knows", async () => {
+test("a closed port and an unknown host name give descriptive errors in the simulated network", async () => {
   const simulation = createSimulation({ seed: 1 });
   simulation.world("idle");
   for (const [brokers, says] of [
@@ -132,7 +132,7 @@ test("in the simulated world: a port where nothing listens, and a name that nobo
     ["nowhere:9092", /unknown host nowhere/],
   ] as const) {
     const kafka = new Kafka({ brokers, timeoutMs, world: simulation.world("client") });
-    const asked = [
+    const requested = [
       kafka.connect(),
       kafka.producer({ deliveryTimeoutMs: timeoutMs }).send("orders", { value: "1" }),
       kafka.producer({ deliveryTimeoutMs: timeoutMs, transactionalId: "t" }).transaction(() => {}),
@@ -140,28 +140,28 @@ test("in the simulated world: a port where nothing listens, and a name that nobo
       readOne(kafka, {}),
       readOne(kafka, { group: "g" }),
     ];
-    const heard = Promise.all(asked.map((work) => assert.rejects(Promise.resolve(work), { message: says })));
+    const received = Promise.all(requested.map((work) => assert.rejects(Promise.resolve(work), { message: says })));
     const startedMs = simulation.nowMs;
-    await simulation.settle(heard, { eventsMax: 100_000 });
+    await simulation.settle(received, { eventsMax: 100_000 });
     assert(simulation.nowMs - startedMs < 2 * timeoutMs, `took ${simulation.nowMs - startedMs} ms`);
   }
 });
 
-describe("one address that can be reached is enough, whatever the others are", { concurrency: 3 }, () => {
-  for (const { what, address, options } of places) {
+describe("one reachable bootstrap address is enough, whatever the others are", { concurrency: 3 }, () => {
+  for (const { what, address, options } of cases) {
     if (options !== undefined) continue;
     test(what, async () => {
       const warnings: string[] = [];
       const logger = { ...silentLogger, warn: (_: string, fields = {}) => void warnings.push(JSON.stringify(fields)) };
       const wrong = await address();
-      await using kafka = new Kafka({ brokers: [wrong, node.bootstrapServers], timeoutMs: patienceMs, logger });
+      await using kafka = new Kafka({ brokers: [wrong, node.bootstrapServers], timeoutMs: waitMsMax, logger });
       await kafka.admin().topics.list();
       assert(what !== "a web server" || warnings.some((warning) => warning.includes(wrong)), "somebody is warned");
     });
   }
 });
 
-test("a topic that does not exist is named, with the cluster that was asked", async () => {
+test("the error for a missing topic names the topic and the cluster", async () => {
   const { bootstrapServers: brokers } = node;
   await using kafka = new Kafka({ brokers, timeoutMs });
   const error = await failure(kafka.producer({ deliveryTimeoutMs: timeoutMs }).send("nowhere", { value: "1" }));
@@ -169,7 +169,7 @@ test("a topic that does not exist is named, with the cluster that was asked", as
   assert(error.message.includes(brokers), error.message);
 });
 
-test("the caller's signal ends what it waits for, and disturbs nobody else", async () => {
+test("an AbortSignal cancels its own call and no other", async () => {
   const brokers = await listen(silent());
   await using kafka = new Kafka({ brokers, timeoutMs });
   const caller = new AbortController();
@@ -180,7 +180,7 @@ test("the caller's signal ends what it waits for, and disturbs nobody else", asy
   assert.equal((await others).code, "TIMED_OUT");
 });
 
-test("behind close nothing keeps the process alive, and what nobody asked about does not end it", async () => {
+test("after close nothing keeps the process alive, and failures of unawaited calls do not crash it", async () => {
   const [brokers, ending] = [await listen(silent()), await listen(closing())];
   const source = `
     import { Kafka } from ${JSON.stringify(join(import.meta.dirname, "..", "index.ts"))};
@@ -205,5 +205,5 @@ test("behind close nothing keeps the process alive, and what nobody asked about 
   }
   const [code] = await once(child, "exit");
   assert.equal(code, 0, output);
-  assert(performance.now() - closedMs < patienceMs, output);
+  assert(performance.now() - closedMs < waitMsMax, output);
 });

@@ -35,9 +35,9 @@ export const topicsRule: Rule = either(
 const partition: Rule = {
   admits: (value) => {
     if (!object.admits(value)) return false;
-    const place = value as Partial<TopicPartition & { readonly offset: number }>;
-    const isOffset = place.offset === undefined || offset.admits(place.offset);
-    return nameRule.admits(place.topic) && wholeNumber(0).admits(place.partition) && isOffset;
+    const caller = value as Partial<TopicPartition & { readonly offset: number }>;
+    const isOffset = caller.offset === undefined || offset.admits(caller.offset);
+    return nameRule.admits(caller.topic) && wholeNumber(0).admits(caller.partition) && isOffset;
   },
   says: "in the form { topic, partition } or { topic, partition, offset }",
 };
@@ -111,15 +111,15 @@ export function checkTopics(value: unknown): void {
   checkOption("consumer.subscribe", "topics", value, required(topicsRule));
 }
 
-export function checkOffset(place: string, value: unknown): void {
-  checkOption(place, "offset", value, required(offset));
+export function checkOffset(caller: string, value: unknown): void {
+  checkOption(caller, "offset", value, required(offset));
 }
 
-export function checkTime(place: string, value: unknown): void {
-  checkOption(place, "timestamp", value, required(atLeast(-2)));
+export function checkTime(caller: string, value: unknown): void {
+  checkOption(caller, "timestamp", value, required(atLeast(-2)));
 }
 
 /** Checks a number of records, such as the size of a batch. */
-export function checkCount(place: string, countName: string, value: unknown): void {
-  checkOption(place, countName, value, required(atLeast(0)));
+export function checkCount(caller: string, countName: string, value: unknown): void {
+  checkOption(caller, countName, value, required(atLeast(0)));
 }

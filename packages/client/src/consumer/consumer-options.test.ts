@@ -48,7 +48,7 @@ async function committed(group: string): Promise<(number | undefined)[]> {
 }
 
 for (const protocol of ["classic", "consumer"] as const) {
-  test(`callbacks are awaited: before anything is read, and before the last commit (${protocol})`, async () => {
+  test(`rebalance callbacks are awaited before the first record and before the last commit (${protocol})`, async () => {
     const topic = `callbacks-${protocol}`;
     await createTopic(topic, 3);
     const events: string[] = [];
@@ -84,7 +84,7 @@ for (const protocol of ["classic", "consumer"] as const) {
   });
 }
 
-test("what a callback throws ends the loop", async () => {
+test("an error in a rebalance callback ends the consumer's loop", async () => {
   await createTopic("bad-callback", 1);
   const onAssigned = (): void => {
     throw new Error("not today");
@@ -95,7 +95,7 @@ test("what a callback throws ends the loop", async () => {
   }, /not today/);
 });
 
-test("chosen partitions go on where their group has committed", async () => {
+test("manually assigned partitions resume from their group's committed offsets", async () => {
   const topic = "chosen";
   await createTopic(topic, 6, 2);
   const options = { ...quick, group: topic, partitions: [{ topic, partition: 1 }] };
@@ -112,10 +112,10 @@ test("chosen partitions go on where their group has committed", async () => {
   assert.deepEqual(await committed(topic), [3]);
 });
 
-describe("a handler that hangs", () => {
+describe("a handler that exceeds handlerTimeoutMs", () => {
   const hanging = new Promise<never>(() => {});
 
-  test("in `run`, the record is a bad one", async () => {
+  test("in `run`, its record is treated as a bad record", async () => {
     await createTopic("hanging-run", 3);
     const consumer = kafka.consumer({ ...quick, topics: "hanging-run", handlerTimeoutMs: 50, onBadRecord: "skip" });
     const handled: string[] = [];
@@ -133,7 +133,7 @@ describe("a handler that hangs", () => {
   });
 
   for (const protocol of ["classic", "consumer"] as const) {
-    test(`in a loop, others get the partitions, and the consumer joins again with the next record (${protocol})`, async () => {
+    test(`in a loop, the consumer leaves the group and rejoins when the next record is requested (${protocol})`, async () => {
       const topic = `hanging-loop-${protocol}`;
       await createTopic(topic, 2);
       const options = { ...quick, group: topic, topics: topic, protocol, handlerTimeoutMs: 100 };
@@ -156,7 +156,7 @@ describe("a handler that hangs", () => {
   }
 });
 
-describe("topics are changed while the consumer works", () => {
+describe("the subscription can be changed while the consumer is running", () => {
   const kinds: Record<string, Partial<ConsumerOptions<Buffer, string>>> = {
     alone: {},
     classic: { group: "changing" },
@@ -182,7 +182,7 @@ describe("topics are changed while the consumer works", () => {
   }
 });
 
-test("paused partitions leave their room to the others", async () => {
+test("paused partitions leave their share of the fetch buffer to the others", async () => {
   const topic = "paused";
   await kafka.admin().topics.create([{ name: topic, partitions: 8 }]);
   const producer = kafka.producer();
@@ -203,7 +203,7 @@ test("paused partitions leave their room to the others", async () => {
   assert.deepEqual([...read.values()], Array(8).fill(each), "each record once");
 });
 
-test("`close()` awaited in a handler of `run` counts as `break` for its record", async () => {
+test("`close()` awaited in a handler of `run` acts like `break` for its record", async () => {
   const topic = "close-in-run";
   await createTopic(topic, 4);
   const consumer: Consumer<Buffer | null, string> = kafka.consumer({ ...quick, group: topic, topics: topic });
@@ -215,7 +215,7 @@ test("`close()` awaited in a handler of `run` counts as `break` for its record",
   assert.deepEqual(await committed(topic), [2]);
 });
 
-describe("options that cannot be meant so are refused by name", () => {
+describe("invalid consumer options are rejected by name", () => {
   for (const [options, says] of [
     [{ topics: [undefined] }, /topics is a list; expected a topic name/],
     [{ topics: "a", group: "" }, /group is ""/],
@@ -234,7 +234,7 @@ describe("options that cannot be meant so are refused by name", () => {
   }
 });
 
-test("null stands for the default", async () => {
+test("a consumer option set to null gets its default", async () => {
   await createTopic("nulls", 1);
   const options = { topics: "nulls", partitions: null, group: null, from: "earliest", onAssigned: null, key: null };
   for await (const { offset } of kafka.consumer(options as never)) {
@@ -243,7 +243,7 @@ test("null stands for the default", async () => {
   }
 });
 
-test("the manual names every option", () => {
+test("the manual documents every consumer option", () => {
   const manual = readFileSync(new URL("../../../../docs/client.md", import.meta.url), "utf8");
   const olderNames = ["partitionBytes", "maxWaitMs"];
   const missing = Object.keys(consumerOptionRules).filter((name) => !manual.includes(`\`${name}\``));

@@ -9,7 +9,7 @@ import type { ReceivedRecord, RecordHeaders } from "./received-record.ts";
  * is not older than a timestamp in milliseconds. `none` ends the loop with an error. With `latest`, a topic or partition
  * that is created while the consumer runs is read from its first record.
  */
-export type StartingPoint = "earliest" | "latest" | "none" | number;
+export type StartPosition = "earliest" | "latest" | "none" | number;
 
 /** Records that were deleted before a consumer has read them: from `offset` on, up to `nextOffset`, which still exists. */
 export interface DeletedRecords extends TopicPartitionOffset {
@@ -48,7 +48,7 @@ export interface ConsumerOptions<Key, Value> {
   /** Assigns exactly these partitions, even if other consumers read them too. */
   readonly partitions?: readonly (TopicPartition & { readonly offset?: number })[];
   /** Where to start if there is no committed offset; `latest` by default. */
-  readonly from?: StartingPoint;
+  readonly from?: StartPosition;
   /**
    * With `end`, the consumer closes itself when it has finished the records that its partitions had when they were
    * assigned. Some newer ones may be delivered too. By default it waits for new records.
@@ -84,7 +84,7 @@ export interface ConsumerOptions<Key, Value> {
   /**
    * The maximum time for processing one record. The default, 0, means no limit. After the timeout, `run` treats the
    * record as `onBadRecord` says. A `for await` loop cannot be interrupted: there the consumer leaves its group, so
-   * that other members get its partitions, and rejoins when the loop asks for the next record.
+   * that other members get its partitions, and rejoins when the loop requests the next record.
    */
   readonly handlerTimeoutMs?: number;
   /**
@@ -146,7 +146,7 @@ export interface ConsumerSettings {
   /** The consumer's number among the consumers of its client. */
   readonly number: number;
   readonly group: string | undefined;
-  readonly from: StartingPoint;
+  readonly from: StartPosition;
   readonly isReadCommitted: boolean;
   readonly protocol: "classic" | "consumer";
   readonly instanceId: string | undefined;

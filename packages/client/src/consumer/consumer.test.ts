@@ -45,7 +45,7 @@ function condition() {
   };
 }
 
-test("a partition with a long backlog leaves the others their turn", async () => {
+test("a partition with a long backlog does not starve the others", async () => {
   const producer = kafka.producer();
   const value = "x".repeat(1000);
   for (let index = 0; index < 9000; index++) producer.send("turns", { value, partition: index % 3 });
@@ -65,7 +65,7 @@ for (const [topic, assignor] of [
   ["slow", "range"],
   ["slow-cooperative", "cooperative-sticky"],
 ] as const) {
-  test(`a handler that takes longer than the session keeps its place while others join (${assignor})`, async () => {
+  test(`a member whose handler outlasts the session timeout stays in the group while others join (${assignor})`, async () => {
     const sessionTimeoutMs = 1500;
     const options = { group: topic, topics: topic, from: "earliest", value: text, sessionTimeoutMs } as const;
     const { changed, until } = condition();
@@ -94,7 +94,7 @@ for (const [topic, assignor] of [
   });
 }
 
-test("a topic that is created later is read soon", async () => {
+test("a subscribed topic that is created later is consumed promptly", async () => {
   const consumer = kafka.consumer({ group: "early", topics: "later", from: "earliest", value: text });
   const reading = (async () => {
     for await (const { value } of consumer) return value;
@@ -123,7 +123,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
   }
 
   for (const protocol of ["classic", "consumer"] as const) {
-    test(`ends it as \`break\` does: the record in hand comes again (${protocol})`, async () => {
+    test(`ends the loop like \`break\`: the current record is delivered again (${protocol})`, async () => {
       const group = await ofItsOwn(`close-inside-${protocol}`);
       const consumer = kafka.consumer({ ...group, protocol });
       const taken: string[] = [];
@@ -139,7 +139,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
     });
   }
 
-  test("works at the first record, in a loop over batches and in one within another", async () => {
+  test("works at the first record, in a loop over batches, and in a nested loop", async () => {
     const group = await ofItsOwn("close-nested");
     const outer = kafka.consumer(group);
     const inner = kafka.consumer({ ...options, topics: group.topics });
@@ -154,7 +154,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
     assert.equal(await committedOffset(group.group), 1);
   });
 
-  test("not awaited there, it leaves the record in hand to be done", async () => {
+  test("if it is not awaited, the current record is still finished", async () => {
     const group = await ofItsOwn("close-unawaited");
     const consumer = kafka.consumer(group);
     for await (const _ of consumer) void consumer.close();
@@ -162,7 +162,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
     assert.equal(await committedOffset(group.group), 1);
   });
 
-  test("by others, also by who has called the loop, waits until the record in hand is done", async () => {
+  test("called from outside the loop, even by the loop's caller, it waits until the current record is finished", async () => {
     const group = await ofItsOwn("close-outside");
     const consumer = kafka.consumer(group);
     const isTaken = Promise.withResolvers<void>();
@@ -187,7 +187,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
     assert.equal(await committedOffset(group.group), 1);
   });
 
-  test("a loop that is over has no say in what comes after it", async () => {
+  test("a finished loop does not affect later calls of `close()`", async () => {
     const group = await ofItsOwn("close-after-loop", 1);
     const consumer = kafka.consumer(group);
     for await (const _ of consumer) break;

@@ -5,21 +5,21 @@
  * for await (const record of consumer) await bill(record.value);
  * ```
  *
- * A record is finished when the loop asks for the next one. After `break` or a throw the current record is delivered
+ * A record is finished when the loop requests the next one. After `break` or a throw the current record is delivered
  * again, unless `commit(record)` was awaited or a transaction has committed it.
  *
  * Invariants: heartbeats do not depend on the loop; a partition is revoked when its current record is finished and
  * committed, or when the group waits no longer.
  */
 import type { Logger } from "@samsa/env";
-import { notForEver } from "../callers/not-for-ever.ts";
+import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { type Committable, type GroupIdentity, listOfRecords, type OffsetToCommit } from "../offsets/group-identity.ts";
 import { offsetsAt, specialTimestamp } from "../offsets/list-offsets.ts";
-import { passes } from "../offsets/passing-errors.ts";
-import type { LogPlace, TopicPartition } from "../offsets/topic-partition.ts";
+import { isRetriablePartitionError } from "../offsets/retriable-errors.ts";
+import type { LogPosition, TopicPartition } from "../offsets/topic-partition.ts";
 import { originOf, preparedUnless, prepareRecord } from "../values/prepare-record.ts";
 import { decodeValue, type ValueType } from "../values/value-type.ts";
 import { ConsumedRecord } from "./consumed-record.ts";
@@ -32,15 +32,15 @@ import type { Membership } from "./group/membership.ts";
 import { PausedPartitions } from "./group/paused-partitions.ts";
 import { RebalanceCallbacks } from "./group/rebalance-callbacks.ts";
 import { SubscribedTopics, type Topics } from "./group/subscribed-topics.ts";
-import { HandlerLimit } from "./handler-limit.ts";
-import { KeyLanes } from "./key-lanes.ts";
-import { LoopMarks } from "./loop-marks.ts";
-import { EndWatch } from "./reading/end-watch.ts";
+import { HandlerTimeout } from "./handler-timeout.ts";
+import { KeyOrderedRunner } from "./key-ordered-runner.ts";
+import { LoopContext } from "./loop-context.ts";
+import { EndOffsetWatcher } from "./reading/end-offset-watcher.ts";
 import { Fetcher } from "./reading/fetcher.ts";
 import { NewPartitions } from "./reading/new-partitions.ts";
 import type { PartitionState } from "./reading/partition-state.ts";
 import { Positions } from "./reading/positions.ts";
-import { finish, ReadyRecords, type Taken, takeMore } from "./reading/ready-records.ts";
+import { finish, ReadyRecords, type TakenRecord, takeMore } from "./reading/ready-records.ts";
 import { ReceivedRecord } from "./received-record.ts";
 
 export interface ConsumerContext {
@@ -79,9 +79,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   readonly #topics: SubscribedTopics | undefined;
   readonly #ready: ReadyRecords;
   /** Undefined without the option `until`. */
-  readonly #endWatch: EndWatch | undefined;
-  readonly #limit: HandlerLimit;
-  readonly #loops = new LoopMarks<Taken>();
+  readonly #endWatch: EndOffsetWatcher | undefined;
+  readonly #limit: HandlerTimeout;
+  readonly #loops = new LoopContext<TakenRecord>();
   /** True while the membership is running. After a failure the next loop restarts it. */
   #isMember = false;
   #isConnected = false;
@@ -133,15 +133,15 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       ...reading,
       arrived: (partition) => this.#ready.add(partition),
       outOfRange: (partition) => void this.#notInLog(partition),
-      truncated: (partition, place) => this.#goBack(partition, place),
-      createdAnew: (partition) => this.#beginNewTopic(partition),
+      truncated: (partition, position) => this.#goBack(partition, position),
+      recreated: (partition) => this.#beginNewTopic(partition),
     });
     this.#ready = new ReadyRecords({
       hasRoom: () => this.#fetcher.wake(),
       isEmpty: () => this.#retryFailed(),
     });
     if (options.until === "end")
-      this.#endWatch = new EndWatch({
+      this.#endWatch = new EndOffsetWatcher({
         ...reading,
         signal: this.#ending.signal,
         reached: () =>
@@ -149,7 +149,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
         failed: (error) => this.#ready.fail(error),
       });
     const { clock } = context.cluster.world;
-    this.#limit = new HandlerLimit(clock, context.settings.handlerTimeoutMs, () => this.#leaveForNow());
+    this.#limit = new HandlerTimeout(clock, context.settings.handlerTimeoutMs, () => this.#leaveForNow());
   }
 
   /** The partitions that are currently assigned to the consumer. */
@@ -168,7 +168,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
 
   /**
    * Yields lists of records of one partition: those that have already been fetched, at most `recordsMax`. A list also
-   * ends with the record that reaches `bytesMax`, after decompression. All of them are finished when the loop asks for
+   * ends with the record that reaches `bytesMax`, after decompression. All of them are finished when the loop requests
    * the next list. A list ends before a bad record that stops the loop.
    */
   batches({
@@ -246,7 +246,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /** False if the partition was sought, paused or revoked since the record was taken, or the consumer was closed. */
-  #continuesAfter({ state, progress }: Taken): boolean {
+  #continuesAfter({ state, progress }: TakenRecord): boolean {
     const isStopped = state.isPaused || state.isLeaving || state.isGone || this.#closing !== undefined;
     return !isStopped && state.progress === progress;
   }
@@ -262,7 +262,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   ): Promise<void> {
     checkCount("consumer.run", "concurrency", concurrency);
     await this.#start();
-    const lanes = new KeyLanes(concurrency, () => this.#ready.wake());
+    const lanes = new KeyOrderedRunner(concurrency, () => this.#ready.wake());
     try {
       for (;;) {
         const taken = await this.#ready.next(() => lanes.hasFailed);
@@ -282,7 +282,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     }
   }
 
-  async #handle(taken: Taken, handler: (record: ConsumedRecord<Key, Value>) => unknown): Promise<void> {
+  async #handle(taken: TakenRecord, handler: (record: ConsumedRecord<Key, Value>) => unknown): Promise<void> {
     // The record had to wait for another one with its key, whose handler has closed the consumer.
     if (taken.state.isGone) return;
     const record = await this.#decoded(taken);
@@ -393,12 +393,12 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   async close({ timeoutMs = closeTimeoutMs, signal }: CallOptions = {}): Promise<void> {
     const { clock } = this.#context.cluster.world;
     this.#closing ??= this.#close(new Deadline(clock, timeoutMs, signal));
-    // A loop that does not await `close` asks for the next record in this turn, which finishes the current one.
+    // A loop that does not await `close` requests the next record in this turn, which finishes the current one.
     const { handled } = this.#loops;
     this.#callbacks.releaseCaller();
     if (this.#loops.isCalling) clock.defer(() => this.#letGo());
     else if (handled !== undefined) clock.defer(() => handled.progress.letGo(handled.raw.offset));
-    notForEver(clock, this.#closing, () => {
+    releaseIfDeadlocked(clock, this.#closing, () => {
       this.#callbacks.release();
       this.#letGo();
     });
@@ -447,7 +447,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
 
   /**
    * Leaves the group, so that other members get the partitions while the current record takes its time. The consumer
-   * joins again when the loop asks for the next record.
+   * joins again when the loop requests the next record.
    */
   #leaveForNow(): void {
     const { settings, logger } = this.#context;
@@ -486,7 +486,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const { cluster, timeoutMs } = this.#context;
     const deadline = new Deadline(cluster.world.clock, timeoutMs, this.#ending.signal);
     const chosen = (this.#options.partitions ?? []).map(({ topic }) => topic);
-    for (const name of this.#topics?.names ?? chosen) cluster.want(name);
+    for (const name of this.#topics?.names ?? chosen) cluster.trackTopic(name);
     try {
       await cluster.persist("connecting", deadline, () => cluster.refreshIfOld(deadline));
       this.#isConnected = true;
@@ -500,13 +500,13 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
    * Returns undefined if the record can be deserialized at once. Resolves with false if the consumer is closed before
    * the types have what they need; the record is then not finished.
    */
-  #prepared({ raw }: Taken): Promise<boolean> | undefined {
+  #prepared({ raw }: TakenRecord): Promise<boolean> | undefined {
     const preparing = prepareRecord(this.#types as never, raw);
     return preparing === undefined ? undefined : preparedUnless(this.#ending.signal, preparing);
   }
 
   /** Returns undefined if the record is skipped as a bad record. */
-  async #decoded(taken: Taken): Promise<ConsumedRecord<Key, Value> | undefined> {
+  async #decoded(taken: TakenRecord): Promise<ConsumedRecord<Key, Value> | undefined> {
     const { state, raw } = taken;
     const { topic, partition } = state;
     const { offset, timestamp, leaderEpoch, headers } = raw;
@@ -527,7 +527,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /** Rejects if the loop must end. */
-  async #bad(taken: Taken, error: unknown): Promise<void> {
+  async #bad(taken: TakenRecord, error: unknown): Promise<void> {
     const { state, raw } = taken;
     const { onBadRecord = "stop" } = this.#options;
     if (onBadRecord === "stop") throw error;
@@ -569,7 +569,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       }
     } catch (error) {
       // The next fetch finds the same again.
-      if (!passes(error)) this.#failPartition(state, error);
+      if (!isRetriablePartitionError(error)) this.#failPartition(state, error);
     } finally {
       state.isComing = false;
       this.#changed();
@@ -588,7 +588,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /** Unfinished records before the new position are delivered again. */
-  #goBack(state: PartitionState, { offset, leaderEpoch }: LogPlace): void {
+  #goBack(state: PartitionState, { offset, leaderEpoch }: LogPosition): void {
     const { name, fetchOffset, progress } = state;
     const message = `the log of ${name} was truncated: the records from offset ${offset} on differ from those that were read`;
     if (this.#context.settings.from === "none") {

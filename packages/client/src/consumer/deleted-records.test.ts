@@ -4,16 +4,16 @@ import { after, before, test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { type RunningNode, startNode } from "samsa";
 import { Kafka } from "../kafka.ts";
-import { SmallGateway } from "../testing/small-gateway.ts";
+import { FakeGateway } from "../testing/fake-gateway.ts";
 import { text } from "../values/value-type.ts";
 import type { DeletedRecords } from "./consumer-options.ts";
 
 let node: RunningNode;
-let gateway: SmallGateway;
+let gateway: FakeGateway;
 
 before(async () => {
   node = await startNode({ topics: { told: 1, logged: 1 } });
-  gateway = await SmallGateway.open({ brokers: new Map([[1, node.bootstrapServers]]) });
+  gateway = await FakeGateway.open({ brokers: new Map([[1, node.bootstrapServers]]) });
 });
 
 after(async () => {
@@ -49,14 +49,14 @@ async function readWithGap(topic: string, of: Kafka, onDeleted?: (records: Delet
 
 const left = ["0", "1", "6", "7", "8", "9"];
 
-test("the program is told which records were deleted", async () => {
+test("the application is notified of records that were deleted before they were read", async () => {
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
-  const told: DeletedRecords[] = [];
-  assert.deepEqual(await readWithGap("told", kafka, (records) => told.push(records)), left);
-  assert.deepEqual(told, [{ topic: "told", partition: 0, offset: 2, nextOffset: 6 }]);
+  const reported: DeletedRecords[] = [];
+  assert.deepEqual(await readWithGap("told", kafka, (records) => reported.push(records)), left);
+  assert.deepEqual(reported, [{ topic: "told", partition: 0, offset: 2, nextOffset: 6 }]);
 });
 
-test("through a gateway the log has them, if the program has no function for that", async () => {
+test("through a gateway, deleted records are logged if the application has no callback for them", async () => {
   const warnings: unknown[] = [];
   const logger = { ...silentLogger, warn: (_: string, fields?: object) => warnings.push(fields) };
   await using kafka = new Kafka({ brokers: gateway.url, logger });

@@ -21,7 +21,7 @@ import {
   visitRecords,
 } from "@samsa/protocol/records";
 import { KafkaError } from "../kafka-error.ts";
-import { endOf, isMessage, isWhole, lastOffsetOf } from "./reading/batches/batch-places.ts";
+import { endOf, isCompleteBatch, isMessage, lastOffsetOf } from "./reading/batches/batch-bounds.ts";
 import { type AbortedTransaction, ReadableBatches } from "./reading/batches/batches-of.ts";
 import { keepHeaders, type RawRecord } from "./reading/batches/raw-record.ts";
 
@@ -135,15 +135,23 @@ export class FetchedRecords {
     const from = this.nextOffset;
     const leaderEpoch = recordBatch.partitionLeaderEpoch(records, batch.at);
     const timestampType = typeName(recordBatch.timestampType(records, batch.at));
-    const isWhole = visitRecords(records, batch.at, batch.bytes, batch.bytesEnd, batch.place, recordsAtOnce, (view) => {
-      if (view.offset < from) return;
-      const { offset, key, value } = view;
-      const timestamp = Number(view.timestamp);
-      taken.push({ offset, timestamp, timestampType, leaderEpoch, key, value, headers: keepHeaders(view) });
-    });
+    const isCompleteBatch = visitRecords(
+      records,
+      batch.at,
+      batch.bytes,
+      batch.bytesEnd,
+      batch.place,
+      recordsAtOnce,
+      (view) => {
+        if (view.offset < from) return;
+        const { offset, key, value } = view;
+        const timestamp = Number(view.timestamp);
+        taken.push({ offset, timestamp, timestampType, leaderEpoch, key, value, headers: keepHeaders(view) });
+      },
+    );
     const last = taken.at(-1);
     if (last !== undefined) this.nextOffset = last.offset + 1;
-    if (isWhole) this.#closeBatch(batch);
+    if (isCompleteBatch) this.#closeBatch(batch);
   }
 
   /** Compaction may have removed the last records of a batch. The next fetch still begins after the whole batch. */
@@ -160,7 +168,7 @@ export class FetchedRecords {
 
   /** A broker always sends the first batch of a response completely, so an incomplete one is corrupted. */
   get #isWhole(): boolean {
-    return isWhole(this.#records, this.#at) || (this.#at === 0 && this.#records.length > 0);
+    return isCompleteBatch(this.#records, this.#at) || (this.#at === 0 && this.#records.length > 0);
   }
 
   /** Returns the next batch with records that the consumer wants. */

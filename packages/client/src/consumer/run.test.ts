@@ -29,29 +29,29 @@ after(async () => {
   await node?.stop();
 });
 
-test("work goes on side by side, in order by key, and all of it is committed", async () => {
+test("`run` processes records concurrently, in order per key, and commits all of them", async () => {
   const producer = kafka.producer();
   const count = 200;
   for (let index = 0; index < count; index++) producer.send("work", { key: `${index % 8}`, value: `${index}` });
   await producer.flush();
   const consumer = kafka.consumer({ group: "workers", topics: "work", from: "earliest", key: text, value: text });
   const last = new Map<string, number>();
-  let underWay = 0;
-  let underWayMax = 0;
+  let inFlight = 0;
+  let inFlightMax = 0;
   let done = 0;
   await consumer.run(
     async ({ key, value }) => {
-      underWayMax = Math.max(underWayMax, ++underWay);
+      inFlightMax = Math.max(inFlightMax, ++inFlight);
       await sleep(Number(value) % 3);
       assert(Number(value) > (last.get(key) ?? -1), `${value} of key ${key} after ${last.get(key)}`);
       last.set(key, Number(value));
-      underWay--;
+      inFlight--;
       if (++done === count) void consumer.close();
     },
     { concurrency: 5 },
   );
   await consumer.close();
-  assert(underWayMax > 1 && underWayMax <= 5, `${underWayMax} at a time`);
+  assert(inFlightMax > 1 && inFlightMax <= 5, `${inFlightMax} at a time`);
   const offsets = await kafka.admin().groups.offsets("workers");
   assert.equal(
     offsets.reduce((sum, each) => sum + (each.error === undefined ? each.offset : 0), 0),
@@ -59,7 +59,7 @@ test("work goes on side by side, in order by key, and all of it is committed", a
   );
 });
 
-test("batches are of one partition each, and come again after a break", async () => {
+test("each batch has records of one partition, and is delivered again after a break", async () => {
   const values = new Set<string>();
   const read = async (batchesMax: number) => {
     const consumer = kafka.consumer({ group: "batches", topics: "work", from: "earliest", value: text });
@@ -77,7 +77,7 @@ test("batches are of one partition each, and come again after a break", async ()
   await read(Number.POSITIVE_INFINITY);
 });
 
-test("a record that nobody can handle goes to the dead-letter topic, and its partition goes on", async () => {
+test("a record whose handler fails goes to the dead letter topic, and its partition continues", async () => {
   const producer = kafka.producer();
   const headers = [
     { key: "trace-id", value: "1" },
@@ -107,7 +107,7 @@ test("a record that nobody can handle goes to the dead-letter topic, and its par
   }
 });
 
-test("bad records of any size and age hold up no good one, and `onBadRecord` gets all of them", async () => {
+test("bad records of any size and age block no good record, and `onBadRecord` gets all of them", async () => {
   const admin = kafka.admin();
   await admin.topics.create([
     { name: "odd", partitions: 1, configs: { "max.message.bytes": "3000000" } },
@@ -164,7 +164,7 @@ test("bad records of any size and age hold up no good one, and `onBadRecord` get
   ]);
 });
 
-test("a handler that throws ends the run, and its record comes again", async () => {
+test("a handler that throws ends `run`, and its record is delivered again", async () => {
   const options = { group: "throwing", topics: "poisoned", from: "earliest", value: text } as const;
   const consumer = kafka.consumer(options);
   const handled: string[] = [];
@@ -179,7 +179,7 @@ test("a handler that throws ends the run, and its record comes again", async () 
   assert.deepEqual(handled, ["1", "poison", "poison", "2"]);
 });
 
-test("of a hundred partitions with records of a megabyte no more lies ready than is allowed", async () => {
+test("prefetching stays within its memory limit with 100 partitions of 1 MB records", async () => {
   const value = Buffer.alloc(1_000_000, 1);
   const producer = kafka.producer({ bufferBytes: 8_000_000 });
   for (let partition = 0; partition < 100; partition++) await producer.send("large", { value, partition });
@@ -204,6 +204,6 @@ test("of a hundred partitions with records of a megabyte no more lies ready than
       output += chunk.toString();
     });
   await once(child, "close");
-  // Besides the buffer there are the current record and the rest of an answer that is still coming in.
+  // Besides the buffer there are the current record and the rest of a response that is still coming in.
   assert(Number(output) < bufferBytes + 4_000_000, `at most ${output}`);
 });

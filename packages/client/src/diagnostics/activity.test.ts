@@ -15,12 +15,12 @@ before(async () => {
 
 after(() => node?.stop());
 
-test("requests, connections and rebalances come on diagnostics channels, and the statistics count what was done", async (context) => {
+test("requests, connections and rebalances are published on diagnostics channels and counted in the statistics", async (context) => {
   const clientId = "watched";
-  const heard: Record<string, unknown[]> = {};
+  const received: Record<string, unknown[]> = {};
   for (const name of ["request", "connection", "rebalance"]) {
     const events: unknown[] = [];
-    heard[name] = events;
+    received[name] = events;
     const listener = (event: unknown) => {
       if ((event as ClientRequestEvent).clientId === clientId) events.push(event);
     };
@@ -47,18 +47,18 @@ test("requests, connections and rebalances come on diagnostics channels, and the
   );
   assert(connections > 0 && requests > 0);
   await kafka.close();
-  const produce = (heard.request as ClientRequestEvent[]).find(({ api }) => api === "Produce");
+  const produce = (received.request as ClientRequestEvent[]).find(({ api }) => api === "Produce");
   assert(produce !== undefined && produce.durationMs > 0 && produce.broker === node.bootstrapServers);
   const count = (state: string) =>
-    (heard.connection as ClientConnectionEvent[]).filter((event) => event.state === state).length;
+    (received.connection as ClientConnectionEvent[]).filter((event) => event.state === state).length;
   assert(count("opened") > 1);
   // The connections of the consumer end by themselves.
   while (count("closed") < count("opened")) await new Promise((resolve) => setImmediate(resolve));
-  const changes = (heard.rebalance as ClientRebalanceEvent[]).map(({ group, change }) => `${group} ${change}`);
+  const changes = (received.rebalance as ClientRebalanceEvent[]).map(({ group, change }) => `${group} ${change}`);
   assert.deepEqual(changes, ["g assigned", "g revoked"]);
 });
 
-test("records that are given up are logged, all together as many as there were", async () => {
+test("undeliverable records are logged, and the logged counts add up to their number", async () => {
   let lost = 0;
   const error = (_: string, { records = 0 } = {}): void => {
     lost += records;

@@ -7,7 +7,7 @@ interface ClientEvent {
   readonly clientId: string;
 }
 
-/** Published on `samsa:client:request` when a request was answered or has failed. */
+/** Published on `samsa:client:request` when a request has completed or has failed. */
 export interface ClientRequestEvent extends ClientEvent {
   /** The address of the broker as `host:port`. */
   readonly broker: string;

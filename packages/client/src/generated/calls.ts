@@ -6,8 +6,9 @@ export const functions: Readonly<Record<"json" | "nullable", FunctionShape>> = {
   "nullable": {"place":"nullable","parameters":[{"name":"type","shape":"valueType","isOptional":false}],"isPromise":false},
 };
 
-export const methodsOfAclsAdmin: Readonly<Record<"list" | "ownOperations" | "create" | "delete", FunctionShape>> = {
+export const methodsOfAclsAdmin: Readonly<Record<"list" | "authorizedOperations" | "ownOperations" | "create" | "delete", FunctionShape>> = {
   "list": {"place":"admin.acls.list","parameters":[{"name":"filter","shape":{"fields":{"resourceType?":{"words":["TOPIC","GROUP","CLUSTER","TRANSACTIONAL_ID","DELEGATION_TOKEN","USER"]},"resourceName?":"text","principal?":"text","host?":"text","operation?":{"words":["ALL","READ","WRITE","CREATE","DELETE","ALTER","DESCRIBE","CLUSTER_ACTION","DESCRIBE_CONFIGS","ALTER_CONFIGS","IDEMPOTENT_WRITE","CREATE_TOKENS","DESCRIBE_TOKENS","TWO_PHASE_COMMIT"]},"permissionType?":{"words":["DENY","ALLOW"]},"patternType?":{"words":["LITERAL","PREFIXED","MATCH"]}}},"isOptional":true},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
+  "authorizedOperations": {"place":"admin.acls.authorizedOperations","parameters":[{"name":"topics","shape":{"list":"text"},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "ownOperations": {"place":"admin.acls.ownOperations","parameters":[{"name":"topics","shape":{"list":"text"},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "create": {"place":"admin.acls.create","parameters":[{"name":"acls","shape":{"list":{"fields":{"resourceType":{"words":["TOPIC","GROUP","CLUSTER","TRANSACTIONAL_ID","DELEGATION_TOKEN","USER"]},"resourceName":"text","patternType?":{"words":["LITERAL","PREFIXED"]},"principal":"text","host?":"text","operation":{"words":["ALL","READ","WRITE","CREATE","DELETE","ALTER","DESCRIBE","CLUSTER_ACTION","DESCRIBE_CONFIGS","ALTER_CONFIGS","IDEMPOTENT_WRITE","CREATE_TOKENS","DESCRIBE_TOKENS","TWO_PHASE_COMMIT"]},"permissionType?":{"words":["DENY","ALLOW"]}}}},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
   "delete": {"place":"admin.acls.delete","parameters":[{"name":"filters","shape":{"list":{"fields":{"resourceType?":{"words":["TOPIC","GROUP","CLUSTER","TRANSACTIONAL_ID","DELEGATION_TOKEN","USER"]},"resourceName?":"text","principal?":"text","host?":"text","operation?":{"words":["ALL","READ","WRITE","CREATE","DELETE","ALTER","DESCRIBE","CLUSTER_ACTION","DESCRIBE_CONFIGS","ALTER_CONFIGS","IDEMPOTENT_WRITE","CREATE_TOKENS","DESCRIBE_TOKENS","TWO_PHASE_COMMIT"]},"permissionType?":{"words":["DENY","ALLOW"]},"patternType?":{"words":["LITERAL","PREFIXED","MATCH"]}}}},"isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
@@ -55,7 +56,7 @@ export const methodsOfGroupsAdmin: Readonly<Record<"list" | "describe" | "delete
 
 export const methodsOfKafka: Readonly<Record<"connect" | "admin" | "close", FunctionShape>> = {
   "connect": {"place":"kafka.connect","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
-  "admin": {"place":"kafka.admin","parameters":[{"name":"options","shape":{"fields":{"patienceMs?":"number"}},"isOptional":true}],"isPromise":false},
+  "admin": {"place":"kafka.admin","parameters":[{"name":"options","shape":{"fields":{"brokerTimeoutMs?":"number","patienceMs?":"number"}},"isOptional":true}],"isPromise":false},
   "close": {"place":"kafka.close","parameters":[{"name":"options","shape":{"fields":{"timeoutMs?":"number","signal?":"signal"}},"isOptional":true}],"isPromise":true},
 };
 

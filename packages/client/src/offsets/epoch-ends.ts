@@ -5,7 +5,7 @@ import { offsetForLeaderEpochResponse } from "@samsa/protocol/messages/offset-fo
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { leaderOf } from "./list-offsets.ts";
-import { partitionError } from "./passing-errors.ts";
+import { partitionError } from "./retriable-errors.ts";
 
 const api = { request: offsetForLeaderEpochRequest, response: offsetForLeaderEpochResponse };
 
@@ -31,7 +31,7 @@ export function epochEnds(
     const byLeader = Map.groupBy(queries, ({ partition }) => leaderOf(cluster, topic, partition));
     const responses = await Promise.all(
       Array.from(byLeader, ([broker, partitions]) =>
-        cluster.ask({ broker }, api, () => ({ replicaId: -1, topics: [{ topic, partitions }] }), { deadline }),
+        cluster.send({ broker }, api, () => ({ replicaId: -1, topics: [{ topic, partitions }] }), { deadline }),
       ),
     );
     const ends = new Map<number, number>();

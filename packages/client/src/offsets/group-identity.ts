@@ -41,7 +41,7 @@ export interface Commit {
 }
 
 /** Records whose offsets a transaction commits instead of their consumer. */
-export interface LeftRecords {
+export interface TransactionalOffsets {
   /** Called for each try. Throws if the consumer no longer has one of the partitions. */
   readonly now: () => Commit;
   /** Must be called when the outcome of the transaction is known. */
@@ -53,7 +53,7 @@ export interface RecordReader {
   /** The consumer's current identity in its group; undefined outside of groups. */
   readonly group: GroupIdentity | undefined;
   /** Stops the consumer's own commits for the partitions of these records until the transaction has ended. */
-  leave(records: readonly Committable[]): Promise<LeftRecords>;
+  leave(records: readonly Committable[]): Promise<TransactionalOffsets>;
 }
 
 /** The part of a consumed record that a commit needs. */
@@ -71,8 +71,8 @@ export interface Committable {
  * A record or a list of them. Only what is neither is looked at closely, because applications may commit each record.
  * Throws KafkaError BAD_OPTION.
  */
-export function listOfRecords(place: string, records: Committable | readonly Committable[]): readonly Committable[] {
+export function listOfRecords(caller: string, records: Committable | readonly Committable[]): readonly Committable[] {
   if (Array.isArray(records)) return records;
   if (isObject(records) && "topic" in records) return [records];
-  throw new KafkaError("BAD_OPTION", `${place}: records is ${show(records)}; expected a record or a list of records`);
+  throw new KafkaError("BAD_OPTION", `${caller}: records is ${show(records)}; expected a record or a list of records`);
 }

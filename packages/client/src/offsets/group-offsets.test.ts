@@ -27,7 +27,7 @@ async function commit({ isAwaited }: Pick<Commit, "isAwaited">): Promise<number>
         }
       }
     },
-    async ask() {
+    async send() {
       tries++;
       const code = generation === 2 ? errorCode.NONE : errorCode.ILLEGAL_GENERATION;
       return { topics: [{ name: "orders", partitions: [{ partitionIndex: 0, errorCode: code }] }] };
@@ -42,10 +42,10 @@ async function commit({ isAwaited }: Pick<Commit, "isAwaited">): Promise<number>
   return tries;
 }
 
-test("a commit is tried again when the member has heard of the new generation", async () => {
+test("an offset commit is retried once the member knows the new generation", async () => {
   assert.equal(await commit({ isAwaited: false }), 2);
 });
 
-test("a commit that the membership waits for is refused at once: nothing new is heard before its end", async () => {
+test("a commit that blocks a rebalance fails at once instead of waiting for the new generation", async () => {
   await assert.rejects(commit({ isAwaited: true }), { code: "ILLEGAL_GENERATION" });
 });

@@ -8,8 +8,8 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import type { Commit, GroupIdentity } from "./group-identity.ts";
-import { refusal } from "./passing-errors.ts";
-import { byTopic, type LogPlace, type TopicPartition, type TopicPartitionOffset } from "./topic-partition.ts";
+import { commitError } from "./retriable-errors.ts";
+import { byTopic, type LogPosition, type TopicPartition, type TopicPartitionOffset } from "./topic-partition.ts";
 
 /** The next versions identify topics by id instead of name. */
 const fetchApi = { request: offsetFetchRequest, response: offsetFetchResponse, highestVersion: 9 };
@@ -28,7 +28,7 @@ const unknownTopicCodes: ReadonlySet<number> = new Set([
 /**
  * The member that requests the offsets, which is rejected if it has left the group; or a caller outside of the group.
  */
-export type GroupAsking =
+export type OffsetFetchMember =
   | Pick<GroupIdentity, "groupId" | "memberId" | "generation">
   | { readonly groupId: string; readonly memberId: null; readonly generation: -1 };
 
@@ -37,9 +37,9 @@ export interface CommittedOffset extends TopicPartitionOffset {
   readonly metadata: string;
 }
 
-export interface CommittedAnswers {
+export interface CommittedOffsetResults {
   /** Partitions without a committed offset are left out. */
-  readonly committed: readonly (CommittedOffset & LogPlace)[];
+  readonly committed: readonly (CommittedOffset & LogPosition)[];
   /** Partitions whose part of the response has an error. */
   readonly refused: readonly (TopicPartition & { readonly error: KafkaError })[];
 }
@@ -50,7 +50,7 @@ export interface CommittedAnswers {
  */
 export async function committedOffsets(
   cluster: Cluster,
-  group: GroupAsking,
+  group: OffsetFetchMember,
   partitions: readonly TopicPartition[],
   deadline: Deadline,
 ): Promise<CommittedOffset[]> {
@@ -59,7 +59,7 @@ export async function committedOffsets(
     `fetching the offsets of group ${group.groupId}`,
     deadline,
     async () => {
-      const { committed, refused } = await askCommitted(cluster, group, partitions, deadline);
+      const { committed, refused } = await sendOffsetFetch(cluster, group, partitions, deadline);
       for (const { error } of refused) throw error;
       return [...committed];
     },
@@ -68,12 +68,12 @@ export async function committedOffsets(
 }
 
 /** Sends one request. Rejects if the whole request fails. */
-export async function askCommitted(
+export async function sendOffsetFetch(
   cluster: Cluster,
-  { groupId, memberId, generation }: GroupAsking,
+  { groupId, memberId, generation }: OffsetFetchMember,
   partitions: readonly TopicPartition[],
   deadline: Deadline,
-): Promise<CommittedAnswers> {
+): Promise<CommittedOffsetResults> {
   const topics = byTopic(partitions, ({ partition }) => partition).map((topic) => ({
     name: topic.name,
     partitionIndexes: topic.partitions,
@@ -85,10 +85,10 @@ export async function askCommitted(
     version >= severalGroupsVersion
       ? { groups: [{ groupId, topics, ...member(version) }], requireStable: true }
       : { groupId, topics, ...(version >= stableVersion ? { requireStable: true } : {}) };
-  const answer = await cluster.ask({ group: groupId }, fetchApi, messageOf, { deadline });
-  const found = answer.groups[0] ?? answer;
+  const response = await cluster.send({ group: groupId }, fetchApi, messageOf, { deadline });
+  const found = response.groups[0] ?? response;
   if (found.errorCode !== 0) throw KafkaError.ofCode(found.errorCode, "OffsetFetch");
-  const committed: (CommittedOffset & LogPlace)[] = [];
+  const committed: (CommittedOffset & LogPosition)[] = [];
   const refused: { topic: string; partition: number; error: KafkaError }[] = [];
   for (const { name: topic, partitions: ofTopic } of found.topics) {
     for (const each of ofTopic) {
@@ -147,16 +147,16 @@ export async function commitOffsets(cluster: Cluster, now: () => Commit, deadlin
     `committing offsets of group ${groupId}`,
     deadline,
     async () => {
-      const asked = now();
-      if (asked.offsets.length === 0) return;
-      const answer = await cluster.ask(target, commitApiFor(asked), commitMessage(asked), { deadline });
-      const names = new Map(asked.offsets.map(({ topic, topicId }) => [topicId, topic]));
+      const requested = now();
+      if (requested.offsets.length === 0) return;
+      const response = await cluster.send(target, commitApiFor(requested), commitMessage(requested), { deadline });
+      const names = new Map(requested.offsets.map(({ topic, topicId }) => [topicId, topic]));
       // The other partitions of the same request are committed even if this throws.
-      for (const { name: answeredName, topicId, partitions } of answer.topics) {
-        const name = answeredName || (names.get(topicId) ?? topicId);
+      for (const { name: responseName, topicId, partitions } of response.topics) {
+        const name = responseName || (names.get(topicId) ?? topicId);
         for (const { partitionIndex, errorCode: code } of partitions) {
           if (unknownTopicCodes.has(code)) await checkTopic(cluster, name, deadline);
-          if (code !== 0) throw refusal(code, `committing the offset of ${name}-${partitionIndex}`, asked);
+          if (code !== 0) throw commitError(code, `committing the offset of ${name}-${partitionIndex}`, requested);
         }
       }
     },
@@ -169,7 +169,7 @@ export async function commitOffsets(cluster: Cluster, now: () => Commit, deadlin
  * commit fails at once: a rebalance or a close would have to wait for it too.
  */
 async function checkTopic(cluster: Cluster, name: string, deadline: Deadline): Promise<void> {
-  cluster.want(name);
+  cluster.trackTopic(name);
   await cluster.refresh(deadline);
   if (cluster.metadata.topics.has(name)) return;
   const message = `the topic ${name} no longer exists, so its offsets cannot be committed`;

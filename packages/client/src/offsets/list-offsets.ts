@@ -1,12 +1,12 @@
-/** Finds offsets by time, by asking the leaders of the partitions. The offsets of groups are in group-offsets.ts. */
+/** Finds offsets by time, with requests to the leaders of the partitions. The offsets of groups are in group-offsets.ts. */
 import { errorCode } from "@samsa/protocol";
 import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { passes } from "./passing-errors.ts";
-import { byTopic, type LogPlace, type TopicPartition, type TopicPartitionOffset } from "./topic-partition.ts";
+import { isRetriablePartitionError } from "./retriable-errors.ts";
+import { byTopic, type LogPosition, type TopicPartition, type TopicPartitionOffset } from "./topic-partition.ts";
 
 const listApi = { request: listOffsetsRequest, response: listOffsetsResponse };
 
@@ -21,21 +21,21 @@ export async function offsetsAt(
   partitions: readonly TopicPartition[],
   timestamp: number,
   { isReadCommitted, deadline }: ListingOptions,
-): Promise<(TopicPartitionOffset & LogPlace)[]> {
+): Promise<(TopicPartitionOffset & LogPosition)[]> {
   return cluster.persist("listing offsets", deadline, async () => {
     for (const { topic } of partitions) await cluster.topic(topic, deadline);
     // The partition may have had no leader when the metadata was last refreshed.
     if (cluster.isOld) await cluster.refresh(deadline);
     const byLeader = Map.groupBy(partitions, ({ topic, partition }) => leaderOf(cluster, topic, partition));
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from(byLeader, ([broker, led]) =>
-        askOffsets(cluster, broker, led, timestamp, { isReadCommitted, deadline }),
+        sendListOffsets(cluster, broker, led, timestamp, { isReadCommitted, deadline }),
       ),
     );
-    return answers.flat().map((answer) => {
-      if (!("error" in answer)) return answer;
-      const { code, message } = answer.error;
-      throw new KafkaError(code, message, { retriable: passes(answer.error) });
+    return responses.flat().map((response) => {
+      if (!("error" in response)) return response;
+      const { code, message } = response.error;
+      throw new KafkaError(code, message, { retriable: isRetriablePartitionError(response.error) });
     });
   });
 }
@@ -45,16 +45,18 @@ export interface ListingOptions {
   readonly deadline: Deadline;
 }
 
-export type OffsetAnswer = (TopicPartitionOffset & LogPlace) | (TopicPartition & { readonly error: KafkaError });
+export type ListOffsetsResult =
+  | (TopicPartitionOffset & LogPosition)
+  | (TopicPartition & { readonly error: KafkaError });
 
 /** Like `offsetsAt`, but sends only one request to the partitions' leader. Rejects if the whole request fails. */
-export async function askOffsets(
+export async function sendListOffsets(
   cluster: Cluster,
   broker: number,
   partitions: readonly TopicPartition[],
   timestamp: number,
   options: ListingOptions,
-): Promise<OffsetAnswer[]> {
+): Promise<ListOffsetsResult[]> {
   const topics = byTopic(partitions, ({ partition }) => ({
     partitionIndex: partition,
     currentLeaderEpoch: -1,
@@ -62,10 +64,10 @@ export async function askOffsets(
     timestamp: Math.ceil(timestamp),
   }));
   const message = { replicaId: -1, isolationLevel: options.isReadCommitted ? 1 : 0, topics };
-  const { topics: answered } = await cluster.ask({ broker }, listApi, () => message, { deadline: options.deadline });
-  const found: OffsetAnswer[] = [];
+  const { topics: returned } = await cluster.send({ broker }, listApi, () => message, { deadline: options.deadline });
+  const found: ListOffsetsResult[] = [];
   const without: TopicPartition[] = [];
-  for (const { name: topic, partitions: ofTopic } of answered) {
+  for (const { name: topic, partitions: ofTopic } of returned) {
     for (const { partitionIndex: partition, errorCode: code, offset, leaderEpoch } of ofTopic) {
       // Records of the oldest format have no timestamp.
       const isWithout = code === errorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT || (code === 0 && offset < 0);
@@ -76,7 +78,7 @@ export async function askOffsets(
     }
   }
   if (without.length === 0 || timestamp === specialTimestamp.latest) return found;
-  return [...found, ...(await askOffsets(cluster, broker, without, specialTimestamp.latest, options))];
+  return [...found, ...(await sendListOffsets(cluster, broker, without, specialTimestamp.latest, options))];
 }
 
 /** Throws a retriable KafkaError if the partition has no leader. */

@@ -15,7 +15,7 @@ export interface TopicPartitionOffset extends TopicPartition {
 }
 
 /** An offset, with the leader epoch of the record before it; -1 when that is unknown. */
-export interface LogPlace {
+export interface LogPosition {
   readonly offset: number;
   readonly leaderEpoch: number;
 }

@@ -8,8 +8,8 @@ export function groupMembership(...given: Parameters<typeof groups.groupMembersh
   return new LateMembership(() => import("./groups.ts").then((loaded) => loaded.groupMembership(...given)));
 }
 
-export const askCommitted: typeof groups.askCommitted = async (...given) =>
-  (await loadPart(() => import("./groups.ts"))).askCommitted(...given);
+export const sendOffsetFetch: typeof groups.sendOffsetFetch = async (...given) =>
+  (await loadPart(() => import("./groups.ts"))).sendOffsetFetch(...given);
 
 export const commitOffsets: typeof groups.commitOffsets = async (...given) =>
   (await loadPart(() => import("./groups.ts"))).commitOffsets(...given);

@@ -1,4 +1,4 @@
 /** What only members of consumer groups need, under the name `#groups`. */
 
 export { groupMembership } from "../consumer/group/group-membership.ts";
-export { askCommitted, commitOffsets } from "../offsets/group-offsets.ts";
+export { commitOffsets, sendOffsetFetch } from "../offsets/group-offsets.ts";

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { startNode } from "samsa";
 import { Kafka } from "../kafka.ts";
 
-test("a signal ends the wait of a send, and a record that waits for its topic is not sent", async () => {
+test("an AbortSignal rejects a pending send, and a record that still waits for metadata is not sent", async () => {
   const node = await startNode({ topics: { there: 1 }, properties: { "auto.create.topics.enable": "false" } });
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   const producer = kafka.producer();

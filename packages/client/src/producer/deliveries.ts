@@ -11,30 +11,30 @@ export class Deliveries implements Promise<SentRecord[]> {
     this.#each = each;
   }
 
-  // biome-ignore lint/suspicious/noThenProperty: it is a promise, made when it is asked for.
+  // biome-ignore lint/suspicious/noThenProperty: it is a promise, made on demand.
   then<Result = SentRecord[], Failure = never>(
     onSent?: ((sent: SentRecord[]) => Result | PromiseLike<Result>) | null,
     onFailed?: ((error: unknown) => Failure | PromiseLike<Failure>) | null,
   ): Promise<Result | Failure> {
-    return this.#asked().then(onSent, onFailed);
+    return this.#ensurePromise().then(onSent, onFailed);
   }
 
   catch<Failure = never>(
     onFailed?: ((error: unknown) => Failure | PromiseLike<Failure>) | null,
   ): Promise<SentRecord[] | Failure> {
-    return this.#asked().catch(onFailed);
+    return this.#ensurePromise().catch(onFailed);
   }
 
   finally(onSettled?: (() => void) | null): Promise<SentRecord[]> {
-    return this.#asked().finally(onSettled);
+    return this.#ensurePromise().finally(onSettled);
   }
 
-  #asked(): Promise<SentRecord[]> {
+  #ensurePromise(): Promise<SentRecord[]> {
     this.#all ??= Promise.all(this.#each);
     return this.#all;
   }
 }
 
-export function areSeveral<T>(records: T | readonly T[]): records is readonly T[] {
+export function isRecordList<T>(records: T | readonly T[]): records is readonly T[] {
   return Array.isArray(records);
 }

@@ -3,7 +3,7 @@
  * optional: `flush()` throws failures that nobody has handled, and they never become unhandled rejections.
  */
 import type { ProducerBatch } from "./sending/producer-batch.ts";
-import type { UnseenFailure } from "./unseen-failures.ts";
+import type { UnhandledFailure } from "./unhandled-failures.ts";
 
 /** The position of the stored record. */
 export interface SentRecord {
@@ -24,7 +24,7 @@ export class Delivery implements Promise<SentRecord> {
   readonly [Symbol.toStringTag]: string = "Delivery";
   #batch: ProducerBatch | undefined;
   #index = 0;
-  #failure: UnseenFailure | undefined;
+  #failure: UnhandledFailure | undefined;
   #promise: Promise<SentRecord> | undefined;
   #settle: Settle | undefined;
   #over: (() => void) | undefined;
@@ -54,32 +54,32 @@ export class Delivery implements Promise<SentRecord> {
    * The record failed before it was added to a batch. Returns the failure if nobody awaits the result yet.
    * @internal
    */
-  failed(error: unknown): UnseenFailure {
+  failed(error: unknown): UnhandledFailure {
     this.#failure = { error, left: this.#settle === undefined ? 1 : 0 };
     this.#over?.();
     this.#settle?.reject(error);
     return this.#failure;
   }
 
-  // biome-ignore lint/suspicious/noThenProperty: it is a promise, made when it is asked for.
+  // biome-ignore lint/suspicious/noThenProperty: it is a promise, made on demand.
   then<Result = SentRecord, Failure = never>(
     onSent?: ((sent: SentRecord) => Result | PromiseLike<Result>) | null,
     onFailed?: ((error: unknown) => Failure | PromiseLike<Failure>) | null,
   ): Promise<Result | Failure> {
-    return this.#asked().then(onSent, onFailed);
+    return this.#ensurePromise().then(onSent, onFailed);
   }
 
   catch<Failure = never>(
     onFailed?: ((error: unknown) => Failure | PromiseLike<Failure>) | null,
   ): Promise<SentRecord | Failure> {
-    return this.#asked().catch(onFailed);
+    return this.#ensurePromise().catch(onFailed);
   }
 
   finally(onSettled?: (() => void) | null): Promise<SentRecord> {
-    return this.#asked().finally(onSettled);
+    return this.#ensurePromise().finally(onSettled);
   }
 
-  #asked(): Promise<SentRecord> {
+  #ensurePromise(): Promise<SentRecord> {
     this.#promise ??= new Promise((resolve, reject) => {
       const settle = { resolve, reject };
       if (this.#failure !== undefined) {

@@ -64,21 +64,21 @@ export class FencedWriter {
     this.#identity = undefined;
     const bytes = this.#batchOf(records, identity);
     const what = `writing to ${topic}-${partition}`;
-    const answer = await this.#cluster.persist(what, deadline, async () => {
+    const response = await this.#cluster.persist(what, deadline, async () => {
       await this.#cluster.topic(topic, deadline);
       if (this.#cluster.isOld) await this.#cluster.refresh(deadline);
       const broker = leaderOf(this.#cluster, topic, partition);
       const topicData = [{ name: topic, partitionData: [{ index: partition, records: bytes }] }];
       const message = { transactionalId: null, acks: -1, timeoutMs: Math.ceil(deadline.leftMs), topicData };
-      const { responses } = await this.#cluster.ask({ broker }, produceApi, () => message, { deadline });
-      const answered = responses[0]?.partitionResponses[0];
-      const code = answered?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
-      if (code !== errorCode.NONE) throw KafkaError.ofCode(code, what, answered?.errorMessage);
-      return answered;
+      const { responses } = await this.#cluster.send({ broker }, produceApi, () => message, { deadline });
+      const returned = responses[0]?.partitionResponses[0];
+      const code = returned?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+      if (code !== errorCode.NONE) throw KafkaError.ofCode(code, what, returned?.errorMessage);
+      return returned;
     });
     this.#identity = identity;
     this.#sequence += records.length;
-    return Number(answer?.baseOffset) + records.length;
+    return Number(response?.baseOffset) + records.length;
   }
 
   #batchOf(records: readonly RecordToAppend[], { producerId, producerEpoch }: ProducerIdentity): Buffer {

@@ -26,7 +26,7 @@ export class ProducerIdentity {
   producerEpoch = none;
   /** Changes with each epoch, because sequence numbers start again with it. */
   life = 0;
-  #asking: Promise<void> | undefined;
+  #pendingRequest: Promise<void> | undefined;
 
   constructor(cluster: Cluster, options: IdentityOptions) {
     this.#cluster = cluster;
@@ -44,10 +44,10 @@ export class ProducerIdentity {
   /** Requests an id if there is none yet. Rejects if no broker provides one in time. */
   ready(deadline: Deadline): Promise<void> {
     if (this.isKnown) return Promise.resolve();
-    this.#asking ??= this.begin(deadline).finally(() => {
-      this.#asking = undefined;
+    this.#pendingRequest ??= this.begin(deadline).finally(() => {
+      this.#pendingRequest = undefined;
     });
-    return this.#asking;
+    return this.#pendingRequest;
   }
 
   /**
@@ -60,23 +60,23 @@ export class ProducerIdentity {
     const target: Target = transactionalId === null ? "any" : { transactionalId };
     const { producerId } = this;
     const producerEpoch = this.producerEpoch + missedEpochs;
-    const asked = missedEpochs > 0 ? { ...api, lowestVersion: namesProducerVersion } : api;
+    const requested = missedEpochs > 0 ? { ...api, lowestVersion: namesProducerVersion } : api;
     const messageOf = (version: number) => ({
       transactionalId,
       transactionTimeoutMs: transactionalId === null ? 2 ** 31 - 1 : transactionTimeoutMs,
       ...(transactionalId !== null && version >= namesProducerVersion ? { producerId, producerEpoch } : {}),
     });
-    const answer = await this.#cluster.persist(
+    const identity = await this.#cluster.persist(
       "requesting a producer id",
       deadline,
       async () => {
-        const response = await this.#cluster.ask(target, asked, messageOf, { deadline });
+        const response = await this.#cluster.send(target, requested, messageOf, { deadline });
         if (response.errorCode !== 0) throw KafkaError.ofCode(response.errorCode, "InitProducerId");
         return response;
       },
       target,
     );
-    this.take(Number(answer.producerId), answer.producerEpoch);
+    this.take(Number(identity.producerId), identity.producerEpoch);
   }
 
   take(producerId: number, producerEpoch: number): void {

@@ -11,9 +11,9 @@ import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { headerCompletion } from "../values/own-headers.ts";
+import { headerCompletion } from "../values/type-headers.ts";
 import { encodeValue, type ValueType } from "../values/value-type.ts";
-import { areSeveral, Deliveries } from "./deliveries.ts";
+import { Deliveries, isRecordList } from "./deliveries.ts";
 import { Delivery } from "./delivery.ts";
 import { partitionerOf } from "./partitioners/partitioner.ts";
 import { Accumulator } from "./placing/accumulator.ts";
@@ -24,7 +24,7 @@ import type { ProducerBatch } from "./sending/producer-batch.ts";
 import { Sender } from "./sending/sender.ts";
 import { type SendInTransaction, Transaction } from "./transactions/transaction.ts";
 import { Transactions } from "./transactions/transactions.ts";
-import { type UnseenFailure, UnseenFailures } from "./unseen-failures.ts";
+import { type UnhandledFailure, UnhandledFailures } from "./unhandled-failures.ts";
 
 export type PartitionToSend = number | ((partitionCount: number) => number | undefined);
 
@@ -74,7 +74,7 @@ export class Producer<Key, Value> {
   readonly #unsettled = new Set<ProducerBatch>();
   #flushed: (() => void)[] = [];
   /** The failures since the last `flush`. */
-  readonly #failures = new UnseenFailures();
+  readonly #failures = new UnhandledFailures();
   #isClosed = false;
 
   /** @internal */
@@ -148,7 +148,7 @@ export class Producer<Key, Value> {
     options?: SendOptions,
   ): Delivery | Deliveries {
     const signal = options?.signal;
-    if (!areSeveral(records)) return this.#sendOne(topic, records, signal);
+    if (!isRecordList(records)) return this.#sendOne(topic, records, signal);
     return new Deliveries(records.map((record) => this.#sendOne(topic, record, signal)));
   }
 
@@ -283,7 +283,7 @@ export class Producer<Key, Value> {
     });
   }
 
-  #settled(batch: ProducerBatch, failure: UnseenFailure | undefined): void {
+  #settled(batch: ProducerBatch, failure: UnhandledFailure | undefined): void {
     this.#unsettled.delete(batch);
     if (failure !== undefined) this.#failed(failure, batch.countLeft);
     else this.#context.cluster.activity.recordsSent += batch.countLeft;
@@ -296,7 +296,7 @@ export class Producer<Key, Value> {
   }
 
   /** In a transaction the transaction itself reports the failure. */
-  #failed(failure: UnseenFailure, records: number): void {
+  #failed(failure: UnhandledFailure, records: number): void {
     if (this.#transactions.isOpen) {
       this.#transactions.failed(failure.error);
       return;

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import type { RecordToSend } from "./producer.ts";
 import { producerRules } from "./producer-options.ts";
-import { scene } from "./testing/scene.ts";
+import { producerFixture } from "./testing/producer-fixture.ts";
 
 type AnyRecord = RecordToSend<string, string>;
 
@@ -42,8 +42,8 @@ const wrong: readonly (readonly [what: string, topic: unknown, record: unknown, 
 ];
 
 for (const isKnown of [false, true]) {
-  test(`a wrong record is refused alone, ${isKnown ? "and also" : "before"} its topic is known`, () =>
-    scene(async ({ cluster, kafka }) => {
+  test(`an invalid record is rejected without affecting others, ${isKnown ? "after" : "before"} its topic's metadata is known`, () =>
+    producerFixture(async ({ cluster, kafka }) => {
       const [orders] = cluster.create("orders", [0]);
       const producer = kafka.producer<string, string>();
       if (isKnown) await producer.send("orders", { value: "first" });
@@ -60,7 +60,7 @@ for (const isKnown of [false, true]) {
 }
 
 test("a timestamp with a fraction is rounded to milliseconds", () =>
-  scene(async ({ cluster, kafka }) => {
+  producerFixture(async ({ cluster, kafka }) => {
     cluster.create("times", [0]);
     const producer = kafka.producer();
     const times = [1_700_000_000_000, 1_699_999_900_000.5, 1_700_000_100_000.25];
@@ -71,8 +71,8 @@ test("a timestamp with a fraction is rounded to milliseconds", () =>
     );
   }));
 
-test("memory that the caller uses again changes nothing", () =>
-  scene(async ({ cluster, kafka }) => {
+test("modifying a buffer after send does not change the record", () =>
+  producerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
     const producer = kafka.producer();
     const value = Buffer.from("before");
@@ -82,8 +82,8 @@ test("memory that the caller uses again changes nothing", () =>
     assert.deepEqual(orders?.log, ["before"]);
   }));
 
-test("a wrong option is refused with its name", () =>
-  scene(async ({ kafka }) => {
+test("an invalid producer option is rejected with its name", () =>
+  producerFixture(async ({ kafka }) => {
     const wrong = {
       key: "text",
       acks: 2,
@@ -108,8 +108,8 @@ test("a wrong option is refused with its name", () =>
     assert.throws(() => kafka.producer({ transactionalId: "a", acks: 1 }), { code: "BAD_OPTION" });
   }));
 
-test("several records are sent by one call, and a wrong one among them is refused alone", () =>
-  scene(async ({ cluster, kafka }) => {
+test("send accepts several records, and rejects only the invalid one among them", () =>
+  producerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
     const producer = kafka.producer();
     const sent = await producer.send("orders", [{ value: "a" }, { key: "k", value: "b" }]);
@@ -126,7 +126,7 @@ test("several records are sent by one call, and a wrong one among them is refuse
     assert.deepEqual(orders?.log, ["a", "b", "c", "d", "c", "d"]);
   }));
 
-test("the manual names every option", () => {
+test("the manual documents every producer option", () => {
   const manual = readFileSync(join(import.meta.dirname, "../../../../docs/client.md"), "utf8");
   const [, options = ""] = manual.split("| option of `kafka.producer` |");
   for (const name of Object.keys(producerRules)) assert(options.includes(`\`${name}\``), name);

@@ -1,4 +1,4 @@
-/** Of whole batches a member gets what was acquired for it, and nothing acquired is left without an answer. */
+/** Of whole batches a member gets what was acquired for it, and nothing acquired is left without a response. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildRecordBatch } from "@samsa/protocol/records";
@@ -41,7 +41,7 @@ function transcript(records: readonly Buffer[], ranges: readonly AcquiredRange[]
   return lines;
 }
 
-test("records of others are passed over, and offsets without a record are gaps", () => {
+test("a share consumer skips records that it has not acquired, and reports offsets without a record as gaps", () => {
   const ranges = [
     { first: 1, last: 2, deliveryCount: 1 },
     { first: 4, last: 9, deliveryCount: 3 },
@@ -56,7 +56,7 @@ test("records of others are passed over, and offsets without a record are gaps",
   ]);
 });
 
-test("of a damaged batch what was acquired is rejected, and the next batch is read", () => {
+test("a share consumer rejects the acquired records of a corrupt batch, and reads the next batch", () => {
   const damaged = batch(2, 3, 4);
   damaged.write("R", damaged.indexOf("record 3"));
   const lines = transcript([batch(0, 1), damaged, batch(5, 6)], [{ first: 1, last: 5, deliveryCount: 1 }]);
@@ -68,7 +68,7 @@ test("of a damaged batch what was acquired is rejected, and the next batch is re
   assert.match(reason ?? "", /^records of orders-0 are corrupt from offset 2 on/);
 });
 
-test("acknowledgements become as few ranges as possible, in the order of offsets", () => {
+test("acknowledgements are merged into as few ranges as possible, sorted by offset", () => {
   const said = new Acknowledgements();
   for (const offset of [4, 5, 2, 3, 0]) said.add({ first: offset, last: offset, type: 1 });
   said.add({ first: 1, last: 1, type: 2 });

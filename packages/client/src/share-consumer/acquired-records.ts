@@ -8,7 +8,7 @@
 import { messageOf } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { FetchedRecords } from "../consumer/fetched-records.ts";
-import { endOf, isWhole, lastOffsetOf } from "../consumer/reading/batches/batch-places.ts";
+import { endOf, isCompleteBatch, lastOffsetOf } from "../consumer/reading/batches/batch-bounds.ts";
 import type { RawRecord } from "../consumer/reading/batches/raw-record.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { type AcknowledgedRange, acknowledgeType, type OffsetRange } from "./acknowledgements.ts";
@@ -123,7 +123,7 @@ export class AcquiredRecords {
 /** Finds the first batch that reaches the offset. If its length is corrupted too, everything after it is lost. */
 function damagedBatch(records: Buffer, offset: number): { readonly end: number; readonly lastOffset: number } {
   try {
-    for (let at = 0; isWhole(records, at); at = endOf(records, at)) {
+    for (let at = 0; isCompleteBatch(records, at); at = endOf(records, at)) {
       const lastOffset = lastOffsetOf(records, at);
       if (lastOffset >= offset) return { end: endOf(records, at), lastOffset };
     }

@@ -9,7 +9,7 @@ import { type AcknowledgedRange, Acknowledgements, acknowledgeType, type OffsetR
 import { type AcquiredRange, type AcquiredRecord, AcquiredRecords } from "./acquired-records.ts";
 
 /** How the application acknowledges a record. */
-export type Verdict = "accept" | "release" | "reject";
+export type AcknowledgeAction = "accept" | "release" | "reject";
 
 export interface LockedRecordsOptions {
   readonly partition: PartitionOfTopic;
@@ -36,7 +36,7 @@ export class TakenRecord {
   }
 
   /** Only the first acknowledgement is effective. Returns whether this is it. */
-  settle(verdict: Verdict): boolean {
+  settle(verdict: AcknowledgeAction): boolean {
     if (this.#isSettled) return false;
     this.#isSettled = true;
     this.locked.settle(this.raw.offset, verdict);
@@ -88,7 +88,7 @@ export class LockedRecords {
     return [...this.#inHand.values()].filter(({ sinceMs }) => sinceMs <= timeMs);
   }
 
-  settle(offset: number, verdict: Verdict): void {
+  settle(offset: number, verdict: AcknowledgeAction): void {
     this.#inHand.delete(offset);
     this.#acknowledge({ first: offset, last: offset, type: acknowledgeType[verdict] });
   }

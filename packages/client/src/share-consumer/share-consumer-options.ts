@@ -29,7 +29,7 @@ export interface ShareConsumerOptions<Key, Value> {
   /** The type of the values, such as `json()`. By default they are bytes. */
   readonly value?: ValueType<Value>;
   /**
-   * Whether a record is accepted automatically when the loop asks for the next one, or when the handler of `run` ends;
+   * Whether a record is accepted automatically when the loop requests the next one, or when the handler of `run` ends;
    * true by default. With false, only `accept`, `release` and `reject` acknowledge records.
    */
   readonly autoAccept?: boolean;

@@ -44,7 +44,7 @@ interface Play {
 
 /** Two brokers. Those that lead a partition give three records of it at a time. */
 async function play(
-  scene: (play: Play) => Promise<void>,
+  producerFixture: (play: Play) => Promise<void>,
   {
     leaders = [0],
     acknowledgeVersion = shareAcknowledgeRequest.highestVersion,
@@ -57,7 +57,7 @@ async function play(
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("consumer");
   const cluster = { leaders, sessionError: 0, acknowledgeError: 0 };
-  const heard: string[] = [];
+  const received: string[] = [];
   let nextOffset = 0;
 
   const hear = (broker: number, what: string, { shareSessionEpoch, topics }: ShareAcknowledgeRequest): void => {
@@ -66,7 +66,7 @@ async function play(
       (each) => `${words[each.acknowledgeTypes[0] ?? 0]} ${each.firstOffset}-${each.lastOffset}`,
     );
     if (shareSessionEpoch <= 0 || said.length > 0)
-      heard.push(`${broker} ${what} ${shareSessionEpoch}: ${said.join(", ")}`.trimEnd());
+      received.push(`${broker} ${what} ${shareSessionEpoch}: ${said.join(", ")}`.trimEnd());
   };
   /** An error happens once. */
   const once = (name: "sessionError" | "acknowledgeError"): number => {
@@ -84,11 +84,11 @@ async function play(
       acknowledgeErrorCode: once("acknowledgeError"),
       records: Buffer.alloc(0),
     };
-    const answerOf = (data: object) => ({
+    const responseOf = (data: object) => ({
       acquisitionLockTimeoutMs: lockMs,
       responses: [{ topicId, partitions: [{ ...partition, ...data }] }],
     });
-    if (led < 0) return answerOf({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
+    if (led < 0) return responseOf({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER });
     const firstOffset = nextOffset;
     nextOffset += 3;
     const records = [0, 1, 2].map((delta) => ({
@@ -96,14 +96,14 @@ async function play(
       key: null,
       value: Buffer.from(`${firstOffset + delta}`),
     }));
-    return answerOf({
+    return responseOf({
       records: buildRecordBatch({ baseOffset: firstOffset, records }),
       acquiredRecords: [{ firstOffset, lastOffset: firstOffset + 2, deliveryCount: 1 }],
     });
   };
   const start = async (broker: number): Promise<void> => {
     const scripted = new ScriptedBroker(simulation.world(`broker-${broker}`))
-      .answers(metadataRequest, metadataResponse, () => ({
+      .on(metadataRequest, metadataResponse, () => ({
         brokers: [0, 1].map((nodeId) => ({ nodeId, host: `broker-${nodeId}`, port: 9092 })),
         topics: [
           {
@@ -112,26 +112,22 @@ async function play(
           },
         ],
       }))
-      .answers(findCoordinatorRequest, findCoordinatorResponse, () => ({
+      .on(findCoordinatorRequest, findCoordinatorResponse, () => ({
         coordinators: [{ key: "workers", nodeId: 0, host: "broker-0", port: 9092 }],
       }))
-      .answers(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse, ({ subscribedTopicNames }) => ({
+      .on(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse, ({ subscribedTopicNames }) => ({
         memberEpoch: 1,
         heartbeatIntervalMs: 5000,
         assignment: subscribedTopicNames && {
           topicPartitions: [{ topicId, partitions: leaders.map((_, index) => index) }],
         },
       }))
-      .answers(shareFetchRequest, shareFetchResponse, (request) => fetched(broker, request))
-      .answers(
-        { ...shareAcknowledgeRequest, highestVersion: acknowledgeVersion },
-        shareAcknowledgeResponse,
-        (request) => {
-          hear(broker, "acknowledge", request);
-          const partitions = [{ partitionIndex: 0, errorCode: once("acknowledgeError") }];
-          return { errorCode: once("sessionError"), responses: [{ topicId, partitions }] };
-        },
-      );
+      .on(shareFetchRequest, shareFetchResponse, (request) => fetched(broker, request))
+      .on({ ...shareAcknowledgeRequest, highestVersion: acknowledgeVersion }, shareAcknowledgeResponse, (request) => {
+        hear(broker, "acknowledge", request);
+        const partitions = [{ partitionIndex: 0, errorCode: once("acknowledgeError") }];
+        return { errorCode: once("sessionError"), responses: [{ topicId, partitions }] };
+      });
     await scripted.listen();
   };
   const playing = async (): Promise<void> => {
@@ -144,19 +140,19 @@ async function play(
       ...options,
     });
     const sleep = (ms: number) => new Promise<void>((resolve) => void world.clock.setTimer(ms, resolve));
-    await scene({ consumer, sleep, heard, refused, cluster });
+    await producerFixture({ consumer, sleep, heard: received, refused, cluster });
   };
   await simulation.settle(playing(), { eventsMax: 1_000_000 });
 }
 
-test("what became of records goes with the next fetch, and alone when that takes long; the end gives back the rest", () =>
-  play(async ({ consumer, sleep, heard }) => {
+test("acknowledgements are sent with the next ShareFetch, or separately if it is late; close releases the rest", () =>
+  play(async ({ consumer, sleep, heard: received }) => {
     for await (const { value } of consumer) {
       if (value === "4") await sleep(200);
       if (value === "5") break;
     }
     await consumer.close();
-    assert.deepEqual(heard, [
+    assert.deepEqual(received, [
       "0 fetch 0:",
       "0 fetch 1: accept 0-2",
       "0 acknowledge 2: accept 3-3",
@@ -164,20 +160,20 @@ test("what became of records goes with the next fetch, and alone when that takes
     ]);
   }));
 
-test("what a broker could not store is said again", () =>
-  play(async ({ consumer, heard, refused, cluster }) => {
+test("acknowledgements that a broker failed to store are sent again", () =>
+  play(async ({ consumer, heard: received, refused, cluster }) => {
     for await (const record of consumer) {
       cluster.acknowledgeError = errorCode.COORDINATOR_NOT_AVAILABLE;
       record.accept();
       await consumer.flush();
       break;
     }
-    assert.deepEqual(heard, ["0 fetch 0:", "0 acknowledge 1: accept 0-0", "0 acknowledge 2: accept 0-0"]);
+    assert.deepEqual(received, ["0 fetch 0:", "0 acknowledge 1: accept 0-0", "0 acknowledge 2: accept 0-0"]);
     assert.deepEqual(refused, []);
   }));
 
-test("a lost session takes its records along, and a new one begins at once", () =>
-  play(async ({ consumer, heard, refused, cluster }) => {
+test("a lost share session drops its acquired records, and a new session starts at once", () =>
+  play(async ({ consumer, heard: received, refused, cluster }) => {
     const seen: string[] = [];
     for await (const record of consumer) {
       seen.push(record.value);
@@ -187,11 +183,11 @@ test("a lost session takes its records along, and a new one begins at once", () 
       await assert.rejects(consumer.flush(), { code: "SHARE_SESSION_NOT_FOUND" });
     }
     assert.deepEqual([seen, refused], [["0", "3"], [0]]);
-    assert.deepEqual(heard, ["0 fetch 0:", "0 acknowledge 1: accept 0-0", "0 fetch 0:"]);
+    assert.deepEqual(received, ["0 fetch 0:", "0 acknowledge 1: accept 0-0", "0 fetch 0:"]);
   }));
 
-test("when the leader moves, the next one is asked", () =>
-  play(async ({ consumer, heard, cluster }) => {
+test("a share consumer fetches from the new leader after a leader change", () =>
+  play(async ({ consumer, heard: received, cluster }) => {
     const seen: string[] = [];
     for await (const { value } of consumer) {
       seen.push(value);
@@ -199,44 +195,44 @@ test("when the leader moves, the next one is asked", () =>
       if (value === "3") break;
     }
     assert.deepEqual(seen, ["0", "1", "2", "3"]);
-    assert.deepEqual(heard, ["0 fetch 0:", "0 fetch 1: accept 0-2", "1 fetch 0:"]);
+    assert.deepEqual(received, ["0 fetch 0:", "0 fetch 1: accept 0-2", "1 fetch 0:"]);
   }));
 
-test("when records are counted, one broker is asked at a time", () =>
+test("with a record limit, a share consumer fetches from one broker at a time", () =>
   play(
-    async ({ consumer, heard }) => {
+    async ({ consumer, heard: received }) => {
       const seen: string[] = [];
       for await (const { value } of consumer) if (seen.push(value) === 9) break;
-      assert.deepEqual(heard, ["0 fetch 0:", "1 fetch 0:", "0 fetch 1: accept 0-2"]);
+      assert.deepEqual(received, ["0 fetch 0:", "1 fetch 0:", "0 fetch 1: accept 0-2"]);
     },
     { leaders: [0, 1], acquireMode: "record_limit", recordsMax: 3 },
   ));
 
-test("locks are renewed at half of their time, until a record is in hand for too long", () =>
+test("acquisition locks are renewed at half their timeout, until a record has been in progress too long", () =>
   play(
-    async ({ consumer, sleep, heard }) => {
+    async ({ consumer, sleep, heard: received }) => {
       for await (const _ of consumer) {
         await sleep(2100);
         break;
       }
-      const [, ...renewals] = heard;
-      assert(renewals.length >= 4, heard.join("\n"));
+      const [, ...renewals] = received;
+      assert(renewals.length >= 4, received.join("\n"));
       assert(renewals.slice(0, -1).every((line) => line.endsWith(": renew 0-2")));
       assert.match(renewals.at(-1) ?? "", /: release 0-2$/);
     },
     { handlerTimeoutMs: 1800 },
   ));
 
-test("without a loop others get what lies ready, before its lock ends", () =>
-  play(async ({ consumer, sleep, heard }) => {
+test("without a running loop, prefetched records are released before their acquisition lock expires", () =>
+  play(async ({ consumer, sleep, heard: received }) => {
     for await (const _ of consumer) break;
     await sleep(lockMs);
-    assert.deepEqual(heard, ["0 fetch 0:", "0 acknowledge 1: release 0-0", "0 acknowledge 2: release 1-2"]);
+    assert.deepEqual(received, ["0 fetch 0:", "0 acknowledge 1: release 0-0", "0 acknowledge 2: release 1-2"]);
   }));
 
-test("at a broker that renews no locks, a record counts within its lock's time", () =>
+test("if the broker cannot renew locks, a record can be acknowledged until its lock expires", () =>
   play(
-    async ({ consumer, sleep, heard, refused }) => {
+    async ({ consumer, sleep, heard: received, refused }) => {
       for await (const { value } of consumer) {
         if (value === "0") await sleep(0.8 * lockMs);
         else await sleep(0.4 * lockMs);
@@ -244,7 +240,7 @@ test("at a broker that renews no locks, a record counts within its lock's time",
       }
       await consumer.close();
       assert.deepEqual(refused, []);
-      assert.deepEqual(heard, [
+      assert.deepEqual(received, [
         "0 fetch 0:",
         "0 acknowledge 1: accept 0-0",
         "0 fetch 2: accept 1-1",

@@ -5,28 +5,28 @@
  * for await (const record of consumer) await resize(record.value);
  * ```
  *
- * A record is accepted when the loop asks for the next one. After `break` or a throw it is released, so that it comes
+ * A record is accepted when the loop requests the next one. After `break` or a throw it is released, so that it comes
  * again, here or elsewhere.
  *
  * Invariants: a record stays locked for this member until it is acknowledged, and the lock is renewed meanwhile. If an
  * acknowledgement is too late, the application is notified.
  */
 import type { Logger } from "@samsa/env";
-import { notForEver } from "../callers/not-for-ever.ts";
+import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { checkCount } from "../consumer/consumer-option-rules.ts";
 import type { EpochMembership } from "../consumer/group/epochs/epoch-membership.ts";
 import type { PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
 import { SubscribedTopics } from "../consumer/group/subscribed-topics.ts";
-import { KeyLanes } from "../consumer/key-lanes.ts";
-import { LoopMarks } from "../consumer/loop-marks.ts";
+import { KeyOrderedRunner } from "../consumer/key-ordered-runner.ts";
+import { LoopContext } from "../consumer/loop-context.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { partitionName, type TopicPartition } from "../offsets/topic-partition.ts";
 import { preparedUnless, prepareRecord } from "../values/prepare-record.ts";
 import type { ValueType } from "../values/value-type.ts";
-import type { TakenRecord, Verdict } from "./locked-records.ts";
-import { Refusals } from "./refusals.ts";
+import { AcknowledgementFailures } from "./acknowledgement-failures.ts";
+import type { AcknowledgeAction, TakenRecord } from "./locked-records.ts";
 import type { ShareConsumerOptions, ShareConsumerSettings } from "./share-consumer-options.ts";
 import { ShareFetcher } from "./share-fetcher.ts";
 import { shareMembership } from "./share-membership.ts";
@@ -50,13 +50,13 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   readonly #topics: SubscribedTopics;
   readonly #membership: EpochMembership<PartitionOfTopic>;
   readonly #fetcher: ShareFetcher;
-  readonly #loops = new LoopMarks<TakenRecord>();
+  readonly #loops = new LoopContext<TakenRecord>();
   /** The records that a loop or a handler works on now. */
   readonly #inWork = new Set<TakenRecord>();
   #isMember = false;
   #isStarted = false;
   #failure: { readonly error: unknown } | undefined;
-  readonly #refusals: Refusals;
+  readonly #refusals: AcknowledgementFailures;
   #waiting: (() => void)[] = [];
   readonly #ending = new AbortController();
   #closing: Promise<void> | undefined;
@@ -69,7 +69,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   ) {
     this.#context = context;
     this.#types = types;
-    this.#refusals = new Refusals(context.logger, options.onRefused);
+    this.#refusals = new AcknowledgementFailures(context.logger, options.onRefused);
     this.#topics = new SubscribedTopics(options.topics, context.logger);
     this.#membership = shareMembership({ ...context, topics: this.#topics });
     this.#fetcher = new ShareFetcher({
@@ -122,7 +122,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   ): Promise<void> {
     checkCount("shareConsumer.run", "concurrency", concurrency);
     await this.#start();
-    const lanes = new KeyLanes(concurrency, () => {});
+    const lanes = new KeyOrderedRunner(concurrency, () => {});
     try {
       for (let taken = await this.#next(); taken !== undefined; taken = await this.#next()) {
         const each = taken;
@@ -177,11 +177,11 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   async close({ timeoutMs = closeTimeoutMs, signal }: CallOptions = {}): Promise<void> {
     const { clock } = this.#context.cluster.world;
     this.#closing ??= this.#close(new Deadline(clock, timeoutMs, signal));
-    // A loop that does not await `close` asks for the next record in this turn, which finishes the current one.
+    // A loop that does not await `close` requests the next record in this turn, which finishes the current one.
     const { handled } = this.#loops;
     if (this.#loops.isCalling) clock.defer(() => this.#letGo([...this.#inWork]));
     else if (handled !== undefined) clock.defer(() => this.#letGo([handled]));
-    notForEver(clock, this.#closing, () => this.#letGo([...this.#inWork]));
+    releaseIfDeadlocked(clock, this.#closing, () => this.#letGo([...this.#inWork]));
     return this.#closing;
   }
 
@@ -203,7 +203,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     const { cluster, timeoutMs } = this.#context;
     if (this.#closing !== undefined) throw new KafkaError("CLOSED", "the consumer is closed");
     const deadline = new Deadline(cluster.world.clock, timeoutMs);
-    for (const name of this.#topics.names) cluster.want(name);
+    for (const name of this.#topics.names) cluster.trackTopic(name);
     if (!this.#isStarted) await cluster.persist("connecting", deadline, () => cluster.refreshIfOld(deadline));
     const refusals = this.#topics.refusals(cluster);
     // The first loop throws the error of a topic that is refused for good; a later one reads the others.
@@ -299,7 +299,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   }
 
   /** Called when the loop or the handler has finished with the record. */
-  #finish(taken: TakenRecord, verdict: Verdict): void {
+  #finish(taken: TakenRecord, verdict: AcknowledgeAction): void {
     this.#inWork.delete(taken);
     if (this.#context.settings.autoAccept) taken.settle(verdict);
     if (this.#closing !== undefined) this.#wake();

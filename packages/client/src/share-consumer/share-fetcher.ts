@@ -6,8 +6,8 @@ import type { Logger } from "@samsa/env";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { keyOf, type PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
-import { leaderNow, type RefusedPartition, RefusedPartitions } from "../consumer/reading/refused-partitions.ts";
-import { passes } from "../offsets/passing-errors.ts";
+import { currentLeader, type RefusedPartition, RefusedPartitions } from "../consumer/reading/refused-partitions.ts";
+import { isRetriablePartitionError } from "../offsets/retriable-errors.ts";
 import { partitionName } from "../offsets/topic-partition.ts";
 import type { LockedRecords, TakenRecord } from "./locked-records.ts";
 import type { ShareConsumerSettings } from "./share-consumer-options.ts";
@@ -46,7 +46,7 @@ export class ShareFetcher {
 
   add(partitions: readonly PartitionOfTopic[]): void {
     for (const partition of partitions) {
-      this.#options.cluster.want(partition.topic);
+      this.#options.cluster.trackTopic(partition.topic);
       const state = { ...partition, name: partitionName(partition), isTroubled: false, hasFailed: false };
       this.#partitions.set(keyOf(partition), state);
     }
@@ -119,7 +119,7 @@ export class ShareFetcher {
     const leader = new ShareLeader({
       ...this.#options,
       broker,
-      wanted: () => this.#wantedOf(broker),
+      partitionsToFetch: () => this.#partitionsToFetch(broker),
       isResting: () => this.#isResting,
       arrived: (records) => {
         this.#isHungry = false;
@@ -133,7 +133,7 @@ export class ShareFetcher {
     return leader;
   }
 
-  #wantedOf(broker: number): readonly PartitionOfTopic[] {
+  #partitionsToFetch(broker: number): readonly PartitionOfTopic[] {
     const isItsTurn = this.#options.settings.acquireMode === "batch_optimized" || this.#turn === broker;
     if (!this.#isHungry || !isItsTurn) return [];
     return this.#readable().flatMap(({ leader, partition }) => (leader === broker ? partition : []));
@@ -151,7 +151,7 @@ export class ShareFetcher {
     return [...this.#partitions.values()].flatMap((partition) => {
       if (partition.hasFailed || this.#refused.has(partition)) return [];
       const leader = this.#leaderOf(partition);
-      if (leader < 0 || cluster.isOld) this.#refused.askForLeaders();
+      if (leader < 0 || cluster.isOld) this.#refused.requestLeaders();
       return leader < 0 ? [] : [{ leader, partition }];
     });
   }
@@ -160,7 +160,7 @@ export class ShareFetcher {
   #leaderOf(partition: ReadPartition): number {
     const { cluster } = this.#options;
     try {
-      const leader = leaderNow(cluster, partition);
+      const leader = currentLeader(cluster, partition);
       // The name may belong to another topic now, whose partitions the group assigns later.
       return cluster.metadata.topics.get(partition.topic)?.id === partition.topicId ? leader : -1;
     } catch (error) {
@@ -172,7 +172,8 @@ export class ShareFetcher {
   #refuse({ topicId, partition }: PartitionOfTopic, error: unknown): void {
     const state = this.#partitions.get(keyOf({ topicId, partition }));
     if (state === undefined) return;
-    if (passes(error)) this.#refused.add(state, error.message, { isNews: error.code !== "NOT_LEADER_OR_FOLLOWER" });
+    if (isRetriablePartitionError(error))
+      this.#refused.add(state, error.message, { isNews: error.code !== "NOT_LEADER_OR_FOLLOWER" });
     else {
       state.hasFailed = true;
       this.#options.failed(error);

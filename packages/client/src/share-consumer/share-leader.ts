@@ -22,9 +22,9 @@ import {
   fetchShared,
   missing,
   movedCodes,
-  type ShareAnswer,
-  type ShareFetchAnswer,
+  type ShareFetchResult,
   type ShareRequestContext,
+  type ShareResult,
   sessionCodes,
 } from "./share-requests.ts";
 import { type PartitionAcknowledgements, ShareSession } from "./share-session.ts";
@@ -42,7 +42,7 @@ export interface ShareLeaderOptions {
   readonly broker: number;
   readonly memberId: () => string;
   /** The partitions to fetch from this broker now; empty while nobody waits for records. */
-  readonly wanted: () => readonly PartitionOfTopic[];
+  readonly partitionsToFetch: () => readonly PartitionOfTopic[];
   /** Whether nobody takes records now. Prefetched records are then released instead of having their locks renewed. */
   readonly isResting: () => boolean;
   readonly arrived: (records: LockedRecords) => void;
@@ -66,13 +66,13 @@ export class ShareLeader {
   readonly #locks: Locks;
   readonly #pending = new PendingAcknowledgements();
   /** Set while acknowledgements wait for a fetch that carries them. */
-  #patience: Timer | undefined;
+  #acknowledgementTimer: Timer | undefined;
   #isDue = false;
   #isBusy = false;
   /** Whether the request in flight has acknowledgements. */
   #isAcknowledging = false;
   #isClosing = false;
-  #answered: (() => void)[] = [];
+  #responseWaiters: (() => void)[] = [];
 
   constructor(options: ShareLeaderOptions) {
     const { world } = options.cluster;
@@ -96,25 +96,25 @@ export class ShareLeader {
     while (!this.#pending.isEmpty || this.#isAcknowledging) {
       this.#isDue = true;
       this.wake();
-      await this.#nextAnswer();
+      await this.#nextResponse();
     }
   }
 
   /** Sends the last acknowledgements, and releases all records that are still locked. It never rejects. */
   async close(deadline: Deadline): Promise<void> {
     this.#isClosing = true;
-    this.#patience?.cancel();
+    this.#acknowledgementTimer?.cancel();
     this.#locks.close();
     const { cluster, broker, settings } = this.#options;
     // A fetch without acknowledgements may wait for long, and the broker reads nothing else meanwhile.
     const isWaiting = this.#isBusy && !this.#isAcknowledging && !this.#locks.hasOpen;
     if (isWaiting && settings.fetchWaitMsMax > shortWaitMs)
       cluster.cut(broker, `fetches of consumer ${settings.number}`);
-    while (this.#isBusy && !deadline.isOver) await deadline.wait(this.#nextAnswer());
+    while (this.#isBusy && !deadline.isOver) await deadline.wait(this.#nextResponse());
     if (!this.#isBusy && this.#session.isOpen) {
       const acknowledged = this.#takePending();
-      const ask = () => acknowledgeShared(this.#context({ deadline }), this.#session.close(acknowledged));
-      await this.#send(acknowledged, ask, { isLast: true });
+      const send = () => acknowledgeShared(this.#context({ deadline }), this.#session.close(acknowledged));
+      await this.#send(acknowledged, send, { isLast: true });
     }
     this.#locks.drop();
     this.#wakeWaiting();
@@ -131,19 +131,19 @@ export class ShareLeader {
   }
 
   #wakeWaiting(): void {
-    for (const resolve of this.#answered.splice(0)) resolve();
+    for (const resolve of this.#responseWaiters.splice(0)) resolve();
   }
 
-  #nextAnswer(): Promise<void> {
-    return new Promise((resolve) => this.#answered.push(resolve));
+  #nextResponse(): Promise<void> {
+    return new Promise((resolve) => this.#responseWaiters.push(resolve));
   }
 
   /** Starts the next request. Returns undefined if there is nothing to do. */
   #next(): Promise<void> | undefined {
     if (this.#isClosing) return undefined;
-    const wanted = this.#options.wanted();
-    const isCarried = wanted.length > 0 && this.#pending.isOnlyOf(wanted);
-    if (!this.#pending.isEmpty && !isCarried && (this.#isDue || wanted.length > 0)) {
+    const requested = this.#options.partitionsToFetch();
+    const isCarried = requested.length > 0 && this.#pending.isOnlyOf(requested);
+    if (!this.#pending.isEmpty && !isCarried && (this.#isDue || requested.length > 0)) {
       const acknowledged = this.#takePending();
       return this.#send(acknowledged, () =>
         acknowledgeShared(this.#context(), this.#session.acknowledge(acknowledged)),
@@ -153,7 +153,7 @@ export class ShareLeader {
     if (this.#options.isResting()) for (const locked of aging) locked.release();
     const kept = aging.filter(({ isDone }) => !isDone);
     if (kept.length > 0) return this.#renew(kept);
-    return wanted.length > 0 ? this.#fetch(wanted) : undefined;
+    return requested.length > 0 ? this.#fetch(requested) : undefined;
   }
 
   /** A fetch may take `waitMs` longer, because the broker waits for records. */
@@ -167,25 +167,29 @@ export class ShareLeader {
 
   #takePending(): PartitionAcknowledgements[] {
     this.#isDue = false;
-    this.#patience?.cancel();
-    this.#patience = undefined;
+    this.#acknowledgementTimer?.cancel();
+    this.#acknowledgementTimer = undefined;
     return this.#pending.take();
   }
 
-  #fetch(wanted: readonly PartitionOfTopic[]): Promise<void> {
+  #fetch(requested: readonly PartitionOfTopic[]): Promise<void> {
     const { refused, fetched } = this.#options;
     const acknowledged = this.#takePending();
     const waitMs = this.#waitMsOf(acknowledged);
     return this.#send(acknowledged, async () => {
       try {
-        const answer = await fetchShared(this.#context({ waitMs }), this.#session.fetch(wanted, acknowledged), waitMs);
-        this.#locks.lockMs = answer.lockMs > 0 ? answer.lockMs : this.#locks.lockMs;
-        for (const partition of wanted) this.#receive(partition, answer);
-        return answer;
+        const response = await fetchShared(
+          this.#context({ waitMs }),
+          this.#session.fetch(requested, acknowledged),
+          waitMs,
+        );
+        this.#locks.lockMs = response.lockMs > 0 ? response.lockMs : this.#locks.lockMs;
+        for (const partition of requested) this.#receive(partition, response);
+        return response;
       } catch (error) {
         // If the session was lost, a new one is opened immediately.
         const isOver = KafkaError.is(error) && sessionCodes.has(error.code) && this.#session.isOpen;
-        if (!isOver) for (const partition of wanted) refused(partition, error);
+        if (!isOver) for (const partition of requested) refused(partition, error);
         throw error;
       } finally {
         fetched();
@@ -204,7 +208,7 @@ export class ShareLeader {
     return Math.floor(Math.min(fetchWaitMsMax, longestMs));
   }
 
-  #receive(partition: PartitionOfTopic, { partitions }: ShareFetchAnswer): void {
+  #receive(partition: PartitionOfTopic, { partitions }: ShareFetchResult): void {
     const data = partitions.get(keyOf(partition));
     if (data === undefined) return;
     const { errorCode: code, errorMessage, records, acquiredRecords } = data;
@@ -239,7 +243,7 @@ export class ShareLeader {
       return;
     }
     this.#pending.add(partition, range);
-    this.#patience ??= this.#options.cluster.world.clock.setTimer(acknowledgementWaitMs, () => {
+    this.#acknowledgementTimer ??= this.#options.cluster.world.clock.setTimer(acknowledgementWaitMs, () => {
       this.#isDue = true;
       this.wake();
     });
@@ -248,15 +252,15 @@ export class ShareLeader {
   /** Sends a request with these acknowledgements and handles the rejected ones. It never rejects. */
   async #send(
     acknowledged: readonly PartitionAcknowledgements[],
-    ask: () => Promise<ShareAnswer>,
+    send: () => Promise<ShareResult>,
     { isLast = false }: { readonly isLast?: boolean } = {},
   ): Promise<void> {
     this.#isAcknowledging = acknowledged.length > 0;
-    const answer = await this.#ask(acknowledged, ask);
+    const response = await this.#request(acknowledged, send);
     this.#isAcknowledging = false;
-    if (answer === undefined) return;
+    if (response === undefined) return;
     const again = acknowledged.filter((each) => {
-      const error = errorOf(answer, each.partition);
+      const error = errorOf(response, each.partition);
       if (error === undefined) return false;
       // The broker keeps the records locked while it cannot store their acknowledgements.
       const mayCount = error.retriable && !movedCodes.has(error.code) && !isLast;
@@ -272,10 +276,10 @@ export class ShareLeader {
     for (const { partition, ranges } of aging)
       for (const range of ranges) renewals.add(partition, { ...range, type: acknowledgeType.renew });
     const request = this.#session.acknowledge(renewals.take());
-    const answer = await this.#ask([], () => acknowledgeShared(this.#context(), request, { isRenewal: true }));
+    const response = await this.#request([], () => acknowledgeShared(this.#context(), request, { isRenewal: true }));
     let mayCount = false;
     for (const locked of aging) {
-      const error = answer === undefined ? missing : errorOf(answer, locked.partition);
+      const error = response === undefined ? missing : errorOf(response, locked.partition);
       if (error === undefined) this.#locks.renewed(locked);
       else if (error.retriable) mayCount = true;
       else locked.isRenewable = false;
@@ -284,14 +288,14 @@ export class ShareLeader {
   }
 
   /** Returns undefined if the session was lost, or if the broker is too old for the request. */
-  async #ask(
+  async #request(
     acknowledged: readonly PartitionAcknowledgements[],
-    ask: () => Promise<ShareAnswer>,
-  ): Promise<ShareAnswer | undefined> {
+    send: () => Promise<ShareResult>,
+  ): Promise<ShareResult | undefined> {
     try {
-      const answer = await ask();
-      this.#session.answered();
-      return answer;
+      const response = await send();
+      this.#session.handleResponse();
+      return response;
     } catch (error) {
       // The request was not sent, so the session is unchanged.
       if (KafkaError.is(error) && error.code === "UNSUPPORTED_VERSION") return undefined;

@@ -37,27 +37,27 @@ export function shareMembership(options: ShareMembershipOptions): EpochMembershi
     instanceId: undefined,
     nameOf: keyOf,
     waitsFor: () => false,
-    async ask({ memberId, epoch, isJoining, owned }, deadline) {
+    async send({ memberId, epoch, isJoining, owned }, deadline) {
       if (epoch >= 0) topics.renew(cluster);
       const names = epoch < 0 ? [] : (topics.known(cluster) ?? (await topics.now(cluster, deadline)));
-      const wanted = names.join();
-      const isNew = isJoining || (epoch > 0 && (wanted !== subscribed || owned !== null));
+      const requested = names.join();
+      const isNew = isJoining || (epoch > 0 && (requested !== subscribed || owned !== null));
       const message = {
         ...{ groupId, memberId, memberEpoch: epoch },
         rackId: isJoining ? rack || null : null,
         subscribedTopicNames: isNew ? [...names] : null,
       };
       const how = { deadline, purpose: `group of consumer ${settings.number}` } as const;
-      const answer = await cluster.ask({ group: groupId }, api, () => message, how);
-      if (answer.errorCode !== errorCode.NONE)
-        throw KafkaError.ofCode(answer.errorCode, `heartbeat to group ${groupId}`, answer.errorMessage);
-      subscribed = wanted;
-      const assigned = answer.assignment?.topicPartitions;
+      const response = await cluster.send({ group: groupId }, api, () => message, how);
+      if (response.errorCode !== errorCode.NONE)
+        throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);
+      subscribed = requested;
+      const assigned = response.assignment?.topicPartitions;
       if (isJoining) intervalMs = firstIntervalMs;
-      intervalMs = assigned !== undefined && assigned.length > 0 ? answer.heartbeatIntervalMs : 2 * intervalMs;
+      intervalMs = assigned !== undefined && assigned.length > 0 ? response.heartbeatIntervalMs : 2 * intervalMs;
       return {
-        memberEpoch: answer.memberEpoch,
-        heartbeatIntervalMs: Math.min(intervalMs, answer.heartbeatIntervalMs),
+        memberEpoch: response.memberEpoch,
+        heartbeatIntervalMs: Math.min(intervalMs, response.heartbeatIntervalMs),
         assignment: assigned === undefined ? null : () => partitionsOf(cluster, assigned),
       };
     },

@@ -22,7 +22,7 @@ const fetchApi = { request: shareFetchRequest, response: shareFetchResponse };
 const renewVersion = 2;
 const acquireModes = { batch_optimized: 0, record_limit: 1 } as const;
 /** The timeout of a request, in addition to the time that the broker may wait for records. */
-const answerMsMax = 30_000;
+const responseMsMax = 30_000;
 
 /** After these errors the records are no longer locked for this member, so the acknowledgements are not retried. */
 export const movedCodes: ReadonlySet<string> = new Set([
@@ -54,13 +54,13 @@ export interface ShareRequestContext {
  */
 type Verdicts = ReadonlyMap<string, KafkaError | undefined>;
 
-export interface ShareAnswer {
+export interface ShareResult {
   readonly errors: Verdicts;
   /** The duration of a lock; 0 if the broker does not report it. */
   readonly lockMs: number;
 }
 
-export interface ShareFetchAnswer extends ShareAnswer {
+export interface ShareFetchResult extends ShareResult {
   readonly partitions: ReadonlyMap<string, ShareFetchResponsePartitionData>;
 }
 
@@ -69,7 +69,7 @@ export async function fetchShared(
   context: ShareRequestContext,
   session: SessionFetch,
   waitMsMax: number,
-): Promise<ShareFetchAnswer> {
+): Promise<ShareFetchResult> {
   const { cluster, settings, broker, memberId, deadline } = context;
   const { group: groupId, recordsMax, acquireMode } = settings;
   const limits = {
@@ -80,19 +80,19 @@ export async function fetchShared(
     batchSize: recordsMax,
   };
   const api = acquireMode === "record_limit" ? { ...fetchApi, lowestVersion: renewVersion } : fetchApi;
-  const answer = await cluster.ask(
+  const response = await cluster.send(
     { broker },
     api,
     (version) => ({
       ...{ groupId, memberId, ...session, ...limits },
       ...(version >= renewVersion ? { shareAcquireMode: acquireModes[acquireMode] } : {}),
     }),
-    { deadline, purpose: `fetches of consumer ${settings.number}`, requestTimeoutMs: waitMsMax + answerMsMax },
+    { deadline, purpose: `fetches of consumer ${settings.number}`, requestTimeoutMs: waitMsMax + responseMsMax },
   );
-  checkWhole(answer, "ShareFetch");
-  await loadPart(async () => loadCodecs(answer));
+  checkWhole(response, "ShareFetch");
+  await loadPart(async () => loadCodecs(response));
   const partitions = new Map(
-    answer.responses.flatMap(({ topicId, partitions: ofTopic }) =>
+    response.responses.flatMap(({ topicId, partitions: ofTopic }) =>
       ofTopic.map((data) => [keyOf({ topicId, partition: data.partitionIndex }), data] as const),
     ),
   );
@@ -102,7 +102,7 @@ export async function fetchShared(
       errorOfCode(acknowledgeErrorCode, acknowledgeErrorMessage),
     ]),
   );
-  return { partitions, errors, lockMs: answer.acquisitionLockTimeoutMs };
+  return { partitions, errors, lockMs: response.acquisitionLockTimeoutMs };
 }
 
 /** Rejects like `fetchShared`. A renewal needs Kafka 4.2. */
@@ -110,8 +110,8 @@ export async function acknowledgeShared(
   { cluster, settings, broker, memberId, deadline }: ShareRequestContext,
   session: SessionRequest,
   { isRenewal = false }: { readonly isRenewal?: boolean } = {},
-): Promise<ShareAnswer> {
-  const answer = await cluster.ask(
+): Promise<ShareResult> {
+  const response = await cluster.send(
     { broker },
     isRenewal ? { ...acknowledgeApi, lowestVersion: renewVersion } : acknowledgeApi,
     (version) => ({
@@ -120,28 +120,31 @@ export async function acknowledgeShared(
     }),
     { deadline, purpose: `fetches of consumer ${settings.number}` },
   );
-  checkWhole(answer, "ShareAcknowledge");
+  checkWhole(response, "ShareAcknowledge");
   const errors = new Map(
-    answer.responses.flatMap(({ topicId, partitions }) =>
+    response.responses.flatMap(({ topicId, partitions }) =>
       partitions.map(
         ({ partitionIndex: partition, errorCode: code, errorMessage }) =>
           [keyOf({ topicId, partition }), errorOfCode(code, errorMessage)] as const,
       ),
     ),
   );
-  return { errors, lockMs: answer.acquisitionLockTimeoutMs };
+  return { errors, lockMs: response.acquisitionLockTimeoutMs };
 }
 
 function errorOfCode(code: number, message: string | null): KafkaError | undefined {
   return code === errorCode.NONE ? undefined : KafkaError.ofCode(code, "an acknowledgement", message);
 }
 
-function checkWhole(answer: { readonly errorCode: number; readonly errorMessage: string | null }, what: string): void {
-  if (answer.errorCode !== errorCode.NONE) throw KafkaError.ofCode(answer.errorCode, what, answer.errorMessage);
+function checkWhole(
+  response: { readonly errorCode: number; readonly errorMessage: string | null },
+  what: string,
+): void {
+  if (response.errorCode !== errorCode.NONE) throw KafkaError.ofCode(response.errorCode, what, response.errorMessage);
 }
 
 /** Returns undefined if the acknowledgements of the partition were accepted. */
-export function errorOf({ errors }: ShareAnswer, partition: PartitionOfTopic): KafkaError | undefined {
+export function errorOf({ errors }: ShareResult, partition: PartitionOfTopic): KafkaError | undefined {
   const key = keyOf(partition);
   return errors.has(key) ? errors.get(key) : missing;
 }

@@ -51,12 +51,12 @@ export class ShareSession {
   }
 
   /** The broker remembers the partitions, so the request lists only added and removed ones. */
-  fetch(wanted: readonly PartitionOfTopic[], acknowledged: readonly PartitionAcknowledgements[]): SessionFetch {
+  fetch(requested: readonly PartitionOfTopic[], acknowledged: readonly PartitionAcknowledgements[]): SessionFetch {
     const before = this.#partitions;
-    const now = new Map(wanted.map((partition) => [keyOf(partition), partition]));
+    const now = new Map(requested.map((partition) => [keyOf(partition), partition]));
     this.#partitions = now;
     const acknowledgedKeys = new Set(acknowledged.map(({ partition }) => keyOf(partition)));
-    const added = wanted.filter(
+    const added = requested.filter(
       (partition) => !before.has(keyOf(partition)) && !acknowledgedKeys.has(keyOf(partition)),
     );
     const gone = [...before.values()].filter((partition) => !now.has(keyOf(partition)));
@@ -79,7 +79,7 @@ export class ShareSession {
     return { shareSessionEpoch: closingEpoch, topics: byTopicId(acknowledged, named) };
   }
 
-  answered(): void {
+  handleResponse(): void {
     this.#epoch = nextSessionEpoch(this.#epoch);
   }
 

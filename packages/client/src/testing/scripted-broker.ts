@@ -1,6 +1,6 @@
 /**
- * A broker for tests, in the simulated world. For each API the test has a function that returns the answer, and the
- * broker remembers all requests. When the function returns undefined, the request never gets an answer. When it returns a
+ * A broker for tests, in the simulated world. For each API the test has a function that returns the response, and the
+ * broker remembers all requests. When the function returns undefined, the request never gets a response. When it returns a
  * promise, the broker reads nothing more from this connection until that is settled, nor while it throttles the client
  * (`throttleTimeMs`), as Kafka's do.
  */
@@ -17,22 +17,22 @@ import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-reques
 import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import { ConnectionCounts, type FrameConnection, type FrameListener, listenForFrames } from "@samsa/transport";
 
-type Answered<Response> = Encodable<Response> | undefined;
+type ScriptedResponse<Response> = Encodable<Response> | undefined;
 
 interface ScriptedApi {
   readonly request: MessageCodec<unknown>;
   readonly response: MessageCodec<unknown>;
-  readonly answer: (request: unknown) => Answered<unknown> | Promise<Answered<unknown>>;
+  readonly handler: (request: unknown) => ScriptedResponse<unknown> | Promise<ScriptedResponse<unknown>>;
 }
 
-export interface Asked {
+export interface ReceivedRequest {
   readonly api: string;
   readonly atMs: number;
   readonly request: unknown;
 }
 
 export class ScriptedBroker {
-  readonly asked: Asked[] = [];
+  readonly received: ReceivedRequest[] = [];
   readonly #world: World;
   readonly #apis = new Map<number, ScriptedApi>();
   readonly #open = new Set<FrameConnection>();
@@ -41,7 +41,7 @@ export class ScriptedBroker {
 
   constructor(world: World) {
     this.#world = world;
-    this.answers(apiVersionsRequest, apiVersionsResponse, () => ({
+    this.on(apiVersionsRequest, apiVersionsResponse, () => ({
       apiKeys: [...this.#apis.values()].map(({ request }) => ({
         apiKey: request.apiKey,
         minVersion: request.lowestVersion,
@@ -50,19 +50,19 @@ export class ScriptedBroker {
     }));
   }
 
-  /** Sets the answer to this API, and replaces an earlier one. */
-  answers<Request, Response>(
+  /** Sets the response to this API, and replaces an earlier one. */
+  on<Request, Response>(
     request: MessageCodec<Request>,
     response: MessageCodec<Response>,
-    answer: (request: Request) => Answered<Response> | Promise<Answered<Response>>,
+    handler: (request: Request) => ScriptedResponse<Response> | Promise<ScriptedResponse<Response>>,
   ): this {
-    this.#apis.set(request.apiKey, { request, response, answer } as unknown as ScriptedApi);
+    this.#apis.set(request.apiKey, { request, response, handler } as unknown as ScriptedApi);
     return this;
   }
 
   /** Counts the requests to the API since the time. */
   count(api: string, sinceMs = 0): number {
-    return this.asked.filter((each) => each.api === api && each.atMs >= sinceMs).length;
+    return this.received.filter((each) => each.api === api && each.atMs >= sinceMs).length;
   }
 
   async listen(port = 9092): Promise<this> {
@@ -86,10 +86,10 @@ export class ScriptedBroker {
             unread.push(bytes);
             return;
           }
-          const answering = this.#take(connection, bytes);
-          if (answering === undefined) return;
+          const responding = this.#take(connection, bytes);
+          if (responding === undefined) return;
           unread = [];
-          void answering.then(() => {
+          void responding.then(() => {
             const waiting = unread ?? [];
             unread = undefined;
             for (const next of waiting) read(next);
@@ -134,22 +134,22 @@ export class ScriptedBroker {
       connection.refuse(`the test has no response for API ${header.apiKey}`);
       return undefined;
     }
-    const { request, response, answer } = api;
+    const { request, response, handler } = api;
     const message = request.decode(new Reader(frame, header.bodyStart), header.apiVersion);
-    this.asked.push({
+    this.received.push({
       api: request.name.replace(/Request$/, ""),
       atMs: this.#world.clock.monotonicMs(),
       request: message,
     });
     const version = header.apiKey === apiKey.API_VERSIONS ? Math.min(3, header.apiVersion) : header.apiVersion;
-    const send = (answered: Answered<unknown>): Promise<void> | undefined => {
-      if (answered === undefined || !this.#open.has(connection)) return undefined;
-      connection.send(encodeResponseFrame(response, version, header.correlationId, answered));
-      const { throttleTimeMs = 0 } = answered as { readonly throttleTimeMs?: number };
+    const send = (result: ScriptedResponse<unknown>): Promise<void> | undefined => {
+      if (result === undefined || !this.#open.has(connection)) return undefined;
+      connection.send(encodeResponseFrame(response, version, header.correlationId, result));
+      const { throttleTimeMs = 0 } = result as { readonly throttleTimeMs?: number };
       if (throttleTimeMs === 0) return undefined;
       return sleep(this.#world.clock, throttleTimeMs);
     };
-    const answered = answer(message);
-    return answered instanceof Promise ? answered.then(send) : send(answered);
+    const result = handler(message);
+    return result instanceof Promise ? result.then(send) : send(result);
   }
 }

@@ -23,7 +23,7 @@ export interface ValueType<T> {
    * The headers that belong to such a key or value, for types whose bytes do not say everything. They replace headers
    * with the same names, which may be there from a record that is passed on; with an undefined value they only remove.
    */
-  headers?(part: "key" | "value"): readonly OwnHeader[];
+  headers?(part: "key" | "value"): readonly TypeHeader[];
   /** Whether null is allowed. In a compacted topic a null value deletes its key. */
   readonly isNullable?: boolean;
 }
@@ -35,7 +35,7 @@ export interface RecordOrigin {
   header(name: string): Buffer | null | undefined;
 }
 
-export interface OwnHeader {
+export interface TypeHeader {
   readonly key: string;
   readonly value: Uint8Array | undefined;
 }

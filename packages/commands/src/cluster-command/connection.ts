@@ -80,8 +80,8 @@ export function withAdmin<Result>(
   options: ClusterOptions,
   work: (admin: Admin, kafka: Kafka) => Promise<Result>,
 ): Promise<Result> {
-  const patienceMs = (options.timeout ?? usualTimeoutMs) * patienceShare;
-  return withKafka(options, (kafka) => work(kafka.admin({ patienceMs }), kafka));
+  const brokerTimeoutMs = (options.timeout ?? usualTimeoutMs) * patienceShare;
+  return withKafka(options, (kafka) => work(kafka.admin({ brokerTimeoutMs }), kafka));
 }
 
 /** Parses an integer option. Throws commander's error for anything else. */

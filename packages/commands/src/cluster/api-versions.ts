@@ -48,7 +48,7 @@ async function apisOf(kafka: Kafka, broker: number, { timeout = 0 }: ClusterOpti
   const { cluster } = kafka;
   const message = () => ({ clientSoftwareName: "samsa", clientSoftwareVersion: "admin" });
   const deadline = new Deadline(cluster.world.clock, timeout);
-  const { apiKeys } = await cluster.ask({ broker }, versionsApi, message, { deadline });
+  const { apiKeys } = await cluster.send({ broker }, versionsApi, message, { deadline });
   const served = new Map(apiKeys.map((api) => [api.apiKey, api]));
   return apis
     .filter((api) => api.broker)

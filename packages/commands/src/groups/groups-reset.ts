@@ -3,7 +3,7 @@
  * changes; --execute applies them.
  */
 import { readFileSync } from "node:fs";
-import type { Admin, OffsetGoal, Outcome, TopicPartition } from "@samsa/client";
+import type { Admin, OffsetResetTarget, Outcome, TopicPartition } from "@samsa/client";
 import { callersPath } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { partitionsOf } from "../cluster-command/partition-names.ts";
@@ -127,16 +127,16 @@ async function offsetsToSet(
   const partitions =
     "offsets" in goal || options.allTopics === true ? undefined : await partitionsOf(admin, options.topic ?? []);
   const planned = succeeded(terminal, await admin.groups.planOffsets(group, goal, partitions && { partitions }));
-  return planned.map(({ topic, partition, offset, wanted, startOffset, endOffset }) => {
-    if (offset !== wanted)
+  return planned.map(({ topic, partition, offset, requestedOffset, startOffset, endOffset }) => {
+    if (offset !== requestedOffset)
       terminal.writeMessage(
-        `${topic}-${partition} has offsets ${startOffset} to ${endOffset}: using ${offset} instead of ${wanted}.`,
+        `${topic}-${partition} has offsets ${startOffset} to ${endOffset}: using ${offset} instead of ${requestedOffset}.`,
       );
     return { topic, partition, offset };
   });
 }
 
-function goalOf(options: ResetOptions, group: string): OffsetGoal {
+function goalOf(options: ResetOptions, group: string): OffsetResetTarget {
   if (options.fromFile !== undefined) return { offsets: offsetsOfFile(options.fromFile, group) };
   if (options.toEarliest === true) return { to: "earliest" };
   if (options.toLatest === true) return { to: "latest" };

@@ -35,7 +35,7 @@ export async function describeServers(
 ) {
   const { cluster } = kafka;
   const deadline = new Deadline(cluster.world.clock, timeoutMs);
-  const send = () => cluster.ask(target, api, () => ({ includeServers: true }), { deadline });
+  const send = () => cluster.send(target, api, () => ({ includeServers: true }), { deadline });
   return target === "any" ? cluster.persist("describing the cluster", deadline, send) : send();
 }
 

@@ -34,7 +34,7 @@ export async function createTokenLogin(kafka: Kafka, broker: number): Promise<To
   const { id, hmac, owner: principal } = await tokens.create({ lifetimeMs });
   const deadline = new Deadline(cluster.world.clock, visibility.waitMsMax);
   const isVisible = async () => {
-    const response = await cluster.ask({ broker }, describeApi, () => ({ owners: null }), { deadline });
+    const response = await cluster.send({ broker }, describeApi, () => ({ owners: null }), { deadline });
     return response.tokens.some(({ tokenId }) => tokenId === id);
   };
   while (!(await isVisible())) await deadline.sleep(visibility.pollMs);

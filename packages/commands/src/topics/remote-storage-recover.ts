@@ -104,7 +104,7 @@ async function repeat(
     const answer = await cluster.persist(
       "recovering topics",
       deadline,
-      () => cluster.ask({ broker }, api, () => request, { deadline }),
+      () => cluster.send({ broker }, api, () => request, { deadline }),
       { broker },
     );
     if (answer.errorCode !== errorCode.NONE)

@@ -12,7 +12,7 @@ const answerMsMax = 10_000;
 export async function servedRequests({ cluster }: Kafka): Promise<string[]> {
   const message = () => ({ clientSoftwareName: "samsa", clientSoftwareVersion: "introduction" });
   const deadline = new Deadline(cluster.world.clock, answerMsMax);
-  const { apiKeys } = await cluster.ask("any", versionsApi, message, { deadline });
+  const { apiKeys } = await cluster.send("any", versionsApi, message, { deadline });
   const served = new Set(apiKeys.map((api) => api.apiKey));
   return apis.filter(({ key }) => served.has(key)).map(({ name }) => kafkaName(name));
 }

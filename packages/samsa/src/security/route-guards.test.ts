@@ -249,7 +249,7 @@ test(`no route shows or changes more than the permission of its user allows (SAM
   for (const username of users) {
     const sasl = { mechanism: "PLAIN", username, password: "secret" } as const;
     await using page = new Kafka({ brokers: urls.gateway ?? "", sasl, logger: silentLogger });
-    const [own] = await page.admin().acls.ownOperations(["pay"]);
+    const [own] = await page.admin().acls.authorizedOperations(["pay"]);
     assert.equal(own?.operations?.has("READ") === true, username === "TOPIC-READ", `${username} at the gateway`);
   }
   const referring = { schema: '"R"', references: [{ name: "R", subject: "other-value", version: 1 }] };

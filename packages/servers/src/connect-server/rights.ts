@@ -25,7 +25,7 @@ export function rightsOf(user: string, kafka: Kafka): Rights {
     const { cluster } = kafka;
     const deadline = new Deadline(cluster.world.clock, answerMsMax);
     const message = { includeClusterAuthorizedOperations: true };
-    const answer = await cluster.ask("any", api, () => message, { deadline });
+    const answer = await cluster.send("any", api, () => message, { deadline });
     if ((answer.clusterAuthorizedOperations & (1 << operations[right])) !== 0) return;
     throw new ConnectError(403, `User:${user} has no permission to ${right} the cluster.`);
   };

@@ -14,7 +14,7 @@ import type { RegistryOfPage } from "./schema-reader.ts";
 import type { TablesOfPage } from "./tables-catalog.ts";
 
 /** How long one unresponsive broker may delay the answers of the others. */
-const patienceMs = 2000;
+const brokerTimeoutMs = 2000;
 
 export interface PageServerOptions {
   /** One client for all visitors, or the function that logs in each of them. */
@@ -55,6 +55,6 @@ export async function createPageServer(options: PageServerOptions): ReturnType<t
     const server = await createConsoleServer({ ...page, surroundings, people });
     return server.addHook("onClose", () => people.close());
   }
-  const context = { ...surroundings, kafka: login, admin: login.admin({ patienceMs }) };
+  const context = { ...surroundings, kafka: login, admin: login.admin({ brokerTimeoutMs }) };
   return createConsoleServer({ ...page, context });
 }

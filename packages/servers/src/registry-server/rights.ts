@@ -39,7 +39,7 @@ function topicOf(subject: Subject, schemasTopic: string): string {
 /** `kafka` is logged in as the user. */
 export function rightsOf(user: string, kafka: Kafka, schemasTopic: string): Rights {
   const own = async (topics: ReadonlySet<string>) => {
-    const answered = await kafka.admin().acls.ownOperations([...topics]);
+    const answered = await kafka.admin().acls.authorizedOperations([...topics]);
     return new Map(answered.map((topic) => [topic.name, topic]));
   };
   return {
@@ -77,6 +77,6 @@ async function mayWriteMissing(kafka: Kafka, name: string): Promise<boolean> {
   const deadline = new Deadline(cluster.world.clock, answerMsMax);
   const topicData = [{ name, partitionData: [{ index: 0, records: Buffer.alloc(0) }] }];
   const message = { transactionalId: null, acks: -1, timeoutMs: answerMsMax, topicData };
-  const { responses } = await cluster.ask("any", produceApi, () => message, { deadline });
+  const { responses } = await cluster.send("any", produceApi, () => message, { deadline });
   return responses[0]?.partitionResponses[0]?.errorCode !== errorCode.TOPIC_AUTHORIZATION_FAILED;
 }

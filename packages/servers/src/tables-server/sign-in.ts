@@ -56,11 +56,11 @@ function rightsOf(user: string, kafka: Kafka): CatalogRights {
   const { acls } = kafka.admin();
   return {
     async readable(topics) {
-      const answered = topics.length === 0 ? [] : await acls.ownOperations(topics);
+      const answered = topics.length === 0 ? [] : await acls.authorizedOperations(topics);
       return new Set(answered.filter(({ operations }) => operations?.has("READ")).map(({ name }) => name));
     },
     async require(right, topic) {
-      const [found] = topic === undefined ? [] : await acls.ownOperations([topic]);
+      const [found] = topic === undefined ? [] : await acls.authorizedOperations([topic]);
       if (found?.operations?.has(right) === true) return;
       const which = topic === undefined ? "the topic of this table" : `the topic ${topic}`;
       throw new HttpError(403, `User:${user} has no permission to ${right} ${which}.`);

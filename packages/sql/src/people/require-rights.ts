@@ -16,7 +16,7 @@ export async function requireRights(
     ...deletes.map((name) => ({ name, operation: "DELETE" }) as const),
   ];
   const names = new Set(wanted.map(({ name }) => name));
-  const own = new Map((await kafka.admin().acls.ownOperations([...names])).map((topic) => [topic.name, topic]));
+  const own = new Map((await kafka.admin().acls.authorizedOperations([...names])).map((topic) => [topic.name, topic]));
   for (const { name, operation } of wanted) {
     const topic = own.get(name);
     if (topic?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION" || topic?.operations?.has(operation) === true) continue;
@@ -27,7 +27,7 @@ export async function requireRights(
 
 /** Whether the user has all permissions for the topics. In practice only super users do. */
 export async function mayDoEverything({ kafka }: Person, topics: readonly string[]): Promise<boolean> {
-  const own = await kafka.admin().acls.ownOperations(topics);
+  const own = await kafka.admin().acls.authorizedOperations(topics);
   return own.every(({ operations }) => operations !== undefined && operations.size >= topicOperations);
 }
 

@@ -10,8 +10,8 @@ import {
   type AssignmentOwner,
   type Commit,
   type EpochMembership,
+  isRetriableGroupError,
   type OffsetToCommit,
-  passesWithRebalance,
 } from "@samsa/client/internals";
 import type { Clock, Logger } from "@samsa/env";
 import { type AssignedTask, taskName } from "../group/assigned-task.ts";
@@ -371,7 +371,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
       KafkaError.is(error) &&
       (refused?.seek(error) === true ||
         error.retriable ||
-        passesWithRebalance(error) ||
+        isRetriableGroupError(error) ||
         isTransactionLost(error) ||
         error.code === "TIMED_OUT");
     if (!passes) throw error;

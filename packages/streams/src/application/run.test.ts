@@ -362,7 +362,7 @@ test("a streams group with different co-partition groups is taken over", async (
   const joining = { topology: { epoch: 0, subtopologies }, processId: "other", rebalanceTimeoutMs: 1000 };
   for (const part of [{ memberEpoch: 0, ...joining }, { memberEpoch: -1 }]) {
     const message = () => ({ ...member, ...part });
-    const { errorMessage } = await kafka.cluster.ask({ group: "alike" }, heartbeat, message, { deadline });
+    const { errorMessage } = await kafka.cluster.send({ group: "alike" }, heartbeat, message, { deadline });
     assert.equal(errorMessage, null);
   }
   await using application = await start("alike", builder);

@@ -23,7 +23,7 @@ export async function describeGroup(
     `describing the group ${groupId}`,
     deadline,
     async () => {
-      const response = await kafka.cluster.ask(target, api, () => message, { deadline });
+      const response = await kafka.cluster.send(target, api, () => message, { deadline });
       const [group] = response.groups;
       // The group does not exist yet, or has another type. In that case joining it returns the more specific error.
       if (group === undefined || group.errorCode === errorCode.GROUP_ID_NOT_FOUND) return undefined;

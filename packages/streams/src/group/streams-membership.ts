@@ -77,8 +77,8 @@ export function streamsMembership(options: StreamsMembershipOptions): EpochMembe
       isWaitingForClassicMembers = true;
       return true;
     },
-    async ask(member, deadline) {
-      const response = await cluster.ask({ group: groupId }, api, () => message(options, member, endpointsEpoch), {
+    async send(member, deadline) {
+      const response = await cluster.send({ group: groupId }, api, () => message(options, member, endpointsEpoch), {
         deadline,
       });
       if (response.errorCode === errorCode.INVALID_REQUEST && member.isJoining && !wasGraphRefused) {

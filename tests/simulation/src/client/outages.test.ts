@@ -58,9 +58,9 @@ test("while a group's coordinator and that of transactions cannot be found, ever
   scene.play(async () => {
     await scene.createTopic("unfound", 2);
     const kafka = scene.connect();
-    const ask = kafka.cluster.ask.bind(kafka.cluster);
+    const ask = kafka.cluster.send.bind(kafka.cluster);
     let isFound = false;
-    kafka.cluster.ask = async (...asked) => {
+    kafka.cluster.send = async (...asked) => {
       const answer = await ask(...asked);
       if (asked[1].request.name !== "FindCoordinatorRequest" || isFound) return answer;
       const { coordinators } = answer as { coordinators: object[] };
@@ -209,8 +209,8 @@ test("a producer that may not have an id fails each call at once", () =>
   scene.play(async () => {
     await scene.createTopic("forbidden", 0);
     const kafka = scene.connect();
-    const ask = kafka.cluster.ask.bind(kafka.cluster);
-    kafka.cluster.ask = async (...asked) => {
+    const ask = kafka.cluster.send.bind(kafka.cluster);
+    kafka.cluster.send = async (...asked) => {
       const answer = await ask(...asked);
       if (asked[1].request.name === "InitProducerIdRequest")
         Object.assign(answer as object, { errorCode: errorCode.CLUSTER_AUTHORIZATION_FAILED });

@@ -31,8 +31,8 @@ interface Troubles {
 
 function troubled({ cluster }: Kafka): Troubles {
   const troubles: Troubles = { isMetadataLost: false, refused: -1, fetched: undefined };
-  const ask = cluster.ask.bind(cluster) as (...asked: Parameters<typeof cluster.ask>) => Promise<unknown>;
-  cluster.ask = (async (...asked) => {
+  const ask = cluster.send.bind(cluster) as (...asked: Parameters<typeof cluster.send>) => Promise<unknown>;
+  cluster.send = (async (...asked) => {
     const { name } = asked[1].request;
     if (name === "MetadataRequest" && troubles.isMetadataLost) {
       await sleep(2000);
@@ -48,7 +48,7 @@ function troubled({ cluster }: Kafka): Troubles {
     troubles.fetched = undefined;
     fetched?.(fetch);
     return answer;
-  }) as typeof cluster.ask;
+  }) as typeof cluster.send;
   return troubles;
 }
 

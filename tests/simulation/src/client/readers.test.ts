@@ -21,9 +21,9 @@ test("committed offsets are asked for again when the member's epoch was old", ()
     await scene.createTopic("epochs", 3);
     await scene.kafka.admin().groups.alterOffsets("epochs", [{ topic: "epochs", partition: 0, offset: 1 }]);
     const refused = scene.connect();
-    const ask = refused.cluster.ask.bind(refused.cluster);
+    const ask = refused.cluster.send.bind(refused.cluster);
     let refusals = 3;
-    refused.cluster.ask = async (...asked) => {
+    refused.cluster.send = async (...asked) => {
       const answer = await ask(...asked);
       if (asked[1].request.name !== "OffsetFetchRequest" || refusals === 0) return answer;
       refusals--;

@@ -69,9 +69,9 @@ const cases = {
 /** Applies the case's fault to the client's requests of one API. */
 function disturb(kafka: Kafka, { api, fate, times = 1 }: Case): () => void {
   const { cluster } = kafka;
-  const ask = cluster.ask.bind(cluster);
+  const ask = cluster.send.bind(cluster);
   let left = times;
-  cluster.ask = async (target, asked, messageOf, options) => {
+  cluster.send = async (target, asked, messageOf, options) => {
     if (asked.request.name !== `${api}Request` || left === 0) return ask(target, asked, messageOf, options);
     left--;
     if (fate === "answer lost") await ask(target, asked, messageOf, options);
@@ -80,7 +80,7 @@ function disturb(kafka: Kafka, { api, fate, times = 1 }: Case): () => void {
     throw KafkaError.ofCode(errorCode[fate], api);
   };
   return () => {
-    cluster.ask = ask;
+    cluster.send = ask;
   };
 }
 

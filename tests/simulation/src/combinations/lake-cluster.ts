@@ -106,7 +106,7 @@ export class LakeCluster {
     for (;;) {
       const deadline = new Deadline(cluster.world.clock, waitMsMax);
       const request = () => ({ topics: [topic], validateOnly: false });
-      const { isReading, topics } = await cluster.ask({ broker: 1 }, recoverApi, request, { deadline });
+      const { isReading, topics } = await cluster.send({ broker: 1 }, recoverApi, request, { deadline });
       const [found] = topics;
       if (isReading || found?.state === recoveryState.waiting || found?.state === recoveryState.recovering) continue;
       assert.equal(found?.state, recoveryState.recovered, found?.errorMessage ?? "the topic is recovered");

@@ -14,9 +14,9 @@ import { describeAclsRequest } from "@samsa/protocol/messages/describe-acls-requ
 import { describeAclsResponse } from "@samsa/protocol/messages/describe-acls-response";
 import type { CallOptions } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { checkCode, type Outcome, outcomeByCode, type Requests, unanswered } from "../requests/requests.ts";
+import { checkCode, missingFromResponse, type Outcome, outcomeByCode, type Requests } from "../requests/requests.ts";
+import { type AuthorizedOperations, authorizedOperations } from "./authorized-operations.ts";
 import { type Operation, operations } from "./operations.ts";
-import { type OwnOperations, ownOperations } from "./own-operations.ts";
 import { refuseUndefined } from "./refuse-undefined.ts";
 
 const { MATCH: match, ...patternTypes } = aclPatternType;
@@ -62,7 +62,7 @@ export class AclsAdmin {
 
   async list(filter: AclFilter = {}, options: CallOptions = {}): Promise<Acl[]> {
     refuseUndefined(filter, "an ACL filter");
-    const { resources } = await this.#requests.ask({
+    const { resources } = await this.#requests.send({
       what: "listing the ACLs",
       target: "any",
       api: listApi,
@@ -77,8 +77,13 @@ export class AclsAdmin {
    * Returns the operations that this client itself is authorized for on each topic, whether by ACLs or by other
    * settings of the brokers.
    */
-  async ownOperations(topics: readonly string[], options: CallOptions = {}): Promise<OwnOperations[]> {
-    return ownOperations(this.#requests, topics, this.#requests.deadline(options));
+  async authorizedOperations(topics: readonly string[], options: CallOptions = {}): Promise<AuthorizedOperations[]> {
+    return authorizedOperations(this.#requests, topics, this.#requests.deadline(options));
+  }
+
+  /** @deprecated Use `authorizedOperations`. */
+  async ownOperations(topics: readonly string[], options: CallOptions = {}): Promise<AuthorizedOperations[]> {
+    return this.authorizedOperations(topics, options);
   }
 
   async create(acls: readonly AclToCreate[], options: CallOptions = {}): Promise<Outcome<Acl>[]> {
@@ -86,7 +91,7 @@ export class AclsAdmin {
       refuseUndefined(acl, "a permission");
       return { patternType: "LITERAL", host: "*", permissionType: "ALLOW", ...acl };
     });
-    const { results } = await this.#requests.ask({
+    const { results } = await this.#requests.send({
       what: "creating permissions",
       target: "controller",
       api: createApi,
@@ -101,7 +106,9 @@ export class AclsAdmin {
         })),
       }),
     });
-    return whole.map((acl, index) => outcomeByCode(acl, results[index] ?? unanswered, "creating an ACL", () => ({})));
+    return whole.map((acl, index) =>
+      outcomeByCode(acl, results[index] ?? missingFromResponse, "creating an ACL", () => ({})),
+    );
   }
 
   /** Deletes all rules that match one of the filters. */
@@ -118,7 +125,7 @@ export class AclsAdmin {
           "an empty filter would delete all ACLs of the cluster; specify at least one field",
         );
     }
-    const { filterResults } = await this.#requests.ask({
+    const { filterResults } = await this.#requests.send({
       what: "deleting permissions",
       target: "controller",
       api: deleteApi,
@@ -126,9 +133,9 @@ export class AclsAdmin {
       message: () => ({ filters: filters.map(messageOfFilter) }),
     });
     return filters.map((filter, index) => {
-      const { matchingAcls, ...answered } = filterResults[index] ?? { ...unanswered, matchingAcls: [] };
-      const failed = [answered, ...matchingAcls].find(({ errorCode }) => errorCode !== 0);
-      return outcomeByCode({ filter }, failed ?? answered, "deleting permissions", () => ({
+      const { matchingAcls, ...returned } = filterResults[index] ?? { ...missingFromResponse, matchingAcls: [] };
+      const failed = [returned, ...matchingAcls].find(({ errorCode }) => errorCode !== 0);
+      return outcomeByCode({ filter }, failed ?? returned, "deleting permissions", () => ({
         deleted: matchingAcls.map(aclOf),
       }));
     });
@@ -156,7 +163,7 @@ function codeOf<Name extends string>(codes: Readonly<Record<Name, number>>, name
   return code;
 }
 
-interface AnsweredAcl {
+interface AclResponse {
   readonly resourceType: number;
   readonly resourceName: string;
   readonly patternType: number;
@@ -166,7 +173,7 @@ interface AnsweredAcl {
   readonly permissionType: number;
 }
 
-function aclOf({ resourceName, principal, host, ...codes }: AnsweredAcl): Acl {
+function aclOf({ resourceName, principal, host, ...codes }: AclResponse): Acl {
   return {
     resourceType: nameOf(aclResourceType, codes.resourceType),
     resourceName,

@@ -5,7 +5,7 @@ import { describeClientQuotasRequest } from "@samsa/protocol/messages/describe-c
 import { describeClientQuotasResponse } from "@samsa/protocol/messages/describe-client-quotas-response";
 import type { CallOptions } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { checkCode, type Outcome, outcomeByCode, type Requests, unanswered } from "../requests/requests.ts";
+import { checkCode, missingFromResponse, type Outcome, outcomeByCode, type Requests } from "../requests/requests.ts";
 import type { ChangeOptions } from "../topics.ts";
 import { refuseUndefined } from "./refuse-undefined.ts";
 
@@ -66,7 +66,7 @@ export class QuotasAdmin {
     { isStrict = false, ...options }: DescribeQuotasOptions = {},
   ): Promise<Quota[]> {
     refuseUndefined(filter, "a quota filter");
-    const { entries } = await this.#requests.ask({
+    const { entries } = await this.#requests.send({
       what: "describing the quotas",
       target: "any",
       api: describeApi,
@@ -85,27 +85,32 @@ export class QuotasAdmin {
     { validateOnly = false, ...options }: ChangeOptions = {},
   ): Promise<Outcome<{ readonly entity: QuotaEntity }>[]> {
     const messages = changes.map(messageOfChange);
-    const { entries } = await this.#requests.ask({
+    const { entries } = await this.#requests.send({
       what: "changing quotas",
       target: "controller",
       api: alterApi,
       deadline: this.#requests.deadline(options),
       message: () => ({ entries: messages, validateOnly }),
     });
-    const answers = new Map(entries.map((entry) => [nameOf(entityOf(entry.entity)), entry]));
+    const responses = new Map(entries.map((entry) => [nameOf(entityOf(entry.entity)), entry]));
     return changes.map(({ entity }) => {
       const name = nameOf(entity);
-      return outcomeByCode({ entity }, answers.get(name) ?? unanswered, `changing the quotas of ${name}`, () => ({}));
+      return outcomeByCode(
+        { entity },
+        responses.get(name) ?? missingFromResponse,
+        `changing the quotas of ${name}`,
+        () => ({}),
+      );
     });
   }
 }
 
 function componentsOf(filter: QuotaFilter) {
   return fields.flatMap((field) => {
-    const wanted = filter[field];
-    if (wanted === undefined) return [];
-    const matchType = wanted === true ? matchTypes.any : wanted === null ? matchTypes.default : matchTypes.exact;
-    return [{ entityType: entityTypes[field], matchType, match: typeof wanted === "string" ? wanted : null }];
+    const requested = filter[field];
+    if (requested === undefined) return [];
+    const matchType = requested === true ? matchTypes.any : requested === null ? matchTypes.default : matchTypes.exact;
+    return [{ entityType: entityTypes[field], matchType, match: typeof requested === "string" ? requested : null }];
   });
 }
 

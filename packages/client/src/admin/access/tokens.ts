@@ -85,7 +85,7 @@ export class TokensAdmin {
     const { owner, renewers = [], lifetimeMs = unspecified } = options;
     const ownerParts = owner === undefined ? undefined : partsOf(owner);
     const renewerParts = renewers.map(partsOf);
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what: "creating a delegation token",
       target: "controller",
       api: ownerParts === undefined ? createApi : { ...createApi, lowestVersion: ownerVersion },
@@ -101,17 +101,17 @@ export class TokensAdmin {
       check: ({ errorCode }) => checkCode(errorCode, "CreateDelegationToken"),
     });
     return tokenOf({
-      ...answer,
-      issueTimestamp: answer.issueTimestampMs,
-      expiryTimestamp: answer.expiryTimestampMs,
-      maxTimestamp: answer.maxTimestampMs,
+      ...response,
+      issueTimestamp: response.issueTimestampMs,
+      expiryTimestamp: response.expiryTimestampMs,
+      maxTimestamp: response.maxTimestampMs,
       renewers: renewerParts,
     });
   }
 
   /** Renews the token. Returns when it expires. */
   async renew(hmac: string, { periodMs = unspecified, ...options }: RenewTokenOptions = {}): Promise<number> {
-    const { expiryTimestampMs } = await this.#requests.ask({
+    const { expiryTimestampMs } = await this.#requests.send({
       what: "renewing a delegation token",
       target: "controller",
       api: renewApi,
@@ -124,7 +124,7 @@ export class TokensAdmin {
 
   /** Expires the token, immediately or after `afterMs`. Returns when it expires. */
   async expire(hmac: string, { afterMs = unspecified, ...options }: ExpireTokenOptions = {}): Promise<number> {
-    const { expiryTimestampMs } = await this.#requests.ask({
+    const { expiryTimestampMs } = await this.#requests.send({
       what: "expiring a delegation token",
       target: "controller",
       api: expireApi,
@@ -137,13 +137,13 @@ export class TokensAdmin {
 
   /** Returns the tokens that the client owns, may renew, or has permission to describe. */
   async describe({ owners, ...options }: DescribeTokensOptions = {}): Promise<DelegationToken[]> {
-    const wanted = owners?.map(partsOf) ?? null;
-    const { tokens } = await this.#requests.ask({
+    const requested = owners?.map(partsOf) ?? null;
+    const { tokens } = await this.#requests.send({
       what: "describing the delegation tokens",
       target: "any",
       api: describeApi,
       deadline: this.#requests.deadline(options),
-      message: () => ({ owners: wanted }),
+      message: () => ({ owners: requested }),
       check: ({ errorCode }) => checkCode(errorCode, "DescribeDelegationToken"),
     });
     return tokens.map(tokenOf).toSorted((a, b) => a.issueTimestamp - b.issueTimestamp);
@@ -164,25 +164,25 @@ function partsOf(principal: string): Parts {
 
 const textOf = ({ principalType, principalName }: Parts) => `${principalType}:${principalName}`;
 
-type Answered = Omit<
+type ItemResponse = Omit<
   Awaited<ReturnType<typeof describeDelegationTokenResponse.decode>>["tokens"][number],
   "renewers"
 > & {
   readonly renewers: readonly Parts[];
 };
 
-function tokenOf(answered: Answered): DelegationToken {
-  const { tokenRequesterPrincipalType: principalType, tokenRequesterPrincipalName: principalName } = answered;
-  const owner = textOf(answered);
+function tokenOf(returned: ItemResponse): DelegationToken {
+  const { tokenRequesterPrincipalType: principalType, tokenRequesterPrincipalName: principalName } = returned;
+  const owner = textOf(returned);
   return {
-    id: answered.tokenId,
-    hmac: answered.hmac.toString("base64"),
+    id: returned.tokenId,
+    hmac: returned.hmac.toString("base64"),
     owner,
     // Older brokers create tokens only for the requester.
     requester: principalName === "" ? owner : textOf({ principalType, principalName }),
-    renewers: answered.renewers.map(textOf),
-    issueTimestamp: Number(answered.issueTimestamp),
-    expiryTimestamp: Number(answered.expiryTimestamp),
-    maxTimestamp: Number(answered.maxTimestamp),
+    renewers: returned.renewers.map(textOf),
+    issueTimestamp: Number(returned.issueTimestamp),
+    expiryTimestamp: Number(returned.expiryTimestamp),
+    maxTimestamp: Number(returned.maxTimestamp),
   };
 }

@@ -12,7 +12,14 @@ import { describeUserScramCredentialsResponse } from "@samsa/protocol/messages/d
 import type { CallOptions, Deadline } from "../../cluster/deadline.ts";
 import { derive } from "../../connections/sasl/scram.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { checkCode, inOrderOf, type Outcome, outcomeByCode, type Requests, unanswered } from "../requests/requests.ts";
+import {
+  checkCode,
+  inRequestOrder,
+  missingFromResponse,
+  type Outcome,
+  outcomeByCode,
+  type Requests,
+} from "../requests/requests.ts";
 
 const mechanisms = {
   "SCRAM-SHA-256": { code: 1, hash: "SHA-256" },
@@ -58,7 +65,7 @@ export class UsersAdmin {
     names?: readonly string[],
     options: CallOptions = {},
   ): Promise<Outcome<{ readonly name: string }, { readonly credentials: readonly UserCredential[] }>[]> {
-    const { results } = await this.#requests.ask({
+    const { results } = await this.#requests.send({
       what: "describing the users",
       target: "any",
       api: describeApi,
@@ -70,7 +77,7 @@ export class UsersAdmin {
     const inOrder =
       names === undefined
         ? results.toSorted((a, b) => (a.user < b.user ? -1 : 1))
-        : inOrderOf(names, results, (each) => (typeof each === "string" ? each : each.user));
+        : inRequestOrder(names, results, (each) => (typeof each === "string" ? each : each.user));
     return inOrder.map((user) =>
       outcomeByCode({ name: user.user }, user, `describing user ${user.user}`, () => ({
         credentials: user.credentialInfos.map(({ mechanism, iterations }) => ({
@@ -109,16 +116,21 @@ export class UsersAdmin {
     message: AlterUserScramCredentialsRequest,
     deadline: Deadline,
   ): Promise<Outcome<CredentialId>[]> {
-    const { results } = await this.#requests.ask({
+    const { results } = await this.#requests.send({
       what: "changing users",
       target: "controller",
       api: alterApi,
       deadline,
       message: () => message,
     });
-    const answers = new Map(results.map((result) => [result.user, result]));
+    const responses = new Map(results.map((result) => [result.user, result]));
     return credentials.map(({ name, mechanism }) =>
-      outcomeByCode({ name, mechanism }, answers.get(name) ?? unanswered, `changing user ${name}`, () => ({})),
+      outcomeByCode(
+        { name, mechanism },
+        responses.get(name) ?? missingFromResponse,
+        `changing user ${name}`,
+        () => ({}),
+      ),
     );
   }
 }

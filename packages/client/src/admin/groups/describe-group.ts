@@ -110,7 +110,7 @@ async function unlessNone(described: Promise<DescribedGroup>): Promise<Described
 
 async function consumerGroup(requests: Requests, groupId: string, deadline: Deadline): Promise<DescribedGroup> {
   const what = `describing group ${groupId}`;
-  const answer = await requests.ask({
+  const response = await requests.send({
     what,
     target: { group: groupId },
     api: consumerApi,
@@ -118,7 +118,7 @@ async function consumerGroup(requests: Requests, groupId: string, deadline: Dead
     message: () => ({ groupIds: [groupId] }),
     check: ({ groups }) => checkCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
   });
-  const [group] = answer.groups;
+  const [group] = response.groups;
   if (group === undefined) throw new KafkaError("GROUP_ID_NOT_FOUND", `group ${groupId} does not exist`);
   return {
     type: "consumer",
@@ -153,7 +153,7 @@ function partitionsOf({ topicPartitions }: ConsumerGroupDescribeResponseAssignme
 
 async function classicGroup(requests: Requests, groupId: string, deadline: Deadline): Promise<DescribedGroup> {
   const what = `describing group ${groupId}`;
-  const answer = await requests.ask({
+  const response = await requests.send({
     what,
     target: { group: groupId },
     api: classicApi,
@@ -161,7 +161,7 @@ async function classicGroup(requests: Requests, groupId: string, deadline: Deadl
     message: () => ({ groups: [groupId] }),
     check: ({ groups }) => checkCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
   });
-  const [group] = answer.groups;
+  const [group] = response.groups;
   if (group === undefined || group.groupState === deadState)
     throw new KafkaError("GROUP_ID_NOT_FOUND", `group ${groupId} does not exist`);
   const isOfConsumers = group.protocolType === consumerProtocol;

@@ -20,7 +20,7 @@ export async function describeStreamsGroup(
   deadline: Deadline,
 ): Promise<DescribedGroup> {
   const what = `describing group ${groupId}`;
-  const answer = await requests.ask({
+  const response = await requests.send({
     what,
     target: { group: groupId },
     api,
@@ -28,7 +28,7 @@ export async function describeStreamsGroup(
     message: () => ({ groupIds: [groupId] }),
     check: ({ groups }) => checkCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
   });
-  const [group] = answer.groups;
+  const [group] = response.groups;
   if (group === undefined) throw new KafkaError("GROUP_ID_NOT_FOUND", `group ${groupId} does not exist`);
   const partitionsOf = await readPartitions(requests, group, deadline);
   return {

@@ -20,8 +20,15 @@ import {
   type TopicPartitionOffset,
 } from "../../offsets/topic-partition.ts";
 import { RecordsAdmin } from "../records.ts";
-import { askLeaders } from "../requests/ask-leaders.ts";
-import { checkCode, inOrderOf, type Outcome, outcomeByCode, outcomeOf, type Requests } from "../requests/requests.ts";
+import {
+  checkCode,
+  inRequestOrder,
+  type Outcome,
+  outcomeByCode,
+  outcomeOf,
+  type Requests,
+} from "../requests/requests.ts";
+import { sendToLeaders } from "../requests/send-to-leaders.ts";
 import { committedOffsets, offsetsOfGroups } from "./offsets-of-groups.ts";
 
 export interface CommittedOffset extends TopicPartition {
@@ -119,7 +126,7 @@ export class GroupOffsets {
     offsets: readonly TopicPartitionOffset[],
     deadline: Deadline,
   ): Promise<Outcome<TopicPartitionOffset, { readonly waitingMs: number }>[]> {
-    return askLeaders(
+    return sendToLeaders(
       this.#requests,
       offsets,
       deadline,
@@ -133,7 +140,7 @@ export class GroupOffsets {
             }),
           ),
         ),
-      placeName,
+      offsetName,
     );
   }
 
@@ -148,23 +155,23 @@ export class GroupOffsets {
       committedLeaderEpoch: leaderEpoch,
       committedMetadata: metadata,
     }));
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what: `changing the offsets of group ${groupId}`,
       target: { group: groupId },
       api: commitApi,
       deadline,
       // The change comes from outside the group, so it names no member and no generation.
       message: () => ({ groupId, generationIdOrMemberEpoch: -1, memberId: "", topics }),
-      // A cluster's first group has no coordinator for a moment. The answer has that at every partition.
-      check(answer) {
-        const code = answer.topics[0]?.partitions[0]?.errorCode ?? 0;
+      // A cluster's first group has no coordinator for a moment. The response has that at every partition.
+      check(response) {
+        const code = response.topics[0]?.partitions[0]?.errorCode ?? 0;
         if (coordinatorErrors.has(code)) checkCode(code, `changing the offsets of group ${groupId}`);
       },
     });
-    const outcomes = answer.topics.flatMap(({ name, partitions }) =>
+    const outcomes = response.topics.flatMap(({ name, partitions }) =>
       partitions.map((each) => partitionOutcome(name, each, `changing the offset of group ${groupId} for`)),
     );
-    return inOrderOf(offsets, outcomes, partitionName);
+    return inRequestOrder(offsets, outcomes, partitionName);
   }
 
   async delete(
@@ -173,7 +180,7 @@ export class GroupOffsets {
     deadline: Deadline,
   ): Promise<Outcome<TopicPartition>[]> {
     const topics = byTopic(partitions, ({ partition }) => ({ partitionIndex: partition }));
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what: `deleting offsets of group ${groupId}`,
       target: { group: groupId },
       api: deleteApi,
@@ -181,15 +188,15 @@ export class GroupOffsets {
       message: () => ({ groupId, topics }),
       check: ({ errorCode }) => checkCode(errorCode, `deleting offsets of group ${groupId}`),
     });
-    const outcomes = answer.topics.flatMap(({ name, partitions: answered }) =>
-      answered.map((each) => partitionOutcome(name, each, `deleting the offset of group ${groupId} for`)),
+    const outcomes = response.topics.flatMap(({ name, partitions: returned }) =>
+      returned.map((each) => partitionOutcome(name, each, `deleting the offset of group ${groupId} for`)),
     );
-    return inOrderOf(partitions, outcomes, partitionName);
+    return inRequestOrder(partitions, outcomes, partitionName);
   }
 
-  /** Returns the offsets alone, without asking the leaders of the partitions. */
+  /** Returns the offsets alone, without requests to the leaders of the partitions. */
   async fetch(groupId: string, deadline: Deadline): Promise<CommittedOffset[]> {
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what: `fetching the offsets of group ${groupId}`,
       target: { group: groupId },
       api: fetchOffsetsApi,
@@ -198,7 +205,7 @@ export class GroupOffsets {
         version >= severalGroupsVersion ? { groups: [{ groupId, topics: null }] } : { groupId, topics: null },
       check: (whole) => checkCode((whole.groups[0] ?? whole).errorCode, `fetching the offsets of group ${groupId}`),
     });
-    return committedOffsets((answer.groups[0] ?? answer).topics);
+    return committedOffsets((response.groups[0] ?? response).topics);
   }
 
   /** Returns the time of the first record from the offset on; undefined when there is none. */
@@ -207,7 +214,7 @@ export class GroupOffsets {
     { topic, partition, offset }: TopicPartitionOffset,
     deadline: Deadline,
   ): Promise<number | undefined> {
-    const response = await this.#requests.askOnce({
+    const response = await this.#requests.sendOnce({
       target: { broker },
       api: fetchApi,
       deadline,
@@ -220,24 +227,24 @@ export class GroupOffsets {
       }),
     });
     await loadPart(async () => loadCodecs(response));
-    const answered = response.responses[0]?.partitions[0];
-    checkCode(answered?.errorCode ?? 0, `reading ${topic}-${partition} at offset ${offset}`);
-    const records = answered?.records ?? Buffer.alloc(0);
+    const returned = response.responses[0]?.partitions[0];
+    checkCode(returned?.errorCode ?? 0, `reading ${topic}-${partition} at offset ${offset}`);
+    const records = returned?.records ?? Buffer.alloc(0);
     return new FetchedRecords(`${topic}-${partition}`, records, offset).take()[0]?.timestamp;
   }
 }
 
 /** Several groups may be at different offsets of a partition. */
-const placeName = (place: TopicPartition & { readonly offset?: number }): string =>
-  `${partitionName(place)}@${place.offset}`;
+const offsetName = (topicPartition: TopicPartition & { readonly offset?: number }): string =>
+  `${partitionName(topicPartition)}@${topicPartition.offset}`;
 
 function partitionOutcome(
   topic: string,
-  answered: { readonly partitionIndex: number; readonly errorCode: number },
+  returned: { readonly partitionIndex: number; readonly errorCode: number },
   what: string,
 ): Outcome<TopicPartition> {
-  const partition = answered.partitionIndex;
-  return outcomeByCode({ topic, partition }, answered, `${what} ${topic}-${partition}`, () => ({}));
+  const partition = returned.partitionIndex;
+  return outcomeByCode({ topic, partition }, returned, `${what} ${topic}-${partition}`, () => ({}));
 }
 
 function timeLeft({ leftMs, signal }: Deadline): CallOptions {

@@ -23,7 +23,7 @@ import {
 } from "../requests/requests.ts";
 import { describeGroup, type GroupDescription } from "./describe-group.ts";
 import { type CommittedOffset, GroupOffsets, type GroupProgress, type OffsetWithLag } from "./group-offsets.ts";
-import { type OffsetGoal, type PlannedOffset, planOffsets } from "./offset-plan.ts";
+import { type OffsetResetTarget, type PlannedOffset, planOffsets } from "./offset-plan.ts";
 
 /**
  * A group as the brokers list it. The type and the state are in Kafka's words, such as `Stable`; "" when the broker is
@@ -74,21 +74,21 @@ export class GroupsAdmin {
    * reason.
    */
   async list({ states, types, onMissing, ...options }: ListGroupsOptions = {}): Promise<ListedGroup[]> {
-    const answers = await this.#requests.askBrokers(
+    const responses = await this.#requests.sendToBrokers(
       keptIn,
       {
         what: "listing the groups",
         api: listApi,
         deadline: this.#requests.deadline(options),
         message: () => ({}),
-        check: (answer) => checkCode(answer.errorCode, "ListGroups"),
+        check: (response) => checkCode(response.errorCode, "ListGroups"),
       },
       onMissing,
     );
-    const isAmong = (value: string, wanted: readonly string[] | undefined) =>
-      wanted === undefined || wanted.some((each) => each.toLowerCase() === value.toLowerCase());
-    return answers
-      .flatMap(({ answer }) => answer.groups)
+    const isAmong = (value: string, requested: readonly string[] | undefined) =>
+      requested === undefined || requested.some((each) => each.toLowerCase() === value.toLowerCase());
+    return responses
+      .flatMap(({ response }) => response.groups)
       .map(({ groupId, groupType, groupState, protocolType }) => ({
         groupId,
         type: groupType,
@@ -116,7 +116,7 @@ export class GroupsAdmin {
       groupIds.map((groupId) =>
         outcomeOf({ groupId }, async () => {
           const what = `deleting group ${groupId}`;
-          await this.#requests.ask({
+          await this.#requests.send({
             what,
             target: { group: groupId },
             api: deleteApi,
@@ -159,7 +159,7 @@ export class GroupsAdmin {
    */
   async planOffsets(
     groupId: string,
-    goal: OffsetGoal,
+    goal: OffsetResetTarget,
     { partitions, ...options }: CallOptions & { readonly partitions?: readonly TopicPartition[] } = {},
   ): Promise<Outcome<TopicPartition, PlannedOffset>[]> {
     const committed = await this.#offsets.fetch(groupId, this.#requests.deadline(options));
@@ -194,7 +194,7 @@ export class GroupsAdmin {
     const deadline = this.#requests.deadline(options);
     const identities = members?.map(identityOf) ?? (await this.#membersOf(groupId, deadline));
     if (identities.length === 0) return [];
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what: `removing members of group ${groupId}`,
       target: { group: groupId },
       api: leaveApi,
@@ -208,7 +208,7 @@ export class GroupsAdmin {
       }),
       check: (whole) => checkCode(whole.errorCode, `removing members of group ${groupId}`),
     });
-    return answer.members.map((member) =>
+    return response.members.map((member) =>
       outcomeByCode(
         { memberId: member.memberId, instanceId: member.groupInstanceId },
         member,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type RunningNode, startNode } from "samsa";
 import { Kafka } from "../../kafka.ts";
-import type { OffsetGoal } from "./offset-plan.ts";
+import type { OffsetResetTarget } from "./offset-plan.ts";
 
 const hourMs = 3_600_000;
 let node: RunningNode;
@@ -25,10 +25,10 @@ after(async () => {
   await node?.stop();
 });
 
-test("each goal says from where to where, within the log, and the offsets are then changed to just that", async () => {
+test("an offset reset plan has the old and new offsets, clamped to the log, and applying it commits them", async () => {
   const { groups } = kafka.admin();
   const partition = { topic: "bills", partition: 0 };
-  const goals: [OffsetGoal, number, number][] = [
+  const goals: [OffsetResetTarget, number, number][] = [
     [{ to: "earliest" }, 2, 2],
     [{ to: "latest" }, 10, 10],
     [{ to: "current" }, 5, 5],
@@ -40,19 +40,29 @@ test("each goal says from where to where, within the log, and the offsets are th
     [{ time: Date.now() + hourMs }, 10, 10],
     [{ offsets: [{ ...partition, offset: 4 }] }, 4, 4],
   ];
-  for (const [goal, wanted, offset] of goals) {
+  for (const [goal, requested, offset] of goals) {
     await groups.alterOffsets("billing", [{ ...partition, offset: 5 }]);
     const planned = await groups.planOffsets("billing", goal);
     await groups.alterOffsets(
       "billing",
       planned.filter((each) => each.error === undefined),
     );
-    assert.deepEqual(planned, [{ ...partition, current: 5, wanted, offset, startOffset: 2, endOffset: 10 }]);
+    assert.deepEqual(planned, [
+      {
+        ...partition,
+        current: 5,
+        requestedOffset: requested,
+        wanted: requested,
+        offset,
+        startOffset: 2,
+        endOffset: 10,
+      },
+    ]);
     assert.equal((await groups.offsets("billing"))[0]?.offset, offset, JSON.stringify(goal));
   }
 });
 
-test("a partition without an offset begins at the end, cannot be shifted, and one that is not there is an error", async () => {
+test("in a reset plan, a partition without a committed offset starts at the end; shifting it or an unknown one fails", async () => {
   const { groups } = kafka.admin();
   const partitions = [
     { topic: "bills", partition: 1 },

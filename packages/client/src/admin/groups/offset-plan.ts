@@ -8,7 +8,7 @@ import type { OffsetAt, RecordsAdmin } from "../records.ts";
 import type { Outcome } from "../requests/requests.ts";
 
 /** The new position of a group. An offset outside the log is replaced by the nearest valid one. */
-export type OffsetGoal =
+export type OffsetResetTarget =
   /** `current` is the committed offset, or the end of the log when there is none. */
   | { readonly to: "earliest" | "latest" | "current" }
   | { readonly offset: number }
@@ -25,6 +25,8 @@ export interface PlannedOffset {
   /** The new offset. */
   readonly offset: number;
   /** The requested offset. It differs from `offset` if it is outside the log. */
+  readonly requestedOffset: number;
+  /** @deprecated Use `requestedOffset`. */
   readonly wanted: number;
   readonly startOffset: number;
   readonly endOffset: number;
@@ -34,7 +36,7 @@ export async function planOffsets(
   records: RecordsAdmin,
   committed: readonly TopicPartitionOffset[],
   partitions: readonly TopicPartition[],
-  goal: OffsetGoal,
+  goal: OffsetResetTarget,
   options: CallOptions,
 ): Promise<Outcome<TopicPartition, PlannedOffset>[]> {
   const current = new Map(committed.map((each) => [partitionName(each), each.offset]));
@@ -56,17 +58,17 @@ export async function planOffsets(
         partition,
         error: error ?? new KafkaError("UNKNOWN_SERVER_ERROR", `the response contains nothing for ${name}`),
       };
-    const place = { current: current.get(name) ?? null, startOffset: start.offset, endOffset: end.offset };
-    const wanted = wantedOffset(goal, place, { name, atTime: atTime?.offset, listed: listed.get(name) });
+    const offsets = { current: current.get(name) ?? null, startOffset: start.offset, endOffset: end.offset };
+    const requested = requestedOffset(goal, offsets, { name, atTime: atTime?.offset, listed: listed.get(name) });
     // The group may stay at its committed offset, even if the records there are deleted.
-    const offset = "to" in goal ? wanted : Math.min(Math.max(wanted, start.offset), end.offset);
-    return { topic, partition, ...place, wanted, offset };
+    const offset = "to" in goal ? requested : Math.min(Math.max(requested, start.offset), end.offset);
+    return { topic, partition, ...offsets, requestedOffset: requested, wanted: requested, offset };
   });
 }
 
-function wantedOffset(
-  goal: OffsetGoal,
-  { current, startOffset, endOffset }: Omit<PlannedOffset, "offset" | "wanted">,
+function requestedOffset(
+  goal: OffsetResetTarget,
+  { current, startOffset, endOffset }: Pick<PlannedOffset, "current" | "startOffset" | "endOffset">,
   found: { readonly name: string; readonly atTime: number | undefined; readonly listed: number | undefined },
 ): number {
   if ("to" in goal) return { earliest: startOffset, latest: endOffset, current: current ?? endOffset }[goal.to];

@@ -8,7 +8,7 @@ import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-reques
 import { type OffsetFetchResponse, offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 import type { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { NotReached } from "../requests/patience.ts";
+import { BrokerTimeoutError } from "../requests/broker-timeouts.ts";
 import type { Requests } from "../requests/requests.ts";
 import type { CommittedOffset } from "./group-offsets.ts";
 
@@ -32,7 +32,7 @@ export async function offsetsOfGroups(
   for (let first = 0; first < groupIds.length; first += groupsPerRequest) {
     const some = groupIds.slice(first, first + groupsPerRequest);
     const coordinators = await unlessFailed(
-      requests.askOnce({
+      requests.sendOnce({
         target: "any",
         api: findApi,
         deadline,
@@ -44,9 +44,9 @@ export async function offsetsOfGroups(
       Map.groupBy(known, ({ nodeId }) => nodeId),
       async ([broker, keys]) => {
         const groups = keys.map(({ key: groupId }) => ({ groupId, topics: null }));
-        const question = { target: { broker }, api: fetchApi, deadline, message: () => ({ groups }) };
-        const answer = await unlessFailed(requests.askOnce(question));
-        for (const { groupId, errorCode, topics } of answer?.groups ?? [])
+        const adminRequest = { target: { broker }, api: fetchApi, deadline, message: () => ({ groups }) };
+        const response = await unlessFailed(requests.sendOnce(adminRequest));
+        for (const { groupId, errorCode, topics } of response?.groups ?? [])
           if (errorCode === 0) found.set(groupId, committedOffsets(topics));
       },
     );
@@ -55,19 +55,19 @@ export async function offsetsOfGroups(
   return found;
 }
 
-async function unlessFailed<Answer>(asking: Promise<Answer>): Promise<Answer | undefined> {
+async function unlessFailed<Reply>(pending: Promise<Reply>): Promise<Reply | undefined> {
   try {
-    return await asking;
+    return await pending;
   } catch (error) {
-    if (KafkaError.is(error) || error instanceof NotReached) return undefined;
+    if (KafkaError.is(error) || error instanceof BrokerTimeoutError) return undefined;
     throw error;
   }
 }
 
-type AnsweredTopics = OffsetFetchResponse["topics"] | OffsetFetchResponse["groups"][number]["topics"];
+type TopicResponses = OffsetFetchResponse["topics"] | OffsetFetchResponse["groups"][number]["topics"];
 
 /** Returns the offsets in a response, ordered by topic and partition. */
-export function committedOffsets(topics: AnsweredTopics): CommittedOffset[] {
+export function committedOffsets(topics: TopicResponses): CommittedOffset[] {
   return topics
     .flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partitionIndex, committedOffset, committedLeaderEpoch, metadata }) => ({

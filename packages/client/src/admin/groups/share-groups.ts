@@ -17,10 +17,17 @@ import {
   type TopicPartitionOffset,
 } from "../../offsets/topic-partition.ts";
 import { RecordsAdmin } from "../records.ts";
-import { checkCode, inOrderOf, type Outcome, outcomeByCode, outcomeOf, type Requests } from "../requests/requests.ts";
+import {
+  checkCode,
+  inRequestOrder,
+  type Outcome,
+  outcomeByCode,
+  outcomeOf,
+  type Requests,
+} from "../requests/requests.ts";
 import { coordinatorOf } from "./describe-group.ts";
 import type { GroupsAdmin, ListedGroup, ListGroupsOptions } from "./groups.ts";
-import { type OffsetGoal, type PlannedOffset, planOffsets } from "./offset-plan.ts";
+import { type OffsetResetTarget, type PlannedOffset, planOffsets } from "./offset-plan.ts";
 
 export interface ShareGroupMember {
   readonly memberId: string;
@@ -91,7 +98,7 @@ export class ShareGroupsAdmin {
   /** Returns the group's start offset and lag in each partition. */
   async offsets(groupId: string, options: CallOptions = {}): Promise<Outcome<TopicPartition, ShareGroupOffset>[]> {
     const what = `fetching the offsets of share group ${groupId}`;
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what,
       target: { group: groupId },
       api: offsetsApi,
@@ -99,7 +106,7 @@ export class ShareGroupsAdmin {
       message: () => ({ groups: [{ groupId, topics: null }] }),
       check: ({ groups }) => checkCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
     });
-    return (answer.groups[0]?.topics ?? [])
+    return (response.groups[0]?.topics ?? [])
       .flatMap(({ topicName: topic, partitions }) =>
         partitions.map((each) =>
           outcomeByCode({ topic, partition: each.partitionIndex }, each, what, () => ({
@@ -118,7 +125,7 @@ export class ShareGroupsAdmin {
    */
   async planOffsets(
     groupId: string,
-    goal: OffsetGoal,
+    goal: OffsetResetTarget,
     { partitions, ...options }: CallOptions & { readonly partitions?: readonly TopicPartition[] } = {},
   ): Promise<Outcome<TopicPartition, PlannedOffset>[]> {
     const all = await this.offsets(groupId, options).catch((error: unknown) => {
@@ -141,7 +148,7 @@ export class ShareGroupsAdmin {
   ): Promise<Outcome<TopicPartition>[]> {
     const what = `changing the offsets of share group ${groupId}`;
     const topics = byTopic(offsets, ({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset }));
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what,
       target: { group: groupId },
       api: alterApi,
@@ -152,13 +159,13 @@ export class ShareGroupsAdmin {
       }),
       check: ({ errorCode, errorMessage }) => checkCode(errorCode, what, errorMessage),
     });
-    const outcomes = answer.responses.flatMap(({ topicName: topic, partitions }) =>
+    const outcomes = response.responses.flatMap(({ topicName: topic, partitions }) =>
       partitions.map((each) => {
-        const place = { topic, partition: each.partitionIndex };
-        return outcomeByCode(place, each, `${what} for ${partitionName(place)}`, () => ({}));
+        const topicPartition = { topic, partition: each.partitionIndex };
+        return outcomeByCode(topicPartition, each, `${what} for ${partitionName(topicPartition)}`, () => ({}));
       }),
     );
-    return inOrderOf(offsets, outcomes, partitionName);
+    return inRequestOrder(offsets, outcomes, partitionName);
   }
 
   /** Deletes the group's offsets of whole topics. The group must not have members. */
@@ -168,7 +175,7 @@ export class ShareGroupsAdmin {
     options: CallOptions = {},
   ): Promise<Outcome<{ readonly topic: string }>[]> {
     const what = `deleting offsets of share group ${groupId}`;
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what,
       target: { group: groupId },
       api: deleteApi,
@@ -176,10 +183,10 @@ export class ShareGroupsAdmin {
       message: () => ({ groupId, topics: topics.map((topicName) => ({ topicName })) }),
       check: ({ errorCode, errorMessage }) => checkCode(errorCode, what, errorMessage),
     });
-    const outcomes = answer.responses.map(({ topicName: topic, ...answered }) =>
-      outcomeByCode({ topic }, answered, `${what} for ${topic}`, () => ({})),
+    const outcomes = response.responses.map(({ topicName: topic, ...returned }) =>
+      outcomeByCode({ topic }, returned, `${what} for ${topic}`, () => ({})),
     );
-    return inOrderOf(
+    return inRequestOrder(
       topics.map((topic) => ({ topic })),
       outcomes,
       ({ topic }) => topic,
@@ -188,7 +195,7 @@ export class ShareGroupsAdmin {
 
   async #describe(groupId: string, deadline: Deadline): Promise<ShareGroupDescription> {
     const what = `describing share group ${groupId}`;
-    const answer = await this.#requests.ask({
+    const response = await this.#requests.send({
       what,
       target: { group: groupId },
       api: describeApi,
@@ -196,7 +203,7 @@ export class ShareGroupsAdmin {
       message: () => ({ groupIds: [groupId] }),
       check: ({ groups }) => checkCode(groups[0]?.errorCode ?? 0, what, groups[0]?.errorMessage),
     });
-    const [group] = answer.groups;
+    const [group] = response.groups;
     if (group === undefined) throw new KafkaError("GROUP_ID_NOT_FOUND", `share group ${groupId} does not exist`);
     return {
       state: group.groupState,

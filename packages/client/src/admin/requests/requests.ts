@@ -6,7 +6,7 @@ import type { Api, MessageOf } from "../../connections/api.ts";
 import { formatBroker } from "../../connections/broker-address.ts";
 import type { ConnectionPurpose } from "../../connections/connections.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { NotReached, Patience } from "./patience.ts";
+import { BrokerTimeoutError, BrokerTimeouts } from "./broker-timeouts.ts";
 import { topicsByName } from "./topics-by-name.ts";
 
 /** The result for one of several items, or its error. */
@@ -14,7 +14,7 @@ export type Outcome<Item, Result = unknown> =
   | (Item & Result & { readonly error?: undefined })
   | (Item & { readonly [Field in Exclude<keyof Result, keyof Item>]?: undefined } & { readonly error: KafkaError });
 
-export interface Question<Request, Response> {
+export interface AdminRequest<Request, Response> {
   /** Describes the request for error messages, such as `creating topics`. */
   readonly what: string;
   readonly target: Target;
@@ -29,7 +29,7 @@ export interface RequestsOptions {
   /** The default timeout of a call. */
   readonly timeoutMs: number;
   /** How long one broker may delay the results of the others. */
-  readonly patienceMs?: number | undefined;
+  readonly brokerTimeoutMs?: number | undefined;
 }
 
 /**
@@ -38,20 +38,20 @@ export interface RequestsOptions {
  */
 export type OnMissing = (reason: KafkaError) => void;
 
-/** If the controller does not respond within this time, another broker is asked instead. */
+/** If the controller does not respond within this time, another broker is tried. */
 const controllerMsMax = 2000;
 
 export class Requests {
   readonly cluster: Cluster;
-  readonly patience: Patience;
-  readonly #controllerPatience: Patience;
+  readonly brokerTimeouts: BrokerTimeouts;
+  readonly #controllerTimeouts: BrokerTimeouts;
   readonly #timeoutMs: number;
 
   /** @internal */
-  constructor(cluster: Cluster, { timeoutMs, patienceMs = Number.POSITIVE_INFINITY }: RequestsOptions) {
+  constructor(cluster: Cluster, { timeoutMs, brokerTimeoutMs = Number.POSITIVE_INFINITY }: RequestsOptions) {
     this.cluster = cluster;
-    this.patience = new Patience(cluster.world.clock, patienceMs);
-    this.#controllerPatience = new Patience(cluster.world.clock, Math.min(patienceMs, controllerMsMax));
+    this.brokerTimeouts = new BrokerTimeouts(cluster.world.clock, brokerTimeoutMs);
+    this.#controllerTimeouts = new BrokerTimeouts(cluster.world.clock, Math.min(brokerTimeoutMs, controllerMsMax));
     this.#timeoutMs = timeoutMs;
   }
 
@@ -60,26 +60,26 @@ export class Requests {
   }
 
   /** Sends the request, and retries it after temporary errors. */
-  async ask<Request, Response>(question: Question<Request, Response>): Promise<Response> {
-    const { what, target, deadline } = question;
-    const until = isOneOfSeveral(target) ? this.patience.toRepeat(deadline) : deadline;
+  async send<Request, Response>(adminRequest: AdminRequest<Request, Response>): Promise<Response> {
+    const { what, target, deadline } = adminRequest;
+    const until = isOneOfSeveral(target) ? this.brokerTimeouts.toRepeat(deadline) : deadline;
     try {
-      return await this.cluster.persist(what, until, () => this.askOnce(question), target);
+      return await this.cluster.persist(what, until, () => this.sendOnce(adminRequest), target);
     } catch (error) {
-      throw error instanceof NotReached ? error.error : error;
+      throw error instanceof BrokerTimeoutError ? error.error : error;
     }
   }
 
-  /** Sends the request once. Throws `NotReached` when the broker's time limit expires. */
-  async askOnce<Request, Response>(question: Omit<Question<Request, Response>, "what">): Promise<Response> {
-    const { api, message, deadline, check } = question;
-    const target = await this.#reached(question.target, purposeOf(api.request), deadline);
-    const answer = await this.cluster.ask(target, api, message, {
+  /** Sends the request once. Throws `BrokerTimeoutError` when the broker's time limit expires. */
+  async sendOnce<Request, Response>(adminRequest: Omit<AdminRequest<Request, Response>, "what">): Promise<Response> {
+    const { api, message, deadline, check } = adminRequest;
+    const target = await this.#reached(adminRequest.target, purposeOf(api.request), deadline);
+    const response = await this.cluster.send(target, api, message, {
       deadline,
       requestTimeoutMs: millisecondsLeft(deadline),
     });
-    check?.(answer);
-    return answer;
+    check?.(response);
+    return response;
   }
 
   /** Connects, and returns the broker for the request. */
@@ -87,12 +87,12 @@ export class Requests {
     if (target === "any") return target;
     const { cluster } = this;
     const address = formatBroker(await cluster.addressOf(target, deadline));
-    const patience = target === "controller" ? this.#controllerPatience : this.patience;
+    const brokerTimeouts = target === "controller" ? this.#controllerTimeouts : this.brokerTimeouts;
     try {
-      await patience.reach(address, deadline, (until) => cluster.connection(target, until, purpose));
+      await brokerTimeouts.reach(address, deadline, (until) => cluster.connection(target, until, purpose));
       return target;
     } catch (error) {
-      if (!(error instanceof NotReached)) throw error;
+      if (!(error instanceof BrokerTimeoutError)) throw error;
       // In a KRaft cluster every broker forwards requests to the controller. Older brokers reject them, and the client
       // finds the controller again.
       if (target === "controller") return "any";
@@ -107,23 +107,23 @@ export class Requests {
   }
 
   /**
-   * Asks each broker for the data that only it has, because it leads the partitions of `topic` in which they are
+   * Requests from each broker the data that only it has, because it leads the partitions of `topic` in which they are
    * stored. Rejects if a broker does not respond, because a partial result would look complete, unless `onMissing` is
    * there to receive the reason.
    */
-  async askBrokers<Request, Response>(
+  async sendToBrokers<Request, Response>(
     topic: string,
-    question: Omit<Question<Request, Response>, "target">,
+    adminRequest: Omit<AdminRequest<Request, Response>, "target">,
     onMissing?: OnMissing,
-  ): Promise<{ readonly broker: number; readonly answer: Response }[]> {
-    const brokers = await this.brokers(question.deadline);
+  ): Promise<{ readonly broker: number; readonly response: Response }[]> {
+    const brokers = await this.brokers(adminRequest.deadline);
     const outcomes = await Promise.all(
       brokers.map((broker) =>
-        outcomeOf({ broker }, async () => ({ answer: await this.ask({ ...question, target: { broker } }) })),
+        outcomeOf({ broker }, async () => ({ response: await this.send({ ...adminRequest, target: { broker } }) })),
       ),
     );
     if (onMissing !== undefined)
-      for (const reason of await this.#withoutLeader(topic, question.deadline)) onMissing(reason);
+      for (const reason of await this.#withoutLeader(topic, adminRequest.deadline)) onMissing(reason);
     return outcomes.flatMap((outcome) => {
       if (outcome.error === undefined) return [outcome];
       if (onMissing === undefined) throw outcome.error;
@@ -179,26 +179,26 @@ export function checkCode(code: number, what: string, message?: string | null): 
 }
 
 /** Stands for an item that is missing in the response. */
-export const unanswered = { errorCode: -1, errorMessage: "the broker's response does not contain it" };
+export const missingFromResponse = { errorCode: -1, errorMessage: "the broker's response does not contain it" };
 
 /** Returns the outcome of an item from its error code in the response. */
 export function outcomeByCode<Item extends object, Result extends object>(
   item: Item,
-  answered: { readonly errorCode: number; readonly errorMessage?: string | null },
+  returned: { readonly errorCode: number; readonly errorMessage?: string | null },
   what: string,
   result: () => Result,
 ): Outcome<Item, Result> {
-  if (answered.errorCode === 0) return { ...item, ...result() };
-  return { ...item, error: KafkaError.ofCode(answered.errorCode, what, answered.errorMessage) };
+  if (returned.errorCode === 0) return { ...item, ...result() };
+  return { ...item, error: KafkaError.ofCode(returned.errorCode, what, returned.errorMessage) };
 }
 
 /** Sorts the results like the items, because brokers respond in a different order. */
-export function inOrderOf<Item, Answered>(
+export function inRequestOrder<Item, ItemResponse>(
   items: readonly Item[],
-  answers: readonly Answered[],
-  nameOf: (item: Item | Answered) => string,
-): Answered[] {
-  const places = new Map(items.map((item, place) => [nameOf(item), place]));
-  const placeOf = (answered: Answered) => places.get(nameOf(answered)) ?? items.length;
-  return answers.toSorted((a, b) => placeOf(a) - placeOf(b));
+  responses: readonly ItemResponse[],
+  nameOf: (item: Item | ItemResponse) => string,
+): ItemResponse[] {
+  const indexes = new Map(items.map((item, index) => [nameOf(item), index]));
+  const indexOf = (returned: ItemResponse) => indexes.get(nameOf(returned)) ?? items.length;
+  return responses.toSorted((a, b) => indexOf(a) - indexOf(b));
 }

@@ -2,7 +2,7 @@
 import { errorCode } from "@samsa/protocol";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
-import { noMetadata, type TopicInfo, withAnswer } from "../../cluster/cluster-metadata.ts";
+import { mergeMetadataResponse, noMetadata, type TopicInfo } from "../../cluster/cluster-metadata.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { Requests } from "./requests.ts";
@@ -17,14 +17,14 @@ export async function topicsByName(
   deadline: Deadline,
 ): Promise<Map<string, TopicInfo | KafkaError>> {
   if (names.length === 0) return new Map();
-  const answer = await requests.ask({
+  const response = await requests.send({
     what: "describing topics",
     target: "any",
     api,
     deadline,
     message: () => ({ topics: [...new Set(names)].map((name) => ({ name })), allowAutoTopicCreation: false }),
   });
-  const { topics, errors } = withAnswer(noMetadata, answer, true);
+  const { topics, errors } = mergeMetadataResponse(noMetadata, response, true);
   return new Map(names.map((name) => [name, topics.get(name) ?? refusal(name, errors.get(name))]));
 }
 

@@ -79,11 +79,15 @@ export function authenticator(options: SaslOptions): (connection: BrokerConnecti
     let sessionMs = 0;
     while (authBytes !== undefined) {
       const message = { authBytes, ...forwarded };
-      const answer = await connection.call(authenticateApi, () => message);
-      if (answer.errorCode !== errorCode.NONE)
-        throw KafkaError.ofCode(answer.errorCode, `authentication with ${mechanism} at ${where}`, answer.errorMessage);
-      sessionMs = Number(answer.sessionLifetimeMs);
-      authBytes = await next(answer.authBytes);
+      const response = await connection.call(authenticateApi, () => message);
+      if (response.errorCode !== errorCode.NONE)
+        throw KafkaError.ofCode(
+          response.errorCode,
+          `authentication with ${mechanism} at ${where}`,
+          response.errorMessage,
+        );
+      sessionMs = Number(response.sessionLifetimeMs);
+      authBytes = await next(response.authBytes);
     }
     return sessionMs;
   };

@@ -15,13 +15,13 @@ export interface Voucher {
 /** The user of a connection whose login comes later. */
 export const noUser = "";
 
-export interface Whereabouts {
+export interface ForwardedUser {
   readonly username: string;
   readonly address: string;
 }
 
 /** Returns the value for `PasswordLogin.forwardedFor`. */
-export function forwardedFor({ nodeId, incarnationId }: Voucher, whereabouts: Whereabouts): string {
+export function forwardedFor({ nodeId, incarnationId }: Voucher, whereabouts: ForwardedUser): string {
   return `${nodeId} ${proofOf(incarnationId, whereabouts)} ${whereabouts.address}`;
 }
 
@@ -38,7 +38,7 @@ export function forwardedAddress(
   return given.length === right.length && timingSafeEqual(given, right) ? address : undefined;
 }
 
-function proofOf(incarnationId: string, { username, address }: Whereabouts): string {
+function proofOf(incarnationId: string, { username, address }: ForwardedUser): string {
   return createHmac("sha256", incarnationId)
     .update(JSON.stringify([username, address]))
     .digest("base64");

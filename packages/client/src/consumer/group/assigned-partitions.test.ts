@@ -10,10 +10,10 @@ import { AssignedPartitions } from "./assigned-partitions.ts";
 import type { Commits } from "./commits.ts";
 import type { RebalanceCallbacks } from "./rebalance-callbacks.ts";
 
-test("a partition that comes back while its last commit hangs is read on", async () => {
+test("a partition that is assigned again while its last commit is pending is still consumed", async () => {
   const simulation = createSimulation({ seed: 1 });
   const committed = Promise.withResolvers<void>();
-  const cluster = { world: simulation.world("reader"), want() {}, activity: { rebalance() {} } };
+  const cluster = { world: simulation.world("reader"), trackTopic() {}, activity: { rebalance() {} } };
   const assigned = new AssignedPartitions({
     cluster: cluster as unknown as Cluster,
     logger: silentLogger,

@@ -55,11 +55,11 @@ export class AssignedPartitions {
     const { cluster, callbacks, given, changed } = this.#options;
     this.#publish("assigned", partitions);
     const added = partitions.map((partition) => new PartitionState(partition));
-    const starts = new Map(given.map((place) => [partitionName(place), place.offset]));
+    const starts = new Map(given.map((topicPartition) => [partitionName(topicPartition), topicPartition.offset]));
     for (const state of added) {
       this.#options.byName.set(state.name, state);
       state.topicId = this.#formerTopicIds.get(state.topic);
-      cluster.want(state.topic);
+      cluster.trackTopic(state.topic);
       const offset = starts.get(state.name);
       if (offset !== undefined) state.seek(offset);
       state.isComing = true;
@@ -82,9 +82,9 @@ export class AssignedPartitions {
       state.isLeaving = true;
       state.drop();
     }
-    const patience = new Deadline(clock, settings.rebalanceTimeoutMs);
-    await patience.wait(Promise.all(states.map(({ progress }) => progress.idle())));
-    await patience.wait(callbacks.call("onRevoked", partitions));
+    const deadline = new Deadline(clock, settings.rebalanceTimeoutMs);
+    await deadline.wait(Promise.all(states.map(({ progress }) => progress.idle())));
+    await deadline.wait(callbacks.call("onRevoked", partitions));
     if (commits.group !== undefined) {
       await commits
         .commitDone(() => states, new Deadline(clock, timeoutMs))

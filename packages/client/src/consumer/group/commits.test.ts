@@ -41,7 +41,7 @@ async function untilKept(group: string, offset: number): Promise<void> {
   while ((await kept(group)) !== offset) await setImmediate();
 }
 
-test("by hand", async () => {
+test("commit(record) commits the offset after that record", async () => {
   const group = "by-hand";
   const consumer = kafka.consumer({ group, ...options });
   for await (const record of consumer) {
@@ -53,7 +53,7 @@ test("by hand", async () => {
   assert.equal(await kept(group), count);
 });
 
-test("by offsets", async () => {
+test("commitOffsets commits explicit offsets", async () => {
   const group = "by-offsets";
   const consumer = kafka.consumer({ group, ...options });
   const commit = (offset: number) => consumer.commitOffsets([{ topic, partition: 0, offset }]);
@@ -73,7 +73,7 @@ test("by offsets", async () => {
   assert.equal(await kept(group), 15);
 });
 
-test("in a transaction", { timeout: 60_000 }, async () => {
+test("a consumer's offsets can be committed in a transaction", { timeout: 60_000 }, async () => {
   const group = "in-a-transaction";
   const producer = kafka.producer({ transactionalId: group });
   const consumer = kafka.consumer({ group, ...options });
@@ -91,7 +91,7 @@ test("in a transaction", { timeout: 60_000 }, async () => {
   assert.equal(await kept(group), count);
 });
 
-test("of an aborted transaction nothing, and its record comes again", async () => {
+test("an aborted transaction commits no offset, and its record is delivered again", async () => {
   const group = "aborted";
   const producer = kafka.producer({ transactionalId: group });
   const consumer = kafka.consumer({ group, ...options });
@@ -111,7 +111,7 @@ test("of an aborted transaction nothing, and its record comes again", async () =
   assert.equal(await kept(group), 1);
 });
 
-test("a batch by its last record", async () => {
+test("committing the last record of a batch commits the whole batch", async () => {
   const group = "a-batch";
   const consumer = kafka.consumer({ group, ...options });
   for await (const records of consumer.batches({ recordsMax: 10 })) {
@@ -125,7 +125,7 @@ test("a batch by its last record", async () => {
   assert.equal(await kept(group), 10);
 });
 
-test("not what others of `run` still work on", async () => {
+test("a commit in `run` does not include records that other handlers are still processing", async () => {
   const group = "side-by-side";
   const consumer = kafka.consumer({ group, ...options, commitIntervalMs: 0 });
   const first = Promise.withResolvers<void>();

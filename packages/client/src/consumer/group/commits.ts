@@ -15,10 +15,10 @@ import type {
   Commit,
   Committable,
   GroupIdentity,
-  LeftRecords,
   OffsetOfTopic,
   OffsetToCommit,
   RecordReader,
+  TransactionalOffsets,
 } from "../../offsets/group-identity.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
@@ -51,7 +51,7 @@ export class Commits implements RecordReader {
     return this.#options.membership.identity;
   }
 
-  /** Starts the commits at regular intervals, if the options ask for them. */
+  /** Starts the commits at regular intervals, if the options require them. */
   start(): void {
     const { cluster, settings, logger, timeoutMs, partitions } = this.#options;
     if (settings.group === undefined || settings.commitIntervalMs <= 0) return;
@@ -127,7 +127,7 @@ export class Commits implements RecordReader {
     }
   }
 
-  async leave(records: readonly Committable[]): Promise<LeftRecords> {
+  async leave(records: readonly Committable[]): Promise<TransactionalOffsets> {
     const left = lastOfPartitions(this.#ofCurrentTopics(records)).map((record) => {
       const state = this.#stateOf(record);
       return { record, state, progress: state.progress };

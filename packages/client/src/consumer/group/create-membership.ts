@@ -1,11 +1,11 @@
-/** Creates the membership that the options ask for. */
+/** Creates the membership that the options require. */
 import type { Logger } from "@samsa/env";
 import { groupMembership } from "#groups";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { ConsumerOptions, ConsumerSettings } from "../consumer-options.ts";
+import { ManualAssignment } from "./manual-assignment.ts";
 import type { Membership } from "./membership.ts";
-import { OwnPartitions } from "./own-partitions.ts";
 import type { SubscribedTopics } from "./subscribed-topics.ts";
 
 export interface MembershipOptions {
@@ -23,9 +23,9 @@ export function createMembership(context: MembershipOptions, options: ConsumerOp
   if (options.partitions !== undefined) {
     if (topics !== undefined)
       throw new KafkaError("BAD_OPTION", "a consumer accepts either `topics` or `partitions`, not both");
-    return new OwnPartitions(cluster, options.partitions, groupId);
+    return new ManualAssignment(cluster, options.partitions, groupId);
   }
   if (topics === undefined) throw new KafkaError("BAD_OPTION", "a consumer requires `topics` or `partitions`");
-  if (groupId === undefined) return new OwnPartitions(cluster, topics);
+  if (groupId === undefined) return new ManualAssignment(cluster, topics);
   return groupMembership({ ...context, groupId, topics }, options.assignors);
 }

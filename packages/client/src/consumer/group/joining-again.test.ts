@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { type RunningNode, startNode } from "samsa";
 import { Kafka } from "../../kafka.ts";
-import { alterAnswers } from "../../testing/altered-answers.ts";
+import { alterResponses } from "../../testing/altered-responses.ts";
 import { text } from "../../values/value-type.ts";
 
 /** A busy machine may hold a heartbeat up for some hundred milliseconds. */
@@ -25,17 +25,17 @@ after(async () => {
   await node?.stop();
 });
 
-test("a member whose heartbeat is refused once stays one", async () => {
+test("a member stays in its group when one heartbeat is rejected", async () => {
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   const refused = Promise.withResolvers<void>();
   const after = Promise.withResolvers<void>();
   const arrived = Promise.withResolvers<void>();
   let heartbeats = 0;
-  alterAnswers(kafka, {
-    Heartbeat(answer) {
+  alterResponses(kafka, {
+    Heartbeat(response) {
       if (++heartbeats === 3) after.resolve();
       if (heartbeats > 1) return;
-      answer.errorCode = errorCode.GROUP_AUTHORIZATION_FAILED;
+      response.errorCode = errorCode.GROUP_AUTHORIZATION_FAILED;
       refused.resolve();
     },
   });
@@ -56,12 +56,12 @@ test("a member whose heartbeat is refused once stays one", async () => {
   assert.deepEqual([read, assignments], [["first", "second"], 1]);
 });
 
-test("a member that the group has refused gives its partitions up, and joins again with the next loop", async () => {
+test("a member that the group has rejected releases its partitions, and rejoins in the next loop", async () => {
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   let isRefused = false;
-  alterAnswers(kafka, {
-    Heartbeat(answer) {
-      if (isRefused) answer.errorCode = errorCode.FENCED_INSTANCE_ID;
+  alterResponses(kafka, {
+    Heartbeat(response) {
+      if (isRefused) response.errorCode = errorCode.FENCED_INSTANCE_ID;
     },
   });
   const group = "joining";

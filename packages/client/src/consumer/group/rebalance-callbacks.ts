@@ -1,5 +1,5 @@
 /** The application's functions for partitions that come and go. They run one after the other. */
-import { Callers } from "#callers";
+import { CallContext } from "#callers";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ConsumerOptions } from "../consumer-options.ts";
 
@@ -9,7 +9,7 @@ export class RebalanceCallbacks {
   readonly #options: RebalanceCallbackOptions;
   readonly #failed: (error: unknown) => void;
   /** Inside of a function: ends the wait for it. */
-  readonly #letGo = new Callers<() => void>();
+  readonly #letGo = new CallContext<() => void>();
   #last: Promise<void> = Promise.resolve();
   /** Ends the wait for the function that is running. */
   #release = (): void => {};

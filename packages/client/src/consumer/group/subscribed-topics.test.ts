@@ -35,7 +35,7 @@ after(async () => {
 });
 
 for (const protocol of ["classic", "consumer"] as const) {
-  test(`the flags of a pattern count (${protocol})`, async () => {
+  test(`the flags of a subscription's RegExp are honoured (${protocol})`, async () => {
     const read: string[] = [];
     const options = { group: `flags-${protocol}`, protocol, from: "earliest", value: text } as const;
     for await (const { value } of kafka.consumer({ ...options, topics: /ORDERS-.*/i })) {
@@ -56,7 +56,7 @@ const nearMisses: readonly (readonly [pattern: RegExp, suggested: string | undef
 ];
 
 for (const [pattern, suggested] of nearMisses) {
-  test(`${pattern} ${suggested === undefined ? "needs no explanation" : `is explained once: ${suggested}`}`, async () => {
+  test(`the topic pattern ${pattern} ${suggested === undefined ? "causes no warning" : `causes one warning that suggests ${suggested}`}`, async () => {
     const warnings: string[] = [];
     const logger: Logger = { ...silentLogger, warn: (message) => void warnings.push(message) };
     const topics = new SubscribedTopics(pattern, logger);

@@ -7,7 +7,7 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import type { ClusterMetadata } from "../../cluster/cluster-metadata.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { passes } from "../../offsets/passing-errors.ts";
+import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import type { ConsumerOptions } from "../consumer-options.ts";
 
 export type Topics = Exclude<ConsumerOptions<never, never>["topics"], undefined>;
@@ -113,7 +113,7 @@ export class SubscribedTopics {
 function refusalOf({ errors }: ClusterMetadata, name: string): KafkaError | undefined {
   const code = errors.get(name);
   const refusal = code === undefined ? undefined : KafkaError.ofCode(code, `topic ${name}`);
-  return refusal === undefined || passes(refusal) ? undefined : refusal;
+  return refusal === undefined || isRetriablePartitionError(refusal) ? undefined : refusal;
 }
 
 function isPattern(topics: Topics): topics is RegExp {

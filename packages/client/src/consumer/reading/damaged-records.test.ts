@@ -14,7 +14,7 @@ import { Kafka } from "../../kafka.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { text } from "../../values/value-type.ts";
 import { FetchedRecords } from "../fetched-records.ts";
-import { endOfRecords } from "./batches/batch-places.ts";
+import { endOfRecords } from "./batches/batch-bounds.ts";
 
 const values = ["whole", "damaged", "behind"];
 const partition = { topic: "orders", partition: 0 };
@@ -42,7 +42,7 @@ function isDamage(error: unknown): boolean {
   return true;
 }
 
-test("damaged records end the loop with a KafkaError, and are passed by `seek`", async (context) => {
+test("corrupt records end the loop with a KafkaError, and `seek` can skip them", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-damaged-"));
   context.after(() => rmSync(directory, { recursive: true }));
   await using node = await startDamaged(directory);
@@ -78,7 +78,7 @@ test("damaged records end the loop with a KafkaError, and are passed by `seek`",
   assert.deepEqual(handled, ["whole"]);
 });
 
-test("a batch that says a wrong size or place is damaged too", () => {
+test("a batch with a wrong length or offset is reported as corrupt", () => {
   const whole = buildRecordBatch({ records: [{ timestamp: 0, key: null, value: Buffer.from("v") }] });
   const changes: readonly ((batch: Buffer) => void)[] = [
     (batch) => recordBatch.setSizeInBytes(batch, 0, 0),

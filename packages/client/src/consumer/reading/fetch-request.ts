@@ -14,7 +14,7 @@ const sessionVersion = 7;
 const fetchedEpochVersion = 12;
 const sessionless = -1;
 
-export interface FetchPlace extends TopicPartitionOffset {
+export interface FetchPosition extends TopicPartitionOffset {
   /** The id of the topic; undefined when it is not known. */
   readonly topicId: string | undefined;
   /**
@@ -27,13 +27,13 @@ export interface FetchPlace extends TopicPartitionOffset {
 }
 
 /** The partitions of a request: in a session only the changes. */
-export interface FetchPlaces {
+export interface FetchPartitions {
   readonly sessionId: number;
   readonly sessionEpoch: number;
   /** Whether the ids of all topics are known, including those that are not in the request. */
   readonly hasIds: boolean;
-  readonly places: readonly FetchPlace[];
-  readonly forgotten: readonly FetchPlace[];
+  readonly positions: readonly FetchPosition[];
+  readonly forgotten: readonly FetchPosition[];
 }
 
 export interface FetchLimits {
@@ -50,14 +50,14 @@ interface Fetch {
   readonly message: MessageOf<FetchRequest>;
 }
 
-export function withoutSession(place: FetchPlace): FetchPlaces {
-  const hasIds = (place.topicId ?? zeroUuid) !== zeroUuid;
-  return { sessionId: 0, sessionEpoch: sessionless, hasIds, places: [place], forgotten: [] };
+export function withoutSession(position: FetchPosition): FetchPartitions {
+  const hasIds = (position.topicId ?? zeroUuid) !== zeroUuid;
+  return { sessionId: 0, sessionEpoch: sessionless, hasIds, positions: [position], forgotten: [] };
 }
 
 /** Uses topic ids if all of them are known. */
-export function fetchFrom(asked: FetchPlaces, limits: FetchLimits): Fetch {
-  const { sessionId, sessionEpoch, hasIds, places, forgotten } = asked;
+export function fetchFrom(requested: FetchPartitions, limits: FetchLimits): Fetch {
+  const { sessionId, sessionEpoch, hasIds, positions, forgotten } = requested;
   return {
     api: {
       request: fetchRequest,
@@ -70,7 +70,7 @@ export function fetchFrom(asked: FetchPlaces, limits: FetchLimits): Fetch {
       maxBytes: limits.bytesMax,
       isolationLevel: limits.isReadCommitted ? 1 : 0,
       ...(version >= 11 ? { rackId: limits.rack } : {}),
-      topics: byTopic(places, version, ({ partition, offset, leaderEpoch, currentLeaderEpoch = -1 }) => ({
+      topics: byTopic(positions, version, ({ partition, offset, leaderEpoch, currentLeaderEpoch = -1 }) => ({
         partition,
         fetchOffset: offset,
         ...(version >= fetchedEpochVersion ? { lastFetchedEpoch: leaderEpoch, currentLeaderEpoch } : {}),
@@ -84,11 +84,11 @@ export function fetchFrom(asked: FetchPlaces, limits: FetchLimits): Fetch {
 }
 
 function byTopic<Partition>(
-  places: readonly FetchPlace[],
+  positions: readonly FetchPosition[],
   version: number,
-  partitionOf: (place: FetchPlace) => Partition,
+  partitionOf: (position: FetchPosition) => Partition,
 ) {
-  const grouped = Map.groupBy(places, ({ topic }) => topic);
+  const grouped = Map.groupBy(positions, ({ topic }) => topic);
   return Array.from(grouped, ([topic, ofTopic]) => {
     const partitions = ofTopic.map(partitionOf);
     return version >= topicIdVersion ? { topicId: ofTopic[0]?.topicId ?? zeroUuid, partitions } : { topic, partitions };

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
-import type { FetchPlaces } from "./fetch-request.ts";
+import type { FetchPartitions } from "./fetch-request.ts";
 import { FetchSession } from "./fetch-session.ts";
 import { PartitionState } from "./partition-state.ts";
 
@@ -20,10 +20,12 @@ class ModelBroker {
   reads = new Map<string, string>();
   hasRoom = true;
 
-  answer({ sessionId, sessionEpoch, hasIds, places, forgotten }: FetchPlaces): FetchResponse {
-    const nameOf = ({ topic, topicId, partition }: (typeof places)[number]) =>
+  answer({ sessionId, sessionEpoch, hasIds, positions, forgotten }: FetchPartitions): FetchResponse {
+    const nameOf = ({ topic, topicId, partition }: (typeof positions)[number]) =>
       `${hasIds ? topicId : topic} ${partition}`;
-    const named = places.map((place) => [nameOf(place), `${place.offset} in ${place.leaderEpoch}`] as const);
+    const named = positions.map(
+      (position) => [nameOf(position), `${position.offset} in ${position.leaderEpoch}`] as const,
+    );
     if (sessionEpoch === 0) {
       this.reads = new Map(named);
       this.id = this.hasRoom ? this.id + 1 : 0;
@@ -33,8 +35,8 @@ class ModelBroker {
     if (sessionId !== this.id) return response(errorCode.FETCH_SESSION_ID_NOT_FOUND);
     if (sessionEpoch !== this.epoch) return response(errorCode.INVALID_FETCH_SESSION_EPOCH);
     this.epoch = this.epoch === epochMax ? 1 : this.epoch + 1;
-    for (const [name, place] of named) this.reads.set(name, place);
-    for (const place of forgotten) this.reads.delete(nameOf(place));
+    for (const [name, position] of named) this.reads.set(name, position);
+    for (const position of forgotten) this.reads.delete(nameOf(position));
     return response(errorCode.NONE, this.id);
   }
 }
@@ -43,7 +45,7 @@ function response(code: number, sessionId = 0): FetchResponse {
   return { errorCode: code, sessionId, throttleTimeMs: 0, responses: [], nodeEndpoints: [] };
 }
 
-test("each broker reads what is wanted of it, whatever is lost or refused", () => {
+test("a fetch session keeps the broker's partitions in sync despite lost and rejected requests", () => {
   const { random } = createSimulation({ seed: 1 }).world("client");
   const pairs = [0, 1].map(() => ({ session: new FetchSession(), broker: new ModelBroker() }));
   const states = ["orders", "bills"].flatMap((topic) =>
@@ -55,7 +57,7 @@ test("each broker reads what is wanted of it, whatever is lost or refused", () =
   for (let round = 0; round < 4000; round++) {
     const { session, broker } = pairs[random.integer(2)] as (typeof pairs)[number];
     const topic = random.integer(2) === 0 ? "orders" : "bills";
-    const fates: (() => void)[] = [
+    const faults: (() => void)[] = [
       () => session.lost(),
       // The broker has started again, or needed the room.
       () => void Object.assign(broker, { id: 1000 + random.integer(1000) }),
@@ -65,23 +67,23 @@ test("each broker reads what is wanted of it, whatever is lost or refused", () =
       // The partition was revoked and assigned again.
       () => void states.splice(0, 1, new PartitionState({ topic: "orders", partition: 0 })),
     ];
-    if (random.integer(10) === 0) fates[random.integer(fates.length)]?.();
-    const wanted = states.filter(() => random.integer(4) > 0);
-    for (const state of wanted) {
+    if (random.integer(10) === 0) faults[random.integer(faults.length)]?.();
+    const requested = states.filter(() => random.integer(4) > 0);
+    for (const state of requested) {
       state.topicId = topicIds[state.topic];
       if (state.fetchOffset === undefined || random.integer(3) === 0)
         state.seek(random.integer(100), random.integer(3));
     }
-    const request = session.request(wanted);
+    const request = session.request(requested);
     const isIncremental = request.sessionEpoch > 0;
-    if (!session.answered(broker.answer(request))) continue;
+    if (!session.handleResponse(broker.answer(request))) continue;
     if (isIncremental) incremental++;
-    const now = wanted.map(({ topic: name, topicId, partition, fetchOffset, fetchEpoch }) => [
+    const now = requested.map(({ topic: name, topicId, partition, fetchOffset, fetchEpoch }) => [
       `${request.hasIds ? topicId : name} ${partition}`,
       `${fetchOffset} in ${fetchEpoch}`,
     ]);
     assert.deepEqual(Object.fromEntries(broker.reads), Object.fromEntries(now), `round ${round}`);
-    for (const state of wanted) {
+    for (const state of requested) {
       const { topic: name, topicId = "", partition } = state;
       const found = request.hasIds ? session.find("", topicId, partition) : session.find(name, "", partition);
       assert.equal(found?.state, state);
@@ -90,15 +92,15 @@ test("each broker reads what is wanted of it, whatever is lost or refused", () =
   assert(incremental > 1000, `only ${incremental} requests belong to an open session`);
 });
 
-test("a session goes on after its last epoch", () => {
+test("a fetch session's epoch wraps around after its maximum", () => {
   const session = new FetchSession();
   const state = new PartitionState({ topic: "orders", partition: 0 });
   state.seek(0);
   assert.equal(session.request([state]).sessionEpoch, 0);
-  session.answered(response(errorCode.NONE, 7));
+  session.handleResponse(response(errorCode.NONE, 7));
   session.epoch = epochMax;
   assert.equal(session.request([state]).sessionEpoch, epochMax);
-  session.answered(response(errorCode.NONE, 7));
+  session.handleResponse(response(errorCode.NONE, 7));
   const next = session.request([state]);
-  assert.deepEqual([next.sessionId, next.sessionEpoch, next.places], [7, 1, []]);
+  assert.deepEqual([next.sessionId, next.sessionEpoch, next.positions], [7, 1, []]);
 });

@@ -8,7 +8,7 @@
 import { errorCode, nextSessionEpoch, zeroUuid } from "@samsa/protocol";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { KafkaError } from "../../kafka-error.ts";
-import type { FetchPlace, FetchPlaces } from "./fetch-request.ts";
+import type { FetchPartitions, FetchPosition } from "./fetch-request.ts";
 import type { PartitionState } from "./partition-state.ts";
 
 const noSession = 0;
@@ -22,7 +22,7 @@ const sessionCodes: ReadonlySet<number> = new Set([
 ]);
 
 /** The last request for one partition. */
-export interface AskedPartition extends FetchPlace {
+export interface SessionPartition extends FetchPosition {
   readonly session: FetchSession;
   readonly state: PartitionState;
   offset: number;
@@ -31,9 +31,9 @@ export interface AskedPartition extends FetchPlace {
   seeks: number;
 }
 
-interface AskedTopic {
+interface RequestedTopic {
   readonly topicId: string | undefined;
-  readonly partitions: Map<number, AskedPartition>;
+  readonly partitions: Map<number, SessionPartition>;
 }
 
 export class FetchSession {
@@ -41,51 +41,51 @@ export class FetchSession {
   /** The epoch of the next request. */
   epoch = openingEpoch;
   #hasIds = false;
-  readonly #byName = new Map<string, AskedTopic>();
+  readonly #byName = new Map<string, RequestedTopic>();
   /** The same partitions by topic id, because brokers from Kafka 3.1 on respond with ids. */
-  readonly #byId = new Map<string, AskedTopic>();
+  readonly #byId = new Map<string, RequestedTopic>();
   #count = 0;
 
   /**
    * Returns the changes for the next request, after which the broker reads exactly these partitions. It runs for each
    * response and all partitions, so unchanged ones must be cheap.
    */
-  request(wanted: readonly PartitionState[]): FetchPlaces {
-    if (this.epoch === openingEpoch) this.#begin(wanted);
-    const places: AskedPartition[] = [];
+  request(toFetch: readonly PartitionState[]): FetchPartitions {
+    if (this.epoch === openingEpoch) this.#begin(toFetch);
+    const positions: SessionPartition[] = [];
     // The broker fills a response in this order. Within a session it rotates the partitions itself.
-    const inTurn = this.epoch === openingEpoch ? wanted.toSorted((a, b) => a.servedAt - b.servedAt) : wanted;
+    const inTurn = this.epoch === openingEpoch ? toFetch.toSorted((a, b) => a.servedAt - b.servedAt) : toFetch;
     for (const state of inTurn) {
-      const known = state.asked;
+      const known = state.requested;
       if (known?.session === this && isSame(known, state)) continue;
-      const asked = this.#ask(state);
-      if (asked !== undefined) places.push(asked);
+      const requested = this.#send(state);
+      if (requested !== undefined) positions.push(requested);
       else if (this.epoch !== openingEpoch) {
         this.lost();
-        return this.request(wanted);
+        return this.request(toFetch);
       }
     }
-    const forgotten = this.#count > wanted.length ? this.#forgetOthers(new Set(wanted)) : [];
-    return { sessionId: this.#id, sessionEpoch: this.epoch, hasIds: this.#hasIds, places, forgotten };
+    const forgotten = this.#count > toFetch.length ? this.#forgetOthers(new Set(toFetch)) : [];
+    return { sessionId: this.#id, sessionEpoch: this.epoch, hasIds: this.#hasIds, positions, forgotten };
   }
 
   /** Starts a new session with all partitions. */
-  #begin(wanted: readonly PartitionState[]): void {
+  #begin(requested: readonly PartitionState[]): void {
     this.#forgetOthers(new Set());
-    this.#hasIds = wanted.every(hasId);
+    this.#hasIds = requested.every(hasId);
   }
 
   /** Returns the request that closes the session; undefined if none is open. */
-  close(): FetchPlaces | undefined {
+  close(): FetchPartitions | undefined {
     if (this.#id === noSession) return undefined;
-    return { sessionId: this.#id, sessionEpoch: closingEpoch, hasIds: this.#hasIds, places: [], forgotten: [] };
+    return { sessionId: this.#id, sessionEpoch: closingEpoch, hasIds: this.#hasIds, positions: [], forgotten: [] };
   }
 
   /**
    * Returns false if the broker has rejected only the session, so that the next request may be sent immediately. Throws
    * KafkaError if it has rejected the whole request.
    */
-  answered({ errorCode: code, sessionId }: FetchResponse): boolean {
+  handleResponse({ errorCode: code, sessionId }: FetchResponse): boolean {
     if (code !== errorCode.NONE) {
       const wasOpen = this.epoch !== openingEpoch;
       this.lost();
@@ -106,7 +106,7 @@ export class FetchSession {
   }
 
   /** Finds the partition of a response, which has the topic's name or its id. */
-  find(topic: string, topicId: string, partition: number): AskedPartition | undefined {
+  find(topic: string, topicId: string, partition: number): SessionPartition | undefined {
     return (topic === "" ? this.#byId.get(topicId) : this.#byName.get(topic))?.partitions.get(partition);
   }
 
@@ -114,7 +114,7 @@ export class FetchSession {
    * Returns undefined if this session cannot have the partition, because all its requests must identify topics in the
    * same way.
    */
-  #ask(state: PartitionState): AskedPartition | undefined {
+  #send(state: PartitionState): SessionPartition | undefined {
     const { topic, topicId, partition, fetchOffset: offset = 0, seeks } = state;
     let ofTopic = this.#byName.get(topic);
     // The name may belong to a new topic.
@@ -125,20 +125,20 @@ export class FetchSession {
       if (topicId !== undefined) this.#byId.set(topicId, ofTopic);
     }
     if (!ofTopic.partitions.has(partition)) this.#count++;
-    const asked = { session: this, state, topic, topicId, partition, offset, leaderEpoch: epochOf(state), seeks };
-    ofTopic.partitions.set(partition, asked);
-    state.asked = asked;
-    return asked;
+    const requested = { session: this, state, topic, topicId, partition, offset, leaderEpoch: epochOf(state), seeks };
+    ofTopic.partitions.set(partition, requested);
+    state.requested = requested;
+    return requested;
   }
 
-  #forgetOthers(wanted: ReadonlySet<PartitionState>): AskedPartition[] {
-    const forgotten: AskedPartition[] = [];
+  #forgetOthers(toFetch: ReadonlySet<PartitionState>): SessionPartition[] {
+    const forgotten: SessionPartition[] = [];
     for (const [topic, { topicId, partitions }] of this.#byName) {
-      for (const asked of partitions.values()) {
-        if (wanted.has(asked.state)) continue;
-        partitions.delete(asked.partition);
-        if (asked.state.asked === asked) asked.state.asked = undefined;
-        forgotten.push(asked);
+      for (const requested of partitions.values()) {
+        if (toFetch.has(requested.state)) continue;
+        partitions.delete(requested.partition);
+        if (requested.state.requested === requested) requested.state.requested = undefined;
+        forgotten.push(requested);
       }
       if (partitions.size > 0) continue;
       this.#byName.delete(topic);
@@ -154,7 +154,7 @@ function hasId({ topicId = zeroUuid }: PartitionState): boolean {
 }
 
 /** Whether the broker already has the partition's current position. */
-function isSame({ offset, leaderEpoch, seeks, topicId }: AskedPartition, state: PartitionState): boolean {
+function isSame({ offset, leaderEpoch, seeks, topicId }: SessionPartition, state: PartitionState): boolean {
   const isThere = offset === state.fetchOffset && seeks === state.seeks && topicId === state.topicId;
   return isThere && leaderEpoch === epochOf(state);
 }

@@ -8,18 +8,18 @@ import { consumerSettings } from "../consumer-options.ts";
 import { Fetcher } from "./fetcher.ts";
 import { PartitionState } from "./partition-state.ts";
 
-test("a broker that refuses a partition is not asked again before the cluster has said who leads", async () => {
-  const answer = { partitionIndex: 0, errorCode: errorCode.NOT_LEADER_OR_FOLLOWER };
+test("after a partition error, the fetcher waits for new metadata before it fetches from that broker again", async () => {
+  const response = { partitionIndex: 0, errorCode: errorCode.NOT_LEADER_OR_FOLLOWER };
   const looks = Promise.withResolvers<void>();
-  let asked = 0;
+  let requested = 0;
   let looked = 0;
   const cluster = {
     world: createRealWorld({ logger: silentLogger }),
     metadata: { brokers: new Map([[1, {}]]), topics: new Map([["orders", { partitions: [{ leader: 1 }] }]]) },
     isOld: false,
-    async ask() {
-      asked++;
-      return { errorCode: errorCode.NONE, sessionId: 0, responses: [{ topic: "orders", partitions: [answer] }] };
+    async send() {
+      requested++;
+      return { errorCode: errorCode.NONE, sessionId: 0, responses: [{ topic: "orders", partitions: [response] }] };
     },
     async refresh() {
       if (++looked === 3) looks.resolve();
@@ -35,11 +35,11 @@ test("a broker that refuses a partition is not asked again before the cluster ha
     arrived() {},
     outOfRange() {},
     truncated() {},
-    createdAnew() {},
+    recreated() {},
     failed: looks.reject,
   });
   fetcher.wake();
   await looks.promise;
   fetcher.close();
-  assert.equal(asked, 3);
+  assert.equal(requested, 3);
 });

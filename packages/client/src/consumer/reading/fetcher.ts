@@ -4,7 +4,7 @@
  *
  * A response is one piece of memory, which counts until the last of its records is taken.
  *
- * A broker answers a fetch as soon as there are records, but reads nothing else on that connection before. So a fetch
+ * A broker responds to a fetch as soon as there are records, but reads nothing else on that connection before. So a fetch
  * waits long only if it has all partitions of its broker, and is cut when another one is to be read.
  *
  * Invariants: the buffered responses and those in flight fit into `bufferBytes`, except for single records that are
@@ -18,27 +18,27 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { loadPart } from "../../load-part.ts";
-import { passes } from "../../offsets/passing-errors.ts";
-import type { LogPlace } from "../../offsets/topic-partition.ts";
+import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
+import type { LogPosition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import { FetchedRecords } from "../fetched-records.ts";
-import { placeBehind } from "./batches/batch-places.ts";
-import { type FetchPlaces, fetchFrom } from "./fetch-request.ts";
-import { type AskedPartition, FetchSession } from "./fetch-session.ts";
+import { positionAfter } from "./batches/batch-bounds.ts";
+import { type FetchPartitions, fetchFrom } from "./fetch-request.ts";
+import { FetchSession, type SessionPartition } from "./fetch-session.ts";
 import type { PartitionState } from "./partition-state.ts";
-import { leaderNow, RefusedPartitions } from "./refused-partitions.ts";
+import { currentLeader, RefusedPartitions } from "./refused-partitions.ts";
 
 /** A response uses at most this part of the memory, so that the next ones can arrive while it is being processed. */
-const answersInRoom = 4;
+const responsesInBuffer = 4;
 /** How long the consumer reads from a replica that the leader has named, before it asks the leader again. */
 const replicaMsMax = 300_000;
 /** The timeout of a request, in addition to the time that the broker may wait for records. */
-const answerMsMax = 30_000;
+const responseMsMax = 30_000;
 const closeMsMax = 1000;
 /** Other partitions can wait for this long, so a fetch is not cut for them. */
 const shortWaitMs = 500;
 
-interface FetchUnderWay {
+interface FetchInFlight {
   /** The maximum size of the response. */
   readonly bytesMax: number;
   /** Undefined if the fetch is answered soon. */
@@ -47,7 +47,7 @@ interface FetchUnderWay {
 
 interface LongWait {
   /** The partitions with the values of their `seeks`. */
-  readonly asked: ReadonlyMap<PartitionState, number>;
+  readonly requested: ReadonlyMap<PartitionState, number>;
   readonly ending: AbortController;
 }
 
@@ -64,9 +64,9 @@ export interface FetcherOptions {
    * Called when the log has other records from this position on than those that were read, because the new leader does
    * not have them (KIP-320).
    */
-  readonly truncated: (partition: PartitionState, place: LogPlace) => void;
+  readonly truncated: (partition: PartitionState, position: LogPosition) => void;
   /** Called when the topic was deleted and created again, so that the position is invalid. */
-  readonly createdAnew: (partition: PartitionState) => void;
+  readonly recreated: (partition: PartitionState) => void;
   /** Called when the partition cannot be read and a retry would not help. */
   readonly failed: (partition: PartitionState, error: unknown) => void;
 }
@@ -74,7 +74,7 @@ export interface FetcherOptions {
 export class Fetcher {
   readonly #options: FetcherOptions;
   /** The fetches in flight, by broker. */
-  readonly #underWay = new Map<number, FetchUnderWay>();
+  readonly #inFlight = new Map<number, FetchInFlight>();
   readonly #sessions = new Map<number, FetchSession>();
   /** Partitions that their broker has rejected. They wait for current metadata. */
   readonly #refused: RefusedPartitions;
@@ -112,7 +112,7 @@ export class Fetcher {
       if (end === undefined) continue;
       const { api, message } = this.#request(end, 0);
       const deadline = new Deadline(cluster.world.clock, closeMsMax);
-      cluster.ask({ broker }, api, message, { deadline }).catch(() => {});
+      cluster.send({ broker }, api, message, { deadline }).catch(() => {});
     }
   }
 
@@ -123,31 +123,31 @@ export class Fetcher {
     if (!isOld && this.#areAllBusy) return;
     const nowMs = cluster.world.clock.monotonicMs();
     const byBroker = new Map<number, PartitionState[]>();
-    let mustAsk = false;
+    let needsMetadata = false;
     for (const partition of this.#options.partitions()) {
-      if (!this.#wants(partition)) continue;
+      if (!this.#shouldFetch(partition)) continue;
       const leader = this.#leaderOf(partition);
       if (leader === undefined || this.#isOfDeletedTopic(partition)) continue;
-      mustAsk ||= isOld || leader < 0;
+      needsMetadata ||= isOld || leader < 0;
       if (partition.replica !== undefined && nowMs >= partition.replica.untilMs) partition.replica = undefined;
       const broker = partition.replica?.id ?? leader;
       const together = byBroker.get(broker);
-      const underWay = this.#underWay.get(broker);
+      const inFlight = this.#inFlight.get(broker);
       if (together !== undefined) together.push(partition);
-      else if (underWay !== undefined) this.#cutFor(partition, broker, underWay.longWait);
+      else if (inFlight !== undefined) this.#cutFor(partition, broker, inFlight.longWait);
       else if (broker >= 0) byBroker.set(broker, [partition]);
     }
-    if (mustAsk) this.#refused.askForLeaders();
+    if (needsMetadata) this.#refused.requestLeaders();
     if (byBroker.size === 0) return;
     const bytesNeeded = Math.min(fetchPartitionBytesMax, bufferBytes);
     if (this.#bytesLeft < bytesNeeded) this.#putBackPaused();
     // Unresponsive brokers must leave memory for the others.
-    const parts = Math.max(answersInRoom, 2 * (byBroker.size + this.#underWay.size));
-    const answerBytesMax = Math.min(fetchBytesMax, Math.max(fetchPartitionBytesMax, bufferBytes / parts));
+    const parts = Math.max(responsesInBuffer, 2 * (byBroker.size + this.#inFlight.size));
+    const responseBytesMax = Math.min(fetchBytesMax, Math.max(fetchPartitionBytesMax, bufferBytes / parts));
     for (const [broker, partitions] of byBroker) {
       const bytesLeft = this.#bytesLeft;
       if (bytesLeft < bytesNeeded) return;
-      const bytes = Math.floor(Math.min(bytesLeft, answerBytesMax, fetchPartitionBytesMax * partitions.length));
+      const bytes = Math.floor(Math.min(bytesLeft, responseBytesMax, fetchPartitionBytesMax * partitions.length));
       void this.#fetch(broker, partitions, bytes);
     }
   }
@@ -156,15 +156,15 @@ export class Fetcher {
   get #areAllBusy(): boolean {
     const { brokers } = this.#options.cluster.metadata;
     for (const id of brokers.keys()) {
-      const underWay = this.#underWay.get(id);
-      if (underWay === undefined || underWay.longWait !== undefined) return false;
+      const inFlight = this.#inFlight.get(id);
+      if (inFlight === undefined || inFlight.longWait !== undefined) return false;
     }
     return brokers.size > 0;
   }
 
   /** Ends a long wait that does not include the partition at its position. */
   #cutFor(partition: PartitionState, broker: number, longWait: LongWait | undefined): void {
-    if (longWait === undefined || longWait.asked.get(partition) === partition.seeks) return;
+    if (longWait === undefined || longWait.requested.get(partition) === partition.seeks) return;
     if (longWait.ending.signal.aborted) return;
     longWait.ending.abort();
     this.#options.cluster.cut(broker, this.#purpose);
@@ -175,11 +175,11 @@ export class Fetcher {
   }
 
   /** Nobody may wait long for a partition whose memory is full now, nor for the memory of another broker's fetch. */
-  #waitMsFor(broker: number, wanted: readonly PartitionState[]): number {
+  #waitMsFor(broker: number, requested: readonly PartitionState[]): number {
     const { cluster, partitions, settings } = this.#options;
     const { bufferBytes, fetchPartitionBytesMax, fetchWaitMsMax } = settings;
     if (fetchWaitMsMax <= shortWaitMs) return fetchWaitMsMax;
-    const included = new Set(wanted);
+    const included = new Set(requested);
     const brokers = new Set<number>();
     for (const partition of partitions()) {
       const { topic, partition: number, replica, isPaused, bufferedBytes } = partition;
@@ -193,7 +193,7 @@ export class Fetcher {
   /** The part of `bufferBytes` that no response uses, whether it is buffered or in flight. */
   get #bytesLeft(): number {
     let bytesLeft = this.#options.settings.bufferBytes - this.#heldBytes;
-    for (const { bytesMax } of this.#underWay.values()) bytesLeft -= bytesMax;
+    for (const { bytesMax } of this.#inFlight.values()) bytesLeft -= bytesMax;
     return bytesLeft;
   }
 
@@ -205,14 +205,14 @@ export class Fetcher {
   /** Returns undefined if the partition has failed. */
   #leaderOf(partition: PartitionState): number | undefined {
     try {
-      return leaderNow(this.#options.cluster, partition);
+      return currentLeader(this.#options.cluster, partition);
     } catch (error) {
       this.#options.failed(partition, error);
       return undefined;
     }
   }
 
-  #wants(partition: PartitionState): boolean {
+  #shouldFetch(partition: PartitionState): boolean {
     const { isPaused, isComing, isLeaving, hasFailed, fetchOffset, refusedOffset, bufferedBytes } = partition;
     if (isPaused || isComing || isLeaving || hasFailed || this.#refused.has(partition)) return false;
     // Process the prefetched records before continuing at another position.
@@ -227,7 +227,7 @@ export class Fetcher {
     if (id === undefined || id === partition.topicId) return false;
     if (partition.bufferedBytes > 0) return true;
     partition.topicId = id;
-    this.#options.createdAnew(partition);
+    this.#options.recreated(partition);
     return true;
   }
 
@@ -237,21 +237,22 @@ export class Fetcher {
     const waitMs = this.#waitMsFor(broker, partitions);
     const longWait = waitMs > shortWaitMs ? longWaitFor(partitions) : undefined;
     const signal = longWait?.ending.signal;
-    this.#underWay.set(broker, { bytesMax, longWait });
+    this.#inFlight.set(broker, { bytesMax, longWait });
     const session = this.#sessionWith(broker);
     try {
-      const requestTimeoutMs = waitMs + answerMsMax;
+      const requestTimeoutMs = waitMs + responseMsMax;
       const deadline = new Deadline(cluster.world.clock, requestTimeoutMs, signal);
       const how = { deadline, purpose: this.#purpose, requestTimeoutMs };
       const { api, message } = this.#request(session.request(partitions), bytesMax, waitMs);
-      const response = await cluster.ask({ broker }, api, message, how);
+      const response = await cluster.send({ broker }, api, message, how);
       const codecs = loadCodecs(response);
       if (codecs !== undefined) await loadPart(() => codecs);
-      if (session.answered(response)) this.#takeAll(response, session);
+      if (session.handleResponse(response)) this.#takeAll(response, session);
     } catch (error) {
       session.lost();
       if (signal?.aborted === true) logger.debug("A fetch was cut for another partition");
-      else if (!passes(error)) for (const partition of partitions) this.#options.failed(partition, error);
+      else if (!isRetriablePartitionError(error))
+        for (const partition of partitions) this.#options.failed(partition, error);
       else {
         logger.debug("Retrying a fetch", { error: error.message });
         for (const partition of partitions) {
@@ -260,7 +261,7 @@ export class Fetcher {
         }
       }
     }
-    this.#underWay.delete(broker);
+    this.#inFlight.delete(broker);
     this.wake();
   }
 
@@ -273,9 +274,9 @@ export class Fetcher {
     return session;
   }
 
-  #request(places: FetchPlaces, bytesMax: number, waitMsMax = 0) {
+  #request(positions: FetchPartitions, bytesMax: number, waitMsMax = 0) {
     const { settings } = this.#options;
-    return fetchFrom(places, {
+    return fetchFrom(positions, {
       waitMsMax,
       bytesMin: settings.fetchBytesMin,
       bytesMax,
@@ -290,8 +291,8 @@ export class Fetcher {
     const hold = this.#holder(response);
     for (const { topic, topicId, partitions } of response.responses) {
       for (const data of partitions) {
-        const asked = session.find(topic, topicId, data.partitionIndex);
-        if (asked !== undefined) this.#take(asked, data, hold);
+        const requested = session.find(topic, topicId, data.partitionIndex);
+        if (requested !== undefined) this.#take(requested, data, hold);
       }
     }
   }
@@ -315,7 +316,7 @@ export class Fetcher {
   }
 
   #take(
-    { state: partition, offset, seeks }: AskedPartition,
+    { state: partition, offset, seeks }: SessionPartition,
     data: FetchResponsePartitionData,
     hold: () => () => void,
   ): void {
@@ -355,7 +356,7 @@ export class Fetcher {
       producerId: Number(producerId),
       firstOffset: Number(firstOffset),
     }));
-    const next = placeBehind(records, { offset, leaderEpoch: partition.fetchEpoch });
+    const next = positionAfter(records, { offset, leaderEpoch: partition.fetchEpoch });
     partition.fetchOffset = next.offset;
     partition.fetchEpoch = next.leaderEpoch;
     partition.servedAt = ++this.#served;
@@ -370,10 +371,10 @@ export class Fetcher {
   }
 
   /** Called when the leader does not have the epoch of the last record that was read, or has fewer records of it. */
-  #goWhereLogsPart(partition: PartitionState, offset: number, place: LogPlace): void {
+  #goWhereLogsPart(partition: PartitionState, offset: number, position: LogPosition): void {
     // An epoch may have started and ended without records, so that other replicas never knew it.
-    if (place.offset >= offset) partition.fetchEpoch = place.leaderEpoch;
-    else if (this.#isRefusedAgain(partition, offset)) this.#options.truncated(partition, place);
+    if (position.offset >= offset) partition.fetchEpoch = position.leaderEpoch;
+    else if (this.#isRefusedAgain(partition, offset)) this.#options.truncated(partition, position);
   }
 
   /**
@@ -392,7 +393,7 @@ export class Fetcher {
 
   /** Rejects only this partition; the others are still read. */
   #refuse(partition: PartitionState, refusal: KafkaError): void {
-    if (!passes(refusal)) {
+    if (!isRetriablePartitionError(refusal)) {
       this.#options.failed(partition, refusal);
       return;
     }
@@ -401,7 +402,7 @@ export class Fetcher {
 }
 
 function longWaitFor(partitions: readonly PartitionState[]): LongWait {
-  return { asked: new Map(partitions.map((each) => [each, each.seeks])), ending: new AbortController() };
+  return { requested: new Map(partitions.map((each) => [each, each.seeks])), ending: new AbortController() };
 }
 
 const noRecords = Buffer.alloc(0);

@@ -34,7 +34,7 @@ async function read(consumer: Consumer<unknown, string>, until: string): Promise
     }
   })().catch(reading.reject);
   await reading.promise;
-  // The next fetch is under way as soon as the loop asks for the next record.
+  // The next fetch is under way as soon as the loop requests the next record.
   for (let turn = 0; turn < 10; turn++) await new Promise((resolve) => setImmediate(resolve));
   return values;
 }
@@ -43,7 +43,7 @@ async function has(values: readonly string[], value: string): Promise<void> {
   while (!values.includes(value)) await new Promise((resolve) => setImmediate(resolve));
 }
 
-test("a position that changes, and a partition that is resumed, end the wait", { timeout: 20_000 }, async () => {
+test("a seek or a resumed partition interrupts a long-polling fetch", { timeout: 20_000 }, async () => {
   const topic = "quiet";
   await kafka.admin().topics.create([{ name: topic, partitions: 2 }]);
   const producer = kafka.producer();
@@ -63,7 +63,7 @@ test("a position that changes, and a partition that is resumed, end the wait", {
   await consumer.close();
 });
 
-test("a record that arrives ends the wait, and so does another topic", { timeout: 20_000 }, async () => {
+test("a new record or a newly subscribed topic ends a long-polling fetch", { timeout: 20_000 }, async () => {
   const topic = "growing";
   await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
   const producer = kafka.producer();

@@ -4,7 +4,7 @@
  */
 import type { Logger } from "@samsa/env";
 import type { Cluster } from "../../cluster/cluster.ts";
-import type { LogPlace, TopicPartitionOffset } from "../../offsets/topic-partition.ts";
+import type { LogPosition, TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import { Fetcher } from "./fetcher.ts";
 import { PartitionState } from "./partition-state.ts";
@@ -37,11 +37,11 @@ export class PartitionReader {
       this.#partitions.delete(partition);
       options.failed(error);
     };
-    const createdAnew = options.outOfRange;
+    const recreated = options.outOfRange;
     const truncated =
       options.truncated ??
-      ((partition: PartitionState, { offset, leaderEpoch }: LogPlace) => partition.seek(offset, leaderEpoch));
-    this.#fetcher = new Fetcher({ ...options, truncated, createdAnew, partitions: () => this.#partitions, failed });
+      ((partition: PartitionState, { offset, leaderEpoch }: LogPosition) => partition.seek(offset, leaderEpoch));
+    this.#fetcher = new Fetcher({ ...options, truncated, recreated, partitions: () => this.#partitions, failed });
   }
 
   /**
@@ -52,7 +52,7 @@ export class PartitionReader {
     const state = new PartitionState(from);
     state.seek(from.offset);
     this.#partitions.add(state);
-    this.#options.cluster.want(from.topic);
+    this.#options.cluster.trackTopic(from.topic);
     this.#fetcher.wake();
     return state;
   }

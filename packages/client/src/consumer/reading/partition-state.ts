@@ -2,7 +2,7 @@
 import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
 import type { FetchedRecords } from "../fetched-records.ts";
 import type { RawRecord } from "./batches/raw-record.ts";
-import type { AskedPartition } from "./fetch-session.ts";
+import type { SessionPartition } from "./fetch-session.ts";
 import { Progress } from "./progress.ts";
 
 export class PartitionState implements TopicPartition {
@@ -28,7 +28,7 @@ export class PartitionState implements TopicPartition {
    */
   topicId: string | undefined;
   /** What was last requested for the partition in its fetch session. */
-  asked: AskedPartition | undefined;
+  requested: SessionPartition | undefined;
   /** The position that the leader has rejected because it is not in the log. */
   refusedOffset: number | undefined;
   /** The number of the last response with records of this partition, as counted by the fetcher. */

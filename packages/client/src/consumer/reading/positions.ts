@@ -6,18 +6,18 @@
  */
 
 import type { Logger } from "@samsa/env";
-import { askCommitted } from "#groups";
+import { sendOffsetFetch } from "#groups";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { GroupIdentity } from "../../offsets/group-identity.ts";
-import { askOffsets, offsetsAt, specialTimestamp } from "../../offsets/list-offsets.ts";
-import { passes } from "../../offsets/passing-errors.ts";
-import { type LogPlace, partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
+import { offsetsAt, sendListOffsets, specialTimestamp } from "../../offsets/list-offsets.ts";
+import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
+import { type LogPosition, partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import type { NewPartitions } from "./new-partitions.ts";
 import type { PartitionState } from "./partition-state.ts";
-import { leaderNow, RefusedPartitions } from "./refused-partitions.ts";
+import { currentLeader, RefusedPartitions } from "./refused-partitions.ts";
 
 export interface PositionsOptions {
   readonly cluster: Cluster;
@@ -35,7 +35,7 @@ export interface PositionsOptions {
   readonly failed: (partition: PartitionState, error: unknown) => void;
 }
 
-type Answer = TopicPartition & (LogPlace | { readonly error: KafkaError });
+type Reply = TopicPartition & (LogPosition | { readonly error: KafkaError });
 
 /** How long `onAssigned`, and so all new partitions, wait for an unavailable one. */
 const endsTimeoutMs = 5000;
@@ -44,9 +44,9 @@ export class Positions {
   readonly #options: PositionsOptions;
   readonly #refused: RefusedPartitions;
   /** The partitions with a request in flight. */
-  readonly #asked = new Set<PartitionState>();
+  readonly #requested = new Set<PartitionState>();
   /** The end offsets from before `onAssigned`. */
-  readonly #ends = new WeakMap<PartitionState, LogPlace>();
+  readonly #ends = new WeakMap<PartitionState, LogPosition>();
   #isClosed = false;
 
   constructor(options: PositionsOptions) {
@@ -90,15 +90,15 @@ export class Positions {
     const ofGroup: PartitionState[] = [];
     const byLeader = new Map<number, PartitionState[]>();
     for (const state of this.#options.partitions()) {
-      if (!state.needsPosition || this.#asked.has(state) || this.#refused.has(state)) continue;
+      if (!state.needsPosition || this.#requested.has(state) || this.#refused.has(state)) continue;
       if (group !== undefined && state.mayBeCommitted) ofGroup.push(state);
       else {
         const leader = this.#leaderOf(state);
         if (leader !== undefined) byLeader.set(leader, [...(byLeader.get(leader) ?? []), state]);
       }
     }
-    if (group !== undefined && ofGroup.length > 0) void this.#askGroup(group, ofGroup);
-    for (const [leader, states] of byLeader) void this.#askLeader(leader, states);
+    if (group !== undefined && ofGroup.length > 0) void this.#fetchCommitted(group, ofGroup);
+    for (const [leader, states] of byLeader) void this.#listOffsets(leader, states);
   }
 
   /** Returns undefined if the partition must wait or has failed. */
@@ -109,7 +109,7 @@ export class Positions {
         const message = `${state.name} has no valid committed offset, and \`from\` is none`;
         throw new KafkaError("OFFSET_OUT_OF_RANGE", message);
       }
-      const leader = leaderNow(cluster, state);
+      const leader = currentLeader(cluster, state);
       if (leader >= 0) return leader;
       const { topics, errors } = cluster.metadata;
       const reason = errors.has(state.topic) ? "the topic does not exist" : "it has no leader";
@@ -121,13 +121,13 @@ export class Positions {
     return undefined;
   }
 
-  #askGroup(group: GroupIdentity, states: readonly PartitionState[]): Promise<void> {
+  #fetchCommitted(group: GroupIdentity, states: readonly PartitionState[]): Promise<void> {
     const { cluster } = this.#options;
-    return this.#ask(states, async (deadline) => {
+    return this.#send(states, async (deadline) => {
       const what = `fetching the offsets of group ${group.groupId}`;
       const target = { group: group.groupId };
-      const ask = () => askCommitted(cluster, group, states, deadline);
-      const { committed, refused } = await cluster.persist(what, deadline, ask, target);
+      const send = () => sendOffsetFetch(cluster, group, states, deadline);
+      const { committed, refused } = await cluster.persist(what, deadline, send, target);
       const found = new Set(committed.map(partitionName));
       const unknown = new Set(refused.map(partitionName));
       for (const state of states) {
@@ -139,16 +139,16 @@ export class Positions {
     });
   }
 
-  #askLeader(leader: number, states: readonly PartitionState[]): Promise<void> {
+  #listOffsets(leader: number, states: readonly PartitionState[]): Promise<void> {
     const { cluster, settings, newPartitions } = this.#options;
     const { from, isReadCommitted } = settings;
     const timestamp =
       typeof from === "number" ? from : from === "earliest" ? specialTimestamp.earliest : specialTimestamp.latest;
-    return this.#ask(states, async (deadline) => {
+    return this.#send(states, async (deadline) => {
       // A position that has left the log is reset as `from` says.
       const starting = states.filter(({ seeks }) => seeks === 0);
       const created = await newPartitions?.among(starting, deadline);
-      const noted: Answer[] = [];
+      const noted: Reply[] = [];
       const byTimestamp = new Map<number, PartitionState[]>();
       for (const state of states) {
         const end = state.seeks === 0 ? this.#ends.get(state) : undefined;
@@ -160,31 +160,31 @@ export class Positions {
         }
       }
       const requests = Array.from(byTimestamp, ([start, partitions]) =>
-        askOffsets(cluster, leader, partitions, start, { isReadCommitted, deadline }),
+        sendListOffsets(cluster, leader, partitions, start, { isReadCommitted, deadline }),
       );
       return [...noted, ...(await Promise.all(requests)).flat()];
     });
   }
 
   /** Never rejects. */
-  async #ask(
+  async #send(
     states: readonly PartitionState[],
-    ask: (deadline: Deadline) => Promise<readonly Answer[]>,
+    send: (deadline: Deadline) => Promise<readonly Reply[]>,
   ): Promise<void> {
     const { cluster, timeoutMs, found } = this.#options;
-    for (const state of states) this.#asked.add(state);
-    const answers = await ask(new Deadline(cluster.world.clock, timeoutMs)).catch((error: unknown) =>
+    for (const state of states) this.#requested.add(state);
+    const responses = await send(new Deadline(cluster.world.clock, timeoutMs)).catch((error: unknown) =>
       states.map(({ topic, partition }) => ({ topic, partition, error })),
     );
-    const byName = new Map(answers.map((answer) => [`${answer.topic}-${answer.partition}`, answer]));
+    const byName = new Map(responses.map((response) => [`${response.topic}-${response.partition}`, response]));
     for (const state of states) {
-      this.#asked.delete(state);
-      const answer = byName.get(state.name);
+      this.#requested.delete(state);
+      const response = byName.get(state.name);
       // A `seek` may have set the position in the meantime.
-      if (answer === undefined || !state.needsPosition) continue;
-      if ("error" in answer) this.#failed(state, answer.error);
+      if (response === undefined || !state.needsPosition) continue;
+      if ("error" in response) this.#failed(state, response.error);
       else {
-        state.seek(answer.offset, answer.leaderEpoch);
+        state.seek(response.offset, response.leaderEpoch);
         state.isTroubled = false;
       }
     }
@@ -193,7 +193,7 @@ export class Positions {
   }
 
   #failed(state: PartitionState, error: unknown): void {
-    if (passes(error)) this.#refused.add(state, error.message);
+    if (isRetriablePartitionError(error)) this.#refused.add(state, error.message);
     else this.#options.failed(state, error);
   }
 }

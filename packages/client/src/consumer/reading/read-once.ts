@@ -8,7 +8,7 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
 import { loadPart } from "../../load-part.ts";
 import { leaderOf } from "../../offsets/list-offsets.ts";
-import { partitionError } from "../../offsets/passing-errors.ts";
+import { partitionError } from "../../offsets/retriable-errors.ts";
 import type { TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 import { FetchedRecords } from "../fetched-records.ts";
 import type { AbortedTransaction } from "./batches/batches-of.ts";
@@ -25,7 +25,7 @@ export interface ReadOnceOptions {
   readonly currentLeaderEpoch?: number;
 }
 
-export interface ReadAnswer {
+export interface ReadResult {
   /** Complete batches, possibly followed by the beginning of one more. The first one may begin before the offset. */
   readonly bytes: Buffer;
   /** The aborted transactions with records in the response. Empty unless only committed records are read. */
@@ -37,7 +37,7 @@ export interface ReadAnswer {
 const noBytes = Buffer.alloc(0);
 
 /** Rejects with OFFSET_OUT_OF_RANGE if the offset is not in the log. */
-export function readOnce(cluster: Cluster, from: TopicPartitionOffset, options: ReadOnceOptions): Promise<ReadAnswer> {
+export function readOnce(cluster: Cluster, from: TopicPartitionOffset, options: ReadOnceOptions): Promise<ReadResult> {
   const name = `${from.topic}-${from.partition}`;
   return cluster.persist(`reading ${name}`, options.deadline, async () => {
     const { id } = await cluster.topic(from.topic, options.deadline);
@@ -52,14 +52,14 @@ export function readOnce(cluster: Cluster, from: TopicPartitionOffset, options: 
       isReadCommitted,
       rack: "",
     });
-    const response = await cluster.ask({ broker }, api, message, { deadline });
+    const response = await cluster.send({ broker }, api, message, { deadline });
     await loadPart(async () => loadCodecs(response));
     const { errorCode: error, responses } = response;
-    const answer = responses[0]?.partitions[0];
-    const code = error === errorCode.NONE ? (answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR) : error;
+    const partitionResponse = responses[0]?.partitions[0];
+    const code = error === errorCode.NONE ? (partitionResponse?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR) : error;
     if (code !== errorCode.NONE) throw partitionError(code, `reading ${name}`);
-    const bytes = answer?.records ?? noBytes;
-    const aborted = (answer?.abortedTransactions ?? []).map(({ producerId, firstOffset }) => ({
+    const bytes = partitionResponse?.records ?? noBytes;
+    const aborted = (partitionResponse?.abortedTransactions ?? []).map(({ producerId, firstOffset }) => ({
       producerId: Number(producerId),
       firstOffset: Number(firstOffset),
     }));

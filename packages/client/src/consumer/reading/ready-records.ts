@@ -11,7 +11,7 @@ import type { PartitionState } from "./partition-state.ts";
 import type { Progress } from "./progress.ts";
 
 /** A record that the application is processing. */
-export interface Taken {
+export interface TakenRecord {
   readonly state: PartitionState;
   /**
    * The progress at the time when the record was taken. A `seek` replaces the partition's progress, so finishing this
@@ -65,7 +65,7 @@ export class ReadyRecords {
   }
 
   /** Returns undefined after the end, or if the caller no longer wants a record. */
-  async next(isUnwanted: () => boolean = () => false): Promise<Taken | undefined> {
+  async next(isUnwanted: () => boolean = () => false): Promise<TakenRecord | undefined> {
     for (;;) {
       if (this.#isOver || isUnwanted()) return undefined;
       const failure = this.#failure;
@@ -78,7 +78,7 @@ export class ReadyRecords {
     }
   }
 
-  #take(): Taken | undefined {
+  #take(): TakenRecord | undefined {
     for (const state of this.#inTurn) {
       if (state.isEmpty) this.#inTurn.delete(state);
       if (!state.hasReady) continue;
@@ -93,7 +93,7 @@ export class ReadyRecords {
   }
 }
 
-function takeFrom(state: PartitionState): Taken | undefined {
+function takeFrom(state: PartitionState): TakenRecord | undefined {
   const raw = state.take();
   if (raw === undefined) return undefined;
   state.progress.begin(raw.offset, raw.leaderEpoch);
@@ -104,9 +104,9 @@ function takeFrom(state: PartitionState): Taken | undefined {
  * Returns the first record and those that follow it. A corrupted record is thrown when it is its turn, after the
  * records before it were processed.
  */
-export function takeMore(first: Taken, countMax: number, bytesMax: number): Taken[] {
+export function takeMore(first: TakenRecord, countMax: number, bytesMax: number): TakenRecord[] {
   const { state } = first;
-  const all: Taken[] = [first];
+  const all: TakenRecord[] = [first];
   let bytes = sizeOf(first.raw);
   try {
     while (all.length < countMax && bytes < bytesMax && state.hasReady) {
@@ -125,6 +125,6 @@ function sizeOf({ key, value, headers }: RawRecord): number {
   return (key?.length ?? 0) + (value?.length ?? 0) + (headers === undefined ? 0 : headers.end - headers.headersStart);
 }
 
-export function finish({ progress, raw }: Taken): void {
+export function finish({ progress, raw }: TakenRecord): void {
   progress.finish(raw.offset, raw.leaderEpoch);
 }

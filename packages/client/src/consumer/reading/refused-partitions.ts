@@ -6,13 +6,13 @@ import { Backoff, type Logger } from "@samsa/env";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { passes } from "../../offsets/passing-errors.ts";
+import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
 
 const pauseMs = { min: 100, max: 1000 };
 /** After this time without a request the next problem counts as new. */
 const quietMs = 2500;
-const answerMsMax = 30_000;
+const responseMsMax = 30_000;
 
 export interface RefusedPartition {
   readonly name: string;
@@ -31,7 +31,7 @@ export class RefusedPartitions {
   readonly #options: RefusedPartitionsOptions;
   readonly #waiting = new Set<RefusedPartition>();
   readonly #backoff: Backoff;
-  #isAsking = false;
+  #isRequesting = false;
   #endedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: RefusedPartitionsOptions) {
@@ -50,23 +50,23 @@ export class RefusedPartitions {
       partition.isTroubled = true;
       this.#options.logger.warn("A partition is unavailable; retrying", { partition: partition.name, reason });
     }
-    this.askForLeaders();
+    this.requestLeaders();
   }
 
-  askForLeaders(): void {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
+  requestLeaders(): void {
+    if (this.#isRequesting) return;
+    this.#isRequesting = true;
     const { cluster, freed } = this.#options;
     const { clock } = cluster.world;
     if (clock.monotonicMs() - this.#endedMs > quietMs) this.#backoff.succeeded();
     this.#backoff.failed();
     void cluster
-      .refresh(new Deadline(clock, answerMsMax))
+      .refresh(new Deadline(clock, responseMsMax))
       // Without a response the client continues with the known leaders.
       .catch(() => {})
       .then(() => this.#backoff.pause())
       .then(() => {
-        this.#isAsking = false;
+        this.#isRequesting = false;
         this.#endedMs = clock.monotonicMs();
         this.#waiting.clear();
         freed();
@@ -78,11 +78,11 @@ export class RefusedPartitions {
  * Returns the leader of the partition; -1 if there is none or it is unknown. Throws KafkaError if the metadata has a
  * permanent error.
  */
-export function leaderNow({ metadata }: Cluster, { topic, partition }: TopicPartition): number {
+export function currentLeader({ metadata }: Cluster, { topic, partition }: TopicPartition): number {
   const leader = metadata.topics.get(topic)?.partitions[partition]?.leader;
   if (leader !== undefined) return leader;
   const code = metadata.errors.get(topic);
   const refusal = code === undefined ? undefined : KafkaError.ofCode(code, `topic ${topic}`);
-  if (refusal !== undefined && !passes(refusal)) throw refusal;
+  if (refusal !== undefined && !isRetriablePartitionError(refusal)) throw refusal;
   return -1;
 }

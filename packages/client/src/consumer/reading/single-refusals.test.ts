@@ -7,7 +7,7 @@ import { after, before, describe, test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { type RunningNode, startNode } from "samsa";
 import { Kafka } from "../../kafka.ts";
-import { type Alterations, alterAnswers } from "../../testing/altered-answers.ts";
+import { alterResponses, type ResponseAlterations } from "../../testing/altered-responses.ts";
 import { text } from "../../values/value-type.ts";
 import type { ConsumerOptions } from "../consumer-options.ts";
 
@@ -36,11 +36,11 @@ after(async () => {
   await node?.stop();
 });
 
-/** After `heal` the answers are no longer changed. */
-function connect(alterations: (isSick: () => boolean) => Alterations) {
+/** After `heal` the responses are no longer changed. */
+function connect(alterations: (isSick: () => boolean) => ResponseAlterations) {
   const kafka = new Kafka({ brokers: node.bootstrapServers });
   let isSick = true;
-  alterAnswers(
+  alterResponses(
     kafka,
     alterations(() => isSick),
   );
@@ -50,14 +50,14 @@ function connect(alterations: (isSick: () => boolean) => Alterations) {
   return { kafka, heal };
 }
 
-/** Returns the refused partition in an answer about several. */
+/** Returns the refused partition in a response about several. */
 function ofSick<Partition extends { readonly partitionIndex: number }>(
   topics: readonly { readonly partitions: readonly Partition[] }[],
 ): Partition[] {
   return topics.flatMap(({ partitions }) => partitions.filter(({ partitionIndex }) => partitionIndex === sick));
 }
 
-const refusals: Record<string, (isSick: () => boolean) => Alterations> = {
+const refusals: Record<string, (isSick: () => boolean) => ResponseAlterations> = {
   "has no leader": (isSick) => ({
     Metadata({ topics }) {
       if (isSick()) for (const partition of ofSick(topics)) partition.leaderId = -1;
@@ -81,7 +81,7 @@ const refusals: Record<string, (isSick: () => boolean) => Alterations> = {
   }),
 };
 
-describe("a partition is read at once while another one", () => {
+describe("a partition is consumed without delay while another one", () => {
   for (const [what, alterations] of Object.entries(refusals)) {
     test(what, async () => {
       const { kafka, heal } = connect(alterations);
@@ -97,7 +97,7 @@ describe("a partition is read at once while another one", () => {
   }
 });
 
-describe("a topic is read while another one is missing, and that one when it is there", () => {
+describe("a missing topic does not block the others, and is consumed once it exists", () => {
   const kinds: Record<string, Partial<ConsumerOptions<Buffer, string>>> = {
     alone: {},
     "in a group": { group: "missing", sessionTimeoutMs: 1500 },
@@ -120,7 +120,7 @@ describe("a topic is read while another one is missing, and that one when it is 
   }
 });
 
-test("a partition that may not be read ends the loop, and who goes on reads the others", async () => {
+test("an authorization error of a partition ends the loop, and the next loop reads the other partitions", async () => {
   const { kafka } = connect(() => ({
     Fetch({ responses }) {
       for (const partition of ofSick(responses)) partition.errorCode = errorCode.TOPIC_AUTHORIZATION_FAILED;
@@ -141,7 +141,7 @@ test("a partition that may not be read ends the loop, and who goes on reads the 
   await kafka.close();
 });
 
-describe("a topic that may not be read ends the first loop, and the next one reads the others", () => {
+describe("an authorization error of a topic ends the loop, and the next loop reads the other topics", () => {
   for (const protocol of ["classic", "consumer"] as const) {
     test(protocol, async () => {
       const { kafka } = connect(() => ({
@@ -162,7 +162,7 @@ describe("a topic that may not be read ends the first loop, and the next one rea
   }
 });
 
-test("a deleted topic holds up neither commits of the others nor `close()`", async () => {
+test("a deleted topic blocks neither the commits of other topics nor `close()`", async () => {
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   const admin = kafka.admin();
   await admin.topics.create([{ name: "deleted", partitions: 1 }]);

@@ -4,11 +4,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Deadline } from "../../cluster/deadline.ts";
-import { scene } from "../testing/scene.ts";
+import { producerFixture } from "../testing/producer-fixture.ts";
 import { type PartitionerName, partitionerNames, partitionerOf } from "./partitioner.ts";
 
-test("records without a key move on after 16 KiB, and use all partitions that have a leader", () =>
-  scene(async ({ cluster, kafka }) => {
+test("records without a key switch partition after 16 KiB, and use all partitions that have a leader", () =>
+  producerFixture(async ({ cluster, kafka }) => {
     const partitions = cluster.create("jobs", [0, 1, -1, 0, 1, 0]);
     const producer = kafka.producer();
     for (let number = 0; number < 150; number++) await producer.send("jobs", { value: "x".repeat(4000) });
@@ -19,7 +19,7 @@ test("records without a key move on after 16 KiB, and use all partitions that ha
   }));
 
 test("records without a key leave a partition whose leader is gone", () =>
-  scene(async ({ cluster, kafka, timed }) => {
+  producerFixture(async ({ cluster, kafka, timed }) => {
     const partitions = cluster.create("jobs", [0, 1]);
     const producer = kafka.producer();
     const { partition } = await producer.send("jobs", { value: "first" });
@@ -31,7 +31,7 @@ test("records without a key leave a partition whose leader is gone", () =>
   }));
 
 test("new partitions are used as soon as a record names one, and keys follow the new count", () =>
-  scene(async ({ cluster, kafka }) => {
+  producerFixture(async ({ cluster, kafka }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();
     await producer.send("orders", { key: "a", value: "first" });
@@ -42,7 +42,7 @@ test("new partitions are used as soon as a record names one, and keys follow the
     assert.equal(used.size, partitions.length);
   }));
 
-test("by name keys go where other clients put them", () => {
+test("the named partitioners map keys to the same partitions as other clients", () => {
   const path = join(import.meta.dirname, "testdata", "places.txt");
   const [head, ...lines] = readFileSync(path, "utf8")
     .trimEnd()

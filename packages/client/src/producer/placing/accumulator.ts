@@ -18,10 +18,10 @@ import type { ProducerIdentity } from "../producer-identity.ts";
 import type { ProducerSettings } from "../producer-options.ts";
 import { PartitionQueue } from "../sending/partition-queue.ts";
 import { ProducerBatch } from "../sending/producer-batch.ts";
-import type { UnseenFailure } from "../unseen-failures.ts";
-import { checkTopic, type EncodedRecord, ownedBytes, ownRecord } from "./encoded-record.ts";
-import type { RecordLine, WaitingRecord } from "./record-line.ts";
-import { UnknownPlaces } from "./unknown-places.ts";
+import type { UnhandledFailure } from "../unhandled-failures.ts";
+import { checkTopic, copyRecord, type EncodedRecord, ownedBytes } from "./encoded-record.ts";
+import { MetadataWaiters } from "./metadata-waiters.ts";
+import type { RecordQueue, WaitingRecord } from "./record-queue.ts";
 
 /** The maximum number of records that wait for memory or for their topic, in addition to those in batches. */
 const waitingMax = 1_000_000;
@@ -42,14 +42,14 @@ export interface AccumulatorOptions {
   /** Called when a queue has something to send. */
   readonly filled: (queue: PartitionQueue) => void;
   /** Called when a record has failed before it was added to a batch. */
-  readonly failed: (failure: UnseenFailure) => void;
+  readonly failed: (failure: UnhandledFailure) => void;
 }
 
 export class Accumulator {
   readonly #options: AccumulatorOptions;
   readonly #topics = new Map<string, PartitionQueue[]>();
   readonly #sticky: StickyPartitions;
-  readonly #unknown: UnknownPlaces;
+  readonly #unknown: MetadataWaiters;
   /** The queues whose records wait for memory. */
   readonly #crowded = new Set<PartitionQueue>();
   #expiry: Timer | undefined;
@@ -63,7 +63,7 @@ export class Accumulator {
     this.#options = options;
     const { cluster, settings } = options;
     this.#sticky = new StickyPartitions(cluster.world.random);
-    this.#unknown = new UnknownPlaces({
+    this.#unknown = new MetadataWaiters({
       cluster,
       timeoutMs: Math.min(settings.deliveryTimeoutMs, topicTimeoutMs),
       found: (waiting) => {
@@ -84,7 +84,7 @@ export class Accumulator {
     return this.#waiting;
   }
 
-  get #lines(): RecordLine[] {
+  get #lines(): RecordQueue[] {
     if (this.#waiting === 0) return [];
     return [...this.#unknown.lines, ...Array.from(this.#crowded, ({ line }) => line)];
   }
@@ -198,7 +198,7 @@ export class Accumulator {
     }
     this.#waiting++;
     this.#copiedBytes += bytes;
-    const own = sentMs === undefined ? ownRecord(record) : record;
+    const own = sentMs === undefined ? copyRecord(record) : record;
     enter({ record: own, delivery, sentMs: sentMs ?? this.#nowMs });
   }
 
@@ -289,7 +289,7 @@ export class Accumulator {
       this.#topics.set(name, queues);
       // The topic may be known only from a request for all topics. From now on the client must keep its metadata
       // current.
-      this.#options.cluster.want(name, "write");
+      this.#options.cluster.trackTopic(name, "write");
     }
     while (queues.length < partitions.length)
       queues.push(new PartitionQueue(name, queues.length, this.#options.identity));

@@ -70,17 +70,17 @@ export function checkedHeaders(headers: Headers, topic: string): readonly Header
 const headersForm = "an object with strings or bytes, or a list of { key, value }";
 
 /** Copies the bytes, because the caller may change them while the record waits. */
-export function ownRecord(record: EncodedRecord): EncodedRecord {
+export function copyRecord(record: EncodedRecord): EncodedRecord {
   const { key, value, headers } = record;
   return {
     ...record,
-    key: ownBytes(key),
-    value: ownBytes(value),
-    headers: headers?.map((header) => ({ key: header.key, value: ownBytes(header.value) })),
+    key: copyBytes(key),
+    value: copyBytes(value),
+    headers: headers?.map((header) => ({ key: header.key, value: copyBytes(header.value) })),
   };
 }
 
-/** The size of the copies that `ownRecord` makes. Strings are immutable, so they are not copied. */
+/** The size of the copies that `copyRecord` makes. Strings are immutable, so they are not copied. */
 export function ownedBytes({ key, value, headers = [] }: EncodedRecord): number {
   let bytes = bytesIn(key) + bytesIn(value);
   for (const header of headers) bytes += bytesIn(header.value);
@@ -91,7 +91,7 @@ function bytesIn(bytes: WritableValue): number {
   return bytes === null || typeof bytes === "string" ? 0 : bytes.length;
 }
 
-function ownBytes(bytes: WritableValue): WritableValue {
+function copyBytes(bytes: WritableValue): WritableValue {
   return bytes === null || typeof bytes === "string" ? bytes : Buffer.from(bytes);
 }
 

@@ -8,11 +8,11 @@ import { errorCode } from "@samsa/protocol";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { ProducerSettings } from "../producer-options.ts";
-import type { UnseenFailure } from "../unseen-failures.ts";
+import type { UnhandledFailure } from "../unhandled-failures.ts";
 import type { PartitionQueue } from "./partition-queue.ts";
-import type { BatchAnswer, SentBatch } from "./produce-request.ts";
+import type { BatchResponse, SentBatch } from "./produce-request.ts";
 import type { ProducerBatch } from "./producer-batch.ts";
-import { inHalves, without, withoutExpired } from "./split-batch.ts";
+import { isolateRecords, splitInHalves, withoutExpired } from "./split-batch.ts";
 
 export interface BatchOutcomesOptions {
   readonly cluster: Cluster;
@@ -20,9 +20,9 @@ export interface BatchOutcomesOptions {
   readonly settings: ProducerSettings;
   readonly findLeaders: () => void;
   /** Called when a batch was acknowledged or has failed, so that its memory is free. */
-  readonly settled: (batch: ProducerBatch, failure?: UnseenFailure) => void;
+  readonly settled: (batch: ProducerBatch, failure?: UnhandledFailure) => void;
   /** Called when some records of a batch have expired before the others. */
-  readonly expired: (failure: UnseenFailure, records: number) => void;
+  readonly expired: (failure: UnhandledFailure, records: number) => void;
   /** Called when the records of a batch have moved to the parts. */
   readonly split: (batch: ProducerBatch, parts: readonly ProducerBatch[]) => void;
 }
@@ -67,20 +67,20 @@ export class BatchOutcomes {
     this.#isClosed = true;
   }
 
-  answered(sent: SentBatch, answer: BatchAnswer | undefined): void {
+  handleResponse(sent: SentBatch, response: BatchResponse | undefined): void {
     if (sent.batch.isSettled) return;
-    const error = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+    const error = response?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
     const { queue, batch } = sent;
-    if (answer !== undefined && (error === errorCode.NONE || error === errorCode.DUPLICATE_SEQUENCE_NUMBER)) {
-      this.arrived(sent, answer);
+    if (response !== undefined && (error === errorCode.NONE || error === errorCode.DUPLICATE_SEQUENCE_NUMBER)) {
+      this.arrived(sent, response);
       return;
     }
     if (!refusedCodes.has(error)) batch.mayBeStored = true;
-    const failure = KafkaError.ofCode(error, `a batch for ${queue.topic}-${queue.partition}`, answer?.errorMessage);
+    const failure = KafkaError.ofCode(error, `a batch for ${queue.topic}-${queue.partition}`, response?.errorMessage);
     if (missingCodes.has(error) && batch.identity !== undefined) this.#missing(sent, failure);
     else if (failure.retriable) this.#again(sent, failure);
-    else if (answer !== undefined && batch.count > 1 && isStoredNowhere(batch, error))
-      this.#refused(sent, answer, failure);
+    else if (response !== undefined && batch.count > 1 && isStoredNowhere(batch, error))
+      this.#refused(sent, response, failure);
     else this.fail(queue, batch, failure);
   }
 
@@ -88,10 +88,10 @@ export class BatchOutcomes {
    * Some of the records may still be accepted after a split. In a transaction all of them fail, because they are
    * committed together.
    */
-  #refused({ queue, batch }: SentBatch, { errorCode: error, recordErrors }: BatchAnswer, failure: KafkaError): void {
+  #refused({ queue, batch }: SentBatch, { errorCode: error, recordErrors }: BatchResponse, failure: KafkaError): void {
     if (tooLargeCodes.has(error)) {
       queue.batchBytesMax = Math.min(queue.batchBytesMax, Math.ceil(batch.writer.sizeInBytes / 2));
-      this.#split(queue, batch, inHalves(batch));
+      this.#split(queue, batch, splitInHalves(batch));
       return;
     }
     const bad = new Map(recordErrors.map((each) => [each.batchIndex, each.batchIndexErrorMessage]));
@@ -99,7 +99,7 @@ export class BatchOutcomes {
       this.fail(queue, batch, failure);
       return;
     }
-    const parts = without(batch, new Set(bad.keys()));
+    const parts = isolateRecords(batch, new Set(bad.keys()));
     this.#split(queue, batch, parts);
     let index = batch.countExpired;
     for (const part of parts) {
@@ -117,7 +117,7 @@ export class BatchOutcomes {
 
   arrived(
     { queue, batch }: SentBatch,
-    { baseOffset, logAppendTimeMs }: Pick<BatchAnswer, "baseOffset" | "logAppendTimeMs">,
+    { baseOffset, logAppendTimeMs }: Pick<BatchResponse, "baseOffset" | "logAppendTimeMs">,
   ): void {
     queue.arrived(batch);
     this.#hasWarned = false;
@@ -126,7 +126,7 @@ export class BatchOutcomes {
   }
 
   /** `hasLeft` is true if the batch was sent, so that it may be stored. */
-  unanswered(sent: SentBatch, error: unknown, hasLeft: boolean): void {
+  missingFromResponse(sent: SentBatch, error: unknown, hasLeft: boolean): void {
     if (sent.batch.isSettled) return;
     if (hasLeft) sent.batch.mayBeStored = true;
     if (KafkaError.is(error) && error.retriable) this.#again(sent, error);
@@ -175,17 +175,17 @@ export class BatchOutcomes {
    * in flight. Otherwise a slow broker would only receive records that are already too late. A batch that was sent
    * before is not changed, because it may be stored.
    */
-  trim(queue: PartitionQueue, answerMs: number): void {
+  trim(queue: PartitionQueue, responseMs: number): void {
     const { settings, cluster } = this.#options;
-    const sentByMs = cluster.world.clock.monotonicMs() - settings.deliveryTimeoutMs + answerMs;
+    const sentByMs = cluster.world.clock.monotonicMs() - settings.deliveryTimeoutMs + responseMs;
     const first = (): ProducerBatch | undefined => queue.waiting[0] ?? queue.open;
     if (queue.inFlight.length > 0)
-      for (let next = first(); next?.place === undefined && next !== undefined && next.oldestMs <= sentByMs; ) {
+      for (let next = first(); next?.order === undefined && next !== undefined && next.oldestMs <= sentByMs; ) {
         this.#expireIn(queue, next, sentByMs);
         next = next.isSettled ? first() : undefined;
       }
     const next = first();
-    if (next === undefined || next.countExpired === 0 || next.place !== undefined) return;
+    if (next === undefined || next.countExpired === 0 || next.order !== undefined) return;
     if (next === queue.open) queue.closeOpen();
     const others = withoutExpired(next);
     queue.replace(next, others);

@@ -11,7 +11,7 @@ import { errorCode } from "@samsa/protocol";
 import { Kafka } from "../../kafka.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { SentRecord } from "../delivery.ts";
-import { type Fate, ModelCluster } from "../testing/model-cluster.ts";
+import { type BatchFault, FakeCluster } from "../testing/fake-cluster.ts";
 
 const eventsMax = 3_000_000;
 const topics = ["orders", "bills"];
@@ -36,7 +36,7 @@ interface Outcome {
 }
 
 for (let seed = 1; seed <= seeds; seed++) {
-  test(`seed ${seed}: nothing acknowledged is lost, nothing is there twice, the order is kept`, async () => {
+  test(`under random faults, acknowledged records are stored once and in order (seed ${seed})`, async () => {
     const simulation = createSimulation({ seed });
     const run = runProducer(simulation);
     const { cluster, outcomes } = await simulation.settle(run, { eventsMax });
@@ -47,22 +47,22 @@ for (let seed = 1; seed <= seeds; seed++) {
 async function runProducer(simulation: Simulation) {
   const { clock, random } = simulation.world("director");
   const sleep = (ms: number) => new Promise<void>((resolve) => void clock.setTimer(ms, resolve));
-  const cluster = await ModelCluster.start(simulation, 2);
+  const cluster = await FakeCluster.start(simulation, 2);
   for (const topic of topics) cluster.create(topic, [0, 1]);
   let isCalm = false;
   const chance = (times: number, of: number) => !isCalm && random.integer(of) < times;
-  cluster.fate = ({ topic, sizeInBytes, values }): Fate => {
+  cluster.fault = ({ topic, sizeInBytes, values }): BatchFault => {
     if (topic === "bills" && sizeInBytes > billsBytesMax) return errorCode.MESSAGE_TOO_LARGE;
-    if (chance(1, 12)) return "answer lost";
+    if (chance(1, 12)) return "response lost";
     if (chance(1, 12)) return "request lost";
     if (chance(1, 12)) return errorCode.NOT_ENOUGH_REPLICAS;
-    if (chance(1, 12)) return { storedButAnswered: afterAppend[random.integer(afterAppend.length)] ?? 0 };
+    if (chance(1, 12)) return { storedWithError: afterAppend[random.integer(afterAppend.length)] ?? 0 };
     if (chance(1, 12)) return [random.integer(values.length)];
     return chance(1, 20) ? errorCode.INVALID_RECORD : "stored";
   };
   cluster.pace = () => {
     if (chance(1, 40)) return { readAfterMs: random.integer(2 * requestTimeoutMs) };
-    if (chance(1, 40)) return { answeredAfterMs: random.integer(2 * requestTimeoutMs) };
+    if (chance(1, 40)) return { respondAfterMs: random.integer(2 * requestTimeoutMs) };
     return chance(1, 40) ? { throttleTimeMs: random.integer(2 * requestTimeoutMs) } : {};
   };
   const world = simulation.world("producer");
@@ -103,20 +103,20 @@ async function lastOf(send: () => Promise<SentRecord>): Promise<SentRecord> {
   }
 }
 
-function moveLeader(cluster: ModelCluster, place: number): void {
-  const partition = cluster.topics.get(topics[place >> 1] ?? "")?.[place & 1];
+function moveLeader(cluster: FakeCluster, index: number): void {
+  const partition = cluster.topics.get(topics[index >> 1] ?? "")?.[index & 1];
   assert(partition !== undefined);
   partition.leader = 1 - partition.leader;
 }
 
-function compare(cluster: ModelCluster, outcomes: readonly Outcome[]): void {
+function compare(cluster: FakeCluster, outcomes: readonly Outcome[]): void {
   const logs = [...cluster.topics.values()].flat();
-  const places = new Map<string, string>();
+  const indexes = new Map<string, string>();
   for (const { topic, index, log } of logs) {
     for (const [offset, value] of log.entries()) {
       const place = `${topic}-${index}@${offset}`;
-      assert(!places.has(value) || value.startsWith("last"), `${value} is at ${places.get(value)} and at ${place}`);
-      places.set(value, place);
+      assert(!indexes.has(value) || value.startsWith("last"), `${value} is at ${indexes.get(value)} and at ${place}`);
+      indexes.set(value, place);
     }
     const numbers = log.filter((value) => value.startsWith("#")).map((value) => Number(value.slice(1)));
     assert.deepEqual(
@@ -127,7 +127,8 @@ function compare(cluster: ModelCluster, outcomes: readonly Outcome[]): void {
   }
   for (const { value, sent, error } of outcomes) {
     if (sent === undefined) assert(KafkaError.is(error), String(error));
-    else if (sent.offset >= 0) assert.equal(places.get(value), `${sent.topic}-${sent.partition}@${sent.offset}`, value);
-    else assert(places.has(value), `${value} is there`);
+    else if (sent.offset >= 0)
+      assert.equal(indexes.get(value), `${sent.topic}-${sent.partition}@${sent.offset}`, value);
+    else assert(indexes.has(value), `${value} is there`);
   }
 }

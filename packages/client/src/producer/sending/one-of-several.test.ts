@@ -3,22 +3,22 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { KafkaError } from "../../kafka-error.ts";
-import { scene } from "../testing/scene.ts";
+import { producerFixture } from "../testing/producer-fixture.ts";
 
-test("a record whose answer was lost is stored once, also when one of another partition is refused meanwhile", () =>
-  scene(async ({ cluster, kafka, sleep }) => {
+test("a record whose Produce response was lost is stored once, even if another partition rejects a record meanwhile", () =>
+  producerFixture(async ({ cluster, kafka, sleep }) => {
     const [orders] = cluster.create("orders", [0]);
     cluster.create("bills", [0]);
     const producer = kafka.producer();
     for (const topic of ["orders", "bills"]) await producer.send(topic, { value: "first" });
     const lost = Promise.withResolvers<void>();
     let isLost = false;
-    cluster.fate = ({ topic }) => {
+    cluster.fault = ({ topic }) => {
       if (topic === "bills") return errorCode.INVALID_RECORD;
       if (isLost) return "stored";
       isLost = true;
       lost.resolve();
-      return "answer lost";
+      return "response lost";
     };
     const order = producer.send("orders", { value: "an order" });
     await lost.promise;
@@ -28,20 +28,20 @@ test("a record whose answer was lost is stored once, also when one of another pa
     assert.deepEqual(orders?.log, ["first", "an order"]);
   }));
 
-test("a refused record does not stop a broker's partitions while another broker hangs", () =>
-  scene(async ({ cluster, kafka, timed }) => {
+test("a rejected record does not stop a broker's partitions while another broker hangs", () =>
+  producerFixture(async ({ cluster, kafka, timed }) => {
     cluster.create("orders", [0, 1]);
     const producer = kafka.producer();
     for (const partition of [0, 1]) await producer.send("orders", { partition, value: "first" });
     cluster.hanging.add(1);
     producer.send("orders", { partition: 1, value: "waits" });
-    cluster.fate = ({ values }) => (values.includes("refused") ? errorCode.INVALID_RECORD : "stored");
+    cluster.fault = ({ values }) => (values.includes("refused") ? errorCode.INVALID_RECORD : "stored");
     await assert.rejects(producer.send("orders", { partition: 0, value: "refused" }), { code: "INVALID_RECORD" });
     assert((await timed(producer.send("orders", { partition: 0, value: "next" }))) < 50);
   }));
 
-test("a broker that hangs holds up no other while leaders are asked for", () =>
-  scene(
+test("a hanging broker does not block produce requests to others during a metadata refresh", () =>
+  producerFixture(
     async ({ cluster, kafka, sleep, timed }) => {
       cluster.create("orders", [0, 1]);
       const producer = kafka.producer();
@@ -55,8 +55,8 @@ test("a broker that hangs holds up no other while leaders are asked for", () =>
     { metadataAgeMsMax: 100 },
   ));
 
-test("a record for a missing topic holds up its own topic alone", () =>
-  scene(async ({ cluster, kafka, timed }) => {
+test("a record for a missing topic blocks only its own topic", () =>
+  producerFixture(async ({ cluster, kafka, timed }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();
     await producer.send("orders", { value: "first" });
@@ -69,8 +69,8 @@ test("a record for a missing topic holds up its own topic alone", () =>
     await never;
   }));
 
-test("a broker that hangs does not fill the memory that the others need", () =>
-  scene(async ({ cluster, kafka, timed }) => {
+test("a hanging broker does not use up the producer's buffer that other brokers need", () =>
+  producerFixture(async ({ cluster, kafka, timed }) => {
     cluster.create("orders", [0, 1]);
     const producer = kafka.producer({ bufferBytes: 20_000, batchBytes: 2000, deliveryTimeoutMs: 5000 });
     for (const partition of [0, 1]) await producer.send("orders", { partition, value: "first" });
@@ -89,8 +89,8 @@ test("a broker that hangs does not fill the memory that the others need", () =>
     assert.deepEqual(new Set(await Promise.all(waiting)), new Set(["TIMED_OUT"]));
   }));
 
-test("a flush waits for what was sent before it alone", () =>
-  scene(async ({ cluster, kafka, sleep, timed }) => {
+test("flush waits only for records that were sent before it", () =>
+  producerFixture(async ({ cluster, kafka, sleep, timed }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();
     let isOver = false;
@@ -107,11 +107,11 @@ test("a flush waits for what was sent before it alone", () =>
     await producer.flush();
   }));
 
-test("a failure that its sender has heard of does not come again from flush", () =>
-  scene(async ({ cluster, kafka }) => {
+test("a send failure that the caller has handled is not thrown again by flush", () =>
+  producerFixture(async ({ cluster, kafka }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();
-    cluster.fate = () => errorCode.INVALID_RECORD;
+    cluster.fault = () => errorCode.INVALID_RECORD;
     const sent = [1, 2, 3].map((number) => producer.send("orders", { value: `${number}` }));
     await assert.rejects(producer.flush(), { code: "INVALID_RECORD" }, "nobody has asked");
     const again = [1, 2, 3].map((number) => producer.send("orders", { value: `${number}` }));
@@ -120,11 +120,11 @@ test("a failure that its sender has heard of does not come again from flush", ()
     await producer.flush();
   }));
 
-test("a batch over the topic's bound is split until it fits, and later ones are smaller", () =>
-  scene(async ({ cluster, kafka }) => {
+test("a batch above the topic's max.message.bytes is split until it fits, and later batches are smaller", () =>
+  producerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
     let refused = 0;
-    cluster.fate = ({ sizeInBytes }) => {
+    cluster.fault = ({ sizeInBytes }) => {
       if (sizeInBytes <= 20_000) return "stored";
       refused++;
       return errorCode.MESSAGE_TOO_LARGE;
@@ -146,11 +146,11 @@ test("a batch over the topic's bound is split until it fits, and later ones are 
     assert.equal(orders?.log.at(-1), "small");
   }));
 
-test("a batch over the topic's bound is split also when its first request was lost", () =>
-  scene(async ({ cluster, kafka }) => {
+test("a batch above the topic's max.message.bytes is also split if its first request was lost", () =>
+  producerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
     let isLost = false;
-    cluster.fate = ({ values }) => {
+    cluster.fault = ({ values }) => {
       if (isLost) return values.length > 2 ? errorCode.MESSAGE_TOO_LARGE : "stored";
       isLost = true;
       return "request lost";
@@ -161,10 +161,10 @@ test("a batch over the topic's bound is split also when its first request was lo
     assert.deepEqual(orders?.log, values);
   }));
 
-test("a record that its topic refuses takes none of its batch with it", () =>
-  scene(async ({ cluster, kafka }) => {
+test("a record rejected by the broker does not fail the other records of its batch", () =>
+  producerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
-    cluster.fate = ({ values }) => {
+    cluster.fault = ({ values }) => {
       const bad = [...values.keys()].filter((index) => values[index]?.startsWith("bad"));
       return bad.length === 0 ? "stored" : bad;
     };
@@ -180,8 +180,8 @@ test("a record that its topic refuses takes none of its batch with it", () =>
     await producer.flush();
   }));
 
-test("a broker that takes less than is sent gets some of each partition", () =>
-  scene(async ({ cluster, kafka, sleep }) => {
+test("a broker that is slower than the producer gets records of every partition", () =>
+  producerFixture(async ({ cluster, kafka, sleep }) => {
     const partitions = cluster.create("orders", Array(24).fill(0));
     const producer = kafka.producer({ requestBytesMax: 1000, batchBytes: 1000 });
     for (const { index } of partitions) await producer.send("orders", { partition: index, value: "first" });

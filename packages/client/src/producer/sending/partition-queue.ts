@@ -12,7 +12,7 @@
  * no broker can have stored a batch under its old ones. A batch leaves only if it is less than five places after the
  * oldest unanswered one: a broker remembers five batches, and would take an older one that comes again for a new one.
  */
-import { RecordLine } from "../placing/record-line.ts";
+import { RecordQueue } from "../placing/record-queue.ts";
 import { epochMax, type ProducerIdentity } from "../producer-identity.ts";
 import type { ProducerBatch } from "./producer-batch.ts";
 
@@ -26,7 +26,7 @@ export class PartitionQueue {
   /** Undefined if the producer is not idempotent. Its batches then have no sequence numbers. */
   readonly #identity: ProducerIdentity | undefined;
   /** The records that wait for memory. */
-  readonly line = new RecordLine();
+  readonly line = new RecordQueue();
   /** The size of its batches that are neither acknowledged nor failed. */
   bytes = 0;
   /** Lower than the producer's limit if the broker has rejected a larger batch. */
@@ -44,7 +44,7 @@ export class PartitionQueue {
   #producerEpoch = -1;
   #nextSequence = 0;
   /** The batches from this position on get new sequence numbers. */
-  #beginsAnewAt = Number.POSITIVE_INFINITY;
+  #restartsAt = Number.POSITIVE_INFINITY;
   /** True if the broker has stored a batch of this producer, so that it checks the next sequence number. */
   #isKnownToBroker = false;
   /** True after a failure until there is nothing in flight. Only then are batches retried. */
@@ -81,7 +81,7 @@ export class PartitionQueue {
    * until `lingerMs` after its first one.
    */
   isDue(nowMs: number, lingerMs: number): boolean {
-    if (this.isHeldUp || nowMs < this.restsUntilMs || this.#isFarAhead || this.#awaitsAnswers) return false;
+    if (this.isHeldUp || nowMs < this.restsUntilMs || this.#isFarAhead || this.#awaitsResponses) return false;
     if (this.waiting.length > 0) return true;
     if (this.open === undefined) return false;
     return this.inFlight.length === 0 || nowMs - this.open.createdMs >= lingerMs;
@@ -94,23 +94,23 @@ export class PartitionQueue {
 
   /** Whether the next batch is too many positions after the oldest unacknowledged one. */
   get #isFarAhead(): boolean {
-    const next = this.waiting[0]?.place ?? this.#left;
-    return this.inFlight.some(({ place = next }) => next - place >= rememberedBatches);
+    const next = this.waiting[0]?.order ?? this.#left;
+    return this.inFlight.some(({ order = next }) => next - order >= rememberedBatches);
   }
 
   /**
    * A broker that does not know the producer accepts any first number. If the first batch were refused or lost, the
    * second would be stored before it.
    */
-  get #awaitsAnswers(): boolean {
+  get #awaitsResponses(): boolean {
     if (this.#identity === undefined || this.inFlight.length === 0) return false;
     return !this.#isKnownToBroker || this.#isAnew(this.waiting[0]);
   }
 
   /** Whether the batch needs new sequence numbers, because it cannot continue those of the last one. */
   #isAnew(batch: ProducerBatch | undefined): boolean {
-    const place = batch?.place ?? this.#left;
-    return place >= this.#beginsAnewAt || (batch?.identity === undefined && this.#life !== this.#identity?.life);
+    const order = batch?.order ?? this.#left;
+    return order >= this.#restartsAt || (batch?.identity === undefined && this.#life !== this.#identity?.life);
   }
 
   /** Returns the next batch to send. */
@@ -119,11 +119,11 @@ export class PartitionQueue {
     const [batch] = this.waiting;
     if (batch === undefined) return undefined;
     if (this.#identity !== undefined) {
-      if (this.#isAnew(batch)) this.#beginAnew(this.#identity);
+      if (this.#isAnew(batch)) this.#restart(this.#identity);
       this.#number(batch);
     }
     this.waiting.shift();
-    batch.place ??= this.#left++;
+    batch.order ??= this.#left++;
     this.inFlight.push(batch);
     return batch;
   }
@@ -136,11 +136,11 @@ export class PartitionQueue {
     this.#nextSequence = sequenceAfter(baseSequence, count);
   }
 
-  #beginAnew(identity: ProducerIdentity): void {
+  #restart(identity: ProducerIdentity): void {
     if (this.#life === identity.life) this.#producerEpoch++;
     else this.#takeOver(identity);
     this.#nextSequence = 0;
-    this.#beginsAnewAt = Number.POSITIVE_INFINITY;
+    this.#restartsAt = Number.POSITIVE_INFINITY;
     for (const batch of this.waiting) batch.identity = undefined;
   }
 
@@ -161,8 +161,8 @@ export class PartitionQueue {
   again(batch: ProducerBatch): void {
     this.#back(batch);
     this.isHeldUp = this.inFlight.length > 0;
-    const place = batch.place ?? 0;
-    const index = this.waiting.findIndex((other) => other.place === undefined || other.place > place);
+    const order = batch.order ?? 0;
+    const index = this.waiting.findIndex((other) => other.order === undefined || other.order > order);
     this.waiting.splice(index < 0 ? this.waiting.length : index, 0, batch);
   }
 
@@ -173,15 +173,15 @@ export class PartitionQueue {
 
   /** The parts take the position and the sequence numbers of the batch, which no broker has stored. */
   split(batch: ProducerBatch, parts: readonly ProducerBatch[]): void {
-    const { place = 0, identity } = batch;
+    const { order = 0, identity } = batch;
     const more = parts.length - 1;
     for (const other of [...this.inFlight, ...this.waiting])
-      if (other.place !== undefined && other.place > place) other.place += more;
+      if (other.order !== undefined && other.order > order) other.order += more;
     this.#left += more;
-    if (this.#beginsAnewAt > place) this.#beginsAnewAt += more;
+    if (this.#restartsAt > order) this.#restartsAt += more;
     let count = 0;
     for (const [index, part] of parts.entries()) {
-      part.place = place + index;
+      part.order = order + index;
       if (identity !== undefined)
         part.identity = { ...identity, baseSequence: sequenceAfter(identity.baseSequence, count) };
       count += part.count;
@@ -205,17 +205,17 @@ export class PartitionQueue {
    * Gives new sequence numbers to the batch and all after it. No broker has stored any of them, and none can under
    * their old numbers. In a transaction the coordinator assigns the epochs, so nothing happens here.
    */
-  renumberFrom({ place = this.#left }: ProducerBatch): void {
+  renumberFrom({ order = this.#left }: ProducerBatch): void {
     if (this.#identity === undefined || this.#identity.isTransactional) return;
-    this.#beginsAnewAt = Math.min(this.#beginsAnewAt, place);
+    this.#restartsAt = Math.min(this.#restartsAt, order);
     if (this.#producerEpoch < epochMax || this.#life !== this.#identity.life) return;
     this.#life = noLife;
     this.#identity.forget(this.#producerId);
   }
 
   /** Whether the outcome of all earlier batches is known. */
-  isOldest({ place = this.#left }: ProducerBatch): boolean {
-    const isBefore = (other: ProducerBatch): boolean => (other.place ?? this.#left) < place;
+  isOldest({ order = this.#left }: ProducerBatch): boolean {
+    const isBefore = (other: ProducerBatch): boolean => (other.order ?? this.#left) < order;
     return !this.inFlight.some(isBefore) && !this.waiting.some(isBefore);
   }
 

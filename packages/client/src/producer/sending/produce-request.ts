@@ -1,5 +1,5 @@
 /**
- * Writes the batches for the partitions that one broker leads into a Produce request, and reads the answer for each of
+ * Writes the batches for the partitions that one broker leads into a Produce request, and reads the response for each of
  * them.
  */
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
@@ -14,7 +14,7 @@ export interface SentBatch {
   readonly records: Buffer;
 }
 
-export interface BatchAnswer {
+export interface BatchResponse {
   readonly errorCode: number;
   readonly errorMessage: string | null;
   readonly baseOffset: number;
@@ -48,15 +48,15 @@ export function produceMessage(
   return () => ({ transactionalId: transactionalId ?? null, acks, timeoutMs, topicData });
 }
 
-export function answerTo({ queue }: SentBatch, { responses }: ProduceResponse): BatchAnswer | undefined {
+export function responseForBatch({ queue }: SentBatch, { responses }: ProduceResponse): BatchResponse | undefined {
   const topic = responses.find(({ name }) => name === queue.topic);
-  const answer = topic?.partitionResponses.find(({ index }) => index === queue.partition);
-  if (answer === undefined) return undefined;
+  const response = topic?.partitionResponses.find(({ index }) => index === queue.partition);
+  if (response === undefined) return undefined;
   return {
-    errorCode: answer.errorCode,
-    errorMessage: answer.errorMessage,
-    baseOffset: Number(answer.baseOffset),
-    logAppendTimeMs: Number(answer.logAppendTimeMs),
-    recordErrors: answer.recordErrors,
+    errorCode: response.errorCode,
+    errorMessage: response.errorMessage,
+    baseOffset: Number(response.baseOffset),
+    logAppendTimeMs: Number(response.logAppendTimeMs),
+    recordErrors: response.recordErrors,
   };
 }

@@ -5,7 +5,7 @@
 import { type HeaderToWrite, RecordBatchWriter, type WritableValue } from "@samsa/protocol/records";
 import type { KafkaError } from "../../kafka-error.ts";
 import type { SentRecord } from "../delivery.ts";
-import type { UnseenFailure } from "../unseen-failures.ts";
+import type { UnhandledFailure } from "../unhandled-failures.ts";
 
 export interface BatchWaiter {
   resolve(sent: SentRecord): void;
@@ -22,7 +22,7 @@ interface Age {
 interface Expired {
   /** The index after the last of them. */
   readonly end: number;
-  readonly failure: UnseenFailure;
+  readonly failure: UnhandledFailure;
 }
 
 /** A part of a split batch, with the index of its first record. */
@@ -31,7 +31,7 @@ interface Part {
   readonly batch: ProducerBatch;
 }
 
-type Outcome = { readonly baseOffset: number; readonly logAppendTimeMs: number } | UnseenFailure;
+type Outcome = { readonly baseOffset: number; readonly logAppendTimeMs: number } | UnhandledFailure;
 
 /** The producer's id, epoch and sequence number when the batch was first sent. */
 export interface BatchIdentity {
@@ -48,7 +48,7 @@ export class ProducerBatch {
   /** Set when the batch is first sent. A retry has the same identity, so that the broker recognizes a duplicate. */
   identity: BatchIdentity | undefined;
   /** The batch's position in the order in which the partition's batches were sent; undefined if it was not sent yet. */
-  place: number | undefined;
+  order: number | undefined;
   attempts = 0;
   /** True if a try has no response, or one that does not say whether the records are in the log. */
   mayBeStored = false;
@@ -60,7 +60,7 @@ export class ProducerBatch {
   #outcome: Outcome | undefined;
   /** The batches that have replaced this one after a split. */
   #parts: readonly Part[] = [];
-  #asked = 0;
+  #awaited = 0;
   /** The first entry belongs to the oldest record that has not expired. */
   #ages: Age[];
   readonly #expired: Expired[] = [];
@@ -110,15 +110,15 @@ export class ProducerBatch {
   }
 
   /** Fails the records before the index `end`. The others keep waiting. */
-  expire(end: number, error: unknown): UnseenFailure {
+  expire(end: number, error: unknown): UnhandledFailure {
     const waiting = this.#waiting.splice(0);
-    const asked = waiting.filter(({ index }) => index < end);
+    const requested = waiting.filter(({ index }) => index < end);
     this.#waiting.push(...waiting.filter(({ index }) => index >= end));
-    const failure = { error, left: end - this.countExpired - asked.length };
+    const failure = { error, left: end - this.countExpired - requested.length };
     this.#expired.push({ end, failure });
-    this.#asked -= asked.length;
+    this.#awaited -= requested.length;
     while ((this.#ages[1]?.firstIndex ?? end + 1) <= end) this.#ages.shift();
-    for (const { waiter } of asked) waiter.reject(error);
+    for (const { waiter } of requested) waiter.reject(error);
     return failure;
   }
 
@@ -149,7 +149,7 @@ export class ProducerBatch {
       part.batch.whenSettled(index - part.firstIndex, waiter);
       return;
     }
-    this.#asked++;
+    this.#awaited++;
     if (this.#outcome === undefined) this.#waiting.push({ index, waiter });
     else {
       if ("error" in this.#outcome) this.#outcome.left--;
@@ -182,8 +182,8 @@ export class ProducerBatch {
   }
 
   /** Fails all records. Returns the failure with the number of records whose result nobody awaits. */
-  failed(error: unknown): UnseenFailure {
-    const failure = { error, left: this.countLeft - this.#asked };
+  failed(error: unknown): UnhandledFailure {
+    const failure = { error, left: this.countLeft - this.#awaited };
     this.#settle(failure);
     return failure;
   }

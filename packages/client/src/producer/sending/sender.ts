@@ -15,10 +15,16 @@ import { KafkaError } from "../../kafka-error.ts";
 import type { ProducerIdentity } from "../producer-identity.ts";
 import type { ProducerSettings } from "../producer-options.ts";
 import type { Transactions } from "../transactions/transactions.ts";
-import type { UnseenFailure } from "../unseen-failures.ts";
+import type { UnhandledFailure } from "../unhandled-failures.ts";
 import { BatchOutcomes } from "./batch-outcomes.ts";
 import type { PartitionQueue } from "./partition-queue.ts";
-import { answerTo, produceApi, produceInOldTransactionApi, produceMessage, type SentBatch } from "./produce-request.ts";
+import {
+  produceApi,
+  produceInOldTransactionApi,
+  produceMessage,
+  responseForBatch,
+  type SentBatch,
+} from "./produce-request.ts";
 import type { ProducerBatch } from "./producer-batch.ts";
 
 export interface SenderOptions {
@@ -30,9 +36,9 @@ export interface SenderOptions {
   readonly purpose: ConnectionPurpose;
   readonly requestTimeoutMs: number;
   /** Called when a batch was acknowledged or has failed, so that its memory is free. */
-  readonly settled: (batch: ProducerBatch, failure?: UnseenFailure) => void;
+  readonly settled: (batch: ProducerBatch, failure?: UnhandledFailure) => void;
   /** Called when some records of a batch have expired before the others. */
-  readonly expired: (failure: UnseenFailure, records: number) => void;
+  readonly expired: (failure: UnhandledFailure, records: number) => void;
   /** Called when the records of a batch have moved to the parts. */
   readonly split: (batch: ProducerBatch, parts: readonly ProducerBatch[]) => void;
   /** Undefined if the producer has no transactions. */
@@ -50,7 +56,7 @@ interface Pace {
   /** The end of the broker's current throttling. */
   throttledUntilMs: number;
   /** The duration of the last request. */
-  answerMs: number;
+  responseMs: number;
 }
 
 export class Sender {
@@ -66,7 +72,7 @@ export class Sender {
   #isFindingLeaders = false;
   #timer: Timer | undefined;
   #timerDueMs = Number.POSITIVE_INFINITY;
-  #underWay = 0;
+  #inFlight = 0;
   /** Called when no request is in flight. */
   #waitingForRest: (() => void)[] = [];
 
@@ -98,7 +104,7 @@ export class Sender {
   async drop(error: unknown): Promise<void> {
     this.#failAll(error);
     for (const queue of this.#listed) for (const batch of [...queue.inFlight]) this.#outcomes.fail(queue, batch, error);
-    if (this.#underWay > 0) await new Promise<void>((resolve) => this.#waitingForRest.push(resolve));
+    if (this.#inFlight > 0) await new Promise<void>((resolve) => this.#waitingForRest.push(resolve));
   }
 
   /**
@@ -109,10 +115,10 @@ export class Sender {
     const { cluster, settings, purpose } = this.#options;
     if (settings.acks !== 0) return;
     const api = { request: metadataRequest, response: metadataResponse };
-    const asking = Array.from(this.#paces.keys(), (broker) =>
-      cluster.ask({ broker }, api, () => ({ topics: [] }), { deadline, purpose }),
+    const pending = Array.from(this.#paces.keys(), (broker) =>
+      cluster.send({ broker }, api, () => ({ topics: [] }), { deadline, purpose }),
     );
-    await Promise.allSettled(asking);
+    await Promise.allSettled(pending);
   }
 
   /** Fails everything that is not acknowledged. */
@@ -157,7 +163,7 @@ export class Sender {
       }
       const leader = cluster.metadata.topics.get(queue.topic)?.partitions[queue.partition]?.leader ?? -1;
       if (leader < 0) {
-        cluster.want(queue.topic, "write");
+        cluster.trackTopic(queue.topic, "write");
         this.#findLeaders();
       }
       if (leader < 0 || !this.#mayGetMore(leader, nowMs) || transactions?.().mayReceive(queue) === false) continue;
@@ -177,7 +183,7 @@ export class Sender {
   #paceOf(leader: number): Pace {
     let pace = this.#paces.get(leader);
     if (pace === undefined) {
-      pace = { requests: 0, throttledUntilMs: 0, answerMs: 0 };
+      pace = { requests: 0, throttledUntilMs: 0, responseMs: 0 };
       this.#paces.set(leader, pace);
     }
     return pace;
@@ -189,9 +195,9 @@ export class Sender {
     let sent: SentBatch[] = [];
     let bytes = 0;
     for (const queue of queues) {
-      const { requests, answerMs } = this.#paceOf(leader);
+      const { requests, responseMs } = this.#paceOf(leader);
       if (requests >= requestsPerBrokerMax) break;
-      this.#outcomes.trim(queue, answerMs);
+      this.#outcomes.trim(queue, responseMs);
       const batch = queue.take();
       if (batch === undefined) continue;
       // The others have their turn first if the broker takes less than there is.
@@ -233,7 +239,7 @@ export class Sender {
     const { acks, transactionalId } = settings;
     const pace = this.#paceOf(leader);
     pace.requests++;
-    this.#underWay++;
+    this.#inFlight++;
     const timeoutMs = Math.min(requestTimeoutMs, Math.max(requestTimeoutMsMin, settings.deliveryTimeoutMs));
     const message = produceMessage(sent, { acks, timeoutMs, transactionalId });
     const api = transactions?.().addsPartitions === false ? produceInOldTransactionApi : produceApi;
@@ -249,16 +255,16 @@ export class Sender {
         const sentMs = clock.monotonicMs();
         const response = await connection.call(api, message, { timeoutMs });
         const nowMs = clock.monotonicMs();
-        pace.answerMs = Math.min(nowMs - sentMs, settings.deliveryTimeoutMs / 2);
+        pace.responseMs = Math.min(nowMs - sentMs, settings.deliveryTimeoutMs / 2);
         if (response.throttleTimeMs > 0) pace.throttledUntilMs = nowMs + response.throttleTimeMs;
-        for (const each of sent) this.#outcomes.answered(each, answerTo(each, response));
+        for (const each of sent) this.#outcomes.handleResponse(each, responseForBatch(each, response));
       }
     } catch (error) {
-      for (const each of sent) this.#outcomes.unanswered(each, error, hasLeft);
+      for (const each of sent) this.#outcomes.missingFromResponse(each, error, hasLeft);
     }
     pace.requests--;
-    this.#underWay--;
-    if (this.#underWay === 0) for (const resolve of this.#waitingForRest.splice(0)) resolve();
+    this.#inFlight--;
+    if (this.#inFlight === 0) for (const resolve of this.#waitingForRest.splice(0)) resolve();
     this.#schedule();
   }
 

@@ -12,7 +12,7 @@ import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { commitOffsets } from "../../offsets/group-offsets.ts";
 import type { Producer } from "../producer.ts";
-import { scene } from "../testing/scene.ts";
+import { producerFixture } from "../testing/producer-fixture.ts";
 
 type AnyProducer = Producer<string | Uint8Array | null, string | Uint8Array | null>;
 
@@ -36,15 +36,15 @@ async function sendFor(
   return Promise.all(sent);
 }
 
-test("an outage longer than deliveryTimeoutMs costs only the records whose own time is over", () =>
-  scene(async ({ cluster, kafka, sleep }) => {
+test("an outage longer than deliveryTimeoutMs fails only the records whose own timeout has expired", () =>
+  producerFixture(async ({ cluster, kafka, sleep }) => {
     const [orders] = cluster.create("orders", [0]);
     const { clock } = kafka.cluster.world;
     const producer = kafka.producer({ deliveryTimeoutMs: 10_000 });
     await producer.send("orders", { value: "first" });
-    cluster.fate = () => "request lost";
+    cluster.fault = () => "request lost";
     void sleep(10_600).then(() => {
-      cluster.fate = () => "stored";
+      cluster.fault = () => "stored";
     });
     const sent = await sendFor(12_000, { producer, value: "x", sleep }, () => clock.monotonicMs());
     const failed = sent.filter(({ error }) => error !== undefined);
@@ -57,16 +57,16 @@ test("an outage longer than deliveryTimeoutMs costs only the records whose own t
     await kafka.close();
   }));
 
-test("a broker that needs long for its answers gets the records that waited for it", () =>
-  scene(async ({ cluster, kafka, sleep }) => {
+test("a broker that responds slowly still receives the records that were queued for it", () =>
+  producerFixture(async ({ cluster, kafka, sleep }) => {
     cluster.create("orders", [0]);
     const { clock } = kafka.cluster.world;
     const producer = kafka.producer({ deliveryTimeoutMs: 10_000 });
     await producer.send("orders", { value: "first" });
-    cluster.fate = () => "request lost";
+    cluster.fault = () => "request lost";
     void sleep(9500).then(() => {
-      cluster.fate = () => "stored";
-      cluster.pace = () => ({ answeredAfterMs: 1200 });
+      cluster.fault = () => "stored";
+      cluster.pace = () => ({ respondAfterMs: 1200 });
     });
     const sent = await sendFor(30_000, { producer, value: "x", sleep }, () => clock.monotonicMs());
     const failed = sent.filter(({ error }) => error !== undefined).length;
@@ -74,8 +74,8 @@ test("a broker that needs long for its answers gets the records that waited for 
     await kafka.close();
   }));
 
-test("records that are throttled are stored once and in order, without idempotence as well", () =>
-  scene(
+test("throttled records are stored once and in order, also without idempotence", () =>
+  producerFixture(
     async ({ cluster, kafka }) => {
       const [orders] = cluster.create("orders", [0]);
       cluster.pace = () => ({ throttleTimeMs: 3000 });
@@ -89,8 +89,8 @@ test("records that are throttled are stored once and in order, without idempoten
     { requestTimeoutMs: 1000 },
   ));
 
-test("with acks 0 a record counts until its bytes have left", () =>
-  scene(async ({ cluster, kafka, network, sleep }) => {
+test("with acks 0, a record counts against the buffer until its bytes are written to the socket", () =>
+  producerFixture(async ({ cluster, kafka, network, sleep }) => {
     const [orders] = cluster.create("orders", [0]);
     const producer = kafka.producer({ acks: 0, bufferBytes: 2_000_000 });
     await producer.send("orders", { value: "first" });
@@ -112,14 +112,14 @@ test("with acks 0 a record counts until its bytes have left", () =>
     assert.equal(orders?.log.length, 1 + count);
   }));
 
-test("a record that waits for its followers holds up neither questions nor commits", () =>
-  scene(async ({ cluster, kafka, timed }) => {
+test("a Produce request that waits for followers blocks neither other requests nor offset commits", () =>
+  producerFixture(async ({ cluster, kafka, timed }) => {
     cluster.create("orders", [0]);
     cluster.brokers[0]
-      ?.answers(findCoordinatorRequest, findCoordinatorResponse, ({ coordinatorKeys }) => ({
+      ?.on(findCoordinatorRequest, findCoordinatorResponse, ({ coordinatorKeys }) => ({
         coordinators: coordinatorKeys.map((key) => ({ key, nodeId: 0, host: "broker-0", port: 9092 })),
       }))
-      .answers(offsetCommitRequest, offsetCommitResponse, ({ topics }) => ({
+      .on(offsetCommitRequest, offsetCommitResponse, ({ topics }) => ({
         topics: topics.map(({ name, partitions }) => ({
           name,
           partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex })),
@@ -127,7 +127,7 @@ test("a record that waits for its followers holds up neither questions nor commi
       }));
     const producer = kafka.producer();
     await producer.send("orders", { value: "first" });
-    cluster.pace = () => ({ answeredAfterMs: 5000 });
+    cluster.pace = () => ({ respondAfterMs: 5000 });
     const slow = producer.send("orders", { value: "slow" });
     const group = { groupId: "readers", memberId: "", instanceId: null, generation: -1 };
     const commit = () => ({ group, offsets: [{ topic: "orders", partition: 0, offset: 1 }], isAwaited: true });

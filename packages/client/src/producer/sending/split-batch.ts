@@ -11,13 +11,13 @@ const plain = {
 } as const;
 
 /** Splits the batch into parts of half its size. A single record that is larger gets a part of its own. */
-export function inHalves(batch: ProducerBatch): ProducerBatch[] {
+export function splitInHalves(batch: ProducerBatch): ProducerBatch[] {
   const bytesMax = batch.writer.sizeInBytes / 2;
   return split(batch, ({ writer }, recordBytes) => writer.sizeInBytes + recordBytes > bytesMax);
 }
 
 /** Splits the batch so that each record at one of these places has a part of its own. */
-export function without(batch: ProducerBatch, indexes: ReadonlySet<number>): ProducerBatch[] {
+export function isolateRecords(batch: ProducerBatch, indexes: ReadonlySet<number>): ProducerBatch[] {
   return split(batch, (_part, _bytes, index) => indexes.has(index) || indexes.has(index - 1));
 }
 

@@ -78,8 +78,8 @@ export class TransactionEnds {
       const ending = await this.#requests.end(true, isOpen, this.#deadline(this.#settings.deliveryTimeoutMs));
       // If the request was sent twice, the first one may arrive late and end the next transaction, unless that has
       // another epoch.
-      this.#needsEpoch = ending === "asked again" && !this.#requests.isAddedByBrokers;
-      isTimedOut = ending === "was timed out";
+      this.#needsEpoch = ending === "retried" && !this.#requests.isAddedByBrokers;
+      isTimedOut = ending === "timed out";
     } catch (error) {
       const outcome = await this.abort(Promise.resolve(), false);
       // The transaction was certainly open. If there is nothing to abort now, it was committed and only the response
@@ -118,7 +118,7 @@ export class TransactionEnds {
     let outcome: Outcome = "aborted";
     try {
       const ending = await this.#requests.end(false, isOpen, deadline);
-      this.#needsEpoch = !isAddedByBrokers && ending !== "was timed out";
+      this.#needsEpoch = !isAddedByBrokers && ending !== "timed out";
     } catch (error) {
       if (!KafkaError.is(error) || !overCodes.has(error.code)) throw error;
       this.#needsEpoch = true;

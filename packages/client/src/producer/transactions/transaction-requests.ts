@@ -19,7 +19,7 @@ import type { Deadline } from "../../cluster/deadline.ts";
 import type { Api, MessageOf } from "../../connections/api.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { Commit } from "../../offsets/group-identity.ts";
-import { refusal } from "../../offsets/passing-errors.ts";
+import { commitError } from "../../offsets/retriable-errors.ts";
 import { byTopic, type TopicPartition } from "../../offsets/topic-partition.ts";
 import { epochMax, type ProducerIdentity } from "../producer-identity.ts";
 
@@ -38,17 +38,17 @@ const lastOldVersion = 4;
 const memberVersion = 3;
 const topicIdVersion = 6;
 
-export interface Trying {
+export interface RetryOptions {
   readonly deadline: Deadline;
   /** Throws if the request must no longer be sent. */
   readonly check: () => void;
 }
 
 /**
- * `asked again` means that the first request may still be in flight, and `was timed out` that the coordinator had
+ * `retried` means that the first request may still be in flight, and `timed out` that the coordinator had
  * already aborted the transaction.
  */
-export type Ending = "ended" | "asked again" | "was timed out";
+export type EndTransactionResult = "ended" | "retried" | "timed out";
 
 export class TransactionRequests {
   readonly #cluster: Cluster;
@@ -90,7 +90,7 @@ export class TransactionRequests {
    * Ends the transaction. If this gives the producer a new epoch, it has it afterwards. `isOpen` is true when the
    * coordinator has confirmed that the transaction is open.
    */
-  async end(committed: boolean, isOpen: boolean, deadline: Deadline): Promise<Ending> {
+  async end(committed: boolean, isOpen: boolean, deadline: Deadline): Promise<EndTransactionResult> {
     const api = { request: endTxnRequest, response: endTxnResponse, ...this.#versions };
     const what = committed ? "committing a transaction" : "aborting a transaction";
     let tries = 0;
@@ -98,20 +98,20 @@ export class TransactionRequests {
       tries++;
       return { ...this.#producer, committed };
     };
-    const asking = this.#ask(what, { deadline }, api, messageOf).catch(async (error: unknown) => {
+    const pending = this.#send(what, { deadline }, api, messageOf).catch(async (error: unknown) => {
       if (!isOfOldEpoch(error) || !isOpen || tries > 1 || this.isAddedByBrokers) throw error;
       await this.#continueAfterTimeout(deadline, error);
       return undefined;
     });
-    const answer = await this.#decided(asking);
-    if (answer === undefined) return "was timed out";
-    if (this.isAddedByBrokers) this.#identity.take(Number(answer.producerId), answer.producerEpoch);
-    return tries > 1 ? "asked again" : "ended";
+    const response = await this.#decided(pending);
+    if (response === undefined) return "timed out";
+    if (this.isAddedByBrokers) this.#identity.take(Number(response.producerId), response.producerEpoch);
+    return tries > 1 ? "retried" : "ended";
   }
 
   /**
    * When a coordinator before Kafka 4.0 aborts a transaction because of its timeout, it raises the epoch by one, and
-   * answers as if another producer had taken over. This request finds out which is true. Another producer would have
+   * responds as if another producer had taken over. This request finds out which is true. Another producer would have
    * raised the epoch once more after the abort, and the coordinator would refuse the epoch that is named here.
    */
   async #continueAfterTimeout(deadline: Deadline, refusal: unknown): Promise<void> {
@@ -121,7 +121,7 @@ export class TransactionRequests {
     });
   }
 
-  async addPartitions(partitions: readonly TopicPartition[], { deadline, check }: Trying): Promise<void> {
+  async addPartitions(partitions: readonly TopicPartition[], { deadline, check }: RetryOptions): Promise<void> {
     const { transactionalId, producerId, producerEpoch } = this.#producer;
     const message = {
       v3AndBelowTransactionalId: transactionalId,
@@ -135,8 +135,8 @@ export class TransactionRequests {
       deadline,
       async () => {
         check();
-        const answer = await cluster.ask(this.#target, addPartitionsApi, () => message, { deadline });
-        const failures = answer.resultsByTopicV3AndBelow.flatMap(({ name, resultsByPartition }) =>
+        const response = await cluster.send(this.#target, addPartitionsApi, () => message, { deadline });
+        const failures = response.resultsByTopicV3AndBelow.flatMap(({ name, resultsByPartition }) =>
           resultsByPartition
             .filter(({ partitionErrorCode }) => partitionErrorCode !== errorCode.NONE)
             .map(({ partitionErrorCode }) => ({ name, code: partitionErrorCode })),
@@ -149,13 +149,13 @@ export class TransactionRequests {
     );
   }
 
-  async addGroup(groupId: string, trying: Trying): Promise<void> {
+  async addGroup(groupId: string, trying: RetryOptions): Promise<void> {
     const what = "adding a group to the transaction";
-    await this.#ask(what, trying, addOffsetsApi, () => ({ ...this.#producer, groupId }));
+    await this.#send(what, trying, addOffsetsApi, () => ({ ...this.#producer, groupId }));
   }
 
   /** `now` is called for each try. */
-  async commitOffsets(now: () => Commit, { deadline, check }: Trying): Promise<void> {
+  async commitOffsets(now: () => Commit, { deadline, check }: RetryOptions): Promise<void> {
     const api = { request: txnOffsetCommitRequest, response: txnOffsetCommitResponse, ...this.#versions };
     const apiWithIds = this.isAddedByBrokers ? { ...api, highestVersion: topicIdVersion } : api;
     const cluster = this.#cluster;
@@ -165,10 +165,12 @@ export class TransactionRequests {
       deadline,
       async () => {
         check();
-        const asked = now();
-        const hasIds = asked.offsets.every(({ topicId = zeroUuid }) => topicId !== zeroUuid);
-        const answer = await cluster.ask(target, hasIds ? apiWithIds : api, this.#offsetsMessage(asked), { deadline });
-        const codes = answer.topics.flatMap(({ partitions }) => partitions.map((partition) => partition.errorCode));
+        const requested = now();
+        const hasIds = requested.offsets.every(({ topicId = zeroUuid }) => topicId !== zeroUuid);
+        const response = await cluster.send(target, hasIds ? apiWithIds : api, this.#offsetsMessage(requested), {
+          deadline,
+        });
+        const codes = response.topics.flatMap(({ partitions }) => partitions.map((partition) => partition.errorCode));
         if (codes.includes(errorCode.UNKNOWN_TOPIC_ID)) {
           // If the topic was created again, the next try leaves out its offsets.
           await cluster.refresh(deadline);
@@ -178,7 +180,7 @@ export class TransactionRequests {
             throw new KafkaError("UNKNOWN_TOPIC_ID", message, { retriable: false });
           }
         }
-        for (const code of codes) if (code !== errorCode.NONE) throw refusal(code, "TxnOffsetCommit", asked);
+        for (const code of codes) if (code !== errorCode.NONE) throw commitError(code, "TxnOffsetCommit", requested);
       },
       target,
     );
@@ -218,13 +220,13 @@ export class TransactionRequests {
   }
 
   /**
-   * Only these answers prove that another producer has taken over. When another request is refused because of its
+   * Only these responses prove that another producer has taken over. When another request is refused because of its
    * epoch, the coordinator may have aborted a transaction that took too long. Ending that transaction then gives this
    * producer its next epoch.
    */
-  async #decided<Result>(asking: Promise<Result>): Promise<Result> {
+  async #decided<Result>(pending: Promise<Result>): Promise<Result> {
     try {
-      return await asking;
+      return await pending;
     } catch (error) {
       if (!isOfOldEpoch(error)) throw error;
       const message = `the producer was fenced: another one uses the transactional id ${this.#transactionalId}, or a transaction exceeded transactionTimeoutMs`;
@@ -234,9 +236,9 @@ export class TransactionRequests {
   }
 
   /** Retries the request until the coordinator accepts it. */
-  #ask<Request, Response extends { readonly errorCode: number }>(
+  #send<Request, Response extends { readonly errorCode: number }>(
     what: string,
-    { deadline, check = () => {} }: Partial<Trying> & Pick<Trying, "deadline">,
+    { deadline, check = () => {} }: Partial<RetryOptions> & Pick<RetryOptions, "deadline">,
     api: Api<Request, Response>,
     messageOf: MessageOf<Request>,
   ): Promise<Response> {
@@ -246,9 +248,9 @@ export class TransactionRequests {
       deadline,
       async () => {
         check();
-        const answer = await cluster.ask(this.#target, api, messageOf, { deadline });
-        if (answer.errorCode !== errorCode.NONE) throw KafkaError.ofCode(answer.errorCode, what);
-        return answer;
+        const response = await cluster.send(this.#target, api, messageOf, { deadline });
+        if (response.errorCode !== errorCode.NONE) throw KafkaError.ofCode(response.errorCode, what);
+        return response;
       },
       this.#target,
     );

@@ -6,7 +6,7 @@ import {
   listOfRecords,
   type OffsetToCommit,
 } from "../../offsets/group-identity.ts";
-import { areSeveral, Deliveries } from "../deliveries.ts";
+import { Deliveries, isRecordList } from "../deliveries.ts";
 import type { Delivery } from "../delivery.ts";
 import type { RecordToSend } from "../producer.ts";
 
@@ -50,7 +50,7 @@ export class Transaction<Key, Value> {
   send(topic: string, records: readonly RecordToSend<Key, Value>[]): Deliveries;
   send(topic: string, records: RecordToSend<Key, Value> | readonly RecordToSend<Key, Value>[]): Delivery | Deliveries {
     const send = (record: RecordToSend<Key, Value>) => this.#send(topic, record, this.#control.check);
-    return areSeveral(records) ? new Deliveries(records.map(send)) : send(records);
+    return isRecordList(records) ? new Deliveries(records.map(send)) : send(records);
   }
 
   /**

@@ -4,8 +4,8 @@
  * Invariants: a transaction has ended before the next one begins. Records and offsets of an aborted transaction are
  * never sent with a later one. A transaction commits only when all its records and offsets are acknowledged.
  */
-import { Callers } from "#callers";
-import { notForEver } from "../../callers/not-for-ever.ts";
+import { CallContext } from "#callers";
+import { releaseIfDeadlocked } from "../../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
@@ -15,7 +15,7 @@ import type { ProducerIdentity } from "../producer-identity.ts";
 import type { ProducerSettings } from "../producer-options.ts";
 import type { TransactionControl } from "./transaction.ts";
 import { TransactionEnds } from "./transaction-ends.ts";
-import { TransactionRequests, type Trying } from "./transaction-requests.ts";
+import { type RetryOptions, TransactionRequests } from "./transaction-requests.ts";
 
 export interface TransactionsOptions {
   readonly cluster: Cluster;
@@ -55,7 +55,7 @@ export class Transactions {
   readonly #requests: TransactionRequests;
   readonly #ends: TransactionEnds;
   /** Identifies the transaction whose function the running code belongs to. */
-  readonly #inside = new Callers<Open>();
+  readonly #inside = new CallContext<Open>();
   #open: Open | undefined;
   #last: Promise<unknown> = Promise.resolve();
   #isClosed = false;
@@ -130,7 +130,7 @@ export class Transactions {
       refused.reject(isNested());
     };
     // If the transaction is still open then, the coordinator has aborted it, so waiting for it makes no sense.
-    if (open !== undefined) notForEver(clock, this.#last, refuse, this.#options.settings.transactionTimeoutMs);
+    if (open !== undefined) releaseIfDeadlocked(clock, this.#last, refuse, this.#options.settings.transactionTimeoutMs);
     this.#last = running.catch(() => {});
     return Promise.race([running, refused.promise]);
   }
@@ -253,7 +253,7 @@ export class Transactions {
   }
 
   /** After a failure of the transaction no request is retried, because it could arrive after the end. */
-  #tryingFor(open: Open): Trying {
+  #tryingFor(open: Open): RetryOptions {
     const check = (): void => {
       if (open.failure !== undefined) throw open.failure.error;
     };

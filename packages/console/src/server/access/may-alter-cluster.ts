@@ -12,6 +12,6 @@ const timeoutMs = 10_000;
 /** Whether the user of this client has ALTER on the cluster. */
 export async function mayAlterCluster({ cluster }: Kafka): Promise<boolean> {
   const deadline = new Deadline(cluster.world.clock, timeoutMs);
-  const response = await cluster.ask("any", api, () => ({ includeClusterAuthorizedOperations: true }), { deadline });
+  const response = await cluster.send("any", api, () => ({ includeClusterAuthorizedOperations: true }), { deadline });
   return (response.clusterAuthorizedOperations & (1 << alter)) !== 0;
 }

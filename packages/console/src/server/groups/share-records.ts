@@ -52,7 +52,7 @@ export async function storedShareRecords(
   );
   const asked = partitions.map((each): Asked => ({ ...each, topicId: topics.get(each.topic) ?? "" }));
   const keyOf = ({ topicId, partition }: Asked): string => `${groupId}:${topicId}:${partition}`;
-  const { coordinators } = await cluster.ask(
+  const { coordinators } = await cluster.send(
     "any",
     coordinatorApi,
     () => ({ keyType: shareCoordinator, coordinatorKeys: asked.map(keyOf) }),
@@ -78,7 +78,7 @@ async function recordsAt(
   deadline: Deadline,
 ): Promise<(readonly [string, ShareRecords])[]> {
   const byTopic = Map.groupBy(stored, ({ topicId }) => topicId);
-  const summaries = await cluster.ask(
+  const summaries = await cluster.send(
     { broker },
     summaryApi,
     () => ({
@@ -100,7 +100,7 @@ async function recordsAt(
   }));
   const read = topics.filter(({ partitions }) => partitions.length > 0);
   if (read.length === 0) return [];
-  const states = await cluster.ask({ broker }, stateApi, () => ({ groupId, topics: read }), { deadline });
+  const states = await cluster.send({ broker }, stateApi, () => ({ groupId, topics: read }), { deadline });
   const nameOf = new Map(stored.map(({ topicId, topic }) => [topicId, topic]));
   return states.results.flatMap(({ topicId, partitions }) =>
     partitions.map(({ partition, errorCode, stateBatches }) => {

@@ -13,7 +13,7 @@ export const describeTable = operation({
   async answer({ admin, tables }, { topic }) {
     if (tables === undefined) throw new KafkaError("BAD_VALUE", "This console has no catalog of tables.");
     // The catalog may have one login for all users of the console.
-    const [own] = await admin.acls.ownOperations([topic]);
+    const [own] = await admin.acls.authorizedOperations([topic]);
     if (own?.error !== undefined) throw own.error;
     if (own?.operations.has("READ") !== true)
       throw new KafkaError("TOPIC_AUTHORIZATION_FAILED", `No permission to read the topic ${topic}.`);

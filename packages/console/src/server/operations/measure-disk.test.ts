@@ -17,7 +17,7 @@ test("a node's page measures the disk and leaves no file; another cluster's page
   // No broker is running at this address, and none is contacted.
   const kafka = new Kafka({ brokers: "127.0.0.1:1" });
   const response = { clusterAuthorizedOperations: -1 };
-  t.mock.method(kafka.cluster, "ask", async () => response);
+  t.mock.method(kafka.cluster, "send", async () => response);
   t.after(async () => {
     if (before === undefined) delete process.env.TMPDIR;
     else process.env.TMPDIR = before;

@@ -8,7 +8,7 @@
  * Batch headers have the number of records, but Kafka only sends them together with the records. So counting is as
  * expensive as reading, and stops at a limit; the rest is estimated by its offsets.
  */
-import { type BatchPlace, batchesOf, endOfRecords, FetchedRecords } from "@samsa/client/internals";
+import { type BatchLocation, batchesOf, endOfRecords, FetchedRecords } from "@samsa/client/internals";
 import { recordBatch } from "@samsa/protocol/records";
 import type { ConsoleContext } from "../context.ts";
 import { type Reading, type RecordReader, TopicReader } from "./topic-reader.ts";
@@ -64,7 +64,7 @@ function countIn({ bytes, aborted }: Reading, from: number, to: number): number 
   return records;
 }
 
-function countOf(bytes: Buffer, { at, end, lastOffset, isMessage }: BatchPlace, from: number, to: number): number {
+function countOf(bytes: Buffer, { at, end, lastOffset, isMessage }: BatchLocation, from: number, to: number): number {
   if (!isMessage) {
     const baseOffset = recordBatch.baseOffset(bytes, at);
     const count = recordBatch.recordCount(bytes, at);

@@ -4,7 +4,7 @@
  * No request waits for records that are not written yet.
  */
 import { KafkaError } from "@samsa/client";
-import { Deadline, type ReadAnswer, readOnce } from "@samsa/client/internals";
+import { Deadline, type ReadResult, readOnce } from "@samsa/client/internals";
 import type { ConsoleContext } from "../context.ts";
 
 export type Isolation = "read_committed" | "read_uncommitted";
@@ -21,7 +21,7 @@ export interface PartitionBounds {
   readonly end: number;
 }
 
-export interface Reading extends Pick<ReadAnswer, "bytes" | "aborted" | "records"> {
+export interface Reading extends Pick<ReadResult, "bytes" | "aborted" | "records"> {
   /** The offset where reading started: later than requested if the records there were deleted. */
   readonly from: number;
 }

@@ -3,7 +3,7 @@
  * records are never decoded.
  */
 import { KafkaError } from "@samsa/client";
-import { type BatchPlace, batchesOf, FetchedRecords, keepHeaders, type RawRecord } from "@samsa/client/internals";
+import { type BatchLocation, batchesOf, FetchedRecords, keepHeaders, type RawRecord } from "@samsa/client/internals";
 import { ProtocolError } from "@samsa/protocol";
 import {
   type RecordView,
@@ -67,7 +67,7 @@ export async function findInBatches(
 
 async function findInBatch(
   batches: Buffer,
-  { at, end }: BatchPlace,
+  { at, end }: BatchLocation,
   query: Query,
   turns: Turns,
   found: Take,
@@ -164,7 +164,7 @@ function isInRecord({ key, value, headers }: RawRecord, { pattern, parts }: Want
 }
 
 /** Messages from before Kafka 0.11 have neither headers nor schemas. */
-function findInMessage(batches: Buffer, { at, end }: BatchPlace, { texts }: Query, found: Take): void {
+function findInMessage(batches: Buffer, { at, end }: BatchLocation, { texts }: Query, found: Take): void {
   const records = new FetchedRecords("the log", batches.subarray(at, end), 0);
   for (let taken = records.take(); taken.length > 0; taken = records.take())
     for (const record of taken) if (texts.every((text) => isInRecord(record, text))) found(record);

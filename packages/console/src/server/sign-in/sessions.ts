@@ -13,7 +13,7 @@ const idleMsMax = 30 * 60_000;
 const sessionMsMax = 12 * 60 * 60_000;
 const checkMs = 60_000;
 /** How long the responses of other brokers wait for one that does not answer. */
-const patienceMs = 2000;
+const brokerTimeoutMs = 2000;
 
 export interface Credentials {
   readonly name: string;
@@ -80,7 +80,15 @@ export class Sessions {
     const nowMs = clock.monotonicMs();
     const ending = new AbortController();
     const session: OpenSession = {
-      context: { ...this.#surroundings, schemas, connect, tables, kafka, admin: kafka.admin({ patienceMs }), userName },
+      context: {
+        ...this.#surroundings,
+        schemas,
+        connect,
+        tables,
+        kafka,
+        admin: kafka.admin({ brokerTimeoutMs }),
+        userName,
+      },
       visit,
       ending,
       ended: ending.signal,

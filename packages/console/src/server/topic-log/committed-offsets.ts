@@ -47,7 +47,7 @@ export async function committedOffsets(
   try {
     const groups = groupIds.map((groupId) => ({ groupId, topics }));
     const several = { ...api, lowestVersion: severalGroupsVersion };
-    const answer = await cluster.ask({ broker }, several, () => ({ groups }), { deadline });
+    const answer = await cluster.send({ broker }, several, () => ({ groups }), { deadline });
     const answered = answer.groups.filter(({ errorCode }) => errorCode === 0);
     return new Map(answered.map((group) => [group.groupId, offsetsOf(group.topics)]));
   } catch (error) {
@@ -56,7 +56,7 @@ export async function committedOffsets(
   const found = new Map<string, GroupOffsets>();
   await Promise.all(
     groupIds.slice(0, singleRequestsMax).map(async (groupId) => {
-      const answer = await cluster.ask({ broker }, api, () => ({ groupId, topics }), { deadline });
+      const answer = await cluster.send({ broker }, api, () => ({ groupId, topics }), { deadline });
       if (answer.errorCode === 0) found.set(groupId, offsetsOf(answer.topics));
     }),
   );
@@ -71,7 +71,7 @@ export async function shareGroupOffsets(
   deadline: Deadline,
 ): Promise<ReadonlyMap<string, GroupOffsets>> {
   const groups = groupIds.map((groupId) => ({ groupId, topics: null }));
-  const answer = await cluster.ask({ broker }, shareApi, () => ({ groups }), { deadline });
+  const answer = await cluster.send({ broker }, shareApi, () => ({ groups }), { deadline });
   return new Map(
     answer.groups
       .filter(({ errorCode }) => errorCode === 0)

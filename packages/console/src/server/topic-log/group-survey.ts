@@ -92,7 +92,7 @@ export class GroupSurvey {
     const lists = await Promise.all(
       brokers.map(async (broker): Promise<SurveyedGroup[]> => {
         try {
-          const { groups } = await this.#cluster.ask({ broker }, listApi, () => ({}), { deadline });
+          const { groups } = await this.#cluster.send({ broker }, listApi, () => ({}), { deadline });
           return groups.map(({ groupId, groupState: state, groupType }) => {
             const { topics, askedMs = Number.NEGATIVE_INFINITY } = before.get(groupId) ?? {};
             return { groupId, broker, state, isShared: groupType.toLowerCase() === "share", topics, askedMs };

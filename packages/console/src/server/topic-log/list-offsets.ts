@@ -60,7 +60,7 @@ export async function listOffsets(
       const message = { replicaId: replicaIds[as], isolationLevel: 0, topics: [{ name: topic, partitions: wanted }] };
       try {
         const lowestVersion = timestamp <= earliestLocal ? tieredVersion : api.lowestVersion;
-        const answer = await cluster.ask({ broker }, { ...api, lowestVersion }, () => message, { deadline });
+        const answer = await cluster.send({ broker }, { ...api, lowestVersion }, () => message, { deadline });
         for (const each of answer.topics[0]?.partitions ?? []) {
           const { partitionIndex, errorCode, offset } = each;
           const what = `the offset of ${topic}-${partitionIndex}`;

@@ -24,7 +24,7 @@ import type { Api, MessageOf } from "../../../connections/api.ts";
 import type { ConnectionPurpose } from "../../../connections/connections.ts";
 import { KafkaError } from "../../../kafka-error.ts";
 import type { GroupIdentity } from "../../../offsets/group-identity.ts";
-import { passes, passesWithRebalance } from "../../../offsets/passing-errors.ts";
+import { isRetriableGroupError, isRetriablePartitionError } from "../../../offsets/retriable-errors.ts";
 import type { TopicPartition } from "../../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../../consumer-options.ts";
 import type { AssignmentOwner, Membership } from "../membership.ts";
@@ -45,7 +45,7 @@ const heartbeatMsMax = 3000;
 const retryMs = 100;
 const leaveMsMax = 5000;
 /** The broker responds within the rebalance timeout; this is added for the network. */
-const answerMsMax = 10_000;
+const responseMsMax = 10_000;
 /**
  * The versions from which on these requests have an instance id. From version 3 on, a LeaveGroup request can name
  * several members.
@@ -153,7 +153,7 @@ export class ClassicMembership implements Membership {
     const messageOf = (version: number) =>
       version >= instanceVersions.leave ? { groupId, members: [{ memberId }] } : { groupId, memberId };
     // This uses the general connection, because a pending join would delay it on the member's own.
-    await this.#ask(leaveApi, messageOf, deadline, "requests").catch(() => {});
+    await this.#send(leaveApi, messageOf, deadline, "requests").catch(() => {});
   }
 
   async #run(owner: AssignmentOwner): Promise<void> {
@@ -180,14 +180,14 @@ export class ClassicMembership implements Membership {
       return;
     }
     if (error.code === "MEMBER_ID_REQUIRED" || error.code === "REBALANCE_IN_PROGRESS") return;
-    if (!passes(error)) throw error;
+    if (!isRetriablePartitionError(error)) throw error;
     if (!error.retriable) this.#options.logger.warn(`The member rejoins its group: ${error.message}`);
     await this.#pause.wait(retryMs);
   }
 
   async #join(owner: AssignmentOwner): Promise<void> {
     const { settings, groupId, topics, assignors } = this.#options;
-    const deadline = this.#deadline(settings.rebalanceTimeoutMs + answerMsMax);
+    const deadline = this.#deadline(settings.rebalanceTimeoutMs + responseMsMax);
     if (!this.#isCooperative) await this.#revoke(this.#owned);
     this.#joinedChanges = topics.changes;
     this.#subscribed = await this.#topicsNow(deadline);
@@ -200,7 +200,7 @@ export class ClassicMembership implements Membership {
     });
     const protocols = assignors.map(({ name }) => ({ name, metadata }));
     const instance = { groupInstanceId: settings.instanceId ?? null };
-    const joined = await this.#ask(
+    const joined = await this.#send(
       joinApi,
       (version) => ({
         groupId,
@@ -218,7 +218,7 @@ export class ClassicMembership implements Membership {
     this.#generation = joined.generationId;
     this.#isLeader = joined.leader === joined.memberId;
     const assignments = this.#isLeader ? await this.#assignForAll(joined) : [];
-    const synced = await this.#ask(
+    const synced = await this.#send(
       syncApi,
       (version) => ({
         groupId,
@@ -305,7 +305,7 @@ export class ClassicMembership implements Membership {
    */
   async #partitionCounts(topics: ReadonlySet<string>): Promise<Map<string, number>> {
     const { cluster } = this.#options;
-    for (const name of topics) cluster.want(name);
+    for (const name of topics) cluster.trackTopic(name);
     const soon = this.#deadline(this.#intervalMs);
     await cluster
       .persist("requesting metadata of the group's topics", soon, () => cluster.refresh(soon))
@@ -325,20 +325,20 @@ export class ClassicMembership implements Membership {
    */
   async #beat(): Promise<void> {
     const { settings, groupId, cluster, logger, topics } = this.#options;
-    let answeredMs = cluster.world.clock.monotonicMs();
+    let respondedMs = cluster.world.clock.monotonicMs();
     while (!this.#isLeaving) {
       await this.#pause.wait(this.#intervalMs);
       if (this.#isLeaving) return;
       if (this.#hasChanged) return;
       topics.renew(cluster, () => this.#hasChanged && this.#pause.end());
-      const answer = await this.#heartbeat(this.#deadline(settings.sessionTimeoutMs));
+      const response = await this.#heartbeat(this.#deadline(settings.sessionTimeoutMs));
       const nowMs = cluster.world.clock.monotonicMs();
-      if (answer.errorCode === errorCode.NONE) answeredMs = nowMs;
+      if (response.errorCode === errorCode.NONE) respondedMs = nowMs;
       else {
-        const refusal = KafkaError.ofCode(answer.errorCode, `heartbeat to group ${groupId}`);
-        if (passesWithRebalance(refusal) || refusal.code === "FENCED_INSTANCE_ID") throw refusal;
+        const refusal = KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`);
+        if (isRetriableGroupError(refusal) || refusal.code === "FENCED_INSTANCE_ID") throw refusal;
         logger.warn(`A heartbeat failed and will be retried: ${refusal.message}`);
-        if (nowMs - answeredMs > settings.sessionTimeoutMs) return;
+        if (nowMs - respondedMs > settings.sessionTimeoutMs) return;
       }
     }
   }
@@ -350,7 +350,7 @@ export class ClassicMembership implements Membership {
   #heartbeat(deadline: Deadline) {
     const { settings, groupId } = this.#options;
     const instance = { groupInstanceId: settings.instanceId ?? null };
-    return this.#ask(
+    return this.#send(
       heartbeatApi,
       (version) => ({
         groupId,
@@ -376,7 +376,7 @@ export class ClassicMembership implements Membership {
   }
 
   /** Uses the member's own connection, because a join waits for other members. */
-  #ask<Request, Response extends { readonly errorCode: number }>(
+  #send<Request, Response extends { readonly errorCode: number }>(
     api: Api<Request, Response>,
     messageOf: MessageOf<Request>,
     deadline: Deadline,
@@ -390,10 +390,10 @@ export class ClassicMembership implements Membership {
       what,
       deadline,
       async () => {
-        const answer = await cluster.ask(target, api, messageOf, how);
-        // Another broker has to be asked, or the same one later. The member handles all other errors itself.
-        if (coordinatorErrors.has(answer.errorCode)) throw KafkaError.ofCode(answer.errorCode, what);
-        return answer;
+        const response = await cluster.send(target, api, messageOf, how);
+        // Another broker has to be tried, or the same one later. The member handles all other errors itself.
+        if (coordinatorErrors.has(response.errorCode)) throw KafkaError.ofCode(response.errorCode, what);
+        return response;
       },
       target,
     );

@@ -16,13 +16,13 @@ function ofVersion0(version: number): Buffer {
 }
 
 for (const version of [0, 1, 3, 7]) {
-  test(`the fields of version 0 under the number ${version}`, () => {
+  test(`a subscription with only the fields of version 0 is decoded when it claims version ${version}`, () => {
     const member = { id: "m", instanceId: null, topics: ["orders"], owned: [], generation: -1 };
     assert.deepEqual(memberOf("m", null, ofVersion0(version)), member);
   });
 }
 
-test("all fields of a subscription", () => {
+test("all fields of a consumer protocol subscription are encoded and decoded", () => {
   const owned = [{ topic: "orders", partition: 2 }];
   const written = encodeSubscription({ topics: ["orders"], owned, generation: 5, rack: "a", isCooperative: false });
   assert.deepEqual(memberOf("m", "i", written), {

@@ -5,7 +5,7 @@ import { startNode } from "samsa";
 import { Kafka } from "../../../kafka.ts";
 import type { GroupMember } from "./group-member.ts";
 
-test("the leader assigns for all, and a member that leaves is replaced", async () => {
+test("the group leader computes the assignment for all members, and a member that leaves is replaced", async () => {
   await using node = await startNode({ properties: { "group.min.session.timeout.ms": "100" } });
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   const assigned = new Map<string, string>();

@@ -20,7 +20,7 @@ import { Deadline } from "../../../cluster/deadline.ts";
 import type { Api, MessageOf } from "../../../connections/api.ts";
 import type { ConnectionPurpose } from "../../../connections/connections.ts";
 import { KafkaError } from "../../../kafka-error.ts";
-import { passes } from "../../../offsets/passing-errors.ts";
+import { isRetriablePartitionError } from "../../../offsets/retriable-errors.ts";
 import { Pause } from "../pause.ts";
 
 export interface GroupProtocol {
@@ -53,7 +53,7 @@ const leaveApi = { request: leaveGroupRequest, response: leaveGroupResponse, hig
 const unknownMemberId = "";
 const heartbeatsPerSession = 4;
 const retryMs = 100;
-const answerMsMax = 10_000;
+const responseMsMax = 10_000;
 const leaveMsMax = 5000;
 
 export class GroupMember {
@@ -110,7 +110,7 @@ export class GroupMember {
     const { groupId } = this.#options;
     const deadline = new Deadline(this.#clock, leaveMsMax);
     // On the member's own connection, a join that is still waiting would delay it.
-    await this.#ask(leaveApi, () => ({ groupId, memberId }), deadline, "requests").catch(() => {});
+    await this.#send(leaveApi, () => ({ groupId, memberId }), deadline, "requests").catch(() => {});
   }
 
   async #run(): Promise<void> {
@@ -135,7 +135,7 @@ export class GroupMember {
     // The group waits for its members before it assigns anew.
     if (KafkaError.is(error) && error.code === "REBALANCE_IN_PROGRESS") this.#options.lost();
     else this.#lose();
-    if (!KafkaError.is(error) || (error.code !== "MEMBER_ID_REQUIRED" && !passes(error))) {
+    if (!KafkaError.is(error) || (error.code !== "MEMBER_ID_REQUIRED" && !isRetriablePartitionError(error))) {
       this.#options.failed(error);
       this.#leaving.abort();
       return;
@@ -147,12 +147,12 @@ export class GroupMember {
 
   async #join(): Promise<void> {
     const { groupId, protocol, sessionTimeoutMs, assigned } = this.#options;
-    const deadline = this.#deadline(sessionTimeoutMs + answerMsMax);
+    const deadline = this.#deadline(sessionTimeoutMs + responseMsMax);
     const joiningMs = this.#clock.monotonicMs();
     // While the join waits for other members, the group keeps this one.
     if (joiningMs < this.#heldUntilMs) this.#heldUntilMs = joiningMs + sessionTimeoutMs;
     this.#mustJoin = false;
-    const joined = await this.#ask(
+    const joined = await this.#send(
       joinApi,
       (version) => ({
         groupId,
@@ -176,7 +176,7 @@ export class GroupMember {
         }))
       : [];
     const sentMs = this.#clock.monotonicMs();
-    const synced = await this.#ask(
+    const synced = await this.#send(
       syncApi,
       (version) => ({
         groupId,
@@ -203,29 +203,29 @@ export class GroupMember {
       if (this.#mustJoin) return;
       const sentMs = this.#clock.monotonicMs();
       const message = { groupId, generationId: this.#generation, memberId: this.#memberId };
-      const answer = await this.#ask(heartbeatApi, () => message, this.#deadline(sessionTimeoutMs));
-      if (answer.errorCode !== errorCode.NONE)
-        throw KafkaError.ofCode(answer.errorCode, `the heartbeat to group ${groupId}`);
+      const response = await this.#send(heartbeatApi, () => message, this.#deadline(sessionTimeoutMs));
+      if (response.errorCode !== errorCode.NONE)
+        throw KafkaError.ofCode(response.errorCode, `the heartbeat to group ${groupId}`);
       this.#heldUntilMs = sentMs + sessionTimeoutMs;
     }
   }
 
-  #ask<Request, Response extends { readonly errorCode: number }>(
+  #send<Request, Response extends { readonly errorCode: number }>(
     api: Api<Request, Response>,
     messageOf: MessageOf<Request>,
     deadline: Deadline,
     purpose = this.#purpose,
   ): Promise<Response> {
     const target = { group: this.#options.groupId };
-    const what = `asking the coordinator of group ${target.group}`;
+    const what = `sending a request to the coordinator of group ${target.group}`;
     const how = { deadline, purpose, requestTimeoutMs: Math.ceil(deadline.leftMs) };
     return this.#cluster.persist(
       what,
       deadline,
       async () => {
-        const answer = await this.#cluster.ask(target, api, messageOf, how);
-        if (coordinatorErrors.has(answer.errorCode)) throw KafkaError.ofCode(answer.errorCode, what);
-        return answer;
+        const response = await this.#cluster.send(target, api, messageOf, how);
+        if (coordinatorErrors.has(response.errorCode)) throw KafkaError.ofCode(response.errorCode, what);
+        return response;
       },
       target,
     );

@@ -1,5 +1,5 @@
 /**
- * When an answer to a member of a consumer group gets lost, the member sends its partitions again. Otherwise the broker
+ * When a response to a member of a consumer group gets lost, the member sends its partitions again. Otherwise the broker
  * would fence it.
  */
 import assert from "node:assert/strict";
@@ -21,27 +21,27 @@ interface Heartbeat {
 
 const topic = { name: "orders", id: "id", partitions: [] };
 const assignment = { topicPartitions: [{ topicId: "id", partitions: [0, 1] }] };
-const answer = { errorCode: 0, memberEpoch: 1, heartbeatIntervalMs: 1, assignment: null };
+const response = { errorCode: 0, memberEpoch: 1, heartbeatIntervalMs: 1, assignment: null };
 
-test("after a lost answer the next heartbeat says what the member has", async () => {
+test("after a lost heartbeat response, the next heartbeat reports the member's full state", async () => {
   const said: Heartbeat["topicPartitions"][] = [];
-  const isWhole: boolean[] = [];
-  const heard = Promise.withResolvers<void>();
-  const answers = [{ ...answer, assignment }, answer, answer, "lost", answer];
+  const isCompleteBatch: boolean[] = [];
+  const received = Promise.withResolvers<void>();
+  const responses = [{ ...response, assignment }, response, response, "lost", response];
   const cluster = {
     world: createRealWorld({ logger: silentLogger }),
     metadata: { topics: new Map([[topic.name, topic]]), errors: new Map() },
     async persist(_what: string, _deadline: unknown, attempt: () => Promise<unknown>) {
       return attempt().catch(attempt);
     },
-    async ask(_target: unknown, _api: unknown, messageOf: MessageOf<Heartbeat>) {
+    async send(_target: unknown, _api: unknown, messageOf: MessageOf<Heartbeat>) {
       const { topicPartitions, subscribedTopicNames, rebalanceTimeoutMs } = messageOf(1) as Heartbeat;
       said.push(topicPartitions);
-      isWhole.push(subscribedTopicNames !== null && rebalanceTimeoutMs !== undefined);
-      const next = answers.shift();
-      if (answers.length === 0) heard.resolve();
+      isCompleteBatch.push(subscribedTopicNames !== null && rebalanceTimeoutMs !== undefined);
+      const next = responses.shift();
+      if (responses.length === 0) received.resolve();
       if (next === "lost") throw new KafkaError("CONNECTION_FAILED", "the answer is lost");
-      return next ?? answer;
+      return next ?? response;
     },
   };
   const membership = consumerMembership({
@@ -51,11 +51,11 @@ test("after a lost answer the next heartbeat says what the member has", async ()
     groupId: "g",
     topics: new SubscribedTopics("orders", silentLogger),
   });
-  membership.start({ assigned() {}, revoked: async () => {}, lost() {}, failed: heard.reject });
-  await heard.promise;
+  membership.start({ assigned() {}, revoked: async () => {}, lost() {}, failed: received.reject });
+  await received.promise;
   await membership.leave(new Deadline(cluster.world.clock, 1000));
-  const told = said.slice(0, 5).map((partitions) => partitions?.flatMap((each) => each.partitions));
-  assert.deepEqual(told, [[], [0, 1], undefined, undefined, [0, 1]]);
+  const reported = said.slice(0, 5).map((partitions) => partitions?.flatMap((each) => each.partitions));
+  assert.deepEqual(reported, [[], [0, 1], undefined, undefined, [0, 1]]);
   // Only a heartbeat with everything in it is answered with the assignment once more.
-  assert.deepEqual(isWhole.slice(0, 5), [true, true, false, false, true]);
+  assert.deepEqual(isCompleteBatch.slice(0, 5), [true, true, false, false, true]);
 });

@@ -29,25 +29,25 @@ export function consumerMembership(options: ConsumerMembershipOptions): EpochMem
     nameOf: keyOf,
     // The group has not removed the last member with this instance id yet.
     waitsFor: ({ code }) => code === "UNRELEASED_INSTANCE_ID",
-    async ask(member, deadline) {
+    async send(member, deadline) {
       const { pattern } = topics;
       const names = topics.known(cluster) ?? [];
-      const wanted = pattern === undefined ? names.join() : String(pattern);
+      const requested = pattern === undefined ? names.join() : String(pattern);
       // The broker itself finds the matching topics. The client does it too, to log a warning if the pattern was
       // probably meant in another way.
       if (pattern !== undefined && member.isJoining) topics.renew(cluster);
-      const isNew = member.isJoining || (member.epoch > 0 && (wanted !== subscribed || member.owned !== null));
+      const isNew = member.isJoining || (member.epoch > 0 && (requested !== subscribed || member.owned !== null));
       const subscription: Subscription = isNew
         ? subscriptionOf(pattern ?? names, member.isJoining)
         : () => ({ subscribedTopicNames: null });
       const limited = pattern === undefined ? api : { ...api, lowestVersion: patternVersion };
       const how = { deadline, purpose: `group of consumer ${settings.number}` } as const;
-      const answer = await cluster.ask({ group: groupId }, limited, message(options, member, subscription), how);
-      if (answer.errorCode !== errorCode.NONE)
-        throw KafkaError.ofCode(answer.errorCode, `heartbeat to group ${groupId}`, answer.errorMessage);
-      subscribed = wanted;
-      const { assignment } = answer;
-      return { ...answer, assignment: assignment && (() => partitionsOf(cluster, assignment.topicPartitions)) };
+      const response = await cluster.send({ group: groupId }, limited, message(options, member, subscription), how);
+      if (response.errorCode !== errorCode.NONE)
+        throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);
+      subscribed = requested;
+      const { assignment } = response;
+      return { ...response, assignment: assignment && (() => partitionsOf(cluster, assignment.topicPartitions)) };
     },
   });
 }
@@ -58,9 +58,10 @@ type Subscription = (version: number) => {
 };
 
 /** The broker combines names and pattern, so the previous subscription of the other kind must be cleared. */
-function subscriptionOf(wanted: RegExp | readonly string[], isJoining: boolean): Subscription {
-  if ("source" in wanted) return () => ({ subscribedTopicNames: [], subscribedTopicRegex: brokerPattern(wanted) });
-  const subscribedTopicNames = [...wanted];
+function subscriptionOf(requested: RegExp | readonly string[], isJoining: boolean): Subscription {
+  if ("source" in requested)
+    return () => ({ subscribedTopicNames: [], subscribedTopicRegex: brokerPattern(requested) });
+  const subscribedTopicNames = [...requested];
   return (version) =>
     version < patternVersion || isJoining
       ? { subscribedTopicNames }

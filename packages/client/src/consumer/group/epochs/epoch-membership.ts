@@ -11,7 +11,7 @@ import type { Cluster } from "../../../cluster/cluster.ts";
 import { Deadline } from "../../../cluster/deadline.ts";
 import { KafkaError } from "../../../kafka-error.ts";
 import type { GroupIdentity } from "../../../offsets/group-identity.ts";
-import { passes } from "../../../offsets/passing-errors.ts";
+import { isRetriablePartitionError } from "../../../offsets/retriable-errors.ts";
 import type { AssignmentOwner, Membership } from "../membership.ts";
 import { Pause } from "../pause.ts";
 
@@ -19,7 +19,7 @@ const joiningEpoch = 0;
 const leavingEpoch = -1;
 /** With this epoch a static member leaves temporarily and keeps its partitions. */
 const awayEpoch = -2;
-const answerMsMax = 30_000;
+const responseMsMax = 30_000;
 const retryMs = 100;
 const soonMs = 1;
 const leaveMsMax = 5000;
@@ -33,7 +33,7 @@ export interface MemberState<Part> {
   readonly owned: readonly Part[] | null;
 }
 
-export interface HeartbeatAnswer<Part> {
+export interface HeartbeatResult<Part> {
   readonly memberEpoch: number;
   readonly heartbeatIntervalMs: number;
   /**
@@ -53,7 +53,7 @@ export interface EpochGroup<Part> {
   /** Whether to retry after this error, although it is not a temporary one. */
   readonly waitsFor: (error: KafkaError) => boolean;
   /** Sends one heartbeat. Rejects with a KafkaError, also if the response has an error code. */
-  ask(member: MemberState<Part>, deadline: Deadline): Promise<HeartbeatAnswer<Part>>;
+  send(member: MemberState<Part>, deadline: Deadline): Promise<HeartbeatResult<Part>>;
 }
 
 export class EpochMembership<Part> implements Membership<Part> {
@@ -131,18 +131,18 @@ export class EpochMembership<Part> implements Membership<Part> {
   async #sendLeave(deadline: Deadline): Promise<void> {
     if (this.#epoch === joiningEpoch) return;
     this.#epoch = this.#group.instanceId === undefined ? leavingEpoch : awayEpoch;
-    await this.#ask(deadline).catch(() => {});
+    await this.#send(deadline).catch(() => {});
     this.#epoch = joiningEpoch;
   }
 
   async #run(owner: AssignmentOwner<Part>): Promise<void> {
     while (!this.#isLeaving) {
       try {
-        const answer = await this.#ask(this.#deadline());
-        this.#epoch = answer.memberEpoch;
-        this.#intervalMs = answer.heartbeatIntervalMs;
+        const response = await this.#send(this.#deadline());
+        this.#epoch = response.memberEpoch;
+        this.#intervalMs = response.heartbeatIntervalMs;
         this.#mustSendOwned = false;
-        if (answer.assignment !== null) await this.#take(owner, await this.#aliveDuring(answer.assignment()));
+        if (response.assignment !== null) await this.#take(owner, await this.#aliveDuring(response.assignment()));
         await this.#pause.wait(this.#mustSendOwned ? soonMs : this.#intervalMs);
       } catch (error) {
         if (this.#isLeaving) return;
@@ -163,7 +163,7 @@ export class EpochMembership<Part> implements Membership<Part> {
       if (lost.length > 0) owner.lost(lost);
       return;
     }
-    if (!passes(error) && !this.#group.waitsFor(error)) throw error;
+    if (!isRetriablePartitionError(error) && !this.#group.waitsFor(error)) throw error;
     await this.#pause.wait(retryMs);
   }
 
@@ -190,27 +190,27 @@ export class EpochMembership<Part> implements Membership<Part> {
     working.catch(() => {});
     while (!isDone) {
       await this.#pause.wait(this.#intervalMs);
-      if (!isDone) await this.#ask(this.#deadline(), { isOnlySign: true });
+      if (!isDone) await this.#send(this.#deadline(), { isKeepAlive: true });
     }
     return working;
   }
 
-  #ask(
+  #send(
     deadline: Deadline,
-    { isOnlySign = false }: { readonly isOnlySign?: boolean } = {},
-  ): Promise<HeartbeatAnswer<Part>> {
+    { isKeepAlive = false }: { readonly isKeepAlive?: boolean } = {},
+  ): Promise<HeartbeatResult<Part>> {
     const { cluster, groupId } = this.#group;
     const memberNow = (): MemberState<Part> => ({
       memberId: this.#memberId,
       epoch: this.#epoch,
       isJoining: this.#epoch === joiningEpoch,
-      owned: this.#mustSendOwned && !isOnlySign ? this.#owned : null,
+      owned: this.#mustSendOwned && !isKeepAlive ? this.#owned : null,
     });
     return cluster.persist(
       `heartbeat to group ${groupId}`,
       deadline,
       () =>
-        this.#group.ask(memberNow(), deadline).catch((error: unknown) => {
+        this.#group.send(memberNow(), deadline).catch((error: unknown) => {
           // The broker may already have raised the member's epoch. It accepts the old one only from a member that lists
           // its parts.
           this.#mustSendOwned = true;
@@ -222,6 +222,6 @@ export class EpochMembership<Part> implements Membership<Part> {
 
   /** A deadline that also ends when the member leaves. */
   #deadline(): Deadline {
-    return new Deadline(this.#group.cluster.world.clock, answerMsMax, this.#leaving.signal);
+    return new Deadline(this.#group.cluster.world.clock, responseMsMax, this.#leaving.signal);
   }
 }

@@ -3,7 +3,7 @@
  * record. It skips what a consumer does not see: transaction markers and records of aborted transactions.
  */
 import { endOfBatch, isAbortMarker, recordBatch, recordBatchHeaderBytes, visitRecords } from "@samsa/protocol/records";
-import { endOf, isMessage, isWhole, lastOffsetOf } from "./batch-places.ts";
+import { endOf, isCompleteBatch, isMessage, lastOffsetOf } from "./batch-bounds.ts";
 
 export interface AbortedTransaction {
   readonly producerId: number;
@@ -44,7 +44,7 @@ function isAbort(records: Buffer, at: number): boolean {
   return isAbort;
 }
 
-export interface BatchPlace {
+export interface BatchLocation {
   readonly at: number;
   readonly end: number;
   readonly lastOffset: number;
@@ -54,9 +54,9 @@ export interface BatchPlace {
 }
 
 /** Yields the complete batches. Throws ProtocolError if a length is invalid. */
-export function* batchesOf(records: Buffer, aborted: readonly AbortedTransaction[]): Generator<BatchPlace> {
+export function* batchesOf(records: Buffer, aborted: readonly AbortedTransaction[]): Generator<BatchLocation> {
   const readable = new ReadableBatches(aborted);
-  for (let at = 0; at < records.length && isWhole(records, at); ) {
+  for (let at = 0; at < records.length && isCompleteBatch(records, at); ) {
     const end = endOf(records, at);
     const isOld = isMessage(records, at);
     const isReadable = isOld || readable.has(records, at);

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import { FetchedRecords } from "../../fetched-records.ts";
-import { endOfRecords } from "./batch-places.ts";
+import { endOfRecords } from "./batch-bounds.ts";
 import type { RawRecord } from "./raw-record.ts";
 
 interface Fixture {
@@ -33,7 +33,7 @@ function takeAll(records: Buffer, offset: number): RawRecord[] {
 }
 
 for (const { name, bytes, batches } of fixtures) {
-  test(name, () => {
+  test(`records in an old message format are read: ${name}`, () => {
     const records = Buffer.from(bytes, "base64");
     const expected = batches.flatMap((batch) => batch.records);
     const found = takeAll(records, 0);

@@ -31,25 +31,25 @@ function ownersOf(
 ): ReadonlyMap<string, string> {
   const claims = new Map<string, { readonly id: string; readonly generation: number }>();
   for (const { id, topics, owned, generation } of members) {
-    const wanted = new Set(topics);
+    const requested = new Set(topics);
     for (const partition of owned) {
       const exists = partition.partition < (partitionCounts.get(partition.topic) ?? 0);
       const key = partitionName(partition);
       const other = claims.get(key);
-      if (!exists || !wanted.has(partition.topic) || (other?.generation ?? -2) > generation) continue;
+      if (!exists || !requested.has(partition.topic) || (other?.generation ?? -2) > generation) continue;
       claims.set(key, { id: other?.generation === generation ? "" : id, generation });
     }
   }
   return new Map([...claims].filter(([, { id }]) => id !== "").map(([key, { id }]) => [key, id]));
 }
 
-interface Place {
+interface Placement {
   readonly partition: TopicPartition;
   member: AssignedMember;
 }
 
 class Balance {
-  readonly #places = new Map<string, Place>();
+  readonly #placements = new Map<string, Placement>();
   readonly #loads = new Map<string, number>();
   readonly #readers: ReadonlyMap<string, readonly AssignedMember[]>;
 
@@ -76,10 +76,10 @@ class Balance {
   }
 
   /** Moves partitions away from members that have at least two more than another possible reader. */
-  settle(): ReadonlyMap<string, Place> {
+  settle(): ReadonlyMap<string, Placement> {
     for (let hasMoved = true; hasMoved; ) {
       hasMoved = false;
-      for (const place of this.#places.values()) {
+      for (const place of this.#placements.values()) {
         const other = this.#leastLoaded(place.partition);
         if (this.#loadOf(place.member) - this.#loadOf(other) < 2) continue;
         this.#add(place.member, -1);
@@ -88,11 +88,11 @@ class Balance {
         hasMoved = true;
       }
     }
-    return this.#places;
+    return this.#placements;
   }
 
   #put(partition: TopicPartition, member: AssignedMember): void {
-    this.#places.set(partitionName(partition), { partition, member });
+    this.#placements.set(partitionName(partition), { partition, member });
     this.#add(member, 1);
   }
 

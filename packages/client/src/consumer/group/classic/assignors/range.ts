@@ -15,8 +15,8 @@ export const rangeAssignor: Assignor = {
       const share = Math.floor(count / readers.length);
       const extra = count % readers.length;
       let next = 0;
-      for (const [place, { id }] of readers.entries()) {
-        const end = next + share + (place < extra ? 1 : 0);
+      for (const [index, { id }] of readers.entries()) {
+        const end = next + share + (index < extra ? 1 : 0);
         for (; next < end; next++) assignment.get(id)?.push({ topic, partition: next });
       }
     }

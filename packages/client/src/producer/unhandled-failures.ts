@@ -3,7 +3,7 @@
  * meantime.
  */
 
-export interface UnseenFailure {
+export interface UnhandledFailure {
   readonly error: unknown;
   /** The number of records that have failed with this error and whose result nobody awaits. */
   left: number;
@@ -12,16 +12,16 @@ export interface UnseenFailure {
 /** Above this number new failures are dropped, because `flush` throws only the first. */
 const failuresMax = 1000;
 
-export class UnseenFailures {
-  #all: UnseenFailure[] = [];
+export class UnhandledFailures {
+  #all: UnhandledFailure[] = [];
 
-  add(failure: UnseenFailure): void {
+  add(failure: UnhandledFailure): void {
     if (this.#all.length >= failuresMax) this.#all = this.#all.filter(({ left }) => left > 0);
     if (failure.left > 0 && this.#all.length < failuresMax) this.#all.push(failure);
   }
 
   /** Returns the first unhandled failure and drops all others. */
-  take(): UnseenFailure | undefined {
+  take(): UnhandledFailure | undefined {
     const first = this.#all.find(({ left }) => left > 0);
     this.#all = [];
     return first;

@@ -1,6 +1,6 @@
 /** The headers that the types of keys and values add to records. */
 import type { HeaderToWrite } from "@samsa/protocol/records";
-import type { OwnHeader, ValueType } from "./value-type.ts";
+import type { TypeHeader, ValueType } from "./value-type.ts";
 
 type Headers = readonly HeaderToWrite[];
 
@@ -12,7 +12,7 @@ export function headerCompletion<Given extends Headers | undefined>({
   readonly key: Pick<ValueType<never>, "headers">;
   readonly value: Pick<ValueType<never>, "headers">;
 }): (headers: Given) => Given | Headers {
-  const own: readonly OwnHeader[] = [...(key.headers?.("key") ?? []), ...(value.headers?.("value") ?? [])];
+  const own: readonly TypeHeader[] = [...(key.headers?.("key") ?? []), ...(value.headers?.("value") ?? [])];
   if (own.length === 0) return (headers) => headers;
   const names = new Set(own.map((header) => header.key));
   const added = own.flatMap(({ key, value }) => (value === undefined ? [] : { key, value }));

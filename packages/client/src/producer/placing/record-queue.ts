@@ -12,7 +12,7 @@ export interface WaitingRecord {
 /** After so many records have left, their places in the array are freed. */
 const leftMax = 1000;
 
-export class RecordLine {
+export class RecordQueue {
   #records: WaitingRecord[] = [];
   #left = 0;
 
@@ -30,8 +30,8 @@ export class RecordLine {
 
   /** Returns undefined when the record is not in this line. */
   remove(delivery: Delivery): WaitingRecord | undefined {
-    const place = this.#records.findIndex((waiting, index) => index >= this.#left && waiting.delivery === delivery);
-    return place < 0 ? undefined : this.#records.splice(place, 1)[0];
+    const found = this.#records.findIndex((waiting, index) => index >= this.#left && waiting.delivery === delivery);
+    return found < 0 ? undefined : this.#records.splice(found, 1)[0];
   }
 
   shift(): WaitingRecord | undefined {

@@ -4,7 +4,7 @@
  * Invariants: at most `concurrency` records are in progress, including those that wait for another one with their key.
  * After a failure no new work starts.
  */
-export class KeyLanes {
+export class KeyOrderedRunner {
   readonly #concurrency: number;
   readonly #failed: () => void;
   readonly #last = new Map<string, Promise<void>>();

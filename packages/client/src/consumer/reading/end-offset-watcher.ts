@@ -7,7 +7,7 @@ import { partitionName } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import type { PartitionState } from "./partition-state.ts";
 
-export interface EndWatchOptions {
+export interface EndOffsetWatcherOptions {
   readonly cluster: Cluster;
   readonly settings: ConsumerSettings;
   readonly timeoutMs: number;
@@ -21,13 +21,13 @@ export interface EndWatchOptions {
 /** A timer keeps the check out of the code that runs for each record. */
 const checkIntervalMs = 20;
 
-export class EndWatch {
-  readonly #options: EndWatchOptions;
+export class EndOffsetWatcher {
+  readonly #options: EndOffsetWatcherOptions;
   /** By partition name. They stay when a rebalance assigns the partition again. */
   readonly #ends = new Map<string, number>();
   #isWatching = false;
 
-  constructor(options: EndWatchOptions) {
+  constructor(options: EndOffsetWatcherOptions) {
     this.#options = options;
   }
 

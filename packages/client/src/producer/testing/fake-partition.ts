@@ -36,7 +36,7 @@ interface KnownProducer {
 const rememberedBatches = 5;
 const sequences = 2 ** 31;
 
-export function arrivedBatch({ topic, index }: ModelPartition, records: Buffer): ArrivedBatch {
+export function arrivedBatch({ topic, index }: FakePartition, records: Buffer): ArrivedBatch {
   const values: string[] = [];
   forEachRecord(records, 0, { decompressedBytesMax: 100_000_000 }, ({ value }) => values.push(String(value)));
   return {
@@ -50,7 +50,7 @@ export function arrivedBatch({ topic, index }: ModelPartition, records: Buffer):
   };
 }
 
-export class ModelPartition {
+export class FakePartition {
   readonly topic: string;
   readonly index: number;
   leader: number;

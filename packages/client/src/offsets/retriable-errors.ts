@@ -11,7 +11,7 @@ const passingCodes: ReadonlySet<string> = new Set([
   "UNKNOWN_MEMBER_ID",
 ]);
 
-export function passesWithRebalance(error: unknown): boolean {
+export function isRetriableGroupError(error: unknown): boolean {
   return KafkaError.is(error) && passingCodes.has(error.code);
 }
 
@@ -19,7 +19,7 @@ export function passesWithRebalance(error: unknown): boolean {
  * Whether the error of one partition is temporary, as in Java's consumer. Missing permissions and corrupted records are
  * not.
  */
-export function passes(error: unknown): error is KafkaError {
+export function isRetriablePartitionError(error: unknown): error is KafkaError {
   if (!KafkaError.is(error) || error.code === "CORRUPT_MESSAGE") return false;
   return error.retriable || error.code === "UNKNOWN_SERVER_ERROR" || passingCodes.has(error.code);
 }
@@ -27,7 +27,7 @@ export function passes(error: unknown): error is KafkaError {
 /** The error of one partition in a response. A retry with the same fenced leader epoch would fail again. */
 export function partitionError(code: number, what: string): KafkaError {
   const error = KafkaError.ofCode(code, what);
-  const retriable = passes(error) && error.code !== "FENCED_LEADER_EPOCH";
+  const retriable = isRetriablePartitionError(error) && error.code !== "FENCED_LEADER_EPOCH";
   return new KafkaError(error.code, error.message, { retriable });
 }
 
@@ -36,9 +36,9 @@ export function partitionError(code: number, what: string): KafkaError {
  * reason to give up either: the member either joins the next one, which may already have started, or loses its
  * partitions, and then `now` throws at the next try.
  */
-export function refusal(code: number, what: string, { isAwaited }: Commit): KafkaError {
+export function commitError(code: number, what: string, { isAwaited }: Commit): KafkaError {
   const error = KafkaError.ofCode(code, what);
   const isAmidRebalance = error.code === "REBALANCE_IN_PROGRESS" || error.code === "STALE_MEMBER_EPOCH";
-  if (!isAmidRebalance && (isAwaited || !passesWithRebalance(error))) return error;
+  if (!isAmidRebalance && (isAwaited || !isRetriableGroupError(error))) return error;
   return new KafkaError(error.code, error.message, { retriable: true });
 }

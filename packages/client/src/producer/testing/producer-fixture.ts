@@ -2,10 +2,10 @@
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { Kafka } from "../../kafka.ts";
 import type { KafkaOptions } from "../../kafka-options.ts";
-import { ModelCluster } from "./model-cluster.ts";
+import { FakeCluster } from "./fake-cluster.ts";
 
-export interface Scene {
-  readonly cluster: ModelCluster;
+export interface ProducerFixture {
+  readonly cluster: FakeCluster;
   readonly kafka: Kafka;
   readonly network: Simulation["network"];
   readonly sleep: (ms: number) => Promise<void>;
@@ -13,7 +13,10 @@ export interface Scene {
   readonly timed: (work: Promise<unknown>) => Promise<number>;
 }
 
-export async function scene(play: (scene: Scene) => Promise<void>, options: Partial<KafkaOptions> = {}): Promise<void> {
+export async function producerFixture(
+  play: (producerFixture: ProducerFixture) => Promise<void>,
+  options: Partial<KafkaOptions> = {},
+): Promise<void> {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("producer");
   const { clock } = world;
@@ -24,7 +27,7 @@ export async function scene(play: (scene: Scene) => Promise<void>, options: Part
     return clock.monotonicMs() - startedMs;
   };
   const playing = async (): Promise<void> => {
-    const cluster = await ModelCluster.start(simulation, 2);
+    const cluster = await FakeCluster.start(simulation, 2);
     const kafka = new Kafka({ brokers: cluster.bootstrap, world, ...options });
     await play({ cluster, kafka, network: simulation.network, sleep, timed });
   };

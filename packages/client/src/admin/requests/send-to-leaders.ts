@@ -1,5 +1,5 @@
 /**
- * Sends requests that only the leader of a partition can answer. Each leader is asked for its own partitions, and all
+ * Sends requests that only the leader of a partition can handle. Each leader gets its own partitions, and all
  * leaders at once.
  */
 import { Backoff } from "@samsa/env";
@@ -7,16 +7,16 @@ import type { TopicInfo } from "../../cluster/cluster-metadata.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
-import { NotReached } from "./patience.ts";
+import { BrokerTimeoutError } from "./broker-timeouts.ts";
 import type { Outcome, Requests } from "./requests.ts";
 import { topicsByName } from "./topics-by-name.ts";
 
 const retryBackoffMs = { min: 100, max: 1000 };
 
 /**
- * Asks one leader and returns an outcome for each partition. A partition that is missing in the response gets an error.
+ * Sends to one leader and returns an outcome for each partition. A partition that is missing in the response gets an error.
  */
-type AskLeader<Item, Result> = (
+type SendToLeader<Item, Result> = (
   leader: number,
   items: readonly Item[],
 ) => Promise<readonly Outcome<TopicPartition, Result>[]>;
@@ -25,24 +25,24 @@ type AskLeader<Item, Result> = (
  * Returns the results in the order of the items. Temporary errors are retried until the call or the time for the leader
  * runs out. `nameOf` identifies the items.
  */
-export async function askLeaders<Item extends TopicPartition, Result extends object>(
+export async function sendToLeaders<Item extends TopicPartition, Result extends object>(
   requests: Requests,
   items: readonly Item[],
   deadline: Deadline,
-  ask: AskLeader<Item, Result>,
+  send: SendToLeader<Item, Result>,
   nameOf: (item: TopicPartition) => string = partitionName,
 ): Promise<Outcome<Item, Result>[]> {
   const outcomes = new Map<string, Outcome<TopicPartition, Result>>();
   const backoff = new Backoff(requests.cluster.world, retryBackoffMs);
-  const patience = requests.patience.toRepeat(deadline);
+  const brokerTimeouts = requests.brokerTimeouts.toRepeat(deadline);
   let open = items;
   for (;;) {
     deadline.check();
-    const { answered, notReached } = await askOnce(requests, open, deadline, ask);
-    for (const outcome of [...answered, ...notReached]) outcomes.set(nameOf(outcome), outcome);
-    const isOpen = new Set(answered.filter(({ error }) => error?.retriable === true).map(nameOf));
+    const { results, notReached } = await sendOnce(requests, open, deadline, send);
+    for (const outcome of [...results, ...notReached]) outcomes.set(nameOf(outcome), outcome);
+    const isOpen = new Set(results.filter(({ error }) => error?.retriable === true).map(nameOf));
     open = open.filter((item) => isOpen.has(nameOf(item)));
-    if (open.length === 0 || patience.isOver) break;
+    if (open.length === 0 || brokerTimeouts.isOver) break;
     backoff.failed();
     await deadline.sleep(backoff.leftMs);
   }
@@ -53,38 +53,38 @@ export async function askLeaders<Item extends TopicPartition, Result extends obj
 }
 
 interface Round<Result> {
-  readonly answered: readonly Outcome<TopicPartition, Result>[];
+  readonly results: readonly Outcome<TopicPartition, Result>[];
   /** Partitions whose leader has used up its time. They are not retried. */
   readonly notReached: readonly Outcome<TopicPartition, Result>[];
 }
 
-async function askOnce<Item extends TopicPartition, Result extends object>(
+async function sendOnce<Item extends TopicPartition, Result extends object>(
   requests: Requests,
   items: readonly Item[],
   deadline: Deadline,
-  ask: AskLeader<Item, Result>,
+  send: SendToLeader<Item, Result>,
 ): Promise<Round<Result>> {
   const topics = await topicsByName(requests, [...new Set(items.map(({ topic }) => topic))], deadline);
-  const answered: Outcome<TopicPartition, Result>[] = [];
+  const results: Outcome<TopicPartition, Result>[] = [];
   const notReached: Outcome<TopicPartition, Result>[] = [];
   const led = new Map<number, Item[]>();
   for (const item of items) {
     const leader = leaderOf(item, topics.get(item.topic));
-    if (KafkaError.is(leader)) answered.push({ ...item, error: leader });
+    if (KafkaError.is(leader)) results.push({ ...item, error: leader });
     else if (led.get(leader)?.push(item) === undefined) led.set(leader, [item]);
   }
-  const asking = Array.from(led, async ([leader, ofLeader]) => {
+  const pending = Array.from(led, async ([leader, ofLeader]) => {
     const withError = (error: KafkaError) => ofLeader.map((item) => ({ ...item, error }));
     try {
-      answered.push(...(await ask(leader, ofLeader)));
+      results.push(...(await send(leader, ofLeader)));
     } catch (error) {
-      if (error instanceof NotReached) notReached.push(...withError(error.error));
-      else if (KafkaError.is(error)) answered.push(...withError(error));
+      if (error instanceof BrokerTimeoutError) notReached.push(...withError(error.error));
+      else if (KafkaError.is(error)) results.push(...withError(error));
       else throw error;
     }
   });
-  await Promise.all(asking);
-  return { answered, notReached };
+  await Promise.all(pending);
+  return { results, notReached };
 }
 
 function leftOut(item: TopicPartition): KafkaError {

@@ -2,8 +2,8 @@
  * The result of a method of a part that is still to be loaded. Like a `Delivery`, it need not be awaited, and only then
  * is the method's own result awaited: a producer keeps the failures that nobody has seen for `flush`.
  */
-export class LateResult implements Promise<unknown> {
-  readonly [Symbol.toStringTag]: string = "LateResult";
+export class LazyResult implements Promise<unknown> {
+  readonly [Symbol.toStringTag]: string = "LazyResult";
   /** Whether somebody has awaited the result. */
   isSeen = false;
   /** Within an object, because a promise would await the result itself. */
@@ -14,7 +14,7 @@ export class LateResult implements Promise<unknown> {
     called.catch(() => {});
   }
 
-  // biome-ignore lint/suspicious/noThenProperty: it is a promise, made when it is asked for.
+  // biome-ignore lint/suspicious/noThenProperty: it is a promise, made on demand.
   then<Result = unknown, Failure = never>(
     onDone?: ((result: unknown) => Result | PromiseLike<Result>) | null,
     onFailed?: ((error: unknown) => Failure | PromiseLike<Failure>) | null,

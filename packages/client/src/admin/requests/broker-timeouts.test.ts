@@ -7,20 +7,20 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { NotReached, Patience } from "./patience.ts";
+import { BrokerTimeoutError, BrokerTimeouts } from "./broker-timeouts.ts";
 
 const callMs = 30_000;
 
-function setUp(patienceMs: number) {
+function setUp(brokerTimeoutMs: number) {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("client");
-  const patience = new Patience(clock, patienceMs);
+  const brokerTimeouts = new BrokerTimeouts(clock, brokerTimeoutMs);
   /** Returns how it ends, and after how long. */
   const reach = async (address: string, connect: (until: Deadline) => Promise<unknown>) => {
     const startedMs = simulation.nowMs;
-    const reaching = patience.reach(address, new Deadline(clock, callMs), connect).then(
+    const reaching = brokerTimeouts.reach(address, new Deadline(clock, callMs), connect).then(
       () => "reached",
-      (error: unknown) => (error instanceof NotReached ? error.error.message : `again: ${String(error)}`),
+      (error: unknown) => (error instanceof BrokerTimeoutError ? error.error.message : `again: ${String(error)}`),
     );
     const end = await simulation.settle(reaching, { eventsMax: 100 });
     return [end, Math.round(simulation.nowMs - startedMs)];
@@ -32,7 +32,7 @@ function setUp(patienceMs: number) {
 const hangs = (until: Deadline) => until.within(new Promise(() => {}), "no word");
 const refuses = () => Promise.reject(new KafkaError("CONNECTION_FAILED", "nothing listens"));
 
-test("a broker that hangs is waited for once, and anew after a while", async () => {
+test("a hanging broker delays admin requests once, and is waited for again after a while", async () => {
   const { reach, wait } = setUp(2000);
   assert.deepEqual(await reach("a:1", hangs), ["no word in 2000 ms", 2000]);
   assert.deepEqual(await reach("a:1", hangs), ["no word in 2000 ms", 0]);
@@ -43,14 +43,14 @@ test("a broker that hangs is waited for once, and anew after a while", async () 
   assert.deepEqual(await reach("a:1", hangs), ["no word in 2000 ms", 2000]);
 });
 
-test("a broker that refuses is tried again until its time is over, and the refusal is the reason", async () => {
+test("a broker that refuses connections is retried until its timeout, and that error is reported", async () => {
   const { reach, wait } = setUp(2000);
   assert.deepEqual(await reach("a:1", refuses), ["again: KafkaError: nothing listens", 0]);
   await wait(1500);
   assert.deepEqual(await reach("a:1", hangs), ["nothing listens", 500]);
 });
 
-test("without patience a broker has the whole time of the call", async () => {
+test("without a broker timeout, one broker may use the whole timeout of the call", async () => {
   const { reach } = setUp(Number.POSITIVE_INFINITY);
   assert.deepEqual(await reach("a:1", hangs), ["again: KafkaError: no word in 30000 ms", callMs]);
 });

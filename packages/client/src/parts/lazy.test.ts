@@ -1,7 +1,7 @@
 /** A part of the client that a page loads late gets every call once, in order, and as if it had always been there. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { late } from "./late.ts";
+import { lazy } from "./lazy.ts";
 
 interface Part {
   readonly waiting: number;
@@ -34,11 +34,11 @@ function setUp() {
     await next.promise;
     return part;
   };
-  const stand = late<Part>(load, { values: { waiting: 0 }, closed: () => void unused++ });
+  const stand = lazy<Part>(load, { values: { waiting: 0 }, closed: () => void unused++ });
   return { calls, loading, stand, unused: () => unused };
 }
 
-test("calls from before, during and after the loading keep their order", async () => {
+test("calls made before, during and after the loading of a lazy module keep their order", async () => {
   const { calls, loading, stand } = setUp();
   assert.equal(stand.waiting, 0);
   const results = [stand.send("1"), stand.send("2")];
@@ -56,7 +56,7 @@ test("calls from before, during and after the loading keep their order", async (
   assert.equal(stand.waiting, 7);
 });
 
-test("a loop waits for the part, and a promise may resolve with it", async () => {
+test("a lazily loaded object can be iterated with for await, and can be the value of a promise", async () => {
   const { loading, stand } = setUp();
   const same = await Promise.resolve(stand);
   const read: string[] = [];
@@ -68,7 +68,7 @@ test("a loop waits for the part, and a promise may resolve with it", async () =>
   assert.deepEqual(read, ["a", "b"]);
 });
 
-test("a failure to load rejects the calls as a temporary error, and the next call tries again", async () => {
+test("a failure to load a lazy module rejects the calls with a retriable error, and the next call retries", async () => {
   const { calls, loading, stand } = setUp();
   const first = stand.send("1");
   loading[0]?.reject(new TypeError("Failed to fetch"));
@@ -79,18 +79,18 @@ test("a failure to load rejects the calls as a temporary error, and the next cal
   assert.deepEqual(calls, ["2"]);
 });
 
-test("what was never used is not loaded to be closed, and stays closed", async () => {
+test("closing an unused lazy module does not load it, and it stays closed", async () => {
   const { calls, loading, stand, unused } = setUp();
   await stand.close();
   assert.equal(unused(), 1);
   assert.equal(loading.length, 0);
-  const late = stand.send("1");
+  const lazy = stand.send("1");
   loading[0]?.resolve();
-  await late;
+  await lazy;
   assert.deepEqual(calls, ["close", "1"]);
 });
 
-test("a call that nobody awaits is not lost without a word when the part cannot be loaded", async () => {
+test("a failure to load a lazy module is reported even if the call is not awaited", async () => {
   const { calls, loading, stand } = setUp();
   void stand.send("1");
   loading[0]?.reject(new TypeError("Failed to fetch"));

@@ -1,6 +1,6 @@
 /**
- * For tests: a client that sees changed answers of its brokers, so that one partition or request is refused while
- * everything else is as a real node answers.
+ * For tests: a client that sees changed responses of its brokers, so that one partition or request is refused while
+ * everything else is as a real node responds.
  */
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
 import type { HeartbeatResponse } from "@samsa/protocol/messages/heartbeat-response";
@@ -11,7 +11,7 @@ import type { OffsetCommitResponse } from "@samsa/protocol/messages/offset-commi
 import type { OffsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 import type { Kafka } from "../kafka.ts";
 
-interface Answers {
+interface Responses {
   readonly Fetch: FetchResponse;
   readonly Heartbeat: HeartbeatResponse;
   readonly JoinGroup: JoinGroupResponse;
@@ -21,15 +21,15 @@ interface Answers {
   readonly OffsetFetch: OffsetFetchResponse;
 }
 
-/** Each function may write into the answer before the client sees it. */
-export type Alterations = { [Name in keyof Answers]?: (answer: Answers[Name]) => void };
+/** Each function may write into the response before the client sees it. */
+export type ResponseAlterations = { [Name in keyof Responses]?: (response: Responses[Name]) => void };
 
-export function alterAnswers({ cluster }: Kafka, alterations: Alterations): void {
-  const ask = cluster.ask.bind(cluster) as (...asked: Parameters<typeof cluster.ask>) => Promise<unknown>;
-  cluster.ask = (async (...asked) => {
-    const answer = await ask(...asked);
-    const name = asked[1].request.name.replace(/Request$/, "") as keyof Answers;
-    (alterations[name] as ((answer: unknown) => void) | undefined)?.(answer);
-    return answer;
-  }) as typeof cluster.ask;
+export function alterResponses({ cluster }: Kafka, alterations: ResponseAlterations): void {
+  const send = cluster.send.bind(cluster) as (...requested: Parameters<typeof cluster.send>) => Promise<unknown>;
+  cluster.send = (async (...requested) => {
+    const response = await send(...requested);
+    const name = requested[1].request.name.replace(/Request$/, "") as keyof Responses;
+    (alterations[name] as ((response: unknown) => void) | undefined)?.(response);
+    return response;
+  }) as typeof cluster.send;
 }

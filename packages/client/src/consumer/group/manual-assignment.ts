@@ -5,7 +5,7 @@
 import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import type { GroupIdentity } from "../../offsets/group-identity.ts";
-import { passes } from "../../offsets/passing-errors.ts";
+import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
 import type { AssignmentOwner, Membership } from "./membership.ts";
 import { Pause } from "./pause.ts";
@@ -15,27 +15,28 @@ const lookMs = 5000;
 const missingLookMs = 1000;
 const topicTimeoutMs = 30_000;
 
-export class OwnPartitions implements Membership {
+export class ManualAssignment implements Membership {
   /** A consumer without membership may still commit offsets, as long as the group has no members. */
   readonly identity: GroupIdentity | undefined;
   readonly #cluster: Cluster;
-  readonly #wanted: readonly TopicPartition[] | SubscribedTopics;
+  readonly #requested: readonly TopicPartition[] | SubscribedTopics;
   readonly #pause: Pause;
   #owned: readonly TopicPartition[] = [];
   #owner: AssignmentOwner | undefined;
   #isOver = false;
 
-  constructor(cluster: Cluster, wanted: readonly TopicPartition[] | SubscribedTopics, groupId?: string) {
+  constructor(cluster: Cluster, requested: readonly TopicPartition[] | SubscribedTopics, groupId?: string) {
     this.#cluster = cluster;
-    this.#wanted = wanted;
+    this.#requested = requested;
     this.#pause = new Pause(cluster.world.clock);
     this.identity = groupId === undefined ? undefined : { groupId, memberId: "", instanceId: null, generation: -1 };
   }
 
   start(owner: AssignmentOwner): void {
     this.#owner = owner;
-    if ("now" in this.#wanted) this.#watchTopics(owner, this.#wanted).catch((error: unknown) => owner.failed(error));
-    else if (this.#owned.length === 0) this.#assign(owner, this.#wanted);
+    if ("now" in this.#requested)
+      this.#watchTopics(owner, this.#requested).catch((error: unknown) => owner.failed(error));
+    else if (this.#owned.length === 0) this.#assign(owner, this.#requested);
   }
 
   hurry(): void {
@@ -60,7 +61,7 @@ export class OwnPartitions implements Membership {
     while (!this.#isOver) {
       const names = await this.#namesNow(topics).catch((error: unknown) => {
         // If partitions were found before, the consumer waits until the outage is over.
-        if (this.#owned.length > 0 && passes(error)) return undefined;
+        if (this.#owned.length > 0 && isRetriablePartitionError(error)) return undefined;
         throw error;
       });
       if (this.#isOver) return;
@@ -75,7 +76,7 @@ export class OwnPartitions implements Membership {
     const cluster = this.#cluster;
     const deadline = new Deadline(cluster.world.clock, topicTimeoutMs);
     const names = await topics.now(cluster, deadline);
-    for (const name of names) cluster.want(name);
+    for (const name of names) cluster.trackTopic(name);
     const { topics: known } = cluster.metadata;
     if (cluster.isOld || names.some((name) => !known.has(name))) await cluster.refresh(deadline);
     if (names.length > 0 && !names.some((name) => cluster.metadata.topics.has(name)))
@@ -86,9 +87,9 @@ export class OwnPartitions implements Membership {
   }
 
   async #take(owner: AssignmentOwner, names: readonly string[]): Promise<void> {
-    const wanted = new Set(names);
-    const gone = this.#owned.filter(({ topic }) => !wanted.has(topic));
-    this.#owned = this.#owned.filter(({ topic }) => wanted.has(topic));
+    const requested = new Set(names);
+    const gone = this.#owned.filter(({ topic }) => !requested.has(topic));
+    this.#owned = this.#owned.filter(({ topic }) => requested.has(topic));
     if (gone.length > 0) await owner.revoked(gone);
     const owned = new Set(this.#owned.map(partitionName));
     const { topics } = this.#cluster.metadata;

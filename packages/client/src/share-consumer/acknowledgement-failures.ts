@@ -10,7 +10,7 @@ import type { PartitionAcknowledgements } from "./share-session.ts";
 
 type OnRefused = (records: readonly TopicPartitionOffset[], error: KafkaError) => unknown;
 
-export class Refusals {
+export class AcknowledgementFailures {
   readonly #logger: Logger;
   readonly #onRefused: OnRefused | undefined;
   #first: KafkaError | undefined;

@@ -11,7 +11,7 @@ import { KafkaError } from "../../kafka-error.ts";
 const remembersMs = 10_000;
 
 /** Thrown when the time limit for one broker has expired, but not that of the call. The request is not retried. */
-export class NotReached extends Error {
+export class BrokerTimeoutError extends Error {
   readonly error: KafkaError;
 
   constructor(error: KafkaError) {
@@ -20,9 +20,9 @@ export class NotReached extends Error {
   }
 
   /** Returns the same error with a readable name of the broker. */
-  of(name: string): NotReached {
+  of(name: string): BrokerTimeoutError {
     const { code, message } = this.error;
-    return new NotReached(new KafkaError(code, `${name} is unavailable: ${message}`, { cause: this.error }));
+    return new BrokerTimeoutError(new KafkaError(code, `${name} is unavailable: ${message}`, { cause: this.error }));
   }
 }
 
@@ -31,7 +31,7 @@ interface Waiting {
   reason: KafkaError | undefined;
 }
 
-export class Patience {
+export class BrokerTimeouts {
   readonly #clock: Clock;
   readonly #ms: number;
   /** The unresponsive brokers by address, each with the time since when. */
@@ -48,7 +48,7 @@ export class Patience {
     return this.#limit(this.#ms, call);
   }
 
-  /** Resolves when `connect` has reached the broker. Throws `NotReached` when the broker's time limit expires. */
+  /** Resolves when `connect` has reached the broker. Throws `BrokerTimeoutError` when the broker's time limit expires. */
   async reach(address: string, call: Deadline, connect: (until: Deadline) => Promise<unknown>): Promise<void> {
     const waiting = this.#waitingFor(address);
     const until = this.#limit(waiting.sinceMs + this.#ms - this.#clock.monotonicMs(), call);
@@ -60,7 +60,7 @@ export class Patience {
       // If the last try had no time left, the previous error is more helpful.
       if (waiting.reason === undefined || error.code !== "TIMED_OUT") waiting.reason = error;
       if (until === call || !until.isOver) throw error;
-      throw new NotReached(waiting.reason);
+      throw new BrokerTimeoutError(waiting.reason);
     }
   }
 

@@ -1,6 +1,6 @@
 /**
  * A cluster in the simulated world that knows as much of Kafka as a producer needs. The test decides what happens to
- * each batch: it is stored or refused, or the request or the answer gets lost. The partitions check the sequence
+ * each batch: it is stored or refused, or the request or the response gets lost. The partitions check the sequence
  * numbers of producers as Kafka's do.
  */
 import type { Clock } from "@samsa/env";
@@ -13,35 +13,35 @@ import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { type ProduceRequest, produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { ScriptedBroker } from "../../testing/scripted-broker.ts";
-import { type AppendResult, type ArrivedBatch, arrivedBatch, ModelPartition } from "./model-partition.ts";
+import { type AppendResult, type ArrivedBatch, arrivedBatch, FakePartition } from "./fake-partition.ts";
 
 /**
  * The fate of a batch. A number is the error code of its refusal; a list has the places of the records that are refused
- * as invalid. With `storedButAnswered` the batch is in the log, and its answer is this error code.
+ * as invalid. With `storedWithError` the batch is in the log, and its response is this error code.
  */
-export type Fate =
+export type BatchFault =
   | "stored"
   | "request lost"
-  | "answer lost"
+  | "response lost"
   | number
   | readonly number[]
-  | { readonly storedButAnswered: number };
+  | { readonly storedWithError: number };
 
 /** The fate of a whole request. Meanwhile the broker reads nothing more from the connection. */
 export interface Pace {
   /** How long the request stays unread, even if the client has given up waiting. */
   readonly readAfterMs?: number;
-  readonly answeredAfterMs?: number;
+  readonly respondAfterMs?: number;
   readonly throttleTimeMs?: number;
 }
 
-export class ModelCluster {
-  readonly topics = new Map<string, ModelPartition[]>();
+export class FakeCluster {
+  readonly topics = new Map<string, FakePartition[]>();
   readonly brokers: ScriptedBroker[];
   /** Brokers that accept every request and answer none. */
   readonly hanging = new Set<number>();
   /** Called for each batch before it is stored. */
-  fate: (batch: ArrivedBatch) => Fate = () => "stored";
+  fault: (batch: ArrivedBatch) => BatchFault = () => "stored";
   /** Called for each request with records. */
   pace: () => Pace = () => ({});
   readonly #clock: Clock;
@@ -52,8 +52,8 @@ export class ModelCluster {
     this.brokers = Array.from({ length: count }, (_, id) => this.#broker(simulation, id));
   }
 
-  static async start(simulation: Simulation, count: number): Promise<ModelCluster> {
-    const cluster = new ModelCluster(simulation, count);
+  static async start(simulation: Simulation, count: number): Promise<FakeCluster> {
+    const cluster = new FakeCluster(simulation, count);
     for (const broker of cluster.brokers) await broker.listen();
     return cluster;
   }
@@ -63,20 +63,20 @@ export class ModelCluster {
   }
 
   /** `leaders` has the leader of each partition; -1 when it has none. */
-  create(topic: string, leaders: readonly number[]): ModelPartition[] {
-    const partitions = leaders.map((leader, index) => new ModelPartition(topic, index, leader));
+  create(topic: string, leaders: readonly number[]): FakePartition[] {
+    const partitions = leaders.map((leader, index) => new FakePartition(topic, index, leader));
     this.topics.set(topic, partitions);
     return partitions;
   }
 
   #broker(simulation: Simulation, id: number): ScriptedBroker {
-    const unlessHanging = <T>(answer: () => T): T | undefined => (this.hanging.has(id) ? undefined : answer());
+    const unlessHanging = <T>(response: () => T): T | undefined => (this.hanging.has(id) ? undefined : response());
     return new ScriptedBroker(simulation.world(hostOf(id)))
-      .answers(metadataRequest, metadataResponse, (request) => unlessHanging(() => this.#metadata(request)))
-      .answers(initProducerIdRequest, initProducerIdResponse, () =>
+      .on(metadataRequest, metadataResponse, (request) => unlessHanging(() => this.#metadata(request)))
+      .on(initProducerIdRequest, initProducerIdResponse, () =>
         unlessHanging(() => ({ producerId: ++this.#producerIds, producerEpoch: 0 })),
       )
-      .answers(produceRequest, produceResponse, (request) => unlessHanging(() => this.#produce(id, request)));
+      .on(produceRequest, produceResponse, (request) => unlessHanging(() => this.#produce(id, request)));
   }
 
   #metadata({ topics }: MetadataRequest) {
@@ -100,22 +100,22 @@ export class ModelCluster {
   }
 
   #produce(broker: number, request: ProduceRequest) {
-    const { readAfterMs = 0, answeredAfterMs = 0, throttleTimeMs = 0 } = this.pace();
+    const { readAfterMs = 0, respondAfterMs = 0, throttleTimeMs = 0 } = this.pace();
     if (request.acks === 0) {
       this.#store(broker, request);
       return undefined;
     }
-    if (readAfterMs + answeredAfterMs + throttleTimeMs === 0) return this.#store(broker, request);
+    if (readAfterMs + respondAfterMs + throttleTimeMs === 0) return this.#store(broker, request);
     const sleep = (ms: number) => new Promise<void>((resolve) => void this.#clock.setTimer(ms, resolve));
     return (async () => {
       await sleep(readAfterMs);
-      const answer = this.#store(broker, request);
-      await sleep(answeredAfterMs);
-      return answer === undefined ? undefined : { ...answer, throttleTimeMs };
+      const response = this.#store(broker, request);
+      await sleep(respondAfterMs);
+      return response === undefined ? undefined : { ...response, throttleTimeMs };
     })();
   }
 
-  /** Undefined when the connection ends instead of an answer. */
+  /** Undefined when the connection ends instead of a response. */
   #store(broker: number, { topicData }: ProduceRequest) {
     let isLost = false;
     const responses = topicData.map(({ name, partitionData }) => ({
@@ -132,24 +132,24 @@ export class ModelCluster {
     return undefined;
   }
 
-  #append(broker: number, partition: ModelPartition | undefined, records: Buffer): AppendResult | "lost" {
+  #append(broker: number, partition: FakePartition | undefined, records: Buffer): AppendResult | "lost" {
     if (partition?.leader !== broker) return { errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, baseOffset: -1 };
     const batch = arrivedBatch(partition, records);
-    const fate = this.fate(batch);
-    if (fate === "request lost") return "lost";
-    if (typeof fate === "number") return { errorCode: fate, baseOffset: -1 };
-    if (isPlaces(fate)) {
-      const recordErrors = fate.map((batchIndex) => ({ batchIndex, batchIndexErrorMessage: "it is bad" }));
+    const fault = this.fault(batch);
+    if (fault === "request lost") return "lost";
+    if (typeof fault === "number") return { errorCode: fault, baseOffset: -1 };
+    if (isPartitionList(fault)) {
+      const recordErrors = fault.map((batchIndex) => ({ batchIndex, batchIndexErrorMessage: "it is bad" }));
       return { errorCode: errorCode.INVALID_RECORD, baseOffset: -1, recordErrors };
     }
     const result = partition.append(batch);
-    if (typeof fate === "object") return { errorCode: fate.storedButAnswered, baseOffset: -1 };
-    return fate === "answer lost" ? "lost" : result;
+    if (typeof fault === "object") return { errorCode: fault.storedWithError, baseOffset: -1 };
+    return fault === "response lost" ? "lost" : result;
   }
 }
 
-function isPlaces(fate: Fate): fate is readonly number[] {
-  return Array.isArray(fate);
+function isPartitionList(fault: BatchFault): fault is readonly number[] {
+  return Array.isArray(fault);
 }
 
 function hostOf(id: number): string {

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { type WebSocket, WebSocketServer } from "ws";
 
-export interface SmallGatewayOptions {
+export interface FakeGatewayOptions {
   /** The addresses of the brokers as `host:port`, by their ids. */
   readonly brokers: ReadonlyMap<number, string>;
   /** The size of the pieces in which a page gets its bytes. By default they stay as they come. */
@@ -21,17 +21,14 @@ interface Pair {
   isSilent: boolean;
 }
 
-export class SmallGateway {
+export class FakeGateway {
   readonly url: string;
   /** The paths of all connections so far. */
   readonly paths: string[] = [];
   readonly #server: WebSocketServer;
   readonly #pairs = new Set<Pair>();
 
-  private constructor(
-    server: WebSocketServer,
-    { brokers, pieceBytes = Number.POSITIVE_INFINITY }: SmallGatewayOptions,
-  ) {
+  private constructor(server: WebSocketServer, { brokers, pieceBytes = Number.POSITIVE_INFINITY }: FakeGatewayOptions) {
     this.#server = server;
     this.url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}/kafka`;
     server.on("connection", (page, { url = "" }) => {
@@ -44,10 +41,10 @@ export class SmallGateway {
     });
   }
 
-  static async open(options: SmallGatewayOptions): Promise<SmallGateway> {
+  static async open(options: FakeGatewayOptions): Promise<FakeGateway> {
     const server = new WebSocketServer({ host: "127.0.0.1", port: options.port ?? 0 });
     await once(server, "listening");
-    return new SmallGateway(server, options);
+    return new FakeGateway(server, options);
   }
 
   #join(path: string, page: WebSocket, address: string, pieceBytes: number): void {

@@ -2,7 +2,7 @@
 import type { Clock } from "@samsa/env";
 import type { KafkaError } from "../kafka-error.ts";
 
-export interface Patience<T> {
+export interface TimeoutOptions<T> {
   readonly timeoutMs: number;
   /** Returns by how many milliseconds all timeouts were extended so far. */
   readonly putOffMs?: () => number;
@@ -11,8 +11,8 @@ export interface Patience<T> {
   readonly error: () => KafkaError;
 }
 
-export function inTime<T>(clock: Clock, work: Promise<T>, patience: Patience<T>): Promise<T> {
-  const { timeoutMs, putOffMs = () => 0, late, error } = patience;
+export function withTimeout<T>(clock: Clock, work: Promise<T>, options: TimeoutOptions<T>): Promise<T> {
+  const { timeoutMs, putOffMs = () => 0, late, error } = options;
   return new Promise((resolve, reject) => {
     let isOver = false;
     let countedMs = putOffMs();

@@ -2,28 +2,28 @@
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import type { Deadline } from "../../cluster/deadline.ts";
-import { inOrderOf, type Outcome, outcomeByCode, type Requests } from "../requests/requests.ts";
+import { inRequestOrder, type Outcome, outcomeByCode, type Requests } from "../requests/requests.ts";
 import { type Operation, operationsIn } from "./operations.ts";
 
 const api = { request: metadataRequest, response: metadataResponse, lowestVersion: 8 };
 
-export type OwnOperations = Outcome<{ readonly name: string }, { readonly operations: ReadonlySet<Operation> }>;
+export type AuthorizedOperations = Outcome<{ readonly name: string }, { readonly operations: ReadonlySet<Operation> }>;
 
-export async function ownOperations(
+export async function authorizedOperations(
   requests: Requests,
   names: readonly string[],
   deadline: Deadline,
-): Promise<OwnOperations[]> {
+): Promise<AuthorizedOperations[]> {
   if (names.length === 0) return [];
   const topics = names.map((name) => ({ name }));
-  const answer = await requests.ask({
+  const response = await requests.send({
     what: "requesting the client's own permissions",
     target: "any",
     api,
     deadline,
     message: () => ({ topics, allowAutoTopicCreation: false, includeTopicAuthorizedOperations: true }),
   });
-  return inOrderOf(topics, answer.topics, ({ name }) => name ?? "").map((topic) =>
+  return inRequestOrder(topics, response.topics, ({ name }) => name ?? "").map((topic) =>
     outcomeByCode({ name: topic.name ?? "" }, topic, `topic ${topic.name}`, () => ({
       operations: operationsIn(topic.topicAuthorizedOperations),
     })),

@@ -5,12 +5,12 @@
  * call, the next `flush` or `close` rejects with the reason.
  */
 import { loadPart } from "../load-part.ts";
-import { LateResult } from "./late-result.ts";
+import { LazyResult } from "./lazy-result.ts";
 
 type Method = (...given: readonly unknown[]) => unknown;
 type Members = Readonly<Record<PropertyKey, unknown>>;
 
-export interface LateOptions {
+export interface LazyOptions {
   /** Its properties until it is loaded. */
   readonly values?: Members;
   /** Called when it is closed and was never used. */
@@ -18,7 +18,7 @@ export interface LateOptions {
 }
 
 /** All methods must return promises, or an iterator for `for await`. */
-export function late<Part extends object>(load: () => Promise<Part>, { values = {}, closed }: LateOptions = {}): Part {
+export function lazy<Part extends object>(load: () => Promise<Part>, { values = {}, closed }: LazyOptions = {}): Part {
   let part: Members | undefined;
   let loading: Promise<Members> | undefined;
   let isClosed = false;
@@ -38,9 +38,9 @@ export function late<Part extends object>(load: () => Promise<Part>, { values = 
     if (isClosed) call("close", []);
     return loading;
   };
-  const call = (name: PropertyKey, given: readonly unknown[]): LateResult => {
+  const call = (name: PropertyKey, given: readonly unknown[]): LazyResult => {
     const called = loaded().then((found) => ({ result: (found[name] as Method)(...given) }));
-    const result = new LateResult(called);
+    const result = new LazyResult(called);
     called.catch((error: unknown) => {
       if (!result.isSeen) unseen ??= { error };
     });

@@ -6,7 +6,7 @@ import type { Clock, Timer } from "@samsa/env";
 
 const looksPerLimit = 4;
 
-export class HandlerLimit {
+export class HandlerTimeout {
   readonly #clock: Clock;
   readonly #limitMs: number;
   readonly #exceeded: () => void;

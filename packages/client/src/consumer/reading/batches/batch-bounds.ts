@@ -1,7 +1,7 @@
 /** Finds the batches in a response, and the single messages from before Kafka 0.11 (formats 0 and 1). */
 import { ProtocolError } from "@samsa/protocol";
 import { endOfBatch, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import type { LogPlace } from "../../../offsets/topic-partition.ts";
+import type { LogPosition } from "../../../offsets/topic-partition.ts";
 
 /** The number of bytes up to and including the one with the format. */
 const formatBytes = 17;
@@ -16,7 +16,7 @@ export function isMessage(records: Buffer, at: number): boolean {
 }
 
 /** Whether the batch or message is complete. A broker may truncate the last one of a response. */
-export function isWhole(records: Buffer, at: number): boolean {
+export function isCompleteBatch(records: Buffer, at: number): boolean {
   const left = records.length - at;
   const headerBytes = isMessage(records, at) ? messageBytesMin : recordBatchHeaderBytes;
   return headerBytes <= left && recordBatch.sizeInBytes(records, at) <= left;
@@ -38,14 +38,14 @@ export function lastOffsetOf(records: Buffer, at: number): number {
 
 /** Returns the offset of the next fetch. It ignores corrupted batches, which the reader detects later. */
 export function endOfRecords(records: Buffer, offset: number): number {
-  return placeBehind(records, { offset, leaderEpoch: -1 }).offset;
+  return positionAfter(records, { offset, leaderEpoch: -1 }).offset;
 }
 
 /** Like `endOfRecords`, with the leader epoch of the last batch, or that of `from` if there is no batch. */
-export function placeBehind(records: Buffer, from: LogPlace): LogPlace {
+export function positionAfter(records: Buffer, from: LogPosition): LogPosition {
   let { offset, leaderEpoch } = from;
   try {
-    for (let at = 0; isWhole(records, at); ) {
+    for (let at = 0; isCompleteBatch(records, at); ) {
       const next = endOf(records, at);
       offset = Math.max(offset, lastOffsetOf(records, at) + 1);
       leaderEpoch = isMessage(records, at) ? -1 : recordBatch.partitionLeaderEpoch(records, at);

@@ -8,12 +8,12 @@ import type { Clock, Timer } from "@samsa/env";
  * How long to wait for the first address. The time doubles with each further one, so that a cluster that is only slow
  * does not receive many times the requests.
  */
-const patienceMsMin = 250;
+const attemptDelayMsMin = 250;
 
-export interface AskedInTurn<Place, Answer> {
+export interface FirstResponseOptions<Address, Reply> {
   readonly clock: Clock;
-  readonly places: readonly Place[];
-  readonly ask: (place: Place) => Promise<Answer>;
+  readonly addresses: readonly Address[];
+  readonly send: (address: Address) => Promise<Reply>;
   /** Whether the error would be the same at every other address. */
   readonly isFinal: (error: unknown) => boolean;
   /** Whether the caller no longer waits. */
@@ -22,9 +22,9 @@ export interface AskedInTurn<Place, Answer> {
   readonly failed: (errors: readonly unknown[]) => unknown;
 }
 
-export function firstAnswer<Place, Answer>(options: AskedInTurn<Place, Answer>): Promise<Answer> {
-  const { clock, places, ask, isFinal, isOver, failed } = options;
-  const { promise, resolve, reject } = Promise.withResolvers<Answer>();
+export function firstResponse<Address, Reply>(options: FirstResponseOptions<Address, Reply>): Promise<Reply> {
+  const { clock, addresses, send, isFinal, isOver, failed } = options;
+  const { promise, resolve, reject } = Promise.withResolvers<Reply>();
   const errors: unknown[] = [];
   let begun = 0;
   let isSettled = false;
@@ -37,16 +37,16 @@ export function firstAnswer<Place, Answer>(options: AskedInTurn<Place, Answer>):
   };
   const next = (): void => {
     timer?.cancel();
-    const place = places[begun];
-    if (place === undefined || isSettled || isOver()) return;
-    const patienceMs = patienceMsMin * 2 ** begun++;
-    if (begun < places.length) timer = clock.setTimer(patienceMs, next);
-    ask(place).then(
-      (answer) => settle(() => resolve(answer)),
+    const address = addresses[begun];
+    if (address === undefined || isSettled || isOver()) return;
+    const delayMs = attemptDelayMsMin * 2 ** begun++;
+    if (begun < addresses.length) timer = clock.setTimer(delayMs, next);
+    send(address).then(
+      (response) => settle(() => resolve(response)),
       (error: unknown) => {
         errors.push(error);
         if (isFinal(error)) settle(() => reject(error));
-        else if (errors.length === places.length) settle(() => reject(failed(errors)));
+        else if (errors.length === addresses.length) settle(() => reject(failed(errors)));
         else next();
       },
     );

@@ -6,13 +6,13 @@
  * reads `done` of a result, because that happens inside of the function that has the loop. From there the mark follows
  * everything that the function calls or starts.
  */
-import { Callers } from "#callers";
+import { CallContext } from "#callers";
 
 type Loop<Item> = AsyncGenerator<Item, void, undefined>;
 
-export class LoopMarks<Handled> {
-  readonly #marks = new Callers<Loop<unknown>>();
-  readonly #handled = new Callers<Handled>();
+export class LoopContext<Handled> {
+  readonly #marks = new CallContext<Loop<unknown>>();
+  readonly #handled = new CallContext<Handled>();
   /** The loop that is running now. */
   #loop: Loop<unknown> | undefined;
 

@@ -8,15 +8,15 @@ import { createRealWorld, silentLogger, sleep, type World } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { type RunningNode, startNode } from "samsa";
 import { Kafka } from "../kafka.ts";
-import { SmallGateway } from "../testing/small-gateway.ts";
+import { FakeGateway } from "../testing/fake-gateway.ts";
 import { text } from "../values/value-type.ts";
 
 let node: RunningNode;
-let gateway: SmallGateway;
+let gateway: FakeGateway;
 
 before(async () => {
   node = await startNode({ topics: { prices: 2 }, properties: { "group.initial.rebalance.delay.ms": "0" } });
-  gateway = await SmallGateway.open({ brokers: new Map([[1, node.bootstrapServers]]) });
+  gateway = await FakeGateway.open({ brokers: new Map([[1, node.bootstrapServers]]) });
 });
 
 after(async () => {
@@ -53,7 +53,7 @@ function watched(world: World): { readonly world: World; readonly return: () => 
 }
 
 for (const group of [undefined, "readers"]) {
-  test(`${group === undefined ? "a reader" : "a member of a group"} goes on within 5 seconds after a silence`, async () => {
+  test(`${group === undefined ? "a consumer without a group" : "a group member"} resumes within 5 seconds after a silent network outage`, async () => {
     const { world, return: comeBack } = watched(createRealWorld({ logger: silentLogger }));
     await using direct = new Kafka({ brokers: node.bootstrapServers });
     await using kafka = new Kafka({ brokers: gateway.url, world });
@@ -79,7 +79,7 @@ for (const group of [undefined, "readers"]) {
   });
 }
 
-test("while the gateway is away a client tries less and less, and at once when somebody is there", async () => {
+test("reconnects to an unavailable gateway back off, and resume at once when the user is back", async () => {
   const simulation = createSimulation({ seed: 1 });
   const eventsMax = 1_000_000;
   const { world, return: comeBack } = watched(simulation.world("page"));
