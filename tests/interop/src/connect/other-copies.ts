@@ -64,15 +64,15 @@ export class OtherCopies {
     return texts.map((text) => parseExactJson(text ?? "{}") as Document);
   }
 
-  /** Returns none until the index exists. */
-  async documentsInSearch<Document>(table: string): Promise<Document[]> {
+  /** Returns none until the index has the field `sortedBy`. */
+  async documentsInSearch<Document>(table: string, sortedBy = "id"): Promise<Document[]> {
     const rows: Document[] = [];
     await fetch(`${this.searchUrl}/${table}/_refresh`, { method: "POST" });
     for (let after: unknown[] | undefined; ; ) {
       const response = await fetch(`${this.searchUrl}/${table}/_search`, {
         method: "POST",
         headers: { "content-type": "application/json" },
-        body: JSON.stringify({ size: hitsMax, sort: [{ _id: "asc" }], ...(after && { search_after: after }) }),
+        body: JSON.stringify({ size: hitsMax, sort: [{ [sortedBy]: "asc" }], ...(after && { search_after: after }) }),
       });
       const { hits = { hits: [] } } = parseExactJson(await response.text()) as {
         readonly hits?: { readonly hits: readonly { readonly _source: Document; readonly sort: unknown[] }[] };

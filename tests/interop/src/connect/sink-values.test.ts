@@ -225,7 +225,7 @@ async function checkResults({ opened, sinks, copies, sql }: Services): Promise<v
   assert.deepEqual(await copies.keysInRedis("totals"), ["totals:Oslo"]);
   assert((await copies.keysInRedis("counts")).includes("counts:200"));
   const at = "1970-01-01T00:00:01.000Z";
-  assert.deepEqual(await copies.documentsInSearch("totals"), [{ id: "Oslo", total: 12.3, at }]);
+  assert.deepEqual(await copies.documentsInSearch("totals", "id.keyword"), [{ id: "Oslo", total: 12.3, at }]);
   const rowsOf = async (table: string) => (await sql.unsafe(`SELECT t::text FROM ${table} t`)).map(({ t }) => t);
   const values = '12.30,"1970-01-01 00:00:01+00")';
   assert.deepEqual(await Promise.all(Object.keys(results).map(rowsOf)), [
