@@ -1,12 +1,15 @@
 /** Which new snapshots need the permission to delete records. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { createSimulation } from "@samsa/env/simulated";
 import { writeManifestList } from "../files/manifest.ts";
+import { fileId } from "../table/file-names.ts";
 import { newMetadata, type Snapshot, type TableMetadata } from "../table/table-metadata.ts";
 import { withoutMerge } from "./merges-files.ts";
 import { mayRemoveRows } from "./removes-rows.ts";
 
 const location = "s3://lake/orders";
+const ownList = `${fileId(createSimulation({ seed: 1 }).world("writer").random, 1_800_000_000_000)}-snap.avro`;
 const empty = newMetadata({
   uuid: "u",
   topic: "orders",
@@ -33,7 +36,7 @@ function withSnapshot(metadata: TableMetadata, id: number, changes: Partial<Snap
 
 /** The list whose name is a number has one manifest, which that snapshot has added. */
 async function read(url: string): Promise<Buffer> {
-  const id = Number(url.split("/").at(-1));
+  const id = url.endsWith(ownList) ? 3 : Number(url.split("/").at(-1));
   const manifest = {
     ...{ manifest_path: "m", manifest_length: 1, partition_spec_id: 0, content: 0 },
     ...{ sequence_number: id, min_sequence_number: id, added_snapshot_id: id },
@@ -54,6 +57,7 @@ test("a merge with a manifest of its own needs no DELETE, and every other change
     "an earlier list": withSnapshot(before, 3, { "manifest-list": `${location}/metadata/1` }),
     "an earlier list with its id": withSnapshot(before, 0, { "parent-snapshot-id": 2 }),
     "another table's list": withSnapshot(before, 3, { "manifest-list": `${location}/../users/3` }),
+    "a list from before a rebuild": withSnapshot(before, 3, { "manifest-list": `${location}/metadata/${ownList}` }),
     "another parent": withSnapshot(before, 3, { "parent-snapshot-id": 1 }),
     "a second snapshot": { ...merged, snapshots: withSnapshot(merged, 4).snapshots },
     "a reset": { ...merged, "current-snapshot-id": 1 },

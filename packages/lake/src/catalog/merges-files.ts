@@ -2,6 +2,7 @@
 import { ObjectStoreError } from "@samsa/env";
 import { printJson } from "@samsa/values";
 import { readManifestList } from "../files/manifest.ts";
+import { writtenMs } from "../table/file-names.ts";
 import type { Snapshot, TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 
@@ -32,13 +33,14 @@ export async function withoutMerge(
     : { ...before, schemas: after.schemas, "current-schema-id": after["current-schema-id"], snapshots };
 }
 
-/** The sequence number rules out the files of earlier snapshots. */
+/** The sequence number rules out the files of earlier snapshots, and the name those that Samsa wrote before a rebuild. */
 async function hasOwnManifest(
   warehouse: Pick<Warehouse, "read">,
   before: TableMetadata,
   added: Snapshot,
 ): Promise<boolean> {
   const url = String(added["manifest-list"]);
+  if (writtenMs(url) !== undefined) return false;
   // Hadoop writes `file:/path`.
   const pathOf = (text: string): string => text.replace(/^[a-z0-9]+:\/*/i, "");
   if (!pathOf(url).startsWith(`${pathOf(before.location)}/`) || url.split("/").includes("..")) return false;

@@ -8,7 +8,12 @@ import type { TableMetadata } from "../table/table-metadata.ts";
  */
 export function mayRemoveRows(before: TableMetadata, after: TableMetadata): boolean {
   const snapshotsOf = (metadata: TableMetadata): string =>
-    printJson([metadata["current-snapshot-id"] ?? null, metadata.refs, metadata.snapshots]);
+    printJson([
+      metadata["current-snapshot-id"] ?? null,
+      metadata["last-sequence-number"],
+      metadata.refs,
+      metadata.snapshots,
+    ]);
   const kept = new Set(columnsOf(after));
   return snapshotsOf(before) !== snapshotsOf(after) || columnsOf(before).some((column) => !kept.has(column));
 }

@@ -11,6 +11,7 @@ import {
   type StructType,
   type Type,
 } from "@samsa/values";
+import { changeTest, cutTimeTest } from "./changed-values.ts";
 import type { Cell, ColumnType, PrimitiveType, StructColumnType } from "./column.ts";
 import { typeOfColumn } from "./column-types.ts";
 import { type DecodedValue, isUnchanged, JsonText, plainOf } from "./decoded-record.ts";
@@ -19,7 +20,7 @@ import { type DecodedValue, isUnchanged, JsonText, plainOf } from "./decoded-rec
 export class Remainder {
   /** For `kafka_unfit`. */
   readonly original: unknown;
-  /** A struct keeps the fields that fit. */
+  /** A struct keeps the fields that fit, and a time its microseconds. */
   readonly cell: Cell;
 
   constructor(original: unknown, cell: Cell = null) {
@@ -49,16 +50,30 @@ export function typeOfJson(value: unknown): PrimitiveType | undefined {
 export function cellConverter(source: Type | undefined, column: ColumnType): CellOf {
   if (source?.kind === "struct" && typeof column === "object" && column.type === "struct")
     return structConverter(source, column);
+  const converter = wholeConverter(source, column);
+  if (source === undefined || !("digits" in source) || source.digits !== 3 || source.encoding !== undefined)
+    return converter;
+  // Milliseconds are the unit of numbers. Text keeps all digits that the column has.
+  const ofText = wholeConverter({ ...source, digits: 6, encoding: "text" }, column);
+  return (value, record) => (typeof value === "string" ? ofText : converter)(value, record);
+}
+
+function wholeConverter(source: Type | undefined, column: ColumnType): CellOf {
   const target = typeOfColumn(column, source);
   const decode = decoder(source ?? anyJson, target, { isStrict: true });
   const accepts = formTest(source, target);
+  const isChanged = source && changeTest(source, target);
+  const isCut = cutTimeTest(source ?? anyJson, target);
   const keepsText = column === "string";
   return (value) => {
     if (keepsText && value instanceof JsonText) return value.text;
-    const cell = accepts(value) ? decode(plainOf(value)) : new Misfit(value, "has another type");
-    if (!(cell instanceof Misfit)) return isStorable(cell) ? cell : new Remainder(value);
+    if (!accepts(value)) return new Remainder(value);
+    const plain = plainOf(value);
+    const cell = decode(plain);
     // The original of a decimal in bytes is its text.
-    return new Remainder(source === undefined || isNested(source) ? value : cell.original);
+    if (cell instanceof Misfit) return new Remainder(source === undefined || isNested(source) ? value : cell.original);
+    if (!isStorable(cell) || isChanged?.(plain) === true) return new Remainder(value);
+    return isCut?.(plain) === true ? new Remainder(value, cell) : cell;
   };
 }
 

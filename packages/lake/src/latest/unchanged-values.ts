@@ -63,10 +63,17 @@ export async function withUnchangedValues(
     const whole = values.length === 0 ? record : { ...record, fields: new Map([...(record.fields ?? []), ...values]) };
     completed.push(whole);
     // The old key of a row is deleted before the record with its new key comes.
-    const isDeletion = whole.isTombstone === true || whole.fields?.get("op") === "d";
+    const isDeletion = whole.isTombstone === true || isDeletionEnvelope(whole);
     if (whole.key !== null && whole.fields !== undefined && !isDeletion) previous.set(whole.key, whole);
   }
   return completed;
+}
+
+/** Tables of earlier releases have the envelope's fields as columns. A row can have a field `op`, too. */
+function isDeletionEnvelope({ fields }: DecodedValue): boolean {
+  return (
+    fields?.get("op") === "d" && fields.has("source") && fields.has("before") && (fields.get("after") ?? null) === null
+  );
 }
 
 function withPrevious(record: DecodedRecord, name: string, previous: Previous | undefined): unknown {

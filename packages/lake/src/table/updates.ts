@@ -97,6 +97,7 @@ function changeOf(metadata: TableMetadata, update: Update, nowMs: number): Parti
     }
     case "add-snapshot": {
       const { snapshot } = update;
+      checkIsNew(metadata, snapshot);
       return { snapshots: [...metadata.snapshots, snapshot], "last-sequence-number": snapshot["sequence-number"] };
     }
     case "set-snapshot-ref": {
@@ -138,14 +139,17 @@ function changeOf(metadata: TableMetadata, update: Update, nowMs: number): Parti
   }
 }
 
-function addSchema(
-  metadata: TableMetadata,
-  schema: TableSchema,
-  lastColumnId: number = highestId(schema.fields),
-): Partial<TableMetadata> {
+/** Deletes apply to the files with lower sequence numbers, so these must never go back. */
+function checkIsNew(metadata: TableMetadata, { "snapshot-id": id, "sequence-number": number }: Snapshot): void {
+  const isKnown = metadata.snapshots.some((snapshot) => isSameId(snapshot["snapshot-id"], id));
+  if (isKnown || !Number.isSafeInteger(number) || number <= metadata["last-sequence-number"])
+    throw new LakeError("conflict", "The table has changed: a snapshot needs a new id and a higher sequence number.");
+}
+
+function addSchema(metadata: TableMetadata, schema: TableSchema, lastColumnId = 0): Partial<TableMetadata> {
   return {
     schemas: [...metadata.schemas, { ...schema, "schema-id": nextSchemaId(metadata) }],
-    "last-column-id": Math.max(metadata["last-column-id"], lastColumnId),
+    "last-column-id": Math.max(metadata["last-column-id"], lastColumnId, highestId(schema.fields)),
   };
 }
 

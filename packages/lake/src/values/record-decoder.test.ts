@@ -162,3 +162,16 @@ test("a key that was deleted after it moved to another partition stays deleted w
     ["a", "b"],
   );
 });
+
+test("a column named op with the value d does not hide a row's newest large value", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send(change("c", { id: 1, op: "d", big: "old" }));
+  await table.send(change("u", { id: 1, op: "d", big: "new" }), change("u", { id: 1, op: "d", big: unchanged }));
+  assert.deepEqual(await table.rows(), [{ id: 1, op: "d", big: "new" }]);
+});
+
+test("a record with a key, op t and a source that names no table is a row, and truncates nothing", async () => {
+  const table = new MemoryTable({ isLatest: true });
+  await table.send({ key: "1", value: '{"n":1}' }, { key: "2", value: '{"op":"t","source":{"app":"x"}}' });
+  assert.deepEqual(await table.rows(), [{ n: 1 }, { op: "t", source: '{"app":"x"}' }]);
+});

@@ -140,7 +140,7 @@ export class RecordDecoder {
     const { isLatest, listed } = this.#options;
     const { schema, isDecoded = false, text, hasSchema = false } = value;
     const header = this.#headerOf(record);
-    const operation = value.fields && operationOf(value.fields);
+    const operation = value.fields && operationOf(value.fields, record);
     const isRow = isLatest && operation !== undefined;
     const isMarked = record.key === null && record.value === null && headerOf(record, truncateHeader) !== undefined;
     if (isLatest && (operation === "t" || isMarked)) return { fields: undefined, text, hasSchema, isTruncation: true };
@@ -194,11 +194,13 @@ function keyReferenceOf(record: RawRecord, header: RecordTypes | undefined): Sch
 }
 
 /** Returns undefined if the fields are not those of Debezium's envelope. */
-function operationOf(fields: Fields): Operation | undefined {
+function operationOf(fields: Fields, { key }: RawRecord): Operation | undefined {
   const operation = fields.get("op");
   if (!isOperation(operation) || !isObject(fields.get("source"))) return undefined;
   if (operation === "d") return fields.has("before") || fields.has("after") || fields.has("ts_ms") ? "d" : undefined;
-  return operation === "t" || isObject(fields.get("after")) ? operation : undefined;
+  if (operation !== "t") return isObject(fields.get("after")) ? operation : undefined;
+  // Connectors write a truncate record without a key. One that a transform has given a key still names its table.
+  return key === null || fieldsIn(fields.get("source"), undefined)?.has("table") === true ? "t" : undefined;
 }
 
 function isObject(value: unknown): boolean {

@@ -61,7 +61,11 @@ export function fieldPlan({ schema, declared, key, isRow, isJson }: TypeSources,
     const isUntyped = isJson && type.kind === "json" && type.encoding === "inline";
     if (!isUntyped) types.set(name, type);
   }
-  for (const [name, type] of listed) types.set(name, withDeclaredTypes(types.get(name) ?? type, type));
+  for (const [name, type] of listed) {
+    const own = types.get(name) ?? type;
+    const isBase64 = type.kind === "string" && own.kind === "bytes" && own.encoding !== "wrapper";
+    types.set(name, isBase64 ? type : withDeclaredTypes(own, type));
+  }
   return { struct, types: types.size === 0 ? undefined : types };
 }
 

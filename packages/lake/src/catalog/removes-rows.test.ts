@@ -1,0 +1,35 @@
+/** Updates cannot take back the numbers that a table has assigned. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { newMetadata } from "../table/table-metadata.ts";
+import { applyUpdates, type Update } from "../table/updates.ts";
+import { mayRemoveRows } from "./removes-rows.ts";
+
+const owner = { uuid: "u", topic: "orders", topicId: "1", nowMs: 1, location: "s3://lake/orders" };
+const add = (id: number, sequenceNumber: number): Update => ({
+  action: "add-snapshot",
+  snapshot: {
+    ...{ "snapshot-id": id, "sequence-number": sequenceNumber, "timestamp-ms": 1, "manifest-list": "list" },
+    summary: { operation: "append" },
+  },
+});
+const metadata = applyUpdates(newMetadata({ ...owner, columns: [], lastColumnId: 0 }), [add(1, 1), add(2, 2)], 2);
+
+test("a snapshot with an old sequence number or id is a conflict", () => {
+  for (const update of [add(9, 0), add(9, 2), add(1, 3)])
+    assert.throws(() => applyUpdates(metadata, [update], 3), { problem: "conflict" });
+});
+
+test("a snapshot that is added and removed in one commit needs DELETE, because it sets the sequence number", () => {
+  const after = applyUpdates(metadata, [add(9, 99), { action: "remove-snapshots", "snapshot-ids": [9] }], 3);
+  assert.equal(mayRemoveRows(metadata, after), true);
+});
+
+test("the last column id includes the columns of a new schema", () => {
+  const schema = {
+    type: "struct",
+    "schema-id": 1,
+    fields: [{ id: 9, name: "a", required: false, type: "int" }],
+  } as const;
+  assert.equal(applyUpdates(metadata, [{ action: "add-schema", schema, "last-column-id": 1 }], 3)["last-column-id"], 9);
+});

@@ -1,0 +1,106 @@
+/** Finds the values that a conversion accepts, but that would not be equal in their columns. */
+import {
+  convert,
+  decoder,
+  isNested,
+  isPlainObject,
+  Misfit,
+  matchingFields,
+  type Type,
+  textPrinter,
+  type Value,
+} from "@samsa/values";
+import { fieldsOf } from "./column-types.ts";
+
+type ValueTest = (value: Value) => boolean;
+export type PlainTest = (plain: unknown) => boolean;
+
+const plainDecimal = /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/;
+
+/**
+ * After a field's type has changed, text such as "007" can meet a column of numbers, and bytes a column of text. Returns
+ * undefined if the types have no such pair.
+ */
+export function changeTest(source: Type, target: Type): PlainTest | undefined {
+  const isChanged = valueTest(source, target);
+  if (isChanged === undefined) return undefined;
+  // Bytes in JSON are text, which a column of text keeps.
+  if (source.kind === "bytes") return (plain) => typeof plain !== "string";
+  const decode = decoder(source);
+  return (plain) => {
+    const value = decode(plain);
+    return value instanceof Misfit || isChanged(value);
+  };
+}
+
+function valueTest(source: Type, target: Type): ValueTest | undefined {
+  if (source === target) return undefined;
+  const test = isNested(source) ? nestedTest(source, target) : scalarTest(source, target);
+  return test && ((value) => value !== null && test(value));
+}
+
+function scalarTest(source: Type, target: Type): ValueTest | undefined {
+  const { kind } = target;
+  if (source.kind === "bytes") return kind === "string" ? () => true : undefined;
+  if (source.kind !== "string" || isNested(target) || kind === "string" || kind === "date" || "digits" in target)
+    return undefined;
+  if (kind === "bytes") return () => true;
+  if (kind === "decimal") return (text) => !plainDecimal.test(text as string);
+  const [conversion, print] = [convert(source, target), textPrinter(target)];
+  return (text) => {
+    const cell = conversion(text);
+    return cell instanceof Misfit || print(cell) !== text;
+  };
+}
+
+function nestedTest(source: Type, target: Type): ValueTest | undefined {
+  if (source.kind === "list" && target.kind === "list") {
+    const test = valueTest(source.items, target.items);
+    return test && ((list) => (list as Value[]).some(test));
+  }
+  if (source.kind === "map" && target.kind === "map") {
+    const [ofKey, ofValue] = [valueTest(source.keys, target.keys), valueTest(source.values, target.values)];
+    if (ofKey === undefined && ofValue === undefined) return undefined;
+    return (map) => [...(map as Map<Value, Value>)].some(([key, value]) => ofKey?.(key) || ofValue?.(value));
+  }
+  const [members, fields] = [fieldsOf(source) ?? [], fieldsOf(target) ?? []];
+  const tests = matchingFields(fields, members).map((position, index) => {
+    const type = fields[position]?.type ?? (source.kind === "union" ? target : undefined);
+    return type && valueTest(members[index]?.type ?? type, type);
+  });
+  if (tests.every((test) => test === undefined)) return undefined;
+  if (source.kind === "struct") return (struct) => tests.some((test, at) => test?.((struct as Value[])[at] ?? null));
+  return (union) => {
+    const [branch, value] = union as [number, Value];
+    return tests[branch]?.(value) === true;
+  };
+}
+
+/**
+ * A time in text can have more digits than its type. Returns undefined if the column has no times, or if the source has
+ * nanoseconds, because `samsa tables` names such columns.
+ */
+export function cutTimeTest(source: Type, target: Type): PlainTest | undefined {
+  if (timeDigits(target).length === 0) return undefined;
+  const declared = timeDigits(source, target);
+  const digits = declared.length === 0 ? 6 : Math.min(...declared);
+  if (digits === 9) return undefined;
+  const pattern = new RegExp(String.raw`\d\d:\d\d[.,]\d{${digits}}0*[1-9]`);
+  const isCut: PlainTest = (plain) => {
+    if (typeof plain === "string") return pattern.test(plain);
+    return Array.isArray(plain) ? plain.some(isCut) : isPlainObject(plain) && Object.values(plain).some(isCut);
+  };
+  return isCut;
+}
+
+/** Only the members that `within` has count, which also ends the walk of a shared or recursive type. */
+function timeDigits(type: Type, within: Type = type): readonly number[] {
+  if (type.kind === "list") return within.kind === "list" ? timeDigits(type.items, within.items) : [];
+  if (type.kind === "map") return within.kind === "map" ? timeDigits(type.values, within.values) : [];
+  if (!isNested(type)) return "digits" in type ? [type.digits] : [];
+  const others = new Map(fieldsOf(within)?.map((field) => [field.name, field.type]));
+  return (fieldsOf(type) ?? []).flatMap(({ name, type: member }) => {
+    const other = others.get(name);
+    return other === undefined ? [] : timeDigits(member, other);
+  });
+}
