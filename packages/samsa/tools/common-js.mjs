@@ -150,6 +150,10 @@ function withRequires(path, code, facts) {
   let body = code.replace(/^#!.*/, (line) => " ".repeat(line.length));
   for (const { start, end, text } of edits.sort((one, other) => other.start - one.start))
     body = body.slice(0, start) + text + body.slice(end);
+  // esbuild's fallback for modules that are not installed always threw in ES modules, and webpack warns about its use
+  // of `require`.
+  if (/\b__require\s*=/.test(body))
+    body = body.replaceAll(/typeof\s+require\s*<\s*"u"\s*(\?|\)\s*return)\s*require\b/g, "false$1 undefined");
   body = hoisted.join("") + body;
   if (!facts.get(path).awaits) return `${changingImports.join("")}${body}`;
   return `${changingImports.join("")}module.exports=(async()=>{${body.replace(/export\s*\{\};?\s*$/, "")}})();`;
