@@ -25,8 +25,9 @@ export class KnownSchemas {
     { isStored }: { readonly isStored: boolean },
   ): ParsedSchema {
     const dependencies = dependenciesOf(this.#state, context, references);
+    const isLimited = this.#state.schemaOfContent(context, guidOf({ schemaType, schema, references })) === undefined;
     try {
-      return parseSchema({ schemaType, schema, references, dependencies }, { isStored });
+      return parseSchema({ schemaType, schema, references, dependencies }, { isStored, isLimited });
     } catch (error) {
       if (!(error instanceof InvalidSchema)) throw error;
       throw new RegistryError(42201, `Invalid ${schemaType} schema: ${error.message}`, { cause: error });

@@ -1,7 +1,9 @@
 /** Opens a registry on a Kafka cluster. */
+
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerOf } from "@samsa/client/internals";
 import { createRealWorld } from "@samsa/env";
+import { schemasTopicDefault } from "../state/subject-name.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
 import { kafkaSchemasTopic } from "../storage/schemas-topic.ts";
 import { electPrimary, type RegistryAddress } from "./primary-election.ts";
@@ -18,7 +20,7 @@ export interface OpenRegistryOptions extends KafkaOptions {
 
 /** Resolves when all existing schemas are loaded. */
 export async function openRegistry(options: OpenRegistryOptions): Promise<Registry> {
-  const { topic = "_schemas", groupId = "schema-registry", sessionTimeoutMs = 10_000, ...given } = options;
+  const { topic = schemasTopicDefault, groupId = "schema-registry", sessionTimeoutMs = 10_000, ...given } = options;
   const logger = loggerOf(given);
   const world = given.world ?? createRealWorld({ logger });
   const kafka = new Kafka({ clientId: "samsa-registry", ...given, allowAutoTopicCreation: false, world, logger });

@@ -2,6 +2,7 @@
 import type { Kafka } from "@samsa/client";
 import { type Restored, restoreSchemas } from "../operations/restore-schemas.ts";
 import type { StoredRecord } from "../records/stored-record.ts";
+import { schemasTopicDefault } from "../state/subject-name.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
 import { kafkaSchemasTopic } from "../storage/schemas-topic.ts";
 
@@ -11,7 +12,7 @@ const batchBytesMax = 256 * 1024;
 /** Fences the primary meanwhile, so that it cannot give out an old id. After an error it may be called again. */
 export async function restoreRegistry(kafka: Kafka, saved: readonly StoredRecord[]): Promise<Restored> {
   const { clock, logger } = kafka.cluster.world;
-  const log = new RegistryLog({ topic: kafkaSchemasTopic(kafka, "_schemas"), clock, logger });
+  const log = new RegistryLog({ topic: kafkaSchemasTopic(kafka, schemasTopicDefault), clock, logger });
   try {
     await log.open();
     await log.becomeWriter();

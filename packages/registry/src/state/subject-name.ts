@@ -20,6 +20,14 @@ export function splitSubject(name: string): SubjectName {
     : { context, subject };
 }
 
+/** The default of `kafkastore.topic`. */
+export const schemasTopicDefault = "_schemas";
+
+/** `orders-key` and `orders-value` belong to the topic `orders`, whose permissions apply. Undefined for other subjects. */
+export function topicOfSubject(name: string): string | undefined {
+  return /^([\w.-]{1,249})-(?:key|value)$/.exec(splitSubject(name).subject)?.[1];
+}
+
 /** Returns the name under which a subject is stored. */
 export function joinSubject({ context, subject }: SubjectName): string {
   return context === defaultContext ? subject : `:${context}:${subject}`;

@@ -43,6 +43,8 @@ export interface AnnotatedField extends Field {
   readonly type: AnnotatedType;
   /** False if the schema forbids null. Such a field may still be omitted, unless it is required. */
   readonly isNullable?: boolean | undefined;
+  /** False if a null is omitted, and then read as the default value. */
+  readonly hasPresence?: boolean | undefined;
   /** A plain value. */
   readonly default?: unknown;
   readonly doc?: string | undefined;

@@ -72,6 +72,7 @@ function fieldOf(field: Field, graph: Graph): AnnotatedField {
     type: typeOfAvro(field.type, graph),
     isRequired: value === undefined && !isNullable(field.type),
     isNullable: isNullable(field.type),
+    ...(value === undefined || isNullable(field.type) ? {} : { hasPresence: false }),
     default: value,
     doc: field.doc,
   };

@@ -64,12 +64,15 @@ export function typeOfMessage(message: Type, graph: Graph = new TypeGraph()): An
 }
 
 function fieldOf(field: Field, graph: Graph): AnnotatedField {
+  const isMessage = field.resolvedType !== null && "fieldsArray" in field.resolvedType;
+  const hasPresence = !field.repeated && !field.map && (isMessage || field.hasPresence);
   return {
     name: protoNameOf(field),
     property: field.name,
     type: typeOfField(field, graph),
     isRequired: field.required,
     isNullable: !field.required,
+    ...(hasPresence ? {} : { hasPresence: false }),
   };
 }
 

@@ -7,7 +7,8 @@ import { Deadline } from "@samsa/client/internals";
 import { errorCode } from "@samsa/protocol";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import { RegistryError, splitSubject } from "@samsa/registry/server";
+import { topicOfSubject } from "@samsa/registry/api";
+import { RegistryError } from "@samsa/registry/server";
 
 /** DESCRIBE for reading, WRITE for everything that changes something. */
 export type Right = "DESCRIBE" | "WRITE";
@@ -27,13 +28,11 @@ export const allRights: Rights = {
   visible: async (items) => [...items],
 };
 
-const topicName = /^[\w.-]{1,249}$/;
 const produceApi = { request: produceRequest, response: produceResponse, highestVersion: 12 };
 const answerMsMax = 10_000;
 
 function topicOf(subject: Subject, schemasTopic: string): string {
-  const name = subject === undefined ? undefined : /^(.+)-(?:key|value)$/s.exec(splitSubject(subject).subject)?.[1];
-  return name !== undefined && topicName.test(name) ? name : schemasTopic;
+  return topicOfSubject(subject ?? "") ?? schemasTopic;
 }
 
 /** `kafka` is logged in as the user. */

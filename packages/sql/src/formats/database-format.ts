@@ -11,11 +11,13 @@ import {
   placeholderTest,
   type RecordTypes,
   rowTypeOfEnvelope,
+  type Type,
 } from "@samsa/values";
 import type { Envelope } from "../sources/source.ts";
-import { type Document, documentReader, jsonDocuments } from "./documents.ts";
+import { type Document, documentReader, jsonDocuments, oncePerType } from "./documents.ts";
 import { formatOf } from "./format-of.ts";
 import type { FormatColumn, FormatSettings, RowFormat } from "./row-format.ts";
+import { fieldsOfColumns } from "./typed/aligned-types.ts";
 import type { Guard } from "./typed/typed-readers.ts";
 
 /** The column that gets the operation of Debezium's envelope. */
@@ -32,6 +34,11 @@ export interface RecordNotes {
 
 type Decode = RowFormat["decode"];
 
+interface ReaderOptions {
+  readonly types: RecordTypes | undefined;
+  readonly notes: RecordNotes;
+}
+
 /** Undefined if the format has no structs. */
 function documentsOf({
   name,
@@ -45,14 +52,21 @@ function documentsOf({
 export function databaseKeyReader(
   settings: FormatSettings,
   columns: readonly FormatColumn[],
-  types: RecordTypes | undefined,
+  { types, notes, isPrimary }: ReaderOptions & { readonly isPrimary: boolean },
 ): Decode {
   const documentOf = documentsOf(settings);
   if (documentOf === undefined) return formatOf(settings, columns, "key").decode;
   const options = { written: types?.key };
   const [readStruct, readBare] = [documentReader(columns, true, options), documentReader(columns, false, options)];
+  const misfitOf = oncePerType((type) => {
+    const unread = unreadFields(type, columns);
+    if (unread === "") return undefined;
+    return `The key also has ${unread}, which the PRIMARY KEY lacks. Rows that differ only there replace each other.`;
+  });
   return (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
+    const misfit = isPrimary ? misfitOf(types?.key ?? document.type) : undefined;
+    if (misfit !== undefined) notes.misfits.add(misfit);
     (columns.length > 1 || isPlainObject(document.plain) ? readStruct : readBare)(document, row, from);
   };
 }
@@ -60,14 +74,21 @@ export function databaseKeyReader(
 /** The reader adds to `notes`. A deletion has the row of `before`. */
 export function databaseValueReader(
   settings: FormatSettings,
-  columns: readonly FormatColumn[],
+  { keys, columns }: Readonly<Record<"keys" | "columns", readonly FormatColumn[]>>,
   envelope: Envelope,
-  { types, notes }: { readonly types: RecordTypes | undefined; readonly notes: RecordNotes },
+  { types, notes }: ReaderOptions,
 ): Decode {
   const documentOf = documentsOf(settings);
   if (documentOf === undefined) throw new Error(`ENVELOPE needs JSON or a format with a schema, not ${settings.name}.`);
   const report = (misfit: string): void => void notes.misfits.add(misfit);
-  const read = documentReader(columns, true, { written: types?.value, guard: guardOf(types, notes), report });
+  const readRow = documentReader(columns, true, { written: types?.value, guard: guardOf(types, notes), report });
+  const own = columns.filter(({ name }) => name !== operationColumn);
+  const misfitOf = oncePerType((type) => renamedColumns(type, own, keys));
+  const read: typeof readRow = (document, row, from) => {
+    readRow(document, row, from);
+    const misfit = notes.operation === "d" ? undefined : misfitOf(types?.value ?? document.type);
+    if (misfit !== undefined) report(misfit);
+  };
   if (envelope === "UNWRAPPED") return (bytes, row, from, origin) => read(documentOf(bytes, origin), row, from);
   const operationAt = columns.findIndex(({ name }) => name === operationColumn);
   return (bytes, row, from, origin) => {
@@ -80,6 +101,29 @@ export function databaseValueReader(
     else if (plain.op !== "d" && plain.op !== "t") throw new Error(`The change '${plain.op}' has no row in after.`);
     if (operationAt >= 0) row[from + operationAt] = plain.op;
   };
+}
+
+/** The names of the fields that no column reads. */
+function unreadFields(type: Type | undefined, columns: readonly FormatColumn[]): string {
+  if (type?.kind !== "struct") return "";
+  const read = new Set(fieldsOfColumns(type.fields, columns));
+  return namesOf(type.fields.filter((field) => !read.has(field)));
+}
+
+const namesOf = (list: readonly { readonly name: string }[]): string => list.map(({ name }) => name).join(", ");
+
+/** A missing field alone is no misfit: the row is older than its column, or the database has dropped that. */
+function renamedColumns(
+  type: Type | undefined,
+  columns: readonly FormatColumn[],
+  keys: readonly FormatColumn[],
+): string | undefined {
+  if (type?.kind !== "struct") return undefined;
+  const fields = fieldsOfColumns(type.fields, columns);
+  const missing = namesOf(columns.filter((_, index) => fields[index] === undefined));
+  const unread = unreadFields(type, [...keys, ...columns]);
+  if (missing === "" || unread === "") return undefined;
+  return `The row has no field for ${missing}, which is NULL. It may have been renamed: no column reads ${unread}.`;
 }
 
 function guardOf(types: RecordTypes | undefined, notes: RecordNotes): Guard {

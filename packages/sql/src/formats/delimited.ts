@@ -22,11 +22,14 @@ export function delimitedFormat(columns: readonly FormatColumn[], delimiterSetti
       }
       for (const [index, value] of values.entries()) row[from + index] = fields[index]?.read(value) ?? null;
     },
-    encode(row, from) {
+    encode(row, from, report) {
       if (fields.length === 1 && (row[from] ?? null) === null) return null;
       const values = fields.map(({ write }, index) => {
         const value = row[from + index] ?? null;
-        return value === null ? "" : quoted(write(value), delimiter, index === 0);
+        if (value === null) return "";
+        const text = write(value);
+        if (text === "") report?.(`${columns[index]?.name} is empty, which is NULL in DELIMITED.`);
+        return quoted(text, delimiter, index === 0);
       });
       return values.join(delimiter);
     },

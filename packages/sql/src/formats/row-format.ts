@@ -17,8 +17,8 @@ export interface RowFormat {
    * invalid.
    */
   decode(bytes: Buffer, row: SqlValue[], from: number, origin?: RecordOrigin): void;
-  /** Returns null if there is no key or value. */
-  encode(row: Row, from: number): string | Uint8Array | null;
+  /** Returns null if there is no key or value. `report` gets the values that readers will not get back. */
+  encode(row: Row, from: number, report?: (misfit: string) => void): string | Uint8Array | null;
 }
 
 export interface ReadOptions {

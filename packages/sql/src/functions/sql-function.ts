@@ -59,6 +59,8 @@ export interface Aggregator<State extends SqlValue = SqlValue, Arguments extends
   /** Merges the states of two sessions. */
   readonly merge: (one: State, other: State) => State;
   readonly result: (state: State) => SqlValue;
+  /** Why the result is not the exact one, which the query reports. Undefined if it is. */
+  readonly misfit?: (state: State) => string | undefined;
 }
 
 export interface AggregateFunction extends Signature {

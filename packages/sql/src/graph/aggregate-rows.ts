@@ -36,13 +36,14 @@ function grouping(
   key: KeyShape,
   log: ProcessingLog,
 ): { readonly keyOf: (row: Row) => Uint8Array | null; readonly valuesOf: (row: Row) => Row } {
-  const write = keyWriter(key);
+  const doing = `grouping by ${groupBy.map(({ text }) => text).join(", ")}`;
+  const write = keyWriter(key, (reason) => log({ doing, reason }));
   const parameters = calls.flatMap((call) => call.arguments);
   return {
     keyOf(row) {
       const values = groupBy.map((each) => evaluated(each, row, log));
       if (!values.includes(null)) return write(values);
-      log({ doing: `grouping by ${groupBy.map(({ text }) => text).join(", ")}`, reason: "the row has NULL there" });
+      log({ doing, reason: "the row has NULL there" });
       return null;
     },
     valuesOf: (row) => parameters.map((each) => evaluated(each, row, log)),

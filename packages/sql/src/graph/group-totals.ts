@@ -39,6 +39,8 @@ export function totalsOf(calls: readonly AggregateCall[], log: ProcessingLog): T
     results: (states) =>
       calls.map(({ aggregator, text }, index) => {
         try {
+          const reason = aggregator.misfit?.(states[index] ?? null);
+          if (reason !== undefined) log({ doing: `taking ${text}`, reason });
           return aggregator.result(states[index] ?? null);
         } catch (error) {
           log({ doing: `taking ${text}`, reason: reasonOf(error) });

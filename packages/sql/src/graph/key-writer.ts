@@ -8,11 +8,14 @@ import type { Row, SqlValue } from "../values/sql-value.ts";
 import { wideningOf } from "../values/widening.ts";
 import type { Key, KeyShape } from "./flow.ts";
 
+/** Gets the values that the format does not keep. */
+type Report = (misfit: string) => void;
+
 /** The returned function returns null if there is no key. */
-export function keyWriter({ format, columns }: KeyShape): (values: Row) => Uint8Array | null {
+export function keyWriter({ format, columns }: KeyShape, report?: Report): (values: Row) => Uint8Array | null {
   const writer = formatOf(format, columns, "key");
   return (values) => {
-    const written = writer.encode(values, 0);
+    const written = writer.encode(values, 0, report);
     return typeof written === "string" ? Buffer.from(written) : written;
   };
 }
@@ -27,10 +30,10 @@ export function keyReader({ format, columns }: KeyShape): (key: Uint8Array) => S
 }
 
 /** Converts keys to another format or to wider types. Returns undefined if the bytes are the same. */
-export function keyTranslation(from: KeyShape, to: KeyShape): ((key: Key) => Key | null) | undefined {
+export function keyTranslation(from: KeyShape, to: KeyShape, report?: Report): ((key: Key) => Key | null) | undefined {
   if (areSameBytes(from, to)) return undefined;
   const read = keyReader(from);
-  const write = keyWriter(to);
+  const write = keyWriter(to, report);
   const conversions = from.columns.map(({ type }, index) => wideningOf(type, to.columns[index]?.type ?? type));
   const translated = (key: Uint8Array): Uint8Array | null =>
     write(read(key).map((value, index) => (value === null ? null : (conversions[index] ?? unchanged)(value))));

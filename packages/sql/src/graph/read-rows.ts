@@ -9,7 +9,7 @@ import type { Row } from "../values/sql-value.ts";
 import { type Flow, type Key, noRow } from "./flow.ts";
 import type { GraphContext } from "./graph-context.ts";
 import { keyBytes, type RecordHeader, rowReader, undecodedBytes } from "./row-reader.ts";
-import { SourceChanges, type SourceRecord } from "./source-changes.ts";
+import { isTruncated, SourceChanges, type SourceRecord } from "./source-changes.ts";
 import { hasForeignKeys, keyShapeOf, sourceKeys } from "./source-keys.ts";
 
 type Records = Stream<Key, Uint8Array>;
@@ -53,7 +53,7 @@ const smallKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DOU
 
 /**
  * The rows get new keys, so they are repartitioned before a step that needs equal keys together. A database's table
- * keeps its keys and large values in a store before that, for updates without them and for TRUNCATE.
+ * keeps its keys, their partition and large values in a store before that, for updates without them and for TRUNCATE.
  */
 function rekeyedRows(
   records: Records,
@@ -69,12 +69,13 @@ function rekeyedRows(
     () => ({
       process(record, context) {
         const store = handle && context.store(handle);
-        const change = changes.changeOf(record, context.origin, store && ((key) => store.get(key)?.value));
+        const change = changes.changeOf(record, context.origin, store && ((key) => store.get(key)?.value.slice(1)));
+        const position = { partition: context.origin?.partition ?? context.partition, timestamp: record.timestamp };
         const headers = passedOn(record.headers);
         const emit = (key: Key, row: Row | null): void => {
           store?.put(
             key,
-            row && areLarge.map((isLarge, index) => (isLarge ? (row[index] ?? null) : null)),
+            row && [position.partition, ...areLarge.map((isLarge, index) => (isLarge ? (row[index] ?? null) : null))],
             record.timestamp,
           );
           context.forward({ key, value: row ?? noRow, headers });
@@ -82,8 +83,10 @@ function rekeyedRows(
         // The key is null for records without one, although the type does not say so.
         if (typeof change === "object") emit(change.key as Key, change.row);
         if (change !== "truncate" || store === undefined) return;
-        for (const key of Array.from(store.range(), ([each]) => each)) emit(key, null);
-        const reason = `The table was truncated. If the topic has other partitions than ${context.partition}, their rows remain.`;
+        // The store of a push query has the rows of all partitions.
+        for (const [key, { value, timestamp }] of Array.from(store.range()))
+          if (isTruncated({ partition: Number(value[0]), timestamp }, position)) emit(key, null);
+        const reason = `The table was truncated. If the topic has other partitions than ${position.partition}, their rows may remain.`;
         log({ doing: `reading a record of ${source.topic}`, reason });
       },
     }),

@@ -102,8 +102,11 @@ function decodersOf(source: Source, types: RecordTypes | undefined, notes: Recor
   const [keys, values] = [columnsOf(source, "key"), columnsOf(source, "value")];
   if (envelope !== undefined)
     return {
-      key: keys.length === 0 ? undefined : databaseKeyReader(keyFormat, keys, types),
-      value: databaseValueReader(valueFormat, values, envelope, { types, notes }),
+      key:
+        keys.length === 0
+          ? undefined
+          : databaseKeyReader(keyFormat, keys, { types, notes, isPrimary: source.kind === "TABLE" }),
+      value: databaseValueReader(valueFormat, { keys, columns: values }, envelope, { types, notes }),
     };
   const report = (misfit: string): void => void notes.misfits.add(misfit);
   // The header has a struct for the key, also if that is a bare value.

@@ -68,7 +68,8 @@ export function rekeyRows({ by }: Rekey, flow: StreamFlow, context: GraphContext
 }
 
 export function rekeyedBy(by: readonly Computed[], key: KeyShape, flow: StreamFlow, log: ProcessingLog): StreamFlow {
-  const write = by.length === 0 ? () => null : keyWriter(key);
+  const doing = `partitioning by ${by.map(({ text }) => text).join(", ")}`;
+  const write = by.length === 0 ? () => null : keyWriter(key, (reason) => log({ doing, reason }));
   const partOf = (part: Computed & Partial<KeyPart>, row: Row, old: Key): SqlValue => {
     if (row !== null) return evaluated(part, row, log);
     return part.isOfKey ? evaluated(part, flow.rowOfKey(old), log) : null;

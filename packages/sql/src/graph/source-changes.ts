@@ -31,6 +31,20 @@ export type Change =
     }
   | "truncate";
 
+/** Where and when a record was written. */
+export interface Position {
+  readonly partition: number;
+  readonly timestamp: number;
+}
+
+/**
+ * Whether a truncate record deletes a row that was read before it. Only timestamps order the records of different
+ * partitions, so a row with the same one may be newer, and remains.
+ */
+export function isTruncated(row: Position, truncate: Position): boolean {
+  return row.partition === truncate.partition || row.timestamp < truncate.timestamp;
+}
+
 export class SourceChanges {
   readonly #source: Source;
   readonly #time: Read["time"];

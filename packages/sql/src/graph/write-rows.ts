@@ -17,15 +17,20 @@ interface WriteOptions {
   readonly header: RecordHeader | undefined;
 }
 
+const deletedByNull = "The only value column is NULL. The format writes that as a tombstone, which deletes the row.";
+
 export function writeRows(target: Source, flow: Flow, { time, header }: WriteOptions, { log }: GraphContext): void {
   const own = header === undefined ? [] : [header];
   const stream = flow.kind === "stream" ? flow.stream : flow.table.toStream();
   const keys = columnsOf(target, "key");
   const shape: KeyShape = { format: target.keyFormat, columns: keys };
-  const translate = keys.length === 0 ? () => null : keyTranslation(flow.key, shape);
+  const report = (reason: string): void => log({ doing: `writing a row to ${target.topic}`, reason });
+  const translate = keys.length === 0 ? () => null : keyTranslation(flow.key, shape, report);
   const values = formatOf(target.valueFormat, columnsOf(target, "value"), "value");
   const valueBytes = (row: Row): Uint8Array | null => {
-    const written = row === null ? null : values.encode(row, 0);
+    if (row === null) return null;
+    const written = values.encode(row, 0, report);
+    if (written === null && target.kind === "TABLE") report(deletedByNull);
     return typeof written === "string" ? Buffer.from(written) : written;
   };
   const read = time === undefined || keys.length === 0 ? () => [] : keyReader(flow.key);
@@ -42,7 +47,7 @@ export function writeRows(target: Source, flow: Flow, { time, header }: WriteOpt
         const headers = given.length === 0 ? own : [...given, ...own];
         forward({ key: newKey, value: valueBytes(value), timestamp: timeMs, headers });
       } catch (error) {
-        log({ doing: `writing a row to ${target.topic}`, reason: reasonOf(error) });
+        report(reasonOf(error));
       }
     },
   }));

@@ -1,10 +1,11 @@
 /**
  * The state of a service as an authenticated user sees it: without streams and tables over topics that the user may not
- * describe.
+ * describe, and without their schemas.
  */
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { ServiceState } from "../service/service-state.ts";
 import type { Person } from "./person.ts";
+import { readableSchemas } from "./readable-schemas.ts";
 
 /** The parts of the state that statements use. */
 export type StateInUse = Pick<ServiceState, "catalogue" | "queries" | "applyOptions" | "change">;
@@ -24,7 +25,12 @@ export async function visibleState(state: ServiceState, person: Person): Promise
     get queries() {
       return state.queries;
     },
-    applyOptions: (properties) => state.applyOptions(properties),
+    applyOptions(properties) {
+      const options = state.applyOptions(properties);
+      const { registry } = options.formats;
+      if (registry === undefined) return options;
+      return { ...options, formats: { ...options.formats, registry: readableSchemas(registry, person) } };
+    },
     change: (statement, properties) => state.change(statement, properties, person),
   };
 }

@@ -20,6 +20,8 @@ export interface NewRecord {
   readonly value: Uint8Array | null;
   /** Undefined for the current time. */
   readonly timestamp: number | undefined;
+  /** The values that the formats do not keep. */
+  readonly misfits: readonly string[];
 }
 
 /** ROWTIME can be inserted like a column. */
@@ -87,16 +89,19 @@ export function recordOfValues(given: ReadonlyMap<string, SqlValue>, source: Sou
     throw new Refusal(node, `A row of the table ${source.name} needs its key ${names}.`);
   }
   const time = given.get(timeColumn.name) ?? null;
-  const value = bytesOf(formatOf(source.valueFormat, values, "value").encode(valuesOf(values), 0));
+  const misfits: string[] = [];
+  const report = (misfit: string): void => void misfits.push(misfit);
+  const value = bytesOf(formatOf(source.valueFormat, values, "value").encode(valuesOf(values), 0, report));
   if (value === null && source.kind === "TABLE")
     throw new Refusal(
       node,
       `INSERT cannot delete rows, but ${source.valueFormat.name} encodes a single NULL column as a tombstone.`,
     );
   return {
-    key: keys.length === 0 ? null : bytesOf(formatOf(source.keyFormat, keys, "key").encode(keyValues, 0)),
+    key: keys.length === 0 ? null : bytesOf(formatOf(source.keyFormat, keys, "key").encode(keyValues, 0, report)),
     value,
     timestamp: time === null ? undefined : Number(time),
+    misfits,
   };
 }
 

@@ -71,8 +71,8 @@ function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: F
 export async function executeStatement(statement: Statement, context: StatementContext): Promise<Entity> {
   const statementText = `${printStatement(statement)};`;
   try {
-    const body = await bodyOf(statement, context);
-    const warnings = (await warningsOf(statement, context)).map((message) => ({ message }));
+    const { misfits = [], ...body } = await bodyOf(statement, context);
+    const warnings = [...misfits, ...(await warningsOf(statement, context))].map((message) => ({ message }));
     return { ...body, statementText, warnings };
   } catch (error) {
     // With a position, if it has one.
@@ -85,7 +85,10 @@ export async function executeStatement(statement: Statement, context: StatementC
   }
 }
 
-async function bodyOf(statement: Statement, context: StatementContext): Promise<EntityBody> {
+/** `misfits` are the inserted values that the formats do not keep. */
+type Body = EntityBody & { readonly misfits?: readonly string[] };
+
+async function bodyOf(statement: Statement, context: StatementContext): Promise<Body> {
   const { state, session, shown } = context;
   const shownId = shown.terminatedBy(statement);
   if (shownId !== undefined) {
@@ -99,8 +102,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
   if (isIntrospection(statement)) return introspect(statement, context);
   switch (statement.type) {
     case "insert values":
-      await insertValues(statement, context);
-      return succeeded(`insert/${statement.into.name}/create`, "Row inserted.");
+      return insertValues(statement, context);
     case "set":
       session.properties.set(statement.name.value, statement.value.value);
       return succeeded("property/set", settingText(statement.name.value, statement.value.value));
@@ -131,11 +133,12 @@ function settingText(name: string, value: string): string {
   return hasEffect(name) ? text : `${text} It has no effect here.`;
 }
 
-async function insertValues(statement: InsertValues, { producer, state, functions }: StatementContext): Promise<void> {
+async function insertValues(statement: InsertValues, { producer, state, functions }: StatementContext): Promise<Body> {
   const source = sourceCalled(statement.into, state.catalogue);
   await readyToWrite(source);
-  const { key, value, timestamp } = recordOf(statement, source, planContext(state.catalogue, functions));
+  const { key, value, timestamp, misfits } = recordOf(statement, source, planContext(state.catalogue, functions));
   await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
+  return { ...succeeded(`insert/${statement.into.name}/create`, "Row inserted."), misfits };
 }
 
 function succeeded(commandId: string, message: string): CurrentStatus {

@@ -2,6 +2,7 @@
 import { sourceCalled } from "../catalogue/catalogue.ts";
 import { readExactJson } from "../formats/json-digits.ts";
 import { valueReader } from "../formats/json-readers.ts";
+import type { ProcessingLog } from "../graph/graph-context.ts";
 import { nearestName } from "../parser/nearest-name.ts";
 import type { Node } from "../parser/tree.ts";
 import type { RecordProducer } from "../people/rows-of-person.ts";
@@ -17,7 +18,11 @@ const nowhere: Node = { at: { start: 0, end: 0 } };
 /** Throws a Refusal if there is no such source, or if it is read-only. */
 export function inserterOf(
   target: string,
-  { state, producer }: { readonly state: StateInUse; readonly producer: RecordProducer },
+  {
+    state,
+    producer,
+    log,
+  }: { readonly state: StateInUse; readonly producer: RecordProducer; readonly log: ProcessingLog },
 ): Inserter {
   const { sources } = state.catalogue;
   const name = sources.has(target) ? target : target.toUpperCase();
@@ -29,7 +34,8 @@ export function inserterOf(
     async insert(row) {
       readying ??= readyToWrite(source);
       await readying;
-      const { key, value, timestamp } = recordOfValues(valuesOf(row), source, nowhere);
+      const { key, value, timestamp, misfits } = recordOfValues(valuesOf(row), source, nowhere);
+      for (const reason of misfits) log({ doing: `writing a row to ${source.topic}`, reason });
       await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
     },
   };

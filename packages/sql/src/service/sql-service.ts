@@ -106,7 +106,7 @@ export class SqlService implements Engine {
       if (statement.type === "select") return this.#select(statement, { state, session, signal });
       if (statement.type !== "print topic") throw new Refusal(statement, "Only SELECT and PRINT return rows.");
       const names = topics.map(({ name }) => name);
-      return this.#print(statement, names, signal);
+      return this.#print(statement, names, state, signal);
     });
   }
 
@@ -124,7 +124,9 @@ export class SqlService implements Engine {
   }
 
   async inserter(target: string): Promise<Inserter> {
-    return inserterOf(target, { state: await this.#state(), producer: this.#parts.producer });
+    const { producer, world, logger } = this.#parts;
+    const { note: log } = new QueryProblems("INSERT", { clock: world.clock, logger });
+    return inserterOf(target, { state: await this.#state(), producer, log });
   }
 
   caughtUp(commandSequenceNumber: number): Promise<void> {
@@ -183,10 +185,10 @@ export class SqlService implements Engine {
     return { type: "rows", kind: "push", queryId, ...resultOf(plan, select), rows: followed, problems };
   }
 
-  #print(print: PrintTopic, topics: readonly string[], signal: AbortSignal): PrintResult {
+  #print(print: PrintTopic, topics: readonly string[], state: StateInUse, signal: AbortSignal): PrintResult {
     const query = this.#newQuery(print, "print");
     const until = AbortSignal.any([signal, query.ending.signal]);
-    const { kafka, state } = this.#parts;
+    const { kafka } = this.#parts;
     const { registry } = state.applyOptions(new Map()).formats;
     const lines = printTopic(print, topics, { kafka, registry, signal: until });
     return { type: "lines", queryId: query.id, lines: this.#shown.follow(query, lines) };

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { defaultPlaceholder, typesHeaderName } from "@samsa/values";
 import { queryGraph } from "../graph/query-graph.ts";
+import { rowsOfRecords } from "../queries/pull/record-rows.ts";
 import { columnWarnings } from "../service/schemas/column-warnings.ts";
 import { printSource } from "../sources/print-source.ts";
 import { executeText, openTestService } from "./open-test-service.ts";
@@ -155,6 +156,51 @@ test("a truncate record deletes the rows of a table", async (context) => {
   change(service, "c", 3, order(3, "9.00"));
   for (const table of ["orders", "copy"])
     assert.deepEqual(await rowTexts(service, `SELECT id FROM ${table};`), ["[3]"]);
+});
+
+test("a truncate record keeps and reports the rows that other partitions got in the same millisecond", async (context) => {
+  const service = open(context);
+  for (const id of [1, 2, 3]) change(service, "c", id, order(id, "9.00"));
+  write(service, null, { source: {}, op: "t" });
+  await executeText(service, createTable);
+  const source = service.catalogue.sources.get("ORDERS");
+  const records = service.records("orders").map(({ key, value, headers = [] }, offset) => ({
+    key: key as Buffer,
+    value: value as Buffer,
+    headers: { headers },
+    offset,
+    partition: offset < 2 ? 0 : 1,
+    timestamp: offset === 0 ? 1 : 2,
+  }));
+  const reasons: string[] = [];
+  const ids: unknown[] = [];
+  for await (const rows of rowsOfRecords({ source } as never, [records], ({ reason }) => reasons.push(reason)))
+    ids.push(...rows.map((row) => row.at(-1)));
+  assert.deepEqual(ids, [2]);
+  assert.match(reasons.join(), /same timestamp remain: 1/);
+});
+
+test("a renamed column and a new column of the primary key are reported, and a dropped column is not", async (context) => {
+  const service = open(context);
+  const send = (key: object, after: object, keyType: string, value: string) =>
+    write(
+      service,
+      key,
+      { after, source: {}, op: "c" },
+      { ...types, key: `struct<${keyType}>`, value: `struct<${value}>` },
+    );
+  send({ id: 1 }, { id: 1, name: "a" }, "id int64", "id int64,name string");
+  await executeText(service, `${createTable} CREATE TABLE copy AS SELECT * FROM orders;`);
+  send({ id: 1 }, { id: 1 }, "id int64", "id int64");
+  send({ id: 1 }, { id: 1, title: "a" }, "id int64", "id int64,title string");
+  send({ id: 1, shop: 2 }, { id: 1, shop: 2, name: "b" }, "id int64,shop int64", "id int64,shop int64,name string");
+  assert.deepEqual(
+    service.problems.map(({ reason }) => reason),
+    [
+      "The row has no field for NAME, which is NULL. It may have been renamed: no column reads title.",
+      "The key also has shop, which the PRIMARY KEY lacks. Rows that differ only there replace each other.",
+    ],
+  );
 });
 
 test("a join with a database's table repartitions it, because the connector's keys have other bytes", async (context) => {

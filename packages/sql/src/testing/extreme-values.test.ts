@@ -105,6 +105,7 @@ async function send(format: string, { name, type, values }: Extremes): Promise<s
       const isEmpty = stream === "out_DELIMITED" && comparable(value) === '""';
       // JSON has the shortest text of a float, which is another double.
       const actual = type.kind === "float32" ? Math.fround(rows.at(-1)?.[0] as number) : rows.at(-1)?.[0];
+      assert(!isEmpty || problems.some(({ reason }) => reason.includes("NULL in DELIMITED")), what);
       assert.equal(comparable(actual), isEmpty ? "null" : expectedIn(column, type, value), what);
     }
   }

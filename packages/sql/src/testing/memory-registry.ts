@@ -40,6 +40,10 @@ export class MemoryRegistry implements SchemaRegistry {
     return versions.some((each) => id === undefined || each.id === id);
   }
 
+  async subjectsOf(id: number): Promise<readonly string[]> {
+    return [...this.#subjects].flatMap(([name, versions]) => (versions.some((each) => each.id === id) ? [name] : []));
+  }
+
   async delete(subject: string): Promise<void> {
     this.#subjects.delete(subject);
   }

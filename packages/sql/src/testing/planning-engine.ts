@@ -25,7 +25,7 @@ export class PlanningEngine implements Engine {
 
   async inserter(target: string): Promise<Inserter> {
     const state = { catalogue: knownCatalogue } as ServiceState;
-    return inserterOf(target, { state, producer: { send: async () => {} } });
+    return inserterOf(target, { log: () => {}, state, producer: { send: async () => {} } });
   }
 
   async caughtUp(): Promise<void> {}

@@ -241,3 +241,62 @@ test("a test file can use formats with schemas", async () => {
   assert.equal((await run("19.99")).failure, undefined);
   assert.match((await run("1.00")).failure ?? "", /TOTAL of record 1 of INFERRED is 19\.99/);
 });
+
+test("a NULL that a result's format cannot keep is reported with its path", async (context) => {
+  const service = open(context);
+  await serializerOf(service, "own-value", "AVRO", {
+    ...avroRecord({}),
+    fields: [{ name: "N", type: "int", default: 7 }],
+  });
+  await executeText(
+    service,
+    `CREATE TABLE t (id INT PRIMARY KEY, n INT, l ARRAY<STRUCT<x INT>>, m MAP<STRING, INT>) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'JSON');
+    CREATE TABLE nosr WITH (VALUE_FORMAT = 'PROTOBUF_NOSR') AS SELECT * FROM t;
+    CREATE TABLE optional WITH (VALUE_FORMAT = 'PROTOBUF') AS SELECT * FROM t;
+    CREATE TABLE defaults WITH (VALUE_FORMAT = 'AVRO', VALUE_SCHEMA_ID = 1) AS SELECT id, n FROM t;
+    CREATE TABLE single WITH (VALUE_FORMAT = 'DELIMITED') AS SELECT id, n FROM t;
+    INSERT INTO t VALUES (1, 0, ARRAY[STRUCT(x := 0)], MAP('a' := 0));
+    INSERT INTO t VALUES (2, NULL, ARRAY[STRUCT(x := CAST(NULL AS INT))], MAP('a' := CAST(NULL AS INT)));
+    INSERT INTO t (id, n) VALUES (3, 1);`,
+  );
+  assert.deepEqual(
+    service.problems.map(({ doing, reason }) => `${doing.split(" ").at(-1)} ${reason.split(" is NULL")[0]}`),
+    [
+      "NOSR N",
+      "NOSR L[]->X",
+      "NOSR M[]",
+      "DEFAULTS N",
+      "SINGLE The only value column",
+      "NOSR L",
+      "NOSR M",
+      "OPTIONAL L",
+      "OPTIONAL M",
+    ],
+  );
+});
+
+test("an integer SUM that overflows is reported, and is exact again when it fits", async (context) => {
+  const service = open(context);
+  await executeText(
+    service,
+    `CREATE STREAM s (id INT KEY, n INT, b BIGINT) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');
+    CREATE TABLE sums AS SELECT id, SUM(n) AS n, SUM(b) AS b FROM s GROUP BY id;
+    INSERT INTO s VALUES (1, 2147483647, 9223372036854775807);
+    INSERT INTO s VALUES (1, 1, 1);
+    INSERT INTO s VALUES (1, -2, -2);`,
+  );
+  assert.deepEqual(
+    service
+      .records("SUMS")
+      .slice(1)
+      .map(({ value }) => `${value}`),
+    ['{"N":-2147483648,"B":-9223372036854775808}', '{"N":2147483646,"B":9223372036854775806}'],
+  );
+  assert.deepEqual(
+    [...new Set(service.problems.map(({ reason }) => reason))],
+    [
+      "The sum 2147483648 does not fit INT, so it is -2147483648. CAST the argument to BIGINT.",
+      "The sum 9223372036854775808 does not fit BIGINT, so it is -9223372036854775808. CAST the argument to DECIMAL(38, 0).",
+    ],
+  );
+});

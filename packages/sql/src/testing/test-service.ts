@@ -26,7 +26,7 @@ import { readyToWrite } from "../sources/ready-to-write.ts";
 import { newestVersion, type StatementVersion } from "../sources/statement-version.ts";
 import { MemoryRegistry } from "./memory-registry.ts";
 
-export interface TestTopicRecord extends Omit<NewRecord, "timestamp"> {
+export interface TestTopicRecord extends Pick<NewRecord, "key" | "value"> {
   readonly timestamp: number;
   readonly headers?: readonly { readonly key: string; readonly value: string | Uint8Array | null }[];
 }
@@ -89,7 +89,8 @@ export class TestService {
     else if (statement.type === "unset") this.#properties.delete(statement.name.value);
     else if (statement.type === "insert values") {
       const source = sourceCalled(statement.into, this.catalogue);
-      const record = recordOf(statement, source, this.context);
+      const { misfits, ...record } = recordOf(statement, source, this.context);
+      for (const reason of misfits) this.problems.push({ doing: `writing a row to ${source.topic}`, reason });
       this.write(source.topic, { ...record, timestamp: record.timestamp ?? 0 });
     } else throw new Refusal(statement, "This statement is not allowed in a test.");
     return undefined;

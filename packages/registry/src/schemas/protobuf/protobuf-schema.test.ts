@@ -245,6 +245,14 @@ test("message indexes count the entry type of a map where the compiled schema ha
   assert.deepEqual([...incompatibilities(ofJava, plain), ...incompatibilities(plain, ofJava)], []);
 });
 
+test("a stored schema is parsed although its messages exceed the limit for new ones", () => {
+  // Statements count towards the limit, and these are quicker to parse than fields.
+  const schema = contact(Array.from({ length: 5100 }, (_, index) => `reserved ${index + 1};`).join(""));
+  const source = { schemaType: "PROTOBUF", schema, references: [], dependencies: new Map() } as const;
+  assert.match(parseSchema(source, { isStored: true }).canonicalText, /reserved 5100/);
+  assert.throws(() => parseSchema(source, { isStored: true, isLimited: true }), /one may have 5000 fields/);
+});
+
 test("a message with too many fields is refused before it is parsed", () => {
   const fields = Array.from({ length: 5100 }, (_, index) => `bool f${index} = ${index + 1} [json_name = "}"]; // }\n`);
   for (const body of [fields.join(""), fields.map((field, index) => `oneof o${index} { ${field} }`).join("")])

@@ -17,14 +17,17 @@ export interface ProtobufSchema extends ParsedSchema {
   readonly packageName: string;
 }
 
-/** Throws InvalidSchema. Without `isStored` it also refuses field numbers that older registries accepted. */
+/**
+ * Throws InvalidSchema. Without `isStored` it also refuses field numbers that older registries accepted. `isLimited`
+ * refuses messages that take long to parse.
+ */
 export function parseProtobuf(
   { schema, dependencies }: SchemaSource,
-  { isStored = true }: { readonly isStored?: boolean } = {},
+  { isStored = true, isLimited = false }: { readonly isStored?: boolean; readonly isLimited?: boolean } = {},
 ): ProtobufSchema {
   const text = textOf(schema);
   const references = new Map(Array.from(dependencies, ([name, each]) => [name, textOf(each)]));
-  checkMessageSizes([...references.values(), text]);
+  if (isLimited) checkMessageSizes([...references.values(), text]);
   const file = readFiles(text, references);
   const statements = readStatements(text);
   const hasEntries = [text, ...references.values()].some((each) => each.includes("map_entry"));

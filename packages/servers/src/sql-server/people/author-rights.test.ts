@@ -8,14 +8,18 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
+import { Registry } from "@samsa/registry";
+import { ModelTopic, openTestRegistry } from "@samsa/registry/testing";
 import { openService, type Session, type SqlService } from "@samsa/sql";
 import { startNode } from "samsa";
+import { createRegistryServer } from "../../registry-server/server.ts";
+import { signInAt } from "../../registry-server/sign-in.ts";
 import { readRules } from "./read-rules.ts";
 
-const users = { server: "1", anna: "2", ben: "3" };
+const users = { server: "1", anna: "2", ben: "3", cleo: "4" };
 const node = await startNode({
   users,
-  topics: { orders: 1, secrets: 1 },
+  topics: { orders: 1, secrets: 1, drafts: 1, salaries: 1 },
   properties: {
     "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "super.users": "User:samsa-node;User:server",
@@ -24,7 +28,11 @@ const node = await startNode({
   },
 });
 const directory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
+const registry = await openTestRegistry(new ModelTopic());
+const registryServer = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
+const url = await registryServer.listen({ host: "127.0.0.1", port: 0 });
 const service = await openService({
+  registry: { url },
   ...node.clientOptions,
   stateDirectory: directory,
   logger: silentLogger,
@@ -35,6 +43,8 @@ const clients: Kafka[] = [admin];
 after(async () => {
   await service[Symbol.asyncDispose]();
   for (const client of clients) await client.close();
+  await registryServer.close();
+  await registry[Symbol.asyncDispose]();
   await node.stop();
   await rm(directory, { recursive: true, force: true });
 });
@@ -103,4 +113,26 @@ test("permissions decide what people see and do, and a query stops with its auth
   await untilState(ben, "by-ben", /RUNNING/);
   await ben.execute("DROP TABLE ben DELETE TOPIC;", session);
   assert.deepEqual([...(await queriesOf(server)).keys()], ["by-anna"]);
+});
+
+test("a schema id in a statement or a record needs the permission for a subject of that schema", async () => {
+  const cleo = signIn("cleo");
+  const schema = { type: "record", name: "Salary", fields: [{ name: "bonus", type: "int" }] };
+  const value = await new Registry({ url }).avro("salaries-value", schema);
+  await admin.producer({ value }).send("drafts", { value: { bonus: 1 } });
+  await allow("User:cleo", "ALL", "drafts");
+  const create = (more: string) => cleo.execute(`CREATE STREAM drafts WITH (KAFKA_TOPIC='drafts'${more});`, session);
+  const byId = ", VALUE_FORMAT='AVRO', VALUE_SCHEMA_ID=1";
+  const refusal = /no schema with the id 1 that User:cleo may read/;
+  await assert.rejects(create(byId), refusal);
+  await assert.rejects(
+    cleo.execute(`CREATE STREAM c WITH (PARTITIONS=1${byId}) AS SELECT * FROM s;`, session),
+    refusal,
+  );
+  await assert.rejects(create(""), /needs columns/);
+  await allow("User:cleo", "READ", "salaries");
+  for (;;) {
+    const [created] = await create(byId).catch((error: Error) => [assert.match(error.message, refusal)]);
+    if (created !== undefined) return assert.match(created.statementText, /bonus/);
+  }
 });

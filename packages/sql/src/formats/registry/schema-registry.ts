@@ -23,6 +23,8 @@ export interface SchemaRegistry {
   register(subject: string, source: SchemaSource): Promise<void>;
   /** Whether there is a schema with this subject and this id, as far as they are given. */
   has(subject: string | undefined, id: number | undefined): Promise<boolean>;
+  /** Also deleted ones. Empty if there is no such schema. */
+  subjectsOf(id: number): Promise<readonly string[]>;
   delete(subject: string): Promise<void>;
 }
 
@@ -74,6 +76,11 @@ export class RemoteRegistry implements SchemaRegistry {
     const versions = found as readonly { readonly subject?: string }[] | undefined;
     if (versions === undefined) return false;
     return id === undefined || subject === undefined || versions.some((each) => each.subject === subject);
+  }
+
+  async subjectsOf(id: number): Promise<readonly string[]> {
+    const subjects = await this.#request("GET", `/schemas/ids/${id}/subjects?deleted=true`).catch(ignoreMissing);
+    return (subjects ?? []) as readonly string[];
   }
 
   async delete(subject: string): Promise<void> {

@@ -61,8 +61,8 @@ export class Subject {
       const write = typedWriter(this.typeOf(stored), columns, isWrapped);
       const { encoder, prefix } = writingOf(stored, { message: this.#settings.fullName });
       const slab = new Slab();
-      this.#write = (row: Row, from) =>
-        !isWrapped && (row[from] ?? null) === null ? null : encoder.encode(write(row, from), prefix, slab);
+      this.#write = (row: Row, from, report) =>
+        !isWrapped && (row[from] ?? null) === null ? null : encoder.encode(write(row, from, report), prefix, slab);
     } catch (error) {
       const reason = Error.isError(error) ? error.message : String(error);
       throw new Error(`The columns do not fit the schema of ${this.name}: ${reason}.`);
@@ -92,10 +92,10 @@ export class Subject {
       decode: isJson
         ? this.#jsonReader(columns, isWrapped, options)
         : (bytes, row, from, origin) => read(this.documentOf(bytes, origin), row, from),
-      encode: (row, from) => {
+      encode: (row, from, report) => {
         if (this.#write === undefined)
           throw new SchemaNotReady("its schema has not been fetched from the registry yet");
-        return this.#write(row, from);
+        return this.#write(row, from, report);
       },
     };
   }

@@ -29,7 +29,7 @@ export function protobufNosrFormat(
       if (readMessage === undefined) readColumns(plain, row, from);
       else row[from] = readMessage(plain);
     },
-    encode: (row, from) =>
-      !isWrapped && (row[from] ?? null) === null ? null : encoder.encode(write(row, from), noPrefix, slab),
+    encode: (row, from, report) =>
+      !isWrapped && (row[from] ?? null) === null ? null : encoder.encode(write(row, from, report), noPrefix, slab),
   };
 }

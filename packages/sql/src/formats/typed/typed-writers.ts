@@ -4,6 +4,7 @@ import { convert, encoder, mismatch, orThrow, type Type } from "@samsa/values";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { alignedType, fieldsOfColumns } from "./aligned-types.ts";
+import { lostNullsCheck } from "./lost-nulls.ts";
 import { typeOfSql } from "./sql-types.ts";
 
 /**
@@ -14,7 +15,7 @@ export function typedWriter(
   schema: AnnotatedType,
   columns: readonly StructField[],
   isWrapped: boolean,
-): (row: Row, from: number) => unknown {
+): (row: Row, from: number, report?: (misfit: string) => void) => unknown {
   const struct: SqlType = { kind: "STRUCT", fields: columns };
   const whole = isWrapped ? struct : (columns[0]?.type ?? struct);
   const [own, target] = [typeOfSql(whole), alignedType(schema, whole)];
@@ -23,9 +24,12 @@ export function typedWriter(
   const reason = unmatchedField(whole, target, "") ?? mismatch(own, target);
   if (reason !== undefined) throw new Error(reason);
   const [toTarget, encode, withoutNulls] = [convert(own, target), encoder(target), omitNulls(target)];
-  return (row, from) => {
+  const checkNulls = lostNullsCheck(whole, target, isWrapped ? "" : columns[0]?.name);
+  return (row, from, report) => {
     const value = isWrapped ? row.slice(from, from + columns.length) : (row[from] ?? null);
-    return withoutNulls(encode(orThrow(toTarget(value))));
+    const plain = withoutNulls(encode(orThrow(toTarget(value))));
+    if (report !== undefined) checkNulls?.(value, report);
+    return plain;
   };
 }
 

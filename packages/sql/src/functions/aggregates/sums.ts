@@ -1,14 +1,14 @@
 /**
- * COUNT, SUM and AVG. Integers and DECIMAL are summed exactly. Integers overflow as in expressions. The state of a
- * DECIMAL sum has more digits than its result, so a sum that does not fit fails without losing a row.
+ * COUNT, SUM and AVG. The state has the exact sum of integers and DECIMALs, so no row is lost while it does not fit the
+ * result. An integer result then overflows as in ksqlDB, and a DECIMAL is NULL. Both are reported.
  */
 
-import { decimalText, powerOfTen } from "@samsa/values";
-import { type BigintValue, bigintOperators } from "../../values/bigints.ts";
+import { decimalText, integerOf, powerOfTen } from "@samsa/values";
+import { type BigintValue, intOfBigint, wrappedBigint } from "../../values/bigints.ts";
 import { doubleOfDecimal } from "../../values/decimals.ts";
-import { type SqlType, typeText } from "../../values/sql-type.ts";
+import { type DecimalSqlType, type SqlType, typeText } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
-import { type AggregateFunction, aggregate, typedAggregate } from "../sql-function.ts";
+import { type AggregateFunction, type Aggregator, aggregate, typedAggregate } from "../sql-function.ts";
 
 /** Addition and subtraction of one type. */
 interface Arithmetic {
@@ -17,12 +17,16 @@ interface Arithmetic {
   minus(one: never, other: never): SqlValue;
 }
 
-const ofInts: Arithmetic = {
+function integerSum(one: BigintValue, other: BigintValue): BigintValue {
+  const sum = typeof one === "number" && typeof other === "number" ? one + other : Number.NaN;
+  return Number.isSafeInteger(sum) ? sum : integerOf(BigInt(one) + BigInt(other));
+}
+
+const ofIntegers: Arithmetic = {
   zero: 0,
-  plus: (one: number, other: number) => (one + other) | 0,
-  minus: (one: number, other: number) => (one - other) | 0,
+  plus: integerSum,
+  minus: (one: BigintValue, other: BigintValue) => integerSum(one, -other),
 };
-const ofBigints: Arithmetic = { zero: 0, plus: bigintOperators["+"], minus: bigintOperators["-"] };
 const ofDecimals: Arithmetic = {
   zero: 0n,
   plus: (one: bigint, other: bigint) => one + other,
@@ -35,14 +39,27 @@ const ofDoubles: Arithmetic = {
 };
 
 function arithmeticOf(type: SqlType | undefined): Arithmetic {
-  if (type?.kind === "INT") return ofInts;
-  if (type?.kind === "BIGINT") return ofBigints;
+  if (type?.kind === "INT" || type?.kind === "BIGINT") return ofIntegers;
   return type?.kind === "DECIMAL" ? ofDecimals : ofDoubles;
 }
 
+function resultOf(type: SqlType): Pick<Aggregator, "result" | "misfit"> {
+  if (type.kind === "DECIMAL") return { result: decimalResult(type) };
+  if (type.kind !== "INT" && type.kind !== "BIGINT") return { result: (sum) => sum };
+  const result = (sum: SqlValue): BigintValue => {
+    if (type.kind === "INT") return intOfBigint(sum as BigintValue);
+    return typeof sum === "bigint" ? wrappedBigint(sum) : (sum as number);
+  };
+  const wider = type.kind === "INT" ? "BIGINT" : "DECIMAL(38, 0)";
+  const misfit = (sum: SqlValue): string | undefined =>
+    result(sum) === sum
+      ? undefined
+      : `The sum ${sum} does not fit ${type.kind}, so it is ${result(sum)}. CAST the argument to ${wider}.`;
+  return { result, misfit };
+}
+
 /** The returned function throws if the sum has more digits than the type. */
-function resultOf(type: SqlType): (sum: SqlValue) => SqlValue {
-  if (type.kind !== "DECIMAL") return (sum) => sum;
+function decimalResult(type: DecimalSqlType): (sum: SqlValue) => SqlValue {
   const limit = powerOfTen(type.precision);
   return (sum) => {
     const digits = sum as bigint;
@@ -68,7 +85,7 @@ const sums: readonly AggregateFunction[] = numberTypes.map((type) =>
         add: (sum, value: SqlValue) => (value === null ? sum : plus(sum as never, value as never)),
         subtract: (sum, value: SqlValue) => (value === null ? sum : minus(sum as never, value as never)),
         merge: (one, other) => plus(one as never, other as never),
-        result: resultOf(result),
+        ...resultOf(result),
       };
     },
     { description: "The sum of the values." },
@@ -89,7 +106,7 @@ const sumsOfLists: readonly AggregateFunction[] = numberTypes.map((type) =>
         add: (sum, list: Row | null) => all(sum, list, plus),
         subtract: (sum, list: Row | null) => all(sum, list, minus),
         merge: (one, other) => plus(one as never, other as never),
-        result: resultOf(result),
+        ...resultOf(result),
       };
     },
     { description: "The sum of all items of the arrays." },
@@ -105,8 +122,7 @@ const averages: readonly AggregateFunction[] = numberTypes.map((type) =>
     [type],
     "DOUBLE",
     ({ arguments: [own] }) => {
-      // The sum needs a wider type than the values.
-      const { zero, plus, minus } = arithmeticOf(own?.kind === "INT" ? { kind: "BIGINT" } : own);
+      const { zero, plus, minus } = arithmeticOf(own);
       return {
         initial: (): Average => [zero, 0],
         add: (average, value: SqlValue): Average =>

@@ -3,7 +3,7 @@ import { bufferOf } from "@samsa/values";
 import type { Key } from "../../graph/flow.ts";
 import { type ProcessingLog, reasonOf } from "../../graph/graph-context.ts";
 import { keyBytes, prepareSchemas, type RecordHeader } from "../../graph/row-reader.ts";
-import { type Change, SourceChanges } from "../../graph/source-changes.ts";
+import { type Change, isTruncated, type Position, SourceChanges } from "../../graph/source-changes.ts";
 import { hasForeignKeys, sourceKeys } from "../../graph/source-keys.ts";
 import type { Read } from "../../plan/steps.ts";
 import type { Source } from "../../sources/source.ts";
@@ -46,7 +46,7 @@ function changeReader(
   step: Read,
   log: ProcessingLog,
   previous?: (key: Key) => Row | undefined,
-): (batch: readonly StoredRecord[], apply: (change: Change) => void) => Promise<void> {
+): (batch: readonly StoredRecord[], apply: (change: Change, position: Position) => void) => Promise<void> {
   const changes = new SourceChanges(step, log);
   const keys = keyBytes(step.source.window);
   return async (batch, apply) => {
@@ -65,23 +65,30 @@ function changeReader(
       const timeMs = changes.timeOf({ key, value, timestamp, headers });
       const change =
         timeMs < 0 ? undefined : changes.changeOf({ key, value, timestamp: timeMs, headers }, stored, previous);
-      if (change !== undefined) apply(change);
+      if (change !== undefined) apply(change, stored);
     }
   };
 }
 
 /** Such keys are only known after decoding, and a row may depend on the one before it. */
 async function latestRows(step: Read, records: Batches, log: ProcessingLog): Promise<Row[]> {
-  const latest = new Map<string, Row>();
+  const latest = new Map<string, Position & { readonly row: Row }>();
   const keys = keyBytes(step.source.window);
   const textOf = (key: Key): string => latin1(keys.encode(key));
-  const changesOf = changeReader(step, log, (key) => latest.get(textOf(key)));
+  const changesOf = changeReader(step, log, (key) => latest.get(textOf(key))?.row);
+  const truncate = (position: Position): void => {
+    for (const [key, each] of latest) if (isTruncated(each, position)) latest.delete(key);
+    if (latest.size === 0) return;
+    const reason = `The table was truncated. Rows of other partitions with the same timestamp remain: ${latest.size}.`;
+    log({ doing: `reading a record of ${step.source.topic}`, reason });
+  };
   for await (const batch of records)
-    await changesOf(batch, (change) => {
-      if (change === "truncate") latest.clear();
-      else if (change.key !== null) update(latest, textOf(change.key), change.row, step.source);
+    await changesOf(batch, (change, { partition, timestamp }) => {
+      if (change === "truncate") truncate({ partition, timestamp });
+      else if (change.key !== null)
+        update(latest, textOf(change.key), change.row && { row: change.row, partition, timestamp }, step.source);
     });
-  return [...latest.values()];
+  return Array.from(latest.values(), ({ row }) => row);
 }
 
 async function latestRecords(source: Source, records: Batches): Promise<StoredRecord[]> {

@@ -1,5 +1,5 @@
 /**
- * Errors in single rows of a query, which are skipped or get NULL while the query continues. The last ones are kept for
+ * Errors in single rows of a query, which are skipped or changed while the query continues. The last ones are kept for
  * EXPLAIN. Logging is rate-limited, since a topic may have a million invalid rows.
  */
 import type { Clock, Logger } from "@samsa/env";
@@ -63,7 +63,7 @@ export class QueryProblems {
     if (this.#count === 0) return undefined;
     const lines = this.#last.map(({ doing, reason, times }) => `  ${doing}: ${reason}${timesText(times)}`);
     const total = this.#count === 1 ? "1 error has" : `${this.#count} errors have`;
-    return [`${total} skipped a record or made a value NULL:`, ...lines].join("\n");
+    return [`${total} skipped a record or changed a value:`, ...lines].join("\n");
   }
 
   /** Also passes further log lines to `listener`, with the same rate limit. */

@@ -31,10 +31,14 @@ export interface InferenceContext {
 
 /** Returns other statements unchanged. Rejects with a Refusal if nothing can be inferred. */
 export async function inferSource(statement: Statement, context: InferenceContext): Promise<Statement> {
-  if (statement.type !== "create source" || statement.query !== undefined) return statement;
+  if (statement.type !== "create source") return statement;
   if (statement.isIfNotExists && context.catalogue.sources.has(statement.name.name)) return statement;
   try {
-    return await completed(statement, readSourceProperties(statement.properties), context);
+    const given = readSourceProperties(statement.properties);
+    // This checks the user's permissions. Later steps have those of the server.
+    for (const id of [given.keySchemaId, given.valueSchemaId])
+      if (id !== undefined) await context.formats.registry?.fetch(id);
+    return statement.query === undefined ? await completed(statement, given, context) : statement;
   } catch (error) {
     throw error instanceof Refusal || !Error.isError(error) ? error : new Refusal(statement.name, error.message);
   }

@@ -52,7 +52,13 @@ for (const format of ["AVRO", "PROTOBUF", "JSON_SR"])
     const text = `CREATE STREAM ${name} (${columns}, price DECIMAL(9, 2)) WITH (KAFKA_TOPIC='${name}', PARTITIONS=1, FORMAT='${format}');`;
     const values = `'a', true, -7, 9007199254740993, 1.5, 'Oslo', 'AQI=', '2026-12-22', '07:30:00', '2026-12-22T07:30:00', ARRAY['x', 'y'], STRUCT(x := 1, y := 'z'), MAP('k' := 5), -12.30`;
     await db.run([text] as never);
-    await db.run([`INSERT INTO ${name} VALUES (${values}); INSERT INTO ${name} (id) VALUES ('b');`] as never);
+    const results = await db.run([
+      `INSERT INTO ${name} VALUES (${values}); INSERT INTO ${name} (id) VALUES ('b');`,
+    ] as never);
+    assert.deepEqual(
+      results.flatMap(({ warnings }) => warnings.map(({ message }) => message.split(" ")[0])),
+      format === "PROTOBUF" ? ["TAGS", "COUNTS"] : [],
+    );
     const copy = `copy_${format}`;
     await db.run([`CREATE STREAM ${copy} AS SELECT * FROM ${name};`] as never);
     const rows: object[] = [];

@@ -1,0 +1,41 @@
+/** The schema registry as an authenticated user sees it. The server's own login there may read all schemas. */
+import { schemasTopicDefault, topicOfSubject } from "@samsa/registry/api";
+import type { SchemaKey, SchemaRegistry } from "../formats/registry/schema-registry.ts";
+import type { Person } from "./person.ts";
+
+/**
+ * `fetch` requires DESCRIBE on the topic of one of the schema's subjects, as the registry does. A GUID is a hash of the
+ * schema, so it cannot be guessed. The result caches the permissions, and is meant for one request.
+ */
+export function readableSchemas(registry: SchemaRegistry, { principal, kafka }: Person): SchemaRegistry {
+  const verdicts = new Map<SchemaKey, Promise<boolean>>();
+  const isReadable = async (id: number): Promise<boolean> => {
+    const subjects = await registry.subjectsOf(id);
+    const topics = new Set(subjects.map((subject) => topicOfSubject(subject) ?? schemasTopicDefault));
+    const own = topics.size === 0 ? [] : await kafka.admin().acls.ownOperations([...topics]);
+    // Only users who may describe a topic learn that it does not exist.
+    return own.some(
+      ({ operations, error }) => operations?.has("DESCRIBE") || error?.code === "UNKNOWN_TOPIC_OR_PARTITION",
+    );
+  };
+  return {
+    isConfigured: registry.isConfigured,
+    load: (key) => registry.load(key),
+    get: (key) => registry.get(key),
+    latest: (subject) => registry.latest(subject),
+    register: (subject, source) => registry.register(subject, source),
+    has: (subject, id) => registry.has(subject, id),
+    subjectsOf: (id) => registry.subjectsOf(id),
+    delete: (subject) => registry.delete(subject),
+    async fetch(key) {
+      if (typeof key === "string") return registry.fetch(key);
+      const verdict = verdicts.get(key) ?? isReadable(key);
+      if (verdicts.size < verdictsMax) verdicts.set(key, verdict);
+      if (await verdict) return registry.fetch(key);
+      throw new Error(`The registry has no schema with the id ${key} that ${principal} may read.`);
+    },
+  };
+}
+
+/** The records of a topic can name any number of ids. */
+const verdictsMax = 1000;
