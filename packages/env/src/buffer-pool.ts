@@ -65,13 +65,13 @@ class ClassedBufferPool implements BufferPool {
   }
 
   #allocate(sizeInBytes: number): Buffer {
-    if (this.bytesHeld + sizeInBytes > this.#bytesMax) this.#letGoPooled(this.bytesHeld + sizeInBytes - this.#bytesMax);
+    if (this.bytesHeld + sizeInBytes > this.#bytesMax) this.#evictPooled(this.bytesHeld + sizeInBytes - this.#bytesMax);
     this.bytesHeld += sizeInBytes;
     return Buffer.allocUnsafeSlow(sizeInBytes);
   }
 
   /** Frees unused buffers, largest first, to make room for other sizes. */
-  #letGoPooled(bytes: number): void {
+  #evictPooled(bytes: number): void {
     let left = bytes;
     for (let index = classCount - 1; index >= 0 && left > 0; index--) {
       const free = this.#free[index];

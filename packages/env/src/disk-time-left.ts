@@ -1,7 +1,8 @@
 /**
- * How long the disks of the log directories last. While an object store is away, retention waits, and the disks fill.
+ * How long the disks of the log directories last. While an object store is unavailable, retention waits, and the disks
+ * fill.
  *
- * Invariant: the rate is that of the last ten minutes at most, whoever fills the disk.
+ * Invariant: the rate is that of the last ten minutes at most, whichever process fills the disk.
  */
 import type { Logger } from "./logger.ts";
 import type { World } from "./world.ts";
@@ -25,7 +26,7 @@ export interface DiskTimeLeftOptions {
   readonly directories: () => readonly string[];
   /** What warnings begin with. */
   readonly problem: string;
-  /** Logged when a trouble with a warning is over. */
+  /** Logged when a problem that caused a warning has ended. */
   readonly recovery?: string;
 }
 
@@ -33,7 +34,7 @@ export class DiskTimeLeft {
   readonly #options: DiskTimeLeftOptions;
   /** By directory, oldest first. */
   readonly #samples = new Map<string, Sample[]>();
-  /** What the last warning said; undefined without a trouble. */
+  /** The estimate in the last warning; undefined if there is no problem. */
   #warnedSecondsLeft: number | undefined;
 
   constructor(options: DiskTimeLeftOptions) {
@@ -51,7 +52,7 @@ export class DiskTimeLeft {
     return first && `the disk of ${first.directory} is full in ${inWords(first.secondsLeft)}`;
   }
 
-  /** Called regularly. During a trouble, warns at once, and whenever half of the remaining time is over. */
+  /** Called regularly. During a problem, warns at once, and whenever half of the remaining time is over. */
   async check({ isFailing }: { readonly isFailing: boolean }): Promise<void> {
     const { logger, problem, recovery } = this.#options;
     await this.#measure();

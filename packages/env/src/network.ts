@@ -83,7 +83,7 @@ export interface TlsOptions extends TlsSettings {
 /** The TLS settings of a listener. */
 export interface TlsListenerOptions extends TlsSettings {
   /**
-   * Whether clients are asked for a certificate, and whether they must have one. An untrusted certificate is always
+   * Whether a client certificate is requested, and whether they must have one. An untrusted certificate is always
    * refused.
    */
   readonly clientAuth: "none" | "requested" | "required";
@@ -123,7 +123,7 @@ export interface Network {
   connect(address: Destination, owner: ConnectionOwner): Connection;
   /**
    * Calls `listener` whenever connections may have ended without notice, because the device was asleep or has changed
-   * its network, and somebody is there again. Returns a function that ends this. Undefined if nothing reports it.
+   * its network, and the user is back. Returns a function that ends this. Undefined if nothing reports it.
    */
   watch?(listener: () => void): () => void;
   /** Resolves a host name; prefers IPv4, as Java does. Rejects with the platform's error if the name is unknown. */

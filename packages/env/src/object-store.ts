@@ -6,8 +6,8 @@
  */
 
 /**
- * `missing`: there is no such object. `refused`: the store does not accept the request, and a retry is useless until
- * somebody changes a setting. `unavailable`: a retry may succeed.
+ * `missing`: there is no such object. `refused`: the store does not accept the request, and a retry is useless until a
+ * setting is changed. `unavailable`: a retry may succeed.
  */
 export type ObjectStoreProblem = "missing" | "refused" | "unavailable";
 
@@ -54,12 +54,12 @@ export interface StoredObject {
 }
 
 export interface ObjectStore {
-  /** The place for messages: a folder's path, or a URL. */
+  /** The location for messages: a folder's path, or a URL. */
   readonly place: string;
   put(key: string, content: ObjectContent): Promise<void>;
   /**
    * Writes the object unless there is one with this key. Returns false if there is one. It can be the caller's own: if
-   * an answer was lost, the object is there, and the retry finds it.
+   * a response was lost, the object is there, and the retry finds it.
    */
   putNew(key: string, content: Buffer): Promise<boolean>;
   /** Returns the bytes from `from` up to `to` (exclusive), or up to the end of the object if that comes first. */

@@ -93,18 +93,18 @@ class Model {
       case "stop":
         await t.restart({ recoveryPoint: 0 });
         this.#flushedOffset = this.#endOffset;
-        return this.#startAnew();
+        return this.#restartLog();
       case "kill":
         await t.kill();
-        return this.#startAnew();
+        return this.#restartLog();
       case "crash":
         await t.crash();
         this.#mayHaveLost();
-        return this.#startAnew();
+        return this.#restartLog();
       case "tear":
         await this.#tear(next.bytes);
         this.#mayHaveLost({ torn: true });
-        return this.#startAnew();
+        return this.#restartLog();
       case "truncate":
         return this.#truncate(this.#offsetAt(next.at));
       case "raise":
@@ -201,7 +201,7 @@ class Model {
    * After a restart, the log start offset is that of a segment, because only the store's checkpoint contains the exact
    * one.
    */
-  #startAnew(): void {
+  #restartLog(): void {
     const { logStartOffset, logEndOffset } = this.#t.log;
     assert(logStartOffset <= this.#startOffset);
     this.#startOffset = logStartOffset;

@@ -214,7 +214,7 @@ export class PartitionLog {
     state.isConfigKnown = true;
     if (state.isTiered !== config.remoteStorageEnable) this.#start.setTiered(config.remoteStorageEnable);
     if (!state.isCopied) state.holds.delete(remoteStorageHolder);
-    // Nothing may be deleted before somebody has found out what was copied.
+    // Nothing may be deleted before it is known what was copied.
     else if (!state.holds.has(remoteStorageHolder)) state.holds.set(remoteStorageHolder, 0);
   }
 
@@ -349,7 +349,7 @@ export class PartitionLog {
 
   /** Makes everything written so far durable. Never calls back synchronously. */
   flush(done: (error: FileSystemError | undefined) => void): void {
-    if (this.#changes.isLetGo) {
+    if (this.#changes.isClosed) {
       this.#state.context.world.clock.defer(() => done(closedFileError("sync", this.#state.directory)));
       return;
     }
@@ -481,7 +481,7 @@ export class PartitionLog {
       await swapDirectories(state, future.#state, handOver.directories);
       left = state.segments.all;
       state.moveTo(future.#state, handOver.context);
-      future.#changes.isLetGo = true;
+      future.#changes.isClosed = true;
       future.#state.isClosed = true;
       state.isNameDurable = false;
       handOver.done();
@@ -530,7 +530,7 @@ export class PartitionLog {
       try {
         if (this.#state.failure === undefined) await this.#finish();
       } finally {
-        await this.#letGo();
+        await this.#releaseResources();
       }
     };
     await this.#compaction
@@ -561,17 +561,17 @@ export class PartitionLog {
 
   /** Closes the log without making it durable, because the partition is about to be removed. */
   async abandon(): Promise<void> {
-    if (this.#changes.isLetGo) return;
+    if (this.#changes.isClosed) return;
     this.#state.isClosed = true;
-    await this.#compaction.without(() => this.#changes.alone(() => this.#letGo()));
+    await this.#compaction.without(() => this.#changes.alone(() => this.#releaseResources()));
   }
 
   /**
    * Afterwards no operation of this partition uses its directory. That includes reads and searches, because closing a
    * file waits for its pins.
    */
-  async #letGo(): Promise<void> {
-    this.#changes.isLetGo = true;
+  async #releaseResources(): Promise<void> {
+    this.#changes.isClosed = true;
     await this.#appends.settled();
     await this.#removal.stop();
     await this.#flusher.drain();

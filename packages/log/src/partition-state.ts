@@ -198,8 +198,8 @@ export class PartitionState {
 
   /**
    * Finishes the active segment and starts a new one for `batch`. The new one starts at the end of the log, even if
-   * offsets are missing before the batch: after a restart, a gap between two segments could not be told from data loss.
-   * Throws `FileSystemError`.
+   * offsets are missing before the batch: after a restart, a gap between two segments could not be distinguished from
+   * data loss. Throws `FileSystemError`.
    */
   roll(batch: { readonly baseOffset: number; readonly lastOffset: number }): Segment {
     const old = this.segments.active;

@@ -167,12 +167,12 @@ export class DecodeSource {
   #taggedField(field: FieldSchema): string[] {
     const { flexibleFrom, versions } = this.#message;
     const flexible = { lowest: Math.max(flexibleFrom, versions.lowest), highest: versions.highest };
-    const lawful = conditionByVersion(flexible, (version) => isTagged(field, version));
-    const lawfulVersions = this.#versionsWhere((version) => isTagged(field, version));
-    const assignments = statementsByVersion(lawfulVersions, (version) => this.#taggedAssignment(field, version));
+    const valid = conditionByVersion(flexible, (version) => isTagged(field, version));
+    const validVersions = this.#versionsWhere((version) => isTagged(field, version));
+    const assignments = statementsByVersion(validVersions, (version) => this.#taggedAssignment(field, version));
     return [
       `case ${field.tag}: {`,
-      ...(lawful === "true" ? [] : [`  if (!(${lawful})) throw tagRefused(tag, version);`]),
+      ...(valid === "true" ? [] : [`  if (!(${valid})) throw tagRefused(tag, version);`]),
       ...indent(assignments),
       `  reader.checkTaggedFieldEnd(end, ${quoted(field.name)});`,
       "  break;",

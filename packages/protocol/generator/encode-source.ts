@@ -155,11 +155,11 @@ export class EncodeSource {
   }
 
   #taggedField(field: FieldSchema): string[] {
-    const lawful: number[] = [];
+    const valid: number[] = [];
     for (let version = this.#versions.lowest; version <= this.#versions.highest; version++) {
-      if (isTagged(field, version)) lawful.push(version);
+      if (isTagged(field, version)) valid.push(version);
     }
-    const range = { lowest: Math.min(...lawful), highest: Math.max(...lawful) };
+    const range = { lowest: Math.min(...valid), highest: Math.max(...valid) };
     const statements = statementsByVersion(range, (version) => this.#write(field, version));
     const size = fixedSize(field.type.kind);
     if (size !== undefined) return [`writer.uvarint(${field.tag});`, `writer.uvarint(${size});`, ...statements];

@@ -26,7 +26,7 @@ export function generate(): Files {
   ]);
 }
 
-/** Returns the existing files in the places that `generate` fills. */
+/** Returns the existing files in the folders that `generate` fills. */
 export function presentFiles(): Files {
   const paths = generatedFolders
     .filter((folder) => existsSync(join(packageFolder, folder)))

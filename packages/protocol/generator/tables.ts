@@ -18,7 +18,7 @@ interface ConfigFacts {
 
 const header = (file: string): string => `// Generated from facts/${file} by packages/protocol/generator; do not edit.`;
 
-/** Returns an object literal with unquoted keys, as the formatter wants it. */
+/** Returns an object literal with unquoted keys, as the formatter requires. */
 function literal(value: object): string {
   const entries = Object.entries(value).map(([key, each]) => `${key}: ${JSON.stringify(each)}`);
   return `{ ${entries.join(", ")} }`;

@@ -18,7 +18,7 @@ const twiceEvery = 8;
 const marginBytes = 64;
 
 /** A reader that checks every length passed to the decoders against the remaining bytes. */
-class WatchfulReader extends Reader {
+class BoundsCheckingReader extends Reader {
   elements = 0;
 
   #allow(length: number, elementBytesMin: number): number {
@@ -59,7 +59,7 @@ interface Outcome {
 function decodeInside(frame: CorpusFrame, body: Buffer, around: number): Outcome {
   const whole = Buffer.alloc(body.length + 2 * marginBytes, around);
   body.copy(whole, marginBytes);
-  const reader = new WatchfulReader(whole, marginBytes, marginBytes + body.length);
+  const reader = new BoundsCheckingReader(whole, marginBytes, marginBytes + body.length);
   try {
     const message = frame.codec.decode(reader, frame.version);
     assert.ok(reader.position <= reader.end);

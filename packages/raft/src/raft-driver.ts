@@ -52,7 +52,7 @@ const transitions = channel("samsa:raft:transition");
 /** How often old snapshots are deleted, as in Kafka. */
 const cleaningIntervalMs = 60_000;
 /** How long a stopping leader tries to notify the others, which would otherwise wait for their fetch timeout. */
-const farewellMsMax = 1000;
+const resignationMsMax = 1000;
 /** The resolution of the random number. */
 const chances = 1_000_000;
 
@@ -60,7 +60,7 @@ const chances = 1_000_000;
 export interface QuorumOptions {
   readonly clusterId: string;
   readonly network: QuorumNetwork;
-  /** `controller.quorum.bootstrap.servers`: the nodes to ask for the leader. */
+  /** `controller.quorum.bootstrap.servers`: the nodes to query for the leader. */
   readonly bootstrapServers: readonly Pick<Endpoint, "host" | "port">[];
   readonly timings: ElectionTimings & { readonly retryBackoffMs: number };
   /** Whether this controller adds itself to the voters (`controller.quorum.auto.join.enable`). */
@@ -326,7 +326,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
     await this.#pipeline.idle();
     this.#take({ type: "resign" });
     await this.#queue.idle();
-    await this.#member?.farewell(farewellMsMax);
+    await this.#member?.farewell(resignationMsMax);
     this.#deadline?.timer.cancel();
     this.#member?.close();
     await this.#queue.idle();

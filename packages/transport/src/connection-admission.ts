@@ -28,7 +28,7 @@ interface CountedListener {
   /** Closes the connection that has been idle for the longest time. Returns false if there is none. */
   closeIdlest(): boolean;
   /** Admits waiting connections while the limits allow it. */
-  letWaitingIn(): void;
+  admitWaiting(): void;
 }
 
 /** The counts that several listeners share. */
@@ -59,7 +59,7 @@ export class ConnectionCounts {
   }
 
   offerSlots(): void {
-    for (const listener of this.#listeners) listener.letWaitingIn();
+    for (const listener of this.#listeners) listener.admitWaiting();
   }
 }
 

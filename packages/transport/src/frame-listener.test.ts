@@ -192,10 +192,10 @@ test("connections over max.connections wait in arrival order until another one c
   for (let index = 0; index < 3; index++) {
     const client = await connect(world, listener.port);
     const response = served(client).then(() => responded.push(index));
-    clients.push({ client, answer: response });
+    clients.push({ client, response: response });
     if (index === 0) await response;
   }
-  for (const { client, answer: response } of clients) {
+  for (const { client, response: response } of clients) {
     await response;
     assert.strictEqual(listener.connectionCount, 1);
     client.close();

@@ -128,18 +128,18 @@ export async function listenForFrames(
   const connections = new Set<ServerConnection>();
   const waiting = new WaitingConnections();
   const kept = new DelayedCloses(world.clock);
-  const letWaitingIn = () => {
+  const admitWaiting = () => {
     while (fullness() === undefined && waiting.letIn(ownerOf));
   };
-  const door = new ConnectionThrottle(world.clock, options.pace, letWaitingIn);
+  const throttle = new ConnectionThrottle(world.clock, options.pace, admitWaiting);
   const fullness = () =>
-    door.isShut ? "the rate of new connections exceeds max.connection.creation.rate" : shared.admission.fullness;
+    throttle.isShut ? "the rate of new connections exceeds max.connection.creation.rate" : shared.admission.fullness;
   const ownerOf = (connection: Connection): ConnectionOwner => {
     const keptMs = options.pace?.refusedMs(connection.remoteAddress) ?? 0;
     if (keptMs > 0) return kept.keep(connection, keptMs);
     const refusal = shared.admission.admit(connection.remoteAddress);
     if (refusal !== undefined) return new RefusedConnection(world.logger, connection, refusal);
-    door.letIn();
+    throttle.letIn();
     return new ServerConnection(shared, connection, accept);
   };
   const shared: Shared = {
@@ -150,7 +150,7 @@ export async function listenForFrames(
     admission: new ConnectionAdmission(options.counts, options.limits, {
       isBetweenBrokers: options.isBetweenBrokers,
       closeIdlest: () => closeIdlest(world, connections),
-      letWaitingIn,
+      admitWaiting,
     }),
     idle: new IdleConnections(world.clock, options.idleMsMax),
     connections,
@@ -175,7 +175,7 @@ export async function listenForFrames(
     renewTls: (options) => listener.renewTls(options),
     close() {
       shared.idle.stop();
-      door.close();
+      throttle.close();
       kept.close();
       waiting.close();
       return listener.close();

@@ -46,7 +46,7 @@ const mutants: readonly ClusterMutant[] = [
     seeds: 20,
   },
   {
-    name: "skip the truncation of what diverges",
+    name: "skip the truncation of a diverging log",
     changes: [
       {
         file: "packages/broker/src/fetching/fetch-read.ts",
@@ -58,7 +58,7 @@ const mutants: readonly ClusterMutant[] = [
     seeds: 20,
   },
   {
-    name: "leave a crashed broker alone in the in-sync sets, and let it lead with an empty disk",
+    name: "keep a crashed broker in the ISR, and let it lead with an empty disk",
     changes: [
       {
         file: "packages/metadata/src/brokers/broker-heartbeats.ts",
@@ -75,7 +75,7 @@ const mutants: readonly ClusterMutant[] = [
     seeds: 40,
   },
   {
-    name: "send a batch again under new numbers",
+    name: "retry a batch with new sequence numbers",
     changes: [
       {
         file: "packages/client/src/producer/sending/partition-queue.ts",
@@ -87,7 +87,7 @@ const mutants: readonly ClusterMutant[] = [
     seeds: 20,
   },
   {
-    name: "ask the cluster without a pause",
+    name: "send requests without a backoff",
     changes: [
       {
         file: "packages/client/src/cluster/metadata-source.ts",
@@ -104,7 +104,7 @@ const mutants: readonly ClusterMutant[] = [
     seeds: 20,
   },
   {
-    name: "end the loop for one error of one partition",
+    name: "stop the loop after one partition's error",
     changes: [
       {
         file: "packages/client/src/consumer/reading/fetcher.ts",

@@ -26,7 +26,7 @@ export const mutants: readonly Mutant[] = [
         to: "this.#clock.setTimer(3, this.#write);",
       },
     ],
-    caughtBy: "what is acknowledged survives a kill",
+    caughtBy: "acknowledged records survive a kill",
   },
   {
     name: "skip the CRC check of an append",
@@ -37,7 +37,7 @@ export const mutants: readonly Mutant[] = [
         to: "",
       },
     ],
-    caughtBy: "a batch with a wrong CRC is refused",
+    caughtBy: "a batch with a wrong CRC is rejected",
   },
   {
     name: "skip the CRC check at start",
@@ -48,7 +48,7 @@ export const mutants: readonly Mutant[] = [
         to: "return undefined;",
       },
     ],
-    caughtBy: "after a kill the log is cut at a flipped bit",
+    caughtBy: "recovery truncates the log at a flipped bit",
   },
   {
     name: "skip the truncation at start",
@@ -59,10 +59,10 @@ export const mutants: readonly Mutant[] = [
         to: "",
       },
     ],
-    caughtBy: "after a kill garbage at the end is cut",
+    caughtBy: "recovery truncates garbage at the end of the log",
   },
   {
-    name: "keep segments behind a cut",
+    name: "keep the segments after a truncation",
     changes: [
       {
         file: `${log}/recovery/load-partition.ts`,
@@ -70,10 +70,10 @@ export const mutants: readonly Mutant[] = [
         to: "const dropped = segments.removeFrom(segments.all.length);",
       },
     ],
-    caughtBy: "segments behind a cut go",
+    caughtBy: "recovery deletes the segments after a truncation",
   },
   {
-    name: "accept offsets that go back at start",
+    name: "accept decreasing offsets at start",
     changes: [
       {
         file: `${log}/batches/batch-check.ts`,
@@ -86,10 +86,10 @@ export const mutants: readonly Mutant[] = [
         to: "if (lastOffset < 0)",
       },
     ],
-    caughtBy: "after a kill stale batches at the end are cut",
+    caughtBy: "recovery truncates stale batches at the end of the log",
   },
   {
-    name: "drop the fifth sequence",
+    name: "remember only four batches per producer",
     changes: [
       {
         file: `${log}/producers/producer-entry.ts`,
@@ -97,10 +97,10 @@ export const mutants: readonly Mutant[] = [
         to: "const batchesKeptMax = 4;",
       },
     ],
-    caughtBy: "the last five batches of a producer are known, after a kill too",
+    caughtBy: "duplicates of a producer's last five batches are detected, also after a kill",
   },
   {
-    name: "forget the producers at start",
+    name: "skip loading the producer state at start",
     changes: [
       {
         file: `${log}/recovery/recover-segment.ts`,
@@ -108,10 +108,10 @@ export const mutants: readonly Mutant[] = [
         to: "if (hasProducerId(b, at) || at >= 0) return;",
       },
     ],
-    caughtBy: "the last five batches of a producer are known, after a kill too",
+    caughtBy: "duplicates of a producer's last five batches are detected, also after a kill",
   },
   {
-    name: "clean away the latest record of a key",
+    name: "remove the latest record of a key in compaction",
     changes: [
       {
         file: `${log}/compaction/batch-cleaner.ts`,
@@ -119,10 +119,10 @@ export const mutants: readonly Mutant[] = [
         to: "if (record.offset <= map.get(record.bytes, record.keyStart, record.keyLength)) return false;",
       },
     ],
-    caughtBy: "cleaning takes what was replaced, transactions end as they were ended",
+    caughtBy: "compaction removes only superseded records and keeps transaction outcomes",
   },
   {
-    name: "leave the last of a cleaned segment unwritten",
+    name: "leave the end of a cleaned segment unwritten",
     changes: [
       {
         file: `${log}/compaction/cleaned-segment.ts`,
@@ -130,10 +130,10 @@ export const mutants: readonly Mutant[] = [
         to: "this.#segment.finishNow();",
       },
     ],
-    caughtBy: "cleaning takes what was replaced, transactions end as they were ended",
+    caughtBy: "compaction removes only superseded records and keeps transaction outcomes",
   },
   {
-    name: "forget what was aborted",
+    name: "omit aborted transactions from the index",
     changes: [
       {
         file: `${log}/producers/producer-state.ts`,
@@ -141,6 +141,6 @@ export const mutants: readonly Mutant[] = [
         to: "if (marker.offset >= 0) return undefined;",
       },
     ],
-    caughtBy: "cleaning takes what was replaced, transactions end as they were ended",
+    caughtBy: "compaction removes only superseded records and keeps transaction outcomes",
   },
 ];

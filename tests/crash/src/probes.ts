@@ -135,13 +135,13 @@ const fiveBatchesAreRemembered: Probe = (bundles) =>
   });
 
 export const probes = {
-  "what is acknowledged survives a kill": acknowledgedIsThere,
-  "cleaning takes what was replaced, transactions end as they were ended": cleaningAndTransactionsHold,
-  "a batch with a wrong CRC is refused": appendsAreChecked,
-  "after a kill the log is cut at a flipped bit": flippedBitIsCut,
-  "segments behind a cut go": segmentsBehindACutGo,
-  "after a kill half a batch is cut": halfABatchIsCut,
-  "after a kill garbage at the end is cut": garbageIsCut,
-  "after a kill stale batches at the end are cut": staleBatchesAreCut,
-  "the last five batches of a producer are known, after a kill too": fiveBatchesAreRemembered,
+  "acknowledged records survive a kill": acknowledgedIsThere,
+  "compaction removes only superseded records and keeps transaction outcomes": cleaningAndTransactionsHold,
+  "a batch with a wrong CRC is rejected": appendsAreChecked,
+  "recovery truncates the log at a flipped bit": flippedBitIsCut,
+  "recovery deletes the segments after a truncation": segmentsBehindACutGo,
+  "recovery truncates a partial batch": halfABatchIsCut,
+  "recovery truncates garbage at the end of the log": garbageIsCut,
+  "recovery truncates stale batches at the end of the log": staleBatchesAreCut,
+  "duplicates of a producer's last five batches are detected, also after a kill": fiveBatchesAreRemembered,
 } satisfies Record<string, Probe>;

@@ -39,7 +39,7 @@ export function renewSession(
   );
 }
 
-/** Removes the member, and answers its waiting requests with UNKNOWN_MEMBER_ID. */
+/** Removes the member, and fails its waiting requests with UNKNOWN_MEMBER_ID. */
 export function removeMember(state: GroupState, group: ClassicGroup, memberId: string): void {
   const member = group.members.get(memberId);
   member?.joined?.(refusedJoin(errorCode.UNKNOWN_MEMBER_ID, unknownMemberId));
@@ -117,7 +117,7 @@ function completeLater(state: GroupState, group: ClassicGroup): void {
 function complete(state: GroupState, group: ClassicGroup): GroupRecord[] {
   state.services.cancel(joinKey(group.id));
   for (const member of [...group.members.values()]) {
-    // Static members keep their place, because they may be restarting.
+    // Static members keep their membership, because they may be restarting.
     if (member.joined === undefined && member.instanceId === null) removeAfterTimeout(state, group, member.id, "join");
   }
   if (group.members.size === 0) return [emptyGeneration(state, group)];
@@ -163,8 +163,8 @@ function expireSession(state: GroupState, group: ClassicGroup, memberId: string)
   const isWaiting = member !== undefined && (member.joined !== undefined || member.synced !== undefined);
   if (isWaiting && !member.isNew) return [];
   removeAfterTimeout(state, group, memberId, "session");
-  const isUnderWay = group.stateName === "PreparingRebalance" || group.stateName === "Empty";
-  return isUnderWay || member === undefined ? completeIfAllJoined(state, group) : prepare(state, group);
+  const isInProgress = group.stateName === "PreparingRebalance" || group.stateName === "Empty";
+  return isInProgress || member === undefined ? completeIfAllJoined(state, group) : prepare(state, group);
 }
 
 /** Schedules `work`, which is skipped if the group has been replaced by then. */

@@ -1,4 +1,4 @@
-/** Cases that do not fit into stories: changed settings, and size limits. */
+/** Cases that do not fit into transcripts: changed settings, and size limits. */
 import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";

@@ -1,5 +1,5 @@
 /**
- * SyncGroup: a member asks for its assignment. The leader sends the assignment of all members, which records the
+ * SyncGroup: a member requests its assignment. The leader sends the assignment of all members, which records the
  * generation.
  */
 import { errorCode } from "@samsa/protocol";

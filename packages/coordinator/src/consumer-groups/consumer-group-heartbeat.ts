@@ -36,7 +36,7 @@ export const consumerGroupHeartbeat: CoordinatorOperation<
 };
 
 function isLeaving({ memberEpoch: epoch }: ConsumerGroupHeartbeatRequest): boolean {
-  return epoch === memberEpoch.leaving || epoch === memberEpoch.leavingForAWhile;
+  return epoch === memberEpoch.leaving || epoch === memberEpoch.leavingTemporarily;
 }
 
 function heartbeat(

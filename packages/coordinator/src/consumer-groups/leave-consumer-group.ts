@@ -26,7 +26,7 @@ export function leaveGroup(
   const member = leavingMember(group, request);
   if (isError(member)) return member;
   const change = new GroupChange();
-  if (epoch === memberEpoch.leavingForAWhile) change.records.push(currentAssignmentRecord(groupId, absent(member)));
+  if (epoch === memberEpoch.leavingTemporarily) change.records.push(currentAssignmentRecord(groupId, absent(member)));
   else removeMembers(state, group, new Set([member]), change);
   return change.result({
     throttleTimeMs: 0,
@@ -55,7 +55,7 @@ function leavingMember(
 function absent(member: ConsumerMember): ConsumerMember {
   return {
     ...member,
-    epoch: memberEpoch.leavingForAWhile,
+    epoch: memberEpoch.leavingTemporarily,
     assigned: withEpoch(member.assigned, 0),
     revoking: noPartitions,
   };

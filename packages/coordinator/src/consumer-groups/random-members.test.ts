@@ -212,7 +212,7 @@ class ClassicMember implements Member {
   }
 }
 
-const happenings = {
+const events = {
   beat: (world: World, who: number) => world.all[who]?.beat(),
   responseIsLost: (world: World, who: number) => world.all[who]?.beat(true),
   leave: (world: World, who: number) => world.all[who]?.leave(),
@@ -223,7 +223,7 @@ const happenings = {
   topicGrows: (world: World) => world.grow(),
 };
 const beats = Array.from({ length: 8 }, () => "beat" as const);
-const names = Object.keys(happenings) as (keyof typeof happenings)[];
+const names = Object.keys(events) as (keyof typeof events)[];
 const step = fc.tuple(fc.constantFrom(...beats, ...names), fc.nat(4));
 
 test("in a consumer group no partition has two owners, and each has one once the group is stable", async () => {
@@ -233,7 +233,7 @@ test("in a consumer group no partition has two owners, and each has one once the
       world.grow();
       await world.bed.pass();
       for (const [what, who] of walk) {
-        happenings[what](world, who);
+        events[what](world, who);
         await world.bed.pass(stepMs);
         world.assertSingleOwners();
       }

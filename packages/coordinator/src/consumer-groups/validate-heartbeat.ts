@@ -15,8 +15,8 @@ export function validateHeartbeat(request: ConsumerGroupHeartbeatRequest, apiVer
   if (isBlank(request.instanceId)) return invalid("InstanceId can't be empty.");
   if (isBlank(request.rackId)) return invalid("RackId can't be empty.");
   if (epoch === memberEpoch.joining) return joinError(request);
-  if (epoch < memberEpoch.leavingForAWhile) return invalid("MemberEpoch is invalid.");
-  const isNameless = epoch === memberEpoch.leavingForAWhile && request.instanceId === null;
+  if (epoch < memberEpoch.leavingTemporarily) return invalid("MemberEpoch is invalid.");
+  const isNameless = epoch === memberEpoch.leavingTemporarily && request.instanceId === null;
   return isNameless ? invalid("InstanceId can't be null.") : undefined;
 }
 

@@ -1,5 +1,5 @@
 /**
- * DescribeGroups: describes a classic group with its members, either for clients that ask for any type of group or for
+ * DescribeGroups: describes a classic group with its members, either for clients that request any type of group or for
  * those that only know classic groups.
  */
 import { type Encodable, errorCode } from "@samsa/protocol";

@@ -1,6 +1,6 @@
 /**
- * Groups and their offsets as stories: `testdata/*.txt` here and in two other folders; runtime/test-bed.ts describes
- * the format.
+ * Groups and their offsets as transcripts: `testdata/*.txt` here and in two other folders; runtime/test-bed.ts
+ * describes the format.
  */
 import assert from "node:assert";
 import { globSync, readFileSync, writeFileSync } from "node:fs";

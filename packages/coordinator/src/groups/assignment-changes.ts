@@ -12,7 +12,7 @@ export interface AssignmentChanges {
   readonly isWaiting: boolean;
 }
 
-/** `epoch`: the assignment epoch of what the member gains. `isFree`: whether nobody else has it. */
+/** `epoch`: the assignment epoch of what the member gains. `isFree`: whether no other member has it. */
 export function assignmentChanges(
   held: PartitionEpochs,
   target: AssignedWork,

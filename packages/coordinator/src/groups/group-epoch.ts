@@ -16,7 +16,7 @@ interface GroupWithTopics {
 
 export interface SubscribedTopics {
   /** Whether the members' subscriptions have changed. */
-  readonly isNews: boolean;
+  readonly hasChanged: boolean;
   /** All topics that members subscribe to. */
   readonly topicNames: () => Iterable<string>;
 }
@@ -25,7 +25,7 @@ export interface SubscribedTopics {
 export function updateGroupEpoch(
   state: GroupState,
   group: GroupWithTopics,
-  { isNews: hasChanged, topicNames }: SubscribedTopics,
+  { hasChanged: hasChanged, topicNames }: SubscribedTopics,
   epochRecord: (groupId: string, epoch: number, metadataHash: Int64) => GroupRecord,
   change: GroupChange,
 ): number {

@@ -13,7 +13,7 @@ import type { CommittedOffset } from "./offset-table.ts";
 import { tombstone } from "./offset-tombstones.ts";
 
 /** Whether a topic may have been deleted, by its name. */
-type Suspicion = (topic: string) => boolean;
+type Candidate = (topic: string) => boolean;
 
 /** Topics may have been deleted while no coordinator was running. */
 export function deleteOffsetsAfterLoading(state: GroupState): void {
@@ -27,8 +27,8 @@ export function deleteOffsetsOfDeletedTopics(state: GroupState, previous: Topics
 }
 
 /** `previous` has the topics that offsets without a topic id belong to. */
-function deleteOffsets(state: GroupState, previous: TopicsImage, isSuspect: Suspicion): void {
-  // The records are made anew for each attempt, because groups may commit for the new topic meanwhile.
+function deleteOffsets(state: GroupState, previous: TopicsImage, isSuspect: Candidate): void {
+  // The records are rebuilt for each attempt, because groups may commit for the new topic meanwhile.
   state.services.perform(() => {
     const { topics } = state.services.image();
     const isCurrent = (name: string, { topicId }: CommittedOffset): boolean => {
@@ -45,7 +45,7 @@ function deleteOffsets(state: GroupState, previous: TopicsImage, isSuspect: Susp
 function staleOffsetTombstones(
   { offsets }: GroupState,
   groupId: string,
-  isSuspect: Suspicion,
+  isSuspect: Candidate,
   isCurrent: (topic: string, committed: CommittedOffset) => boolean,
 ): GroupRecord[] {
   const tables = [offsets.stable, ...offsets.pendingOf(groupId)];

@@ -36,7 +36,7 @@ export interface RequestContext {
 }
 
 export interface CoordinatorOperation<State, Record, Request, Response> {
-  /** The operation only reads. It is answered even while the newest records are not committed. */
+  /** The operation only reads. It gets its response even while the newest records are not committed. */
   readonly isReport?: true;
   handle(state: State, request: Request, context: RequestContext): CoordinatorResult<Record, Response>;
   /** The response if the whole request is refused. */

@@ -1,7 +1,7 @@
 /**
- * The test bed of this package: a state machine on an in-memory log, in virtual time, and stories that run on it.
+ * The test bed of this package: a state machine on an in-memory log, in virtual time, and transcripts that run on it.
  *
- * A story is a text with one command per line, each followed by its indented results. Commands:
+ * A transcript is a text with one command per line, each followed by its indented results. Commands:
  * - `NAME LABEL {…}` sends a request; omitted fields have their defaults, and `NAME/3` sends it in version 3;
  * - `pass MS` lets time pass;
  * - `restart` ends the leadership and starts a new one on the same log;
@@ -92,7 +92,7 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
   }
 }
 
-/** An operation with the codec of its request, so that stories can omit fields. */
+/** An operation with the codec of its request, so that transcripts can omit fields. */
 export interface TranscriptOperation<State, Record> {
   // The table's operations have different request types.
   readonly operation: CoordinatorOperation<State, Record, never, unknown>;
@@ -114,7 +114,7 @@ export interface TestBedOptions<State, Record> {
   readonly createState: (services: CoordinatorServices<Record>) => State;
   readonly needsCommittedLog?: boolean;
   readonly operations: { readonly [name: string]: TranscriptOperation<State, Record> | TranscriptRequest };
-  /** Returns the metadata apart from the story's topics. */
+  /** Returns the metadata apart from the transcript's topics. */
   readonly image?: () => MetadataImage;
   /** Commands that change something outside the coordinator; the argument is the parsed JSON after the command. */
   readonly commands?: { readonly [name: string]: (argument: never) => void };
@@ -190,7 +190,7 @@ export class CoordinatorTestBed<State extends CoordinatorState<Record>, Record> 
     this.#outcomes.push(`  ${outcome}`);
   }
 
-  /** Runs the story, and returns it with the actual results. */
+  /** Runs the transcript, and returns it with the actual results. */
   async play(transcript: string): Promise<string> {
     await this.pass();
     const played: string[] = [];

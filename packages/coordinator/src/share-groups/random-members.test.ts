@@ -122,7 +122,7 @@ class Member {
   }
 }
 
-const happenings = {
+const events = {
   beat: (world: World, who: number) => world.members[who]?.beat(),
   responseIsLost: (world: World, who: number) => world.members[who]?.beat(true),
   leave: (world: World, who: number) => world.members[who]?.leave(),
@@ -139,7 +139,7 @@ const happenings = {
   },
 };
 const beats = Array.from({ length: 10 }, () => "beat" as const);
-const names = Object.keys(happenings) as (keyof typeof happenings)[];
+const names = Object.keys(events) as (keyof typeof events)[];
 const step = fc.tuple(fc.constantFrom(...beats, ...names), fc.nat(memberIds.length - 1));
 
 test("a share group assigns only initialized partitions, and all of them once it is stable", async () => {
@@ -149,7 +149,7 @@ test("a share group assigns only initialized partitions, and all of them once it
       world.grow();
       await world.bed.pass();
       for (const [what, who] of walk) {
-        await happenings[what](world, who);
+        await events[what](world, who);
         await world.bed.pass(stepMs);
         world.assertAllHaveStates();
       }

@@ -3,7 +3,7 @@
  * group's coordinator assigns the partitions; the partition's leader tracks which member has which record.
  *
  * The group, target and member epochs work as in groups/heartbeat-group.ts. A member gets its new partitions at once,
- * since nobody has to release them first.
+ * since no member has to release them first.
  *
  * Invariant: recorded state is only changed by replaying records.
  */

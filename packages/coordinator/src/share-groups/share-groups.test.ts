@@ -1,4 +1,4 @@
-/** Share groups as stories (`testdata/*.txt`; runtime/test-bed.ts describes the format). */
+/** Share groups as transcripts (`testdata/*.txt`; runtime/test-bed.ts describes the format). */
 import assert from "node:assert";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -38,7 +38,7 @@ export function updateMember(update: MemberUpdate, change: GroupChange): Updated
 function updateEpoch({ state, group, before, member, topicNames }: MemberUpdate, change: GroupChange): number {
   const isUpToDate = group.target.epoch >= group.epoch;
   const hasChanged = !isSameSet(before.topicNames, member.topicNames) || (isUpToDate && group.hasUnassigned);
-  return updateGroupEpoch(state, group, { isNews: hasChanged, topicNames: () => topicNames }, epochRecord, change);
+  return updateGroupEpoch(state, group, { hasChanged: hasChanged, topicNames: () => topicNames }, epochRecord, change);
 }
 
 /** Omits unsubscribed topics: the target may be older than the member's newest subscription. */

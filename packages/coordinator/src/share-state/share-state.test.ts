@@ -1,4 +1,4 @@
-/** Share partition state as stories (`testdata/*.txt`; runtime/test-bed.ts describes the format). */
+/** Share partition state as transcripts (`testdata/*.txt`; runtime/test-bed.ts describes the format). */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ const defaults = {
   ...{ stateEpoch: 1, leaderEpoch: 0, startOffset: -1, finishedCount: 0, batches: [] },
 };
 
-/** Requests in stories may omit fields that have a default. */
+/** Requests in transcripts may omit fields that have a default. */
 const request: MessageCodec<unknown> = {
   ...{ name: "request", apiKey: -1, type: "data", lowestVersion: 0, highestVersion: 0, flexibleFrom: 0 },
   encode: (writer, _version, given) => writer.string(JSON.stringify(given), "request"),
@@ -66,10 +66,10 @@ function bed(): CoordinatorTestBed<ShareState, ShareStateRecord> {
   return coordinator;
 }
 
-const stories = join(import.meta.dirname, "testdata");
-for (const file of readdirSync(stories)) {
+const transcripts = join(import.meta.dirname, "testdata");
+for (const file of readdirSync(transcripts)) {
   test(file.replace(".txt", "").replaceAll("-", " "), async () => {
-    const path = join(stories, file);
+    const path = join(transcripts, file);
     const transcript = readFileSync(path, "utf8");
     const played = await bed().play(transcript);
     if (process.env.SAMSA_RECORD === "1") writeFileSync(path, played);

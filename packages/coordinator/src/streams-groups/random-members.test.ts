@@ -137,7 +137,7 @@ class Member {
   }
 }
 
-const happenings = {
+const events = {
   beat: (world: World, who: number) => world.members[who]?.beat(),
   responseIsLost: (world: World, who: number) => world.members[who]?.beat(true),
   leave: (world: World, who: number) => world.members[who]?.leave(),
@@ -151,7 +151,7 @@ const happenings = {
   },
 };
 const beats = Array.from({ length: 10 }, () => "beat" as const);
-const names = Object.keys(happenings) as (keyof typeof happenings)[];
+const names = Object.keys(events) as (keyof typeof events)[];
 const step = fc.tuple(fc.constantFrom(...beats, ...names), fc.nat(processes.length - 1));
 
 test("in a streams group no active task has two owners, and tasks are balanced once the group is stable", async () => {
@@ -161,7 +161,7 @@ test("in a streams group no active task has two owners, and tasks are balanced o
       world.grow();
       await world.bed.pass();
       for (const [what, who] of walk) {
-        happenings[what](world, who);
+        events[what](world, who);
         await world.bed.pass(stepMs);
         world.assertSingleOwners();
       }

@@ -77,7 +77,7 @@ function heartbeat(
   if (isError(updated)) return updated;
   const error = unknownTask(updated.configured, owned);
   if (error !== undefined) return error;
-  const update: MemberUpdate = { state, group, member, isNews: hasChanged, ...updated };
+  const update: MemberUpdate = { state, group, member, hasChanged: hasChanged, ...updated };
   const statuses = staleStatus(group, member);
   const target = targetFor(update, updateEpoch(update, change), statuses, change);
   const next = reconcile(update, target, owned, change);

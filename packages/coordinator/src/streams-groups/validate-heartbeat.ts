@@ -30,8 +30,8 @@ function blank({ memberId, groupId, rackId }: StreamsGroupHeartbeatRequest): Api
 function epochError(request: StreamsGroupHeartbeatRequest): ApiError | undefined {
   const { memberEpoch: epoch } = request;
   if (epoch === memberEpoch.joining) return joinError(request);
-  if (epoch === memberEpoch.leavingForAWhile) return invalid("InstanceId can't be null.");
-  if (epoch > memberEpoch.leavingForAWhile) return undefined;
+  if (epoch === memberEpoch.leavingTemporarily) return invalid("InstanceId can't be null.");
+  if (epoch > memberEpoch.leavingTemporarily) return undefined;
   return invalid(`MemberEpoch is ${epoch}, but must be greater than or equal to -2.`);
 }
 

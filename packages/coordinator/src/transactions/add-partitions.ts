@@ -20,7 +20,7 @@ export interface TransactionPartitions {
 export const addPartitions: CoordinatorOperation<TransactionState, TransactionRecord, TransactionPartitions, number> = {
   handle(state, request) {
     const transaction = state.get(request.transactionalId);
-    const error = objection(transaction, request);
+    const error = problem(transaction, request);
     if (error !== errorCode.NONE || transaction === undefined) return { records: [], response: error };
     const isKnown =
       transaction.status === "Ongoing" && differenceOf(request.partitions, transaction.partitions).size === 0;
@@ -31,7 +31,7 @@ export const addPartitions: CoordinatorOperation<TransactionState, TransactionRe
   refuse: (_request, error) => clientErrorOf(error),
 };
 
-function objection(transaction: Transaction | undefined, request: TransactionPartitions): number {
+function problem(transaction: Transaction | undefined, request: TransactionPartitions): number {
   if (transaction === undefined) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   // Checked first: ending a transaction may increase the epoch, and the producer would then seem to be fenced.
   if (isEnding(transaction)) return errorCode.CONCURRENT_TRANSACTIONS;

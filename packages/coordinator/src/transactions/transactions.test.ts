@@ -1,4 +1,4 @@
-/** Transactions as stories (`testdata/*.txt`; runtime/test-bed.ts describes the format), with their records. */
+/** Transactions as transcripts (`testdata/*.txt`; runtime/test-bed.ts describes the format), with their records. */
 import assert from "node:assert";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -31,7 +31,7 @@ import { type Verification, verifyPartitions } from "./verify-partitions.ts";
 
 type Operation<Request, Response> = CoordinatorOperation<TransactionState, TransactionRecord, Request, Response>;
 
-/** Formats a response for a story. */
+/** Formats a response for a transcript. */
 function formatted(response: unknown): unknown {
   if (typeof response === "number") return { errorCode: response };
   const absent = (response as Partial<Verification>).absent;
@@ -87,7 +87,7 @@ function withFeature(featureLevel: number): MetadataImage {
   return delta.apply(emptyImage.provenance);
 }
 
-/** A coordinator with the topic `t`, and services that a story can control. */
+/** A coordinator with the topic `t`, and services that a transcript can control. */
 function bed(): CoordinatorTestBed<TransactionState, TransactionRecord> {
   let image = withFeature(2);
   let nextProducerId = 1000;

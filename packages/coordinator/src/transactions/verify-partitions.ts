@@ -25,14 +25,14 @@ export const verifyPartitions: CoordinatorOperation<
 > = {
   handle(state, request) {
     const transaction = state.get(request.transactionalId);
-    const error = objection(transaction, request);
+    const error = problem(transaction, request);
     const absent = error === errorCode.NONE ? differenceOf(request.partitions, transaction?.partitions) : noPartitions;
     return { records: [], response: { errorCode: error, absent } };
   },
   refuse: (_request, error) => ({ errorCode: error, absent: noPartitions }),
 };
 
-function objection(transaction: Transaction | undefined, request: Omit<TransactionPartitions, "version">): number {
+function problem(transaction: Transaction | undefined, request: Omit<TransactionPartitions, "version">): number {
   if (transaction?.producerId !== request.producerId) return errorCode.INVALID_PRODUCER_ID_MAPPING;
   if (transaction.producerEpoch !== request.producerEpoch) return errorCode.PRODUCER_FENCED;
   return isEnding(transaction) ? errorCode.CONCURRENT_TRANSACTIONS : errorCode.NONE;

@@ -3,7 +3,8 @@
  * (docs/design/network.md#zero-copy).
  *
  * The position is an extended attribute, which only `node:ffi` can read. The sticky bit has no effect on a regular file
- * under Linux, and every Node can read it: it tells a file that was never sent from one whose position is unknown.
+ * under Linux, and every Node can read it: it distinguishes a file that was never sent from one whose position is
+ * unknown.
  */
 import fs from "node:fs";
 import { systemCalls } from "./system-calls.ts";

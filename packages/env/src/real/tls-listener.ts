@@ -36,7 +36,7 @@ interface PendingHandshake {
   readonly socket: net.Socket;
   readonly sinceMs: number;
   readonly encrypted: (socket: TLSSocket) => void;
-  isUnderWay: boolean;
+  isInProgress: boolean;
 }
 
 export interface TlsListenerLimits {
@@ -55,7 +55,7 @@ export class TlsListener {
   readonly #waiting: PendingHandshake[] = [];
   /** A handshake has just started, so the next one waits. */
   #isPausing = false;
-  #underWay = 0;
+  #inProgress = 0;
   #hasTimer = false;
 
   /** Throws the platform's error if the options are invalid. */
@@ -83,7 +83,7 @@ export class TlsListener {
 
   /** The listener owns the socket until it calls `encrypted` or the socket is closed. */
   accept(socket: net.Socket, encrypted: (socket: TLSSocket) => void): void {
-    const client: PendingHandshake = { socket, encrypted, sinceMs: realClock.monotonicMs(), isUnderWay: false };
+    const client: PendingHandshake = { socket, encrypted, sinceMs: realClock.monotonicMs(), isInProgress: false };
     const key = addressOf(socket);
     this.#handshakes.set(key, client);
     socket.once("close", () => this.#forget(key, client));
@@ -123,15 +123,15 @@ export class TlsListener {
   }
 
   #begin(client: PendingHandshake): void {
-    if (this.#underWay >= this.#limits.handshakesMax) this.#closeOldest();
-    client.isUnderWay = true;
-    this.#underWay++;
+    if (this.#inProgress >= this.#limits.handshakesMax) this.#closeOldest();
+    client.isInProgress = true;
+    this.#inProgress++;
     this.#server.emit("connection", client.socket);
   }
 
   #closeOldest(): void {
-    for (const { socket, isUnderWay } of this.#handshakes.values()) {
-      if (!isUnderWay || socket.destroyed) continue;
+    for (const { socket, isInProgress } of this.#handshakes.values()) {
+      if (!isInProgress || socket.destroyed) continue;
       this.#refuse(socket, `it was the oldest of ${this.#limits.handshakesMax} unfinished handshakes`);
       socket.destroy();
       return;
@@ -179,7 +179,7 @@ export class TlsListener {
   #forget(key: string, client: PendingHandshake): void {
     if (this.#handshakes.get(key) !== client) return;
     this.#handshakes.delete(key);
-    if (client.isUnderWay) this.#underWay--;
+    if (client.isInProgress) this.#inProgress--;
   }
 
   #setTimer(delayMs: number): void {

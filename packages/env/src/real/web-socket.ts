@@ -9,7 +9,7 @@ import type { Connection, ConnectionOwner } from "../network.ts";
 
 /** Servers limit the size of a message, and a large one delays everything behind it. */
 const messageBytesMax = 64 * 1024;
-/** A WebSocket has no event for sent data, so it is checked this often while somebody waits for that. */
+/** A WebSocket has no event for sent data, so it is checked this often while a caller waits for that. */
 const sentLookMs = 20;
 const regularCode = 1000;
 /** The code for a connection that was closed without a code. */

@@ -6,7 +6,7 @@ import type { HostProcess, Timeline } from "./timeline.ts";
 /** Virtual time starts at 2026-01-01T00:00:00Z, for realistic timestamps. */
 const epochMs = 1_767_225_600_000;
 
-const inertTimer: Timer = { cancel() {} };
+const noopTimer: Timer = { cancel() {} };
 
 /** The error of a host's wall clock. */
 export interface ClockError {
@@ -34,7 +34,7 @@ export class SimulatedClock implements Clock {
 
   setTimer(delayMs: number, callback: () => void): Timer {
     assert(!Number.isNaN(delayMs), "the timer delay must be a number");
-    if (delayMs === Number.POSITIVE_INFINITY || !this.#process.alive) return inertTimer;
+    if (delayMs === Number.POSITIVE_INFINITY || !this.#process.alive) return noopTimer;
     // At least one millisecond: a timer that sets itself again must not stop time.
     return this.#timeline.schedule(this.#process, "timer", Math.max(1, delayMs * 1000), callback);
   }

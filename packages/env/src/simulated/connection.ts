@@ -2,8 +2,8 @@
  * One end of a simulated connection.
  *
  * Like the kernel, it sends data at once while the peer has room for it (at most `windowBytes` unread) and otherwise
- * queues it; a closed end answers further data with a reset. Like `node:net`, when the peer has finished sending, it
- * sends what is queued and closes; a paused end notices nothing.
+ * queues it; a closed end responds to further data with a reset. Like `node:net`, when the peer has finished sending,
+ * it sends what is queued and closes; a paused end notices nothing.
  */
 import assert from "node:assert";
 import { FileSystemError } from "../file-system.ts";

@@ -482,6 +482,6 @@ test("with a simulated seek time, sequential access is fast and random access wa
   assert.equal(await tookUs(() => write(file, "c", 2)), 100);
   assert.equal(await tookUs(() => sync(file)), 100);
   assert.equal(await tookUs(() => write(file, "d", 3 + 1_048_576)), 6100);
-  const { from, to, leavesUs, arrivesUs } = control.headWay;
+  const { from, to, leavesUs, arrivesUs } = control.headMovement;
   assert.deepEqual([from, to, arrivesUs - leavesUs], [3, 3 + 1_048_576, 6000]);
 });

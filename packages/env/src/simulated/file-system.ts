@@ -31,7 +31,7 @@ export interface HostFiles {
   readonly head: DiskHead;
   readonly faults: FileFaults;
   readonly conditions: DiskConditions;
-  readonly writesUnderWay: Set<PendingWrite>;
+  readonly pendingWrites: Set<PendingWrite>;
 }
 
 export class SimulatedFileSystem implements FileSystem {

@@ -68,10 +68,10 @@ export class SimulatedFile implements File {
 
   write(parts: readonly Buffer[], position: number, done: (error: FileSystemError | undefined) => void): void {
     const bytes = Buffer.concat(parts);
-    const underWay = { node: this.#node, bytes, position };
-    this.#system.files.writesUnderWay.add(underWay);
+    const inProgress = { node: this.#node, bytes, position };
+    this.#system.files.pendingWrites.add(inProgress);
     this.#enqueue("write", position, position + bytes.length, () => {
-      this.#system.files.writesUnderWay.delete(underWay);
+      this.#system.files.pendingWrites.delete(inProgress);
       done(attempt(() => this.#write(bytes, position)).error);
     });
   }

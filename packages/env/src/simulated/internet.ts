@@ -31,7 +31,7 @@ export interface NetworkConditions {
   retransmissionMs: number;
 }
 
-function calmConditions(): NetworkConditions {
+function faultlessConditions(): NetworkConditions {
   return {
     latencyUs: { min: 50, max: 500 },
     loopbackLatencyUs: { min: 5, max: 40 },
@@ -48,7 +48,7 @@ function calmConditions(): NetworkConditions {
 
 export class SimulatedInternet {
   readonly timeline: Timeline;
-  readonly conditions = calmConditions();
+  readonly conditions = faultlessConditions();
   /** Segments in flight do not belong to any host's process. */
   readonly wire: HostProcess = { host: "wire", alive: true };
   readonly blockedPipes = new Set<Pipe>();

@@ -62,7 +62,7 @@ export interface FileControl {
   readonly conditions: DiskConditions;
   capacityBytes: number;
   /** The last movement of the disk's head, if the conditions have a `seek`. */
-  readonly headWay: HeadMovement;
+  readonly headMovement: HeadMovement;
   /** Makes operations fail. */
   fail(fault: FileFault): ActiveFileFault;
   /** Makes the next such operation fail. */
@@ -243,7 +243,7 @@ export class Simulation {
       head: new DiskHead(),
       faults: new FileFaults(),
       conditions: faultlessDisk(),
-      writesUnderWay: new Set(),
+      pendingWrites: new Set(),
     };
     const network = this.#internet.addHost(name, process);
     const clockError = { aheadMs: 0 };
@@ -281,11 +281,11 @@ export class Simulation {
     host.process.alive = false;
     this.#timeline.thaw(host.process);
     host.network.listeners.clear();
-    const { disk, writesUnderWay } = host.files;
-    for (const { node, bytes, position } of writesUnderWay) {
+    const { disk, pendingWrites } = host.files;
+    for (const { node, bytes, position } of pendingWrites) {
       disk.write(node, bytes.subarray(0, this.#timeline.prng.integer(bytes.length + 1)), position);
     }
-    writesUnderWay.clear();
+    pendingWrites.clear();
     return host;
   }
 
@@ -327,7 +327,7 @@ class DiskControl implements FileControl {
     return this.#files.conditions;
   }
 
-  get headWay(): HeadMovement {
+  get headMovement(): HeadMovement {
     return this.#files.head.way;
   }
 

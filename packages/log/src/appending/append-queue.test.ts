@@ -188,12 +188,12 @@ for (const isSlow of [false, true]) {
     t.log.assignEpoch(2, 0);
     await t.append(batchOf({ values: ["a"] }), { leaderEpoch: 2 });
     t.log.assignEpoch(3, 1);
-    const underWay = [0, 1, 2].map((index) => t.start(batchOf({ values: [`b ${index}`] }), { leaderEpoch: 3 }));
+    const inProgress = [0, 1, 2].map((index) => t.start(batchOf({ values: [`b ${index}`] }), { leaderEpoch: 3 }));
     t.log.assignEpoch(5, t.log.logEndOffset);
     const late = t.start(batchOf({ values: ["c"] }), { leaderEpoch: 3 });
     const next = t.start(batchOf({ values: ["d"] }), { leaderEpoch: 5 });
     assert.deepStrictEqual(
-      (await t.settle(Promise.all([...underWay, late, next]))).map(({ error, baseOffset }) => [error, baseOffset]),
+      (await t.settle(Promise.all([...inProgress, late, next]))).map(({ error, baseOffset }) => [error, baseOffset]),
       [
         [0, 1],
         [0, 2],

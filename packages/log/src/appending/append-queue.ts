@@ -45,7 +45,7 @@ export interface QueuedAppend {
 export class AppendQueue implements TurnWriter<QueuedAppend> {
   readonly #state: PartitionState;
   readonly #turns: WriteTurns<QueuedAppend>;
-  /** The queue's place in `WriteTurns`; -1 if it has none. */
+  /** The queue's slot in `WriteTurns`; -1 if it has none. */
   #slot = -1;
   /**
    * Appends that wait longer than a turn, because a write is in progress or the queue is held. They come before all
@@ -235,7 +235,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
     try {
       this.#truncateLeftovers(segment);
       if (!pace.isQuick(bytes)) {
-        this.#writeElsewhere(group, { segment, config }, parts);
+        this.#writeAsync(group, { segment, config }, parts);
         return;
       }
       pace.timed(bytes, () => segment.log.now().writeNow(parts, segment.sizeInBytes));
@@ -246,7 +246,7 @@ export class AppendQueue implements TurnWriter<QueuedAppend> {
     this.#commit(group, segment, config);
   }
 
-  #writeElsewhere(
+  #writeAsync(
     group: readonly QueuedAppend[],
     { segment, config }: { readonly segment: Segment; readonly config: LogConfig },
     parts: Buffer[],

@@ -47,7 +47,7 @@ interface WaitingAppendsActions {
   append(request: AppendRequest, done: Done): UnfinishedAppend | undefined;
   /** Called for each waiting batch that is refused, because its producer will retry it. */
   noteRefused(records: Buffer): void;
-  /** Answers an append with an error. */
+  /** Fails an append with an error. */
   refuse(done: Done, error: number): void;
 }
 
@@ -63,7 +63,7 @@ export class WaitingAppends {
   #waiting: WaitingAppend[] = [];
   #waitingBytes = 0;
   /** The validation of the first waiting append. */
-  #underWay: PausingWorkRunner<Outcome> | undefined;
+  #inProgress: PausingWorkRunner<Outcome> | undefined;
   #unfinished = 0;
   #isAdvancing = false;
   #idle: (() => void)[] = [];
@@ -106,7 +106,7 @@ export class WaitingAppends {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
     try {
-      while (this.#underWay === undefined && this.#waiting.length > 0 && this.#validateFirst());
+      while (this.#inProgress === undefined && this.#waiting.length > 0 && this.#validateFirst());
     } finally {
       this.#isAdvancing = false;
     }
@@ -136,8 +136,8 @@ export class WaitingAppends {
     const ended = (outcome: Outcome): void => {
       request?.owner?.release();
       this.#unfinished--;
-      if (this.#underWay === runner) {
-        this.#underWay = undefined;
+      if (this.#inProgress === runner) {
+        this.#inProgress = undefined;
         finish(outcome);
         this.#leave();
         this.#advance();
@@ -145,7 +145,7 @@ export class WaitingAppends {
       if (this.#unfinished === 0) for (const resolve of this.#idle.splice(0)) resolve();
     };
     const runner = new PausingWorkRunner<Outcome>(this.#tools, work, { ended, failed: (error) => this.#failed(error) });
-    this.#underWay = runner;
+    this.#inProgress = runner;
     runner.go();
   }
 
@@ -163,8 +163,8 @@ export class WaitingAppends {
 
   /** Refuses all waiting appends. `error` must be retriable, so that the producers send their batches again. */
   refuseAll(error: number = errorCode.KAFKA_STORAGE_ERROR): void {
-    this.#underWay?.abandon(refused);
-    this.#underWay = undefined;
+    this.#inProgress?.abandon(refused);
+    this.#inProgress = undefined;
     while (this.#waiting.length > 0) {
       const { request, done } = this.#waiting[0] as WaitingAppend;
       if (request !== undefined) this.#actions.noteRefused(request.records);

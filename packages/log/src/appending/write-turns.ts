@@ -6,8 +6,8 @@
  * generation and in no CPU cache. Each pointer from there to a young object costs the garbage collector a
  * remembered-set entry and a visit in the next collection.
  *
- * Invariants: a registered writer is called back once, never synchronously, with all appends added at its place until
- * then; an exception in one writer does not affect the others; a place taken while a turn is being written belongs to
+ * Invariants: a registered writer is called back once, never synchronously, with all appends added to its slot until
+ * then; an exception in one writer does not affect the others; a slot taken while a turn is being written belongs to
  * the next turn.
  */
 import assert from "node:assert";
@@ -20,7 +20,7 @@ export interface TurnWriter<Append> {
 export class WriteTurns<Append> {
   readonly #clock: Clock;
   /**
-   * Appends may still be added to the current turn while the next one has started. A place is twice the writer's index,
+   * Appends may still be added to the current turn while the next one has started. A slot is twice the writer's index,
    * plus one in the second turn.
    */
   readonly #turns: [Turn<Append>, Turn<Append>] = [new Turn(), new Turn()];
@@ -38,7 +38,7 @@ export class WriteTurns<Append> {
     this.#clock = clock;
   }
 
-  /** Returns the writer's place, which is valid until the writer is called back. */
+  /** Returns the writer's slot, which is valid until the writer is called back. */
   enter(writer: TurnWriter<Append>, appends: Append[]): number {
     const turn = this.#turns[this.#next];
     if (turn.writers.length === 0) this.#clock.defer(this.#write);
@@ -52,7 +52,7 @@ export class WriteTurns<Append> {
     appends.push(append);
   }
 
-  /** Removes and returns the appends without writing them; the caller must answer them. The place remains valid. */
+  /** Removes and returns the appends without writing them; the caller must complete them. The slot remains valid. */
   takeBack(slot: number): Append[] {
     const { appends } = this.#turns[(slot & 1) as 0 | 1];
     const taken = appends[slot >> 1];

@@ -1,7 +1,7 @@
 /**
  * Compares a segment's indexes with its log while the log is scanned batch by batch.
  *
- * Invariant: if the indexes pass, every lookup leads to the right place. An entry of the offset index points to the
+ * Invariant: if the indexes pass, every lookup leads to the right position. An entry of the offset index points to the
  * start of a batch and contains the last offset of that batch or of a later one (Kafka before 4.0 wrote one entry for
  * an append of several batches). An entry of the time index contains the largest timestamp up to its batch. Zeros after
  * the entries are space that a running Kafka has preallocated.
@@ -51,8 +51,8 @@ export class OffsetIndexCheck {
     this.count = countEntries(content, offsetIndexEntryBytes, report);
   }
 
-  /** If `isSound` is false, only the batch's position is reliable. */
-  visit(batch: SeenBatch, isSound: boolean): void {
+  /** If `isValid` is false, only the batch's position is reliable. */
+  visit(batch: SeenBatch, isValid: boolean): void {
     while (this.#index < this.count && this.#position < batch.position) {
       this.#wrong(`the entry points to position ${this.#position}, where no batch starts`);
       this.#index++;
@@ -60,9 +60,9 @@ export class OffsetIndexCheck {
     if (this.#index < this.count && this.#position === batch.position) this.#begin();
     if (this.#pending === undefined) return;
     const { at, offset } = this.#pending;
-    if (isSound && batch.lastOffset < offset) return;
+    if (isValid && batch.lastOffset < offset) return;
     this.#pending = undefined;
-    if (isSound && batch.lastOffset > offset)
+    if (isValid && batch.lastOffset > offset)
       this.#report(at, offset, `the entry has offset ${offset}, where no batch ends`);
   }
 
@@ -114,8 +114,8 @@ export class TimeIndexCheck {
     this.count = countEntries(content, timeIndexEntryBytes, report);
   }
 
-  visit({ lastOffset, maxTimestamp }: SeenBatch, isSound: boolean): void {
-    if (!isSound) this.#isBlind = true;
+  visit({ lastOffset, maxTimestamp }: SeenBatch, isValid: boolean): void {
+    if (!isValid) this.#isBlind = true;
     if (this.#isBlind) return;
     if (maxTimestamp > this.#maxTimestamp) this.#maxTimestamp = maxTimestamp;
     for (; this.#index < this.count && this.#offset <= lastOffset; this.#index++) {

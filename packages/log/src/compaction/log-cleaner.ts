@@ -97,7 +97,7 @@ export class LogCleaner {
   async #cleanAll(): Promise<void> {
     while (!this.#isStopped) {
       const compacted = await this.#compacted();
-      const candidate = await this.#filthiest(compacted);
+      const candidate = await this.#dirtiest(compacted);
       const isCleaned = candidate !== undefined && (await this.#clean(candidate));
       await this.#enforceRetention(compacted);
       // If a log could not be cleaned now, it waits for the next round.
@@ -119,19 +119,19 @@ export class LogCleaner {
     return found;
   }
 
-  async #filthiest(compacted: readonly Located[]): Promise<Candidate | undefined> {
+  async #dirtiest(compacted: readonly Located[]): Promise<Candidate | undefined> {
     const nowMs = this.#world.clock.nowMs();
     const slice = new TimeSlice(this.#world.clock);
-    let filthiest: Candidate | undefined;
+    let dirtiest: Candidate | undefined;
     for (const { log, directory } of compacted) {
       if (slice.isOver) await slice.pause();
       const range = this.#rangeOf(log, nowMs);
       if (range === undefined || !needsCleaning(log, range)) continue;
-      if (filthiest === undefined || dirtyRatio(range) > dirtyRatio(filthiest.range)) {
-        filthiest = { log, directory, range };
+      if (dirtiest === undefined || dirtyRatio(range) > dirtyRatio(dirtiest.range)) {
+        dirtiest = { log, directory, range };
       }
     }
-    return filthiest;
+    return dirtiest;
   }
 
   #rangeOf(log: PartitionLog, nowMs: number): CleanableRange | undefined {

@@ -15,7 +15,7 @@ export class PartitionCompaction {
   readonly #state: PartitionState;
   readonly #changes: SegmentChanges;
   readonly #removal: SegmentRemoval;
-  #underWay: { readonly work: Compaction; readonly done: Promise<unknown> } | undefined;
+  #inProgress: { readonly work: Compaction; readonly done: Promise<unknown> } | undefined;
   /** The number of current holds; no cleaning runs while there are any. */
   #holds = 0;
 
@@ -43,13 +43,13 @@ export class PartitionCompaction {
    * were deleted. Rejects with `FileSystemError`, or with `ProtocolError` if the log is unreadable.
    */
   async run(range: CleanableRange, tools: CompactionTools): Promise<boolean> {
-    assert(this.#underWay === undefined, "a compaction of this partition is already running");
+    assert(this.#inProgress === undefined, "a compaction of this partition is already running");
     const state = this.#state;
     if (this.#state.isClosed || this.#holds > 0) return false;
     const exclusively = (change: () => Promise<void>): Promise<void> => this.#changes.inTurn(change);
     const work = new Compaction({ state, removal: this.#removal, range, tools, exclusively });
     const run = work.run();
-    this.#underWay = { work, done: run.catch(() => {}) };
+    this.#inProgress = { work, done: run.catch(() => {}) };
     try {
       state.cleanedUpTo = await run;
       return true;
@@ -60,13 +60,13 @@ export class PartitionCompaction {
       if (error instanceof FileSystemError && error.code !== "ENOSPC") state.fail(error);
       throw error;
     } finally {
-      this.#underWay = undefined;
+      this.#inProgress = undefined;
     }
   }
 
   /** Aborts a running cleaning; segments that it has already replaced stay replaced. */
   abort(): void {
-    this.#underWay?.work.abort();
+    this.#inProgress?.work.abort();
   }
 
   async without(change: () => Promise<void>): Promise<void> {
@@ -81,8 +81,8 @@ export class PartitionCompaction {
   /** Resolves when no cleaning is running. No further one starts until the returned function is called. */
   async hold(): Promise<() => void> {
     this.#holds++;
-    this.#underWay?.work.abort();
-    await this.#underWay?.done;
+    this.#inProgress?.work.abort();
+    await this.#inProgress?.done;
     return () => {
       this.#holds--;
     };

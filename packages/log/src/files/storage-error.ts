@@ -20,7 +20,7 @@ export function closedFileError(operation: string, path: string): FileSystemErro
 }
 
 /**
- * Returns whether the segment or the partition was closed meanwhile. Then the caller looks it up again, or answers that
+ * Returns whether the segment or the partition was closed meanwhile. Then the caller looks it up again, or reports that
  * it no longer exists.
  */
 export function isClosedFileError(error: FileSystemError): boolean {

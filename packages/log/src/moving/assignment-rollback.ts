@@ -25,7 +25,7 @@ export class DirectoryAssignmentRollback {
     this.ended = this.#run(assign, directoryId);
   }
 
-  /** Resolves when the controller has answered the last report. */
+  /** Resolves when the controller has responded to the last report. */
   stop(): Promise<void> {
     this.#isStopped = true;
     this.#pauses.wake();

@@ -20,14 +20,14 @@ export async function recoverFutureLogs(world: World, directories: readonly LogD
     const { name } = future;
     const holder = directories.find(({ partitions }) => partitions.has(name));
     const isWhole = future.topicId !== zeroUuid || holder === undefined;
-    const isLawful = isWhole && holder !== directory;
-    const twin = kept.get(name);
-    if (twin !== undefined && isLawful && holder === undefined) {
+    const isValid = isWhole && holder !== directory;
+    const duplicate = kept.get(name);
+    if (duplicate !== undefined && isValid && holder === undefined) {
       throw new LogDirectoryError(
-        `${twin.directory} and ${future.directory} are copies of the same partition: remove the outdated one manually`,
+        `${duplicate.directory} and ${future.directory} are copies of the same partition: remove the outdated one manually`,
       );
     }
-    if (isLawful && twin === undefined) {
+    if (isValid && duplicate === undefined) {
       kept.set(name, future);
       directory.futures.set(name, future);
     } else await discard(world, future);

@@ -72,7 +72,7 @@ export class ReplicaMove {
   readonly #options: MoveOptions;
   /** `stops`: ends as soon as possible; `finishes`: completes the move without further delays. */
   #hurry: "none" | "stops" | "finishes" = "none";
-  /** The controller was asked, so it may have assigned the replica to the target, whatever it responded. */
+  /** The request reached the controller, so it may have assigned the replica to the target, whatever it responded. */
   #isAssigned = false;
   /** The controller has accepted the target directory. */
   #isAgreed = false;
@@ -150,7 +150,7 @@ export class ReplicaMove {
   async #truncateTo(offset: number): Promise<void> {
     const { log, future } = this.#options;
     if (offset <= future.logStartOffset) {
-      await this.#startAnewAt(log.logStartOffset);
+      await this.#restartAt(log.logStartOffset);
       return;
     }
     this.#isHalfCut = true;
@@ -158,7 +158,7 @@ export class ReplicaMove {
     this.#isHalfCut = false;
   }
 
-  async #startAnewAt(offset: number): Promise<void> {
+  async #restartAt(offset: number): Promise<void> {
     this.#isHalfCut = true;
     await this.#options.future.truncateFullyAndStartAt(offset);
     this.#isHalfCut = false;
@@ -235,9 +235,9 @@ export class ReplicaMove {
     this.#checkUsable();
     if (future.config !== log.config) future.updateConfig(log.config);
     const cut = log.takeCut();
-    if (this.#isHalfCut) await this.#startAnewAt(log.logStartOffset);
+    if (this.#isHalfCut) await this.#restartAt(log.logStartOffset);
     else if (cut !== undefined && cut < future.logEndOffset) await this.#truncateTo(cut);
-    if (future.logEndOffset < log.logStartOffset) await this.#startAnewAt(log.logStartOffset);
+    if (future.logEndOffset < log.logStartOffset) await this.#restartAt(log.logStartOffset);
     const offset = future.logEndOffset;
     if (offset >= log.logEndOffset) {
       await this.#followOffsets();
@@ -276,7 +276,7 @@ export class ReplicaMove {
     const baseOffset = recordBatch.magic(first, 0) < 2 ? offset : recordBatch.baseOffset(first, 0);
     if (baseOffset < offset) {
       // The log start offset is in the middle of the first batch. In any other case the copy has another origin.
-      await this.#startAnewAt(future.sizeInBytes === 0 ? baseOffset : log.logStartOffset);
+      await this.#restartAt(future.sizeInBytes === 0 ? baseOffset : log.logStartOffset);
       if (future.logEndOffset !== baseOffset) return;
     }
     for (const records of parts) await this.#append(records);

@@ -48,7 +48,7 @@ export class ReplicaMoves {
   /** The moves by partition. `over` resolves when the cleanup is done, too. */
   readonly #moves = new Map<string, { readonly move: ReplicaMove; readonly over: Promise<void> }>();
   /** The corrections that the controller must still receive after failed or cancelled moves, by partition. */
-  readonly #retractions = new Map<string, DirectoryAssignmentRollback>();
+  readonly #rollbacks = new Map<string, DirectoryAssignmentRollback>();
   #isClosed = false;
 
   constructor(world: World, options: ReplicaMovesOptions) {
@@ -116,7 +116,7 @@ export class ReplicaMoves {
     };
     const reserve = (bytes: number): number => this.#throttle.reserve(bytes);
     const assignInTurn = async (directoryId: string): Promise<boolean> => {
-      await this.#retractions.get(name)?.stop();
+      await this.#rollbacks.get(name)?.stop();
       return assign(directoryId);
     };
     const [world, copyLimit] = [this.#world, this.#copyLimit];
@@ -132,20 +132,20 @@ export class ReplicaMoves {
       moved,
     });
     const takeBack = (): void => this.#takeBack(name, new DirectoryAssignmentRollback(world, assign, source.id));
-    const over = this.#tidyUp(name, move, { log, source, target, takeBack }).finally(() => this.#moves.delete(name));
+    const over = this.#cleanUp(name, move, { log, source, target, takeBack }).finally(() => this.#moves.delete(name));
     this.#moves.set(name, { move, over });
   }
 
-  #takeBack(name: string, retraction: DirectoryAssignmentRollback): void {
-    this.#retractions.set(name, retraction);
-    void retraction.ended.then(() => {
-      if (this.#retractions.get(name) === retraction) this.#retractions.delete(name);
+  #takeBack(name: string, rollback: DirectoryAssignmentRollback): void {
+    this.#rollbacks.set(name, rollback);
+    void rollback.ended.then(() => {
+      if (this.#rollbacks.get(name) === rollback) this.#rollbacks.delete(name);
     });
     // A shutdown does not wait for the controller; the next start corrects it.
-    if (this.#isClosed) void retraction.stop();
+    if (this.#isClosed) void rollback.stop();
   }
 
-  async #tidyUp(name: string, move: ReplicaMove, { log, source, target, takeBack }: LogAndCopy): Promise<void> {
+  async #cleanUp(name: string, move: ReplicaMove, { log, source, target, takeBack }: LogAndCopy): Promise<void> {
     const end = await move.ended;
     if (end.kind === "moved") {
       this.#options.removal.removeLater(end.removed, log.config.fileDeleteDelayMs);
@@ -168,7 +168,7 @@ export class ReplicaMoves {
 
   /** Stops correcting the controller, because this node no longer has the partition. */
   forget(name: string): void {
-    void this.#retractions.get(name)?.stop();
+    void this.#rollbacks.get(name)?.stop();
   }
 
   /** Stops the move but keeps the future log. */
@@ -226,7 +226,7 @@ export class ReplicaMoves {
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const { move } of this.#moves.values()) void move.stop({ finishes: true });
-    for (const retraction of this.#retractions.values()) void retraction.stop();
+    for (const rollback of this.#rollbacks.values()) void rollback.stop();
     await Promise.all(Array.from(this.#moves.values(), ({ over }) => over));
   }
 }

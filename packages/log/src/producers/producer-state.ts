@@ -60,7 +60,7 @@ function ownMap<V>(map: Map<number, V>): Map<number, V> {
 export class ProducerState {
   #committed: Map<number, ProducerEntry> = nothing;
   /**
-   * The queued change if there is only one, which is the usual case. It is applied to a copy of the producer's entry
+   * The queued change if there is only one, which is the common case. It is applied to a copy of the producer's entry
    * only when that is needed.
    */
   #lone: ProducerChange | undefined;

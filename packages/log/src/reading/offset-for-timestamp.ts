@@ -29,7 +29,7 @@ async function search(state: PartitionState, timestamp: Int64 | SpecialTimestamp
       return found({ offset: state.logEndOffset, timestamp: -1, leaderEpoch: state.epochs.latestEpoch });
     case "latestTiered":
     case "earliestPendingUpload":
-      // Whoever copies the log to remote storage answers these.
+      // The remote storage layer serves these.
       return notFound(errorCode.NONE);
   }
   const { truncations } = state;

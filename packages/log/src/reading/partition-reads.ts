@@ -41,7 +41,7 @@ export class PartitionReads {
     this.#copyReader.read(bounded, done);
   }
 
-  /** Returns the request limited to the end of the log; undefined if it has already been answered. */
+  /** Returns the request limited to the end of the log; undefined if it has already been completed. */
   #readable(request: ReadRequest, done: (result: ReadResult) => void): ReadRequest | undefined {
     const state = this.#state;
     if (state.isClosed || state.failure !== undefined) {

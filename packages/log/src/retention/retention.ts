@@ -37,7 +37,7 @@ export function expiredSegments(state: PartitionState, nowMs: number): ExpiredSe
   return { deletable: count, isAll };
 }
 
-/** What somebody still needs stays, unless it is below the log start offset. */
+/** Segments with a retention hold stay, unless they are below the log start offset. */
 function countBelowHolds({ holds, segments, logEndOffset }: PartitionState, expired: number): number {
   const lowest = Math.min(...holds.values());
   let count = 0;

@@ -127,7 +127,7 @@ async function startTruncation(state: PartitionState, offset: number): Promise<v
   }
   forgetReads(state);
   state.cutAt = Math.min(state.cutAt, offset);
-  // What comes in place of the removed records is not released yet.
+  // Records that replace the removed ones are not released yet.
   for (const [holder, held] of state.holds) if (held > offset) state.holds.set(holder, offset);
   state.tail.truncateTo(offset);
   if (offset >= state.recoveryPoint) return;

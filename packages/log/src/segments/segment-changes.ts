@@ -15,7 +15,7 @@ export class SegmentChanges {
   readonly #queue: AppendQueue;
   #last: Promise<unknown> = Promise.resolve();
   /** The partition's files are closed. Its directory may have been renamed, or belong to another log. */
-  isLetGo = false;
+  isClosed = false;
 
   constructor(state: PartitionState, appends: PartitionAppends, queue: AppendQueue) {
     this.#state = state;
@@ -33,7 +33,7 @@ export class SegmentChanges {
   /** Runs `change` after all earlier ones, while no append is being written. */
   alone(change: () => Promise<void>, options: { keepsAppends?: boolean } = {}): Promise<void> {
     const run = async (): Promise<void> => {
-      if (this.isLetGo) throw closedFileError("change", this.#state.directory);
+      if (this.isClosed) throw closedFileError("change", this.#state.directory);
       await this.#queue.hold();
       try {
         await change();

@@ -208,7 +208,7 @@ export class LogStore {
         directories.push(await LogDirectory.open(shared, { ...options, path, failed }));
       const failure = directories.every(({ state }) => state === "offline") ? directories[0]?.failure : undefined;
       if (failure !== undefined) throw failure;
-      refuseTwins(directories);
+      rejectDuplicates(directories);
       options.locked?.(directories);
       const { configFor, isGivenUp = () => false } = options;
       const isTiered = await findTieredTopics(world, options);
@@ -581,11 +581,11 @@ export class LogStore {
 }
 
 /** If a partition is in two directories, only an operator can decide which one is right. */
-function refuseTwins(directories: readonly LogDirectory[]): void {
+function rejectDuplicates(directories: readonly LogDirectory[]): void {
   const ids = new Map<string, string>();
   for (const { id, path } of directories) {
-    const twin = ids.get(id);
-    if (twin !== undefined) throw new LogDirectoryError(`${twin} and ${path} have the same directory.id ${id}`);
+    const duplicate = ids.get(id);
+    if (duplicate !== undefined) throw new LogDirectoryError(`${duplicate} and ${path} have the same directory.id ${id}`);
     ids.set(id, path);
   }
 }

@@ -10,24 +10,24 @@ export type AclFilter = DeleteAclsRequestDeleteAclsFilter;
 export function matchesAclFilter(filter: AclFilter, acl: Acl): boolean {
   const { principalFilter: principal, hostFilter: host } = filter;
   return (
-    isMeant(filter.resourceTypeFilter, acl.resourceType) &&
-    isMeant(filter.operation, acl.operation) &&
-    isMeant(filter.permissionType, acl.permissionType) &&
+    matchesCode(filter.resourceTypeFilter, acl.resourceType) &&
+    matchesCode(filter.operation, acl.operation) &&
+    matchesCode(filter.permissionType, acl.permissionType) &&
     (principal === null || principal === acl.principal) &&
     // Apache Kafka stores the host as it was written.
     (host === null || host === acl.host || hostAddress(host) === acl.host) &&
-    isResourceMeant(filter, acl)
+    matchesResource(filter, acl)
   );
 }
 
-function isMeant(requested: number, code: number): boolean {
+function matchesCode(requested: number, code: number): boolean {
   return requested === aclAnyCode || requested === code;
 }
 
-function isResourceMeant({ resourceNameFilter: name, patternTypeFilter: requested }: AclFilter, acl: Acl): boolean {
+function matchesResource({ resourceNameFilter: name, patternTypeFilter: requested }: AclFilter, acl: Acl): boolean {
   const { resourceName, patternType } = acl;
   if (requested !== aclPatternType.MATCH) {
-    return isMeant(requested, patternType) && (name === null || name === resourceName);
+    return matchesCode(requested, patternType) && (name === null || name === resourceName);
   }
   if (name === null || name === resourceName) return true;
   return patternType === aclPatternType.PREFIXED ? name.startsWith(resourceName) : resourceName === wildcard;

@@ -1,4 +1,6 @@
-/** Whether a user may do something, and which ACL decides it, for people who ask. The answer is that of the brokers. */
+/**
+ * Explains whether a user may perform an operation, and which ACL decides it. The result is the same as on the brokers.
+ */
 import { type AclOperation, type AclResourceType, clusterName, wildcard } from "@samsa/protocol/acl-codes";
 import { AclIndex } from "../image/acl-index.ts";
 import { decideByAcls } from "./acl-decision.ts";

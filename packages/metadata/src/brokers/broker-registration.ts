@@ -93,7 +93,7 @@ function identityError(state: ControlState, request: BrokerRegistrationRequest):
   const existing = state.image.cluster.broker(request.brokerId);
   if (existing === undefined || existing.incarnationId === request.incarnationId) return undefined;
   if (!state.heartbeats.hasSession(request.brokerId)) return undefined;
-  // Whoever has the directories holds their locks, so the old incarnation is dead.
+  // The process that uses the directories holds their locks, so the old incarnation is dead.
   const hasDirectories = request.logDirs.some((id) => existing.logDirs.includes(id));
   if (hasDirectories && state.heartbeats.comesBack(request.brokerId, state.nowMs)) return undefined;
   return {

@@ -1,7 +1,7 @@
 /**
  * The checks that a broker makes before it forwards IncrementalAlterConfigs to the controller: the form of each
- * resource, and changes to its own configuration, which only the broker itself can validate. It answers for the
- * resources that fail.
+ * resource, and changes to its own configuration, which only the broker itself can validate. It creates the responses
+ * for the resources that fail.
  */
 import { configResourceType, errorCode } from "@samsa/protocol";
 import type {
@@ -38,7 +38,7 @@ export function preprocessIncrementalAlterConfigs(
   const again = duplicatesOf(request.resources.map(keyOf));
   const resources = request.resources.filter((resource) => {
     const error =
-      repetitionError(again, resource) ?? formError(resource) ?? ownBrokerError(resource, configurations, node);
+      repetitionError(again, resource) ?? validationError(resource) ?? ownBrokerError(resource, configurations, node);
     if (error === undefined && resource.resourceType === configResourceType.broker && resource.resourceName !== "")
       changed = afterChange(resource, configurations, node);
     if (error !== undefined) refused.push({ resource, error });
@@ -81,7 +81,7 @@ const keyOf = ({ resourceType: type, resourceName: name }: Resource) =>
 
 const wholeNumber = /^[+-]?\d+$/;
 
-function formError({ configs }: Resource): ApiError | undefined {
+function validationError({ configs }: Resource): ApiError | undefined {
   const names = configs.map((config) => config.name);
   if (new Set(names).size !== names.length) return invalid("Error due to duplicate config keys");
   const withoutValue = configs.filter(

@@ -25,10 +25,10 @@ export function groupConfigError(altered: ReadonlyMap<string, string>, broker: B
     const { error } = key.parse(text);
     if (error !== undefined) return error;
   }
-  return unbuiltError(altered) ?? boundError(altered, broker) ?? heartbeatError(altered, broker);
+  return unsupportedError(altered) ?? boundError(altered, broker) ?? heartbeatError(altered, broker);
 }
 
-function unbuiltError(altered: ReadonlyMap<string, string>): string | undefined {
+function unsupportedError(altered: ReadonlyMap<string, string>): string | undefined {
   const assignor = altered.get("streams.assignor.name") ?? "sticky";
   if (assignor === "sticky") return undefined;
   return `streams.assignor.name=${assignor} is not supported: sticky is the only assignor.`;

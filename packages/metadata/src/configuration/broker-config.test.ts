@@ -83,9 +83,9 @@ test("an unsupported feature is reported with its config key", () => {
     [{ "group.consumer.assignors": "uniform,org.example.Assignor" }, "group.consumer.assignors"],
   ] as const;
   for (const [settings, key] of enables) {
-    const [unbuilt] = unsupportedFeaturesOf(configOf(settings as Record<string, string>));
-    assert.equal(unbuilt?.key, key);
-    assert(unbuilt.reason.startsWith(`${key}=`), unbuilt.reason);
+    const [unsupported] = unsupportedFeaturesOf(configOf(settings as Record<string, string>));
+    assert.equal(unsupported?.key, key);
+    assert(unsupported.reason.startsWith(`${key}=`), unsupported.reason);
   }
 });
 
@@ -93,10 +93,10 @@ test("config providers are only supported in the configuration file", () => {
   const fixed = new Map([["config.providers", "env"]]);
   const config = new BrokerConfig({ fixed, clusterWide: new Map(), perBroker: new Map() });
   assert.deepEqual(unsupportedFeaturesOf(config), []);
-  const [unbuilt] = unsupportedFeaturesOf(
+  const [unsupported] = unsupportedFeaturesOf(
     new BrokerConfig({ ...config.layers, clusterWide: new Map([["config.providers", "file"]]) }),
   );
-  assert.equal(unbuilt?.key, "config.providers");
+  assert.equal(unsupported?.key, "config.providers");
 });
 
 test("keys of unsupported features are accepted with their default values", () => {
@@ -139,7 +139,7 @@ test("max.connections with a listener prefix is read, and validated for the conf
 });
 
 test("all keys that enable unsupported features are reported, not only the first", () => {
-  const unbuilt = unsupportedFeaturesOf(
+  const unsupported = unsupportedFeaturesOf(
     configOf({
       "authorizer.class.name": "org.example.Authorizer",
       "ssl.engine.factory.class": "org.example.Factory",
@@ -147,7 +147,7 @@ test("all keys that enable unsupported features are reported, not only the first
     }),
   );
   assert.deepEqual(
-    unbuilt.map(({ key }) => key),
+    unsupported.map(({ key }) => key),
     ["authorizer.class.name", "ssl.engine.factory.class", "kafka.metrics.reporters"],
   );
 });

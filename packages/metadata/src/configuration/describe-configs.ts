@@ -64,8 +64,8 @@ export function describeTopicConfigs(overrides: ReadonlyMap<string, string>, bro
     const key = definition.get(name);
     const value = key === undefined ? null : formatConfigValue(key.type, topicValue(name, overrides, broker));
     const brokerName = topicSynonyms.get(name)?.[0]?.name;
-    const ladder = brokerName === undefined ? [] : brokerLadder(brokerName, broker, false);
-    const synonyms = overrides.has(name) ? [{ name, value, source: configSource.dynamicTopic }, ...ladder] : ladder;
+    const synonymChain = brokerName === undefined ? [] : brokerSynonymChain(brokerName, broker, false);
+    const synonyms = overrides.has(name) ? [{ name, value, source: configSource.dynamicTopic }, ...synonymChain] : synonymChain;
     return described(name, key, value, synonyms, false);
   });
 }
@@ -79,7 +79,7 @@ export function describeGroupConfigs(overrides: ReadonlyMap<string, string>, bro
   return ownKeys("group", overrides, configSource.group, (key) => {
     // The broker has a list of assignors for all groups; its first entry is the default.
     const name = key.name === "streams.assignor.name" ? "group.streams.assignors" : `group.${key.name}`;
-    if (brokerKeys.has(name)) return { value: broker.value(name), synonyms: brokerLadder(name, broker, false) };
+    if (brokerKeys.has(name)) return { value: broker.value(name), synonyms: brokerSynonymChain(name, broker, false) };
     const synonyms = [{ name: key.name, value: key.defaultText, source: configSource.default }];
     return { value: key.defaultValue, synonyms };
   });
@@ -134,7 +134,7 @@ function describeBrokerKey(name: string, broker: BrokerConfig): DescribedConfig 
     name,
     key,
     value?.trim() ?? null,
-    brokerLadder(name, broker, isSensitive(key)),
+    brokerSynonymChain(name, broker, isSensitive(key)),
     !isDynamicBrokerKey(name),
   );
 }
@@ -144,10 +144,10 @@ export function describeClusterWideBrokerConfigs(broker: BrokerConfig): Describe
   const { clusterWide } = broker.layers;
   return [...clusterWide.keys()].sort().map((name) => {
     const key = keyBehind(name);
-    const ladder = brokerLadder(name, broker, isSensitive(key)).filter(
+    const synonymChain = brokerSynonymChain(name, broker, isSensitive(key)).filter(
       ({ source }) => source === configSource.dynamicDefaultBroker,
     );
-    return described(name, key, clusterWide.get(name) ?? null, ladder, !isDynamicBrokerKey(name));
+    return described(name, key, clusterWide.get(name) ?? null, synonymChain, !isDynamicBrokerKey(name));
   });
 }
 
@@ -188,31 +188,31 @@ function described(
 }
 
 /**
- * Every place where a broker key or one of its synonyms is set, highest precedence first. As in Kafka, the list starts
- * with the key's own name, and is empty if only a synonym in another unit is set.
+ * Every source in which a broker key or one of its synonyms is set, highest precedence first. As in Kafka, the list
+ * starts with the key's own name, and is empty if only a synonym in another unit is set.
  */
-function brokerLadder(name: string, broker: BrokerConfig, sensitive: boolean): DescribedSynonym[] {
+function brokerSynonymChain(name: string, broker: BrokerConfig, sensitive: boolean): DescribedSynonym[] {
   const names = brokerSynonyms(name);
-  const ladder: DescribedSynonym[] = [];
+  const synonymChain: DescribedSynonym[] = [];
   const { fixed, clusterWide, perBroker } = broker.layers;
-  const rungs = [
+  const levels = [
     [perBroker, configSource.dynamicBroker],
     [clusterWide, configSource.dynamicDefaultBroker],
     [withNodeIdSynonym(fixed), configSource.staticBroker],
   ] as const;
-  for (const [layer, source] of rungs) {
+  for (const [layer, source] of levels) {
     for (const synonym of names) {
       const value = layer.get(synonym);
-      if (value !== undefined) ladder.push({ name: synonym, value: sensitive ? null : value, source });
+      if (value !== undefined) synonymChain.push({ name: synonym, value: sensitive ? null : value, source });
     }
   }
   const definition = configDefinition("broker");
   for (const synonym of names) {
     const value = dynamicOnlyKeys.has(synonym) ? null : (definition.get(synonym)?.defaultText ?? null);
-    if (value !== null) ladder.push({ name: synonym, value: sensitive ? null : value, source: configSource.default });
+    if (value !== null) synonymChain.push({ name: synonym, value: sensitive ? null : value, source: configSource.default });
   }
-  const start = ladder.findIndex((synonym) => synonym.name === name);
-  return start < 0 ? [] : ladder.slice(start);
+  const start = synonymChain.findIndex((synonym) => synonym.name === name);
+  return start < 0 ? [] : synonymChain.slice(start);
 }
 
 export interface CreatedTopicConfig {

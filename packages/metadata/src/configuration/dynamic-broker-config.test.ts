@@ -1,4 +1,4 @@
-/** Dynamic changes to broker keys get the same answers as from Kafka 4.3.1. */
+/** Dynamic changes to broker keys get the same responses as from Kafka 4.3.1. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { BrokerConfigLayers } from "./broker-config.ts";

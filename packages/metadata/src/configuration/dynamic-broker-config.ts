@@ -60,7 +60,7 @@ export function dynamicBrokerConfigError(
   const layers = level === "per-broker" ? { ...current, perBroker: changed } : { ...current, clusterWide: changed };
   const before = new BrokerConfig(current);
   const after = new BrokerConfig(layers);
-  return brokerConfigError(after) ?? newlyUnbuilt(before, after) ?? reconfigurationError(before, after);
+  return brokerConfigError(after) ?? newlyUnsupported(before, after) ?? reconfigurationError(before, after);
 }
 
 export type DynamicLevel = "per-broker" | "cluster-wide";
@@ -79,7 +79,7 @@ export function dynamicKeyErrors(layer: ReadonlyMap<string, string>, level: Dyna
  * A log from Apache Kafka may already contain unsupported keys. They have no effect here, and must not block other
  * changes.
  */
-function newlyUnbuilt(before: BrokerConfig, after: BrokerConfig): string | undefined {
+function newlyUnsupported(before: BrokerConfig, after: BrokerConfig): string | undefined {
   const known = new Set(unsupportedFeaturesOf(before).map(({ key }) => `${key}=${before.texts.get(key)}`));
   return unsupportedFeaturesOf(after).find(({ key }) => !known.has(`${key}=${after.texts.get(key)}`))?.reason;
 }
@@ -117,17 +117,17 @@ export function dynamicKeysError(changed: ReadonlyMap<string, string>, level: Dy
 }
 
 /** Kafka wraps the error of a component that rejects the new configuration in its message for invalid values. */
-const objection = (sentence: string) =>
+const error = (sentence: string) =>
   `Invalid value org.apache.kafka.common.config.ConfigException: ${sentence} for configuration Invalid dynamic configuration`;
 
 function reconfigurationError(before: BrokerConfig, after: BrokerConfig): string | undefined {
   for (const name of ["listeners", "listener.security.protocol.map"])
     if (before.texts.get(name) !== after.texts.get(name))
-      return objection(`${name} can only be changed by a restart: changing it dynamically is not supported yet`);
+      return error(`${name} can only be changed by a restart: changing it dynamically is not supported yet`);
   for (const name of threadKeys) {
     const [was, is] = [before.number(name), after.number(name)];
     if (is > was * 2 || is < Math.floor(was / 2))
-      return objection(
+      return error(
         `Dynamic thread count update validation failed for ${name}=${is}, value should ${
           is > was ? "not be greater than double" : "be at least half"
         } the current value ${was}`,
@@ -146,9 +146,9 @@ function localRetentionError(config: BrokerConfig): string | undefined {
     const local = config.number(localName);
     if (whole <= -1 || local === -2) continue;
     if (local === -1)
-      return objection(invalidValue(localName, "-1", `Value must not be -1 as ${name} value is set as ${whole}.`));
+      return error(invalidValue(localName, "-1", `Value must not be -1 as ${name} value is set as ${whole}.`));
     if (local > whole)
-      return objection(
+      return error(
         invalidValue(localName, String(local), `Value must not be more than ${name} property value: ${whole}`),
       );
   }

@@ -47,7 +47,7 @@ export { type ListenerLogins, listenerLogins, type NodeLogin, nodeLogins, usesSa
 export { loginModules, type SaslMechanism } from "./logins/listener-settings.ts";
 export type { JwksEndpoint, SignedTokenCheck, TokenCheck, UnsignedTokenCheck } from "./logins/token-check.ts";
 export { type TokenServer, type TokenSource, tokenSource, type UnsignedToken } from "./logins/token-source.ts";
-export { configDocumentation } from "./meanings/meanings.ts";
+export { configDocumentation } from "./documentation/config-documentation.ts";
 export { listenerKey, topicSynonyms, unitSynonyms } from "./synonyms.ts";
 export { isTiered, topicConfig, topicConfigsError } from "./topic-config.ts";
 export { remoteStorageManager, unsupportedFeaturesOf } from "./unsupported-features.ts";

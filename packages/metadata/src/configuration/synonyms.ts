@@ -64,7 +64,7 @@ export const topicSynonyms: ReadonlyMap<string, readonly BrokerSynonym[]> = new 
 const rollKeys = ["log.roll.ms", "log.roll.hours"];
 const jitterKeys = ["log.roll.jitter.ms", "log.roll.jitter.hours"];
 const retentionKeys = ["log.retention.ms", "log.retention.minutes", "log.retention.hours"];
-const sameMeaning: ReadonlyMap<string, readonly string[]> = new Map([
+const equivalent: ReadonlyMap<string, readonly string[]> = new Map([
   ...rollKeys.map((name) => [name, rollKeys] as const),
   ...jitterKeys.map((name) => [name, jitterKeys] as const),
   ...retentionKeys.map((name) => [name, retentionKeys] as const),
@@ -93,7 +93,7 @@ export function listenerKey(name: string): string | undefined {
 
 /** Returns the broker keys with the same meaning, including `name`, highest precedence first. */
 export function unitSynonyms(name: string): readonly string[] {
-  return sameMeaning.get(name) ?? [name];
+  return equivalent.get(name) ?? [name];
 }
 
 /** Like `unitSynonyms`, but a key of one listener is followed by the key it overrides. */

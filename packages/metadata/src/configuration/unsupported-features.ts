@@ -1,5 +1,5 @@
 /**
- * Keys that ask for a feature that Samsa does not support yet. They stop the node from starting, with the reason. Keys
+ * Keys that enable a feature that Samsa does not support yet. They stop the node from starting, with the reason. Keys
  * that only tune something that works differently here are accepted without effect. docs/gaps.md lists both.
  */
 import { standardAuthorizer } from "./authorizer-settings.ts";
@@ -19,11 +19,11 @@ export interface UnsupportedFeature {
 
 interface Refusal {
   /**
-   * The keys that ask for the feature, also for a single listener. A key that ends with ".*" matches every key with
-   * that prefix.
+   * The keys that enable the feature, also for a single listener. A key that ends with ".*" matches every key with that
+   * prefix.
    */
   readonly keys: readonly string[];
-  /** Whether this value asks for the feature. By default, any value other than the key's default does. */
+  /** Whether this value enables the feature. By default, any value other than the key's default does. */
   readonly enables?: (text: string, config: BrokerConfig, key: string) => boolean;
   readonly missing: string;
 }
@@ -122,7 +122,7 @@ export const unsupportedFeatures: readonly Refusal[] = [
 ];
 
 /**
- * Returns every key of the configuration that asks for an unsupported feature. The keys must already be validated
+ * Returns every key of the configuration that enables an unsupported feature. The keys must already be validated
  * (`BrokerConfig.firstError`).
  */
 export function unsupportedFeaturesOf(config: BrokerConfig): UnsupportedFeature[] {

@@ -1,6 +1,6 @@
 /**
- * Our controller gives the same answers and writes the same records as Apache Kafka 4.4.0. Recorded by
- * tools/record-scenario.ts. Topic ids are random, so ids in the same place are paired at first sight. Kafka iterates
+ * Our controller gives the same responses and writes the same records as Apache Kafka 4.4.0. Recorded by
+ * tools/record-scenario.ts. Topic ids are random, so ids at the same position are paired at first sight. Kafka iterates
  * over hash maps where we follow the request's order, so the order is not compared.
  */
 import assert from "node:assert";
@@ -91,7 +91,7 @@ function sortedLists(value: Json, sortKey: (text: string) => string): Json {
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, sortedLists(each, sortKey)]));
 }
 
-/** Adds our topic id → theirs for ids in the same place that are not paired yet. */
+/** Adds our topic id → theirs for ids at the same position that are not paired yet. */
 function pairIds(ours: Json, theirs: Json, pairs: Map<string, string>): void {
   if (ours === null || theirs === null || typeof ours !== "object" || typeof theirs !== "object") return;
   for (const [name, value] of Object.entries(ours)) {

@@ -1,6 +1,6 @@
 /**
- * The controller on an in-memory log: activation, broker life cycle, and requests with the same answers and records as
- * in Kafka 4.3.1.
+ * The controller on an in-memory log: activation, broker life cycle, and requests with the same responses and records
+ * as in Kafka 4.3.1.
  */
 import assert from "node:assert";
 import test from "node:test";

@@ -3,8 +3,8 @@
  * they were added.
  *
  * Invariants: publishers are first called when everything that was committed at startup has been replayed, with the
- * whole image as a delta from the empty one. So nobody acts on outdated state, such as a topic that was deleted and
- * created again since. After that they get every image, in order.
+ * whole image as a delta from the empty one. So no publisher acts on outdated state, such as a topic that was deleted
+ * and created again since. After that they get every image, in order.
  */
 import type { Logger } from "@samsa/env";
 import type { CommittedBatch, LeaderAndEpoch, LoadedSnapshot, RaftClient, RaftListener } from "@samsa/raft";

@@ -8,8 +8,8 @@ import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import type { TopicImage } from "../image/topics-image.ts";
 import type { ControlState } from "./control-operation.ts";
 
-/** Caches the results of `lawfulKeys` for as long as the image has the layer. */
-const lawful: Record<DynamicLevel, WeakMap<ReadonlyMap<string, string>, ReadonlyMap<string, string>>> = {
+/** Caches the results of `validKeys` for as long as the image has the layer. */
+const valid: Record<DynamicLevel, WeakMap<ReadonlyMap<string, string>, ReadonlyMap<string, string>>> = {
   "per-broker": new WeakMap(),
   "cluster-wide": new WeakMap(),
 };
@@ -18,12 +18,12 @@ const lawful: Record<DynamicLevel, WeakMap<ReadonlyMap<string, string>, Readonly
  * Removes invalid keys: a log from Apache Kafka may have values of an older release that are now out of bounds. Kafka
  * ignores them too.
  */
-function lawfulKeys(layer: ReadonlyMap<string, string>, level: DynamicLevel): ReadonlyMap<string, string> {
-  const known = lawful[level].get(layer);
+function validKeys(layer: ReadonlyMap<string, string>, level: DynamicLevel): ReadonlyMap<string, string> {
+  const known = valid[level].get(layer);
   if (known !== undefined) return known;
   const wrong = dynamicKeyErrors(layer, level);
   const keys = wrong.size === 0 ? layer : new Map([...layer].filter(([name]) => !wrong.has(name)));
-  lawful[level].set(layer, keys);
+  valid[level].set(layer, keys);
   return keys;
 }
 
@@ -37,8 +37,8 @@ export function nodeConfiguration(
 ): BrokerConfig {
   return new BrokerConfig({
     fixed: node.staticProperties,
-    clusterWide: lawfulKeys(configurations.properties(configResourceType.broker, ""), "cluster-wide"),
-    perBroker: lawfulKeys(configurations.properties(configResourceType.broker, String(node.nodeId)), "per-broker"),
+    clusterWide: validKeys(configurations.properties(configResourceType.broker, ""), "cluster-wide"),
+    perBroker: validKeys(configurations.properties(configResourceType.broker, String(node.nodeId)), "per-broker"),
   });
 }
 

@@ -37,7 +37,7 @@ export const alterPartitionReassignments: ControlOperation<
     const responses = results(request, (topicName, requested) => reassignments.alter(topicName, requested));
     const { records } = reassignments;
     if (records.length > recordsPerRequestMax) return { records: [], response: refuse(request, recordsTooLargeError) };
-    // Kafka answers an empty request before any check.
+    // Kafka responds to an empty request before any check.
     const errorMessage = request.topics.length === 0 ? "" : null;
     const response = { throttleTimeMs: 0, allowReplicationFactorChange, errorCode: errorCode.NONE, errorMessage };
     return { records, response: { ...response, responses } };

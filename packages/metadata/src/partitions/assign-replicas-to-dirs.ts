@@ -1,6 +1,6 @@
 /**
  * AssignReplicasToDirs (KIP-858): a broker reports the directories of its replicas. If a request names a replica
- * several times, all entries are answered and the last one counts.
+ * several times, all entries get a response and the last one counts.
  */
 import assert from "node:assert";
 import { errorCode } from "@samsa/protocol";

@@ -22,7 +22,7 @@ function partition(parts: Partial<PartitionImage>): PartitionImage {
   };
 }
 
-interface Situation {
+interface Scenario {
   readonly live: readonly number[];
   readonly targetIsr: readonly number[];
   readonly unclean?: boolean;
@@ -31,16 +31,16 @@ interface Situation {
 }
 
 /** Returns the partition after the change, or the same object if nothing changes. */
-function changed(before: PartitionImage, situation: Situation): PartitionImage {
+function changed(before: PartitionImage, scenario: Scenario): PartitionImage {
   const change = partitionChange({
     topicId: "topic",
     partitionIndex: 0,
     partition: before,
-    target: { isr: situation.targetIsr },
-    isAcceptableLeader: (id) => situation.live.includes(id),
-    election: situation.unclean ? "unclean" : "clean",
-    elrEnabled: situation.elr ?? true,
-    minInSyncReplicas: situation.minInSyncReplicas ?? 1,
+    target: { isr: scenario.targetIsr },
+    isAcceptableLeader: (id) => scenario.live.includes(id),
+    election: scenario.unclean ? "unclean" : "clean",
+    elrEnabled: scenario.elr ?? true,
+    minInSyncReplicas: scenario.minInSyncReplicas ?? 1,
     newDirectory: (id) => `new-${id}`,
   });
   return change === undefined ? before : changePartition(before, change);

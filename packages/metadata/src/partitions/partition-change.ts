@@ -1,5 +1,5 @@
 /**
- * Computes the next state of a partition as a PartitionChangeRecord; a pure function. The caller gives the wanted ISR
+ * Computes the next state of a partition as a PartitionChangeRecord; a pure function. The caller gives the target ISR
  * or replicas. This completes a reassignment if possible, elects a leader if needed, and updates the eligible leader
  * replicas (KIP-966). Election rules: the leader stays if it is eligible; else the first eligible replica in the ISR
  * (in the ELR, if the ISR is empty); else the last known leader; else, if unclean elections are allowed, any live

@@ -30,7 +30,7 @@ export function completedReassignment(assignment: Assignment): Assignment {
 
 /**
  * Starts a reassignment to these replicas: new ones are added, and the old ones stay at the end of the list until the
- * others are in sync. Replicas that an earlier reassignment was adding are still being added if they are wanted here
+ * others are in sync. Replicas that an earlier reassignment was adding are still being added if they are requested here
  * too.
  */
 export function reassignedTo(partition: PartitionImage, requested: readonly number[]): Omit<Assignment, "isr"> {

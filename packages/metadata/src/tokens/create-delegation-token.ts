@@ -1,5 +1,5 @@
 /**
- * CreateDelegationToken (KIP-48): whoever knows the token can log in as its owner. A client can request a token for
+ * CreateDelegationToken (KIP-48): any client with the token can log in as its owner. A client can request a token for
  * another user (KIP-373); the client's broker has checked whether that is allowed, and who may renew the token.
  */
 import assert from "node:assert";

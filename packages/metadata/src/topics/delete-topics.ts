@@ -28,7 +28,7 @@ export const deleteTopics: ControlOperation<DeleteTopicsRequest, DeleteTopicsRes
     const deleted = new Set<string>();
     const again = duplicatesOf(named.map(keyOf));
     const responses = lastPerKey(named, keyOf).map((each) => {
-      const found = formError(again, each) ?? find(state, each);
+      const found = validationError(again, each) ?? find(state, each);
       if ("code" in found) return result(each, found);
       if (deleted.has(found.topicId)) {
         const message = "The provided topic name maps to an ID that was already supplied.";
@@ -61,7 +61,7 @@ function namedTopics(request: DeleteTopicsRequest): Named[] {
 /** An empty name is not the same as null. */
 const keyOf = ({ name, topicId }: Named) => (name === null ? topicId : `${topicId} ${name}`);
 
-function formError(again: ReadonlySet<string>, each: Named): ApiError | undefined {
+function validationError(again: ReadonlySet<string>, each: Named): ApiError | undefined {
   const invalid = (message: string) => ({ code: errorCode.INVALID_REQUEST, message });
   if (each.name === null && each.topicId === zeroUuid) return invalid("Neither topic name nor id were specified.");
   if (each.name !== null && each.topicId !== zeroUuid) {

@@ -146,8 +146,8 @@ export function compressInBackground(
 /** The maximum compression ratio of gzip; a larger claimed size is wrong. */
 const gzipInflationMax = 1032;
 /** The most memory that is allocated because of a claimed size, as a multiple of the compressed size. */
-const believedInflationMax = 16;
-const believedBytesMin = 64 * 1024;
+const trustedInflationMax = 16;
+const trustedBytesMin = 64 * 1024;
 
 /**
  * Returns the probable decompressed size, for allocating memory. gzip: the size in the last member, which is right if
@@ -174,5 +174,5 @@ function expectedBytes(
 ): number | undefined {
   const claimed = declaredInflatedBytes(codec, bytes);
   if (claimed === undefined || claimed > bytesMax) return undefined;
-  return Math.min(claimed, Math.max(believedBytesMin, bytes.length * believedInflationMax));
+  return Math.min(claimed, Math.max(trustedBytesMin, bytes.length * trustedInflationMax));
 }

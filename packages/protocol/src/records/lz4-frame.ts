@@ -45,9 +45,9 @@ export function measureLz4Frame(bytes: Buffer, bytesMax: number, ignoreHeaderChe
   const { end, outputBytesMax } = walkBlocks(bytes, header, bytesMax);
   const frame = bytes.subarray(0, end);
   if (isHeaderRight) return { bytes: frame, outputBytesMax };
-  const mended = Buffer.from(frame);
-  mended[headerChecksumAt] = headerChecksum;
-  return { bytes: mended, outputBytesMax };
+  const repaired = Buffer.from(frame);
+  repaired[headerChecksumAt] = headerChecksum;
+  return { bytes: repaired, outputBytesMax };
 }
 
 /** Decompresses a frame that `measureLz4Frame` has checked. */

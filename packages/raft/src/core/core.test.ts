@@ -1,6 +1,6 @@
 /**
- * The consensus core, with stories and with property tests. The stories are `testdata/*.txt`: one command per line,
- * followed by its indented results; `SAMSA_RECORD=1` updates the results.
+ * The consensus core, with transcripts and with property tests. The transcripts are `testdata/*.txt`: one command per
+ * line, followed by its indented results; `SAMSA_RECORD=1` updates the results.
  */
 import assert from "node:assert";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -24,13 +24,13 @@ for (const name of readdirSync(directory)) {
   test(`the Raft state machine matches the transcript: ${name.replace(".txt", "").replaceAll("-", " ")}`, () => {
     const path = join(directory, name);
     const recorded = readFileSync(path, "utf8");
-    const actual = retell(recorded);
+    const actual = replay(recorded);
     if (process.env.SAMSA_RECORD === "1") writeFileSync(path, actual);
     else assert.equal(actual, recorded);
   });
 }
 
-function retell(text: string): string {
+function replay(text: string): string {
   const transcript = new Transcript();
   const lines = text.split("\n").filter((line) => !line.startsWith("  "));
   return lines.flatMap((line) => [line, ...transcript.run(line).map((outcome) => `  ${outcome}`)]).join("\n");

@@ -34,13 +34,13 @@ test("quorum-state stores a vote, and in version 1 also its directory id", () =>
 });
 
 for (const [what, text] of [
-  ["nothing", ""],
-  ["half a file", '{"leaderId":1,"leaderEp'],
-  ["another version", '{"leaderId":1,"leaderEpoch":1,"votedId":-1,"data_version":2}'],
+  ["no content", ""],
+  ["truncated JSON", '{"leaderId":1,"leaderEp'],
+  ["an unknown data_version", '{"leaderId":1,"leaderEpoch":1,"votedId":-1,"data_version":2}'],
   ["no epoch", '{"leaderId":1,"votedId":-1,"data_version":0}'],
-  ["an epoch that is no int32", '{"leaderId":1,"leaderEpoch":1.5,"votedId":-1,"data_version":0}'],
+  ["an epoch that is not an int32", '{"leaderId":1,"leaderEpoch":1.5,"votedId":-1,"data_version":0}'],
   ["no directory in version 1", '{"leaderId":1,"leaderEpoch":1,"votedId":-1,"data_version":1}'],
-  ["a list", "[]"],
+  ["a JSON array", "[]"],
 ] as const) {
   test(`a quorum-state file with ${what} is rejected`, () => {
     assert.throws(() => decodeElectionState(text), InvalidQuorumStateError);

@@ -63,7 +63,7 @@ export function isLocalVoter({ history, local }: RaftState): boolean {
   return isVoter(lastVoters(history), local.key);
 }
 
-/** Timeouts are random, so that one replica asks for votes before the others do. */
+/** Timeouts are random, so that one replica requests votes before the others do. */
 export function electionDeadline({ timings }: RaftState, { monotonicMs, chance }: StepContext): number {
   return monotonicMs + timings.electionTimeoutMs * (1 + chance);
 }

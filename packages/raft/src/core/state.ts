@@ -52,7 +52,7 @@ export interface Unattached {
   readonly deadlineMs: number;
 }
 
-/** Asks for pre-votes, so that it does not disturb the others with a new epoch if it cannot win (KIP-996). */
+/** Requests pre-votes, so that it does not disturb the others with a new epoch if it cannot win (KIP-996). */
 export interface Prospective {
   readonly name: "prospective";
   readonly leaderId: number;
@@ -107,7 +107,7 @@ export interface RaftState {
   /** The listener by which this replica connects to the others. */
   readonly listenerName: string;
   readonly timings: ElectionTimings;
-  /** There are bootstrap servers that can be asked for the leader, even if no voter is known. */
+  /** There are bootstrap servers that can be queried for the leader, even if no voter is known. */
   readonly hasBootstrapServers: boolean;
   readonly history: ControlHistory;
   readonly epoch: number;

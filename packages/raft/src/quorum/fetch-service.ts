@@ -2,9 +2,9 @@
  * The leader's side of replication: returns the records from the replica's position, the point where its log diverges,
  * or the snapshot to load if the log starts later.
  *
- * Invariants: a fetch is answered when there are records, when the replica does not know the high watermark yet, when
- * the leadership ends, or when `maxWaitMs` has passed; at most `waitingFetchesMax` fetches wait, further ones are
- * answered at once.
+ * Invariants: a fetch completes when there are records, when the replica does not know the high watermark yet, when the
+ * leadership ends, or when `maxWaitMs` has passed; at most `waitingFetchesMax` fetches wait, further ones complete at
+ * once.
  */
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";

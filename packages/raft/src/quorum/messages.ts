@@ -23,7 +23,7 @@ export const metadataTopic = "__cluster_metadata";
 const metadataTopicId = "AAAAAAAAAAAAAAAAAAAAAQ";
 export const metadataPartition = 0;
 
-/** How long the leader may wait for records before it answers a fetch, as in Kafka. */
+/** How long the leader may wait for records before it responds to a fetch, as in Kafka. */
 const fetchWaitMs = 500;
 
 export const voteApi = { request: voteRequest, response: voteResponse };

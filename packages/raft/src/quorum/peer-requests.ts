@@ -50,7 +50,7 @@ interface PendingRequest {
 }
 
 interface Slot {
-  isUnderWay: boolean;
+  isInProgress: boolean;
   notBeforeMs: number;
 }
 
@@ -76,9 +76,9 @@ export class PeerRequests {
     const pending = this.#pendingRequests(nowMs);
     let nextMs = Number.POSITIVE_INFINITY;
     for (const each of pending) {
-      const slot = this.#slots.get(each.slot) ?? { isUnderWay: false, notBeforeMs: 0 };
+      const slot = this.#slots.get(each.slot) ?? { isInProgress: false, notBeforeMs: 0 };
       this.#slots.set(each.slot, slot);
-      if (slot.isUnderWay) continue;
+      if (slot.isInProgress) continue;
       if (slot.notBeforeMs > nowMs) nextMs = Math.min(nextMs, slot.notBeforeMs);
       else this.#begin(each, slot);
     }
@@ -102,14 +102,14 @@ export class PeerRequests {
 
   #forget(pending: readonly PendingRequest[]): void {
     const names = new Set(pending.map(({ slot }) => slot));
-    for (const [name, { isUnderWay }] of this.#slots) if (!isUnderWay && !names.has(name)) this.#slots.delete(name);
+    for (const [name, { isInProgress }] of this.#slots) if (!isInProgress && !names.has(name)) this.#slots.delete(name);
   }
 
   #begin({ send, pauseMs = 0 }: PendingRequest, slot: Slot): void {
     const { replica, retryBackoffMs } = this.#options;
-    slot.isUnderWay = true;
+    slot.isInProgress = true;
     const end = (waitMs: number): void => {
-      slot.isUnderWay = false;
+      slot.isInProgress = false;
       slot.notBeforeMs = replica.world.clock.monotonicMs() + waitMs;
       this.update();
     };

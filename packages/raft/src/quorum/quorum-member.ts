@@ -1,4 +1,4 @@
-/** This replica's connection to the other members of the quorum: the requests it sends and those it answers. */
+/** This replica's connection to the other members of the quorum: the requests it sends and those it handles. */
 import { sleep } from "@samsa/env";
 import type { AddRaftVoterRequest } from "@samsa/protocol/messages/add-raft-voter-request";
 import type { BeginQuorumEpochRequest } from "@samsa/protocol/messages/begin-quorum-epoch-request";
@@ -95,7 +95,7 @@ export class QuorumMember implements QuorumRequests {
     if (untold() === 0) return;
     this.update();
     const deadlineMs = clock.monotonicMs() + waitMsMax;
-    while (untold() > 0 && clock.monotonicMs() < deadlineMs) await sleep(clock, farewellCheckMs);
+    while (untold() > 0 && clock.monotonicMs() < deadlineMs) await sleep(clock, resignationCheckMs);
   }
 
   close(): void {
@@ -146,4 +146,4 @@ export class QuorumMember implements QuorumRequests {
   }
 }
 
-const farewellCheckMs = 5;
+const resignationCheckMs = 5;

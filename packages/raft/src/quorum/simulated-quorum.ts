@@ -33,7 +33,7 @@ interface Member {
   listenerName: string;
   log: MemoryLog;
   client: RaftClient<Buffer> | undefined;
-  /** Whether it answers requests. */
+  /** Whether it handles requests. */
   isStarted: boolean;
   /** The next offset that its listener expects; reset at each start. */
   nextOffset: number;
@@ -280,7 +280,7 @@ function recoded<T>(codec: MessageCodec<T>, message: Encodable<T>): T {
   return decodeMessage(codec, codec.highestVersion, encodeMessage(codec, codec.highestVersion, message));
 }
 
-/** Returns the response of a started replica; one that is still starting does not answer. */
+/** Returns the response of a started replica; one that is still starting does not respond. */
 async function responseOf<Request, Response>(
   requests: QuorumRequests,
   { request: { name, highestVersion } }: QuorumApi<Request, Response>,

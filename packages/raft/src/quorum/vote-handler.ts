@@ -1,4 +1,4 @@
-/** Answers the requests of other voters: Vote, BeginQuorumEpoch, EndQuorumEpoch. Errors are Kafka's. */
+/** Handles the requests of other voters: Vote, BeginQuorumEpoch, EndQuorumEpoch. Errors are Kafka's. */
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { BeginQuorumEpochRequest } from "@samsa/protocol/messages/begin-quorum-epoch-request";
 import type { EndQuorumEpochRequest } from "@samsa/protocol/messages/end-quorum-epoch-request";

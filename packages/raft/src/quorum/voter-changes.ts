@@ -1,6 +1,6 @@
 /**
  * Changes of the voters (KIP-853), and of the kraft.version that makes them possible. Each change is a record that
- * takes effect as soon as it is written; its request is answered when it is committed.
+ * takes effect as soon as it is written; its request gets a response when it is committed.
  *
  * Invariant: a change starts only when the previous one is committed, so the majorities of successive voter sets always
  * overlap.
@@ -49,7 +49,7 @@ export class VoterChanges {
   readonly #replica: Replica;
   readonly #network: QuorumNetwork;
   #pending: PendingChange | undefined;
-  /** A change is being prepared: the new voter is asked for its supported versions. */
+  /** A change is being prepared: the new voter is queried for its supported versions. */
   #isPreparing = false;
 
   constructor(replica: Replica, network: QuorumNetwork) {
@@ -80,7 +80,7 @@ export class VoterChanges {
       return refused(errorCode.DUPLICATE_VOTER, message);
     }
     this.#isPreparing = true;
-    const range = await this.#spokenBy(endpoint).finally(() => {
+    const range = await this.#supportedBy(endpoint).finally(() => {
       this.#isPreparing = false;
     });
     if ("errorCode" in range) return range;
@@ -210,7 +210,7 @@ export class VoterChanges {
   }
 
   /** Returns the kraft.versions that the new voter supports, or why it cannot become one. */
-  async #spokenBy(
+  async #supportedBy(
     endpoint: Voter["endpoints"][number],
   ): Promise<Pick<Voter, "kraftVersionMin" | "kraftVersionMax"> | VoterChangeResult> {
     try {

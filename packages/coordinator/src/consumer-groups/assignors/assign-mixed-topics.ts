@@ -85,12 +85,12 @@ function balance(topics: readonly Topic[], loads: number[]): void {
 /** Returns true if a partition has moved. */
 function balanceTopic({ owners, readers }: Topic, loads: number[]): boolean {
   const levels = new LoadLevels(readers, loads);
-  const givable = new Map<number, number[]>(readers.map((reader) => [reader, []]));
-  for (const [partition, owner] of owners.entries()) givable.get(owner)?.push(partition);
+  const movable = new Map<number, number[]>(readers.map((reader) => [reader, []]));
+  for (const [partition, owner] of owners.entries()) movable.get(owner)?.push(partition);
   let hasMoved = false;
   for (;;) {
-    const from = levels.nextHighest((member) => givable.get(member)?.length !== 0);
-    const partition = from === undefined ? undefined : givable.get(from)?.pop();
+    const from = levels.nextHighest((member) => movable.get(member)?.length !== 0);
+    const partition = from === undefined ? undefined : movable.get(from)?.pop();
     if (partition === undefined) return hasMoved;
     const to = levels.nextLowest();
     if (levels.isEven) return hasMoved;

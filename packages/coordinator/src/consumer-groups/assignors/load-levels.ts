@@ -67,8 +67,8 @@ export class LoadLevels {
   }
 
   #sink(level: Level): void {
-    const isDeserted = level.end <= level.start && level.start > 0;
-    level.height = isDeserted ? this.#loadAt(level.start - 1) : level.height - 1;
+    const isEmpty = level.end <= level.start && level.start > 0;
+    level.height = isEmpty ? this.#loadAt(level.start - 1) : level.height - 1;
     while (level.start > 0 && this.#loadAt(level.start - 1) === level.height) level.start--;
     level.next = level.end - 1;
   }

@@ -29,7 +29,7 @@ export interface ConsumerMember extends HeartbeatMember {
   /** One of `memberState`; later versions of Kafka may add others. */
   readonly state: number;
   readonly assigned: PartitionEpochs;
-  /** Partitions that the member must revoke; nobody else gets them before that. */
+  /** Partitions that the member must revoke; no other member gets them before that. */
   readonly revoking: PartitionEpochs;
 }
 

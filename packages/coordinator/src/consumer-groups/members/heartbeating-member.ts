@@ -58,7 +58,7 @@ export function findMember(
   const present = group.memberOfInstance(instanceId);
   if (isJoining) {
     if (present === undefined) return group.members.get(memberId) ?? newMember(memberId);
-    const isReleased = present.epoch === memberEpoch.leavingForAWhile || present.classic !== null;
+    const isReleased = present.epoch === memberEpoch.leavingTemporarily || present.classic !== null;
     return isReleased
       ? replaceMember(state, group, present, memberId, change)
       : unreleased(present, memberId, instanceId);

@@ -52,7 +52,7 @@ export function updateSubscription(
 
 function updateEpoch({ state, group, member }: MemberUpdate, hasChanged: boolean, change: GroupChange): number {
   const topicNames = () => subscribedTopics(membersIncluding(group, member), group.regexes);
-  const epoch = updateGroupEpoch(state, group, { isNews: hasChanged, topicNames }, epochRecord, change);
+  const epoch = updateGroupEpoch(state, group, { hasChanged: hasChanged, topicNames }, epochRecord, change);
   if (group.hasPartitionMetadata) change.records.push(partitionMetadataTombstone(group.id));
   return epoch;
 }

@@ -34,8 +34,8 @@ interface Upgraded {
 
 /** Returns the group as it will be when the records of `change` have been replayed. */
 export function upgradeGroup(state: GroupState, classic: ClassicGroup, change: GroupChange): ConsumerGroup | ApiError {
-  const obstacle = obstacleTo(state, classic);
-  if (obstacle !== undefined) return refused(classic, obstacle);
+  const problem = upgradeProblem(state, classic);
+  if (problem !== undefined) return refused(classic, problem);
   const upgraded: Upgraded[] = [];
   for (const member of classic.members.values()) {
     const one = upgradeMember(state, classic, member);
@@ -50,7 +50,7 @@ export function upgradeGroup(state: GroupState, classic: ClassicGroup, change: G
   return group;
 }
 
-function obstacleTo(state: GroupState, classic: ClassicGroup): string | undefined {
+function upgradeProblem(state: GroupState, classic: ClassicGroup): string | undefined {
   const { migrationPolicy, consumerMembersMax } = state.settings();
   if (migrationPolicy !== "upgrade" && migrationPolicy !== "bidirectional") return "online upgrade is disabled";
   if (classic.protocolType !== "consumer") return "the group does not use the consumer embedded protocol";

@@ -7,7 +7,7 @@ export const memberEpoch = {
   joining: 0,
   leaving: -1,
   /** Sent by a static member that leaves temporarily. */
-  leavingForAWhile: -2,
+  leavingTemporarily: -2,
 } as const;
 
 /**

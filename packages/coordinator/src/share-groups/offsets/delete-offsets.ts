@@ -50,10 +50,10 @@ export const deleteOffsets: CoordinatorOperation<
       const initialized = states.initialized.get(topicId ?? "");
       // Retries an earlier deletion that was not completed.
       const left = states.deleting.has(topicId ?? "") ? allPartitionsOf(state, [topicId ?? ""]) : undefined;
-      const doomed = initialized === undefined ? left : new Map([[topicId ?? "", initialized]]);
+      const toDelete = initialized === undefined ? left : new Map([[topicId ?? "", initialized]]);
       if (topicId === undefined) responses.push({ topicName, topicId: zeroUuid, ...unknownPartition });
-      else if (doomed === undefined) responses.push({ topicName, topicId: zeroUuid, ...nothingToDelete });
-      else topics.push({ topicId, topicName, states: keysOf(groupId, doomed) });
+      else if (toDelete === undefined) responses.push({ topicName, topicId: zeroUuid, ...nothingToDelete });
+      else topics.push({ topicId, topicName, states: keysOf(groupId, toDelete) });
     }
     const ids = new Set(topics.map(({ topicId }) => topicId));
     const initialized = new Map([...states.initialized].filter(([topicId]) => !ids.has(topicId)));

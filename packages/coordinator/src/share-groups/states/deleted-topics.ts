@@ -5,7 +5,7 @@ import type { ShareGroupRecord } from "../share-group-records.ts";
 import { type PartitionsWithState, stateTopicsRecord } from "./state-topics.ts";
 
 export function forgetDeletedTopics(state: GroupState): void {
-  // The records are made anew for each attempt, because the groups may change meanwhile.
+  // The records are rebuilt for each attempt, because the groups may change meanwhile.
   state.services.perform(() => {
     const records = [...state.groups.values()].flatMap((group) =>
       group instanceof ShareGroup ? recordsWithoutDeleted(state, group) : [],

@@ -39,7 +39,7 @@ export function initializeMissing(
   return keysOf(group.id, missing).map((key) => ({ ...key, stateEpoch: epoch, startOffset: -1 }));
 }
 
-/** Partitions that are being initialized are skipped until the retry interval has passed without an answer. */
+/** Partitions that are being initialized are skipped until the retry interval has passed without a response. */
 function missingStates(
   { services, settings }: GroupState,
   { states = noStateTopics }: ShareGroup,

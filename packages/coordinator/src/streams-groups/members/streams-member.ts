@@ -30,7 +30,7 @@ export interface StreamsMember extends HeartbeatMember {
   /** One of `memberState`; later versions of Kafka may add others. */
   readonly state: number;
   readonly assigned: OwnedTasks;
-  /** Tasks that the member must revoke; nobody else gets them before that. */
+  /** Tasks that the member must revoke; no other member gets them before that. */
   readonly revoking: OwnedTasks;
 }
 

@@ -24,7 +24,7 @@ export interface MemberUpdate extends UpdatedTopology {
   /** The member after the update. */
   readonly member: StreamsMember;
   /** Whether the member is new or its metadata has changed. */
-  readonly isNews: boolean;
+  readonly hasChanged: boolean;
 }
 
 interface GroupEpoch {
@@ -33,7 +33,7 @@ interface GroupEpoch {
 }
 
 export function updateEpoch(update: MemberUpdate, change: GroupChange): GroupEpoch {
-  const { state, group, topology, configured, metadataHash, isNews: hasChanged } = update;
+  const { state, group, topology, configured, metadataHash, hasChanged: hasChanged } = update;
   const validatedTopologyEpoch = configured.status === undefined ? topology.epoch : -1;
   const replicas = String(state.settings().streamsGroup(group.id).standbyReplicas);
   const isRaised =

@@ -1,9 +1,9 @@
 /**
- * Samsa's own topic settings. Apache Kafka's are in `@samsa/protocol/config-keys`, which is generated anew for each
+ * Samsa's own topic settings. Apache Kafka's are in `@samsa/protocol/config-keys`, which is regenerated for each
  * release of Kafka.
  *
- * Invariants: the names begin with `samsa.`, so that no release of Kafka takes them. The keys are internal: a topic that
- * does not set them is described as Kafka describes it.
+ * Invariants: the names begin with `samsa.`, so that no release of Kafka takes them. The keys are internal: a topic
+ * that does not set them is described as Kafka describes it.
  */
 import type { ConfigKeyFacts } from "@samsa/protocol/config-keys";
 
@@ -12,7 +12,7 @@ interface SamsaTopicKey extends Pick<ConfigKeyFacts, "type" | "valid"> {
   /** For all topics that do not set the key. */
   readonly default: string;
   /** One sentence of documentation. */
-  readonly meaning: string;
+  readonly documentation: string;
 }
 
 export const samsaTopicKeys: readonly SamsaTopicKey[] = [
@@ -20,32 +20,32 @@ export const samsaTopicKeys: readonly SamsaTopicKey[] = [
     name: "samsa.scrub.enable",
     type: "BOOLEAN",
     default: "true",
-    meaning: "Whether brokers check the topic's files for corruption in the background.",
+    documentation: "Whether brokers check the topic's files for corruption in the background.",
   },
   {
     name: "samsa.table.name",
     type: "STRING",
     default: "",
-    meaning:
+    documentation:
       "The name of the table that has the topic's records; empty for none. `samsa topics create --table` sets it.",
   },
   {
     name: "samsa.table.latest",
     type: "BOOLEAN",
     default: "false",
-    meaning:
+    documentation:
       "Whether a new table of the topic has only the latest row of each key. `samsa topics create --table --latest` sets it.",
   },
   {
     name: "samsa.table.columns",
     type: "STRING",
     default: "",
-    meaning:
+    documentation:
       "The types of fields in the topic's table, such as `placed timestamptz`. `samsa topics create --table --columns` sets it.",
   },
 ];
 
-export const samsaTopicKeyFacts: readonly ConfigKeyFacts[] = samsaTopicKeys.map(({ meaning: _, ...key }) => ({
+export const samsaTopicKeyFacts: readonly ConfigKeyFacts[] = samsaTopicKeys.map(({ documentation: _, ...key }) => ({
   ...key,
   scope: "topic",
   importance: "LOW",

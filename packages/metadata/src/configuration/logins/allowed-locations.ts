@@ -1,6 +1,6 @@
 /**
  * The allowed sources of OAUTHBEARER tokens and of the keys that verify them. As in Kafka, a node or command connects
- * only to URLs that its operator has allowed, since the configuration may come from somebody else.
+ * only to URLs that its operator has allowed, since the configuration may come from another party.
  */
 import { ConfigurationError } from "../configuration-error.ts";
 
@@ -19,8 +19,8 @@ export const allowedLocationKeys: readonly string[] = [
 const protocols = ["http:", "https:", "file:"];
 
 /**
- * Like `textOf`, but the allowed URLs always come from the configuration at startup: somebody who can change the
- * settings of a running node must not be able to send it to any URL.
+ * Like `textOf`, but the allowed URLs always come from the configuration at startup: a user who can change the settings
+ * of a running node must not be able to send it to any URL.
  */
 export function withStaticAllowedLocations(textOf: ConfigLookup, fixed: ReadonlyMap<string, string>): ConfigLookup {
   return (key) => (allowedLocationKeys.includes(key) ? fixed.get(key) : textOf(key));

@@ -102,8 +102,8 @@ test("an invalid OAUTHBEARER config is reported, and a URL that is not allowed i
     assert.match(error, expected);
     assert(!error.includes("secret"), error);
   }
-  const [unbuilt] = unsupportedFeaturesOf(configOf({ [handlerKey]: "a.B" }));
-  assert.equal(unbuilt?.key, handlerKey);
+  const [unsupported] = unsupportedFeaturesOf(configOf({ [handlerKey]: "a.B" }));
+  assert.equal(unsupported?.key, handlerKey);
 });
 
 test("a node's OAUTHBEARER token comes from a token endpoint or a file, or is unsigned", () => {

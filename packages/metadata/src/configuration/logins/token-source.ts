@@ -72,10 +72,10 @@ export function tokenSource(
     throw new ConfigurationError(
       `sasl.login.callback.handler.class=${name}: Java plug-in classes cannot be loaded; supported are ${tokenLoginHandlers.join(", ")}`,
     );
-  const unbuilt = unbuiltWay(textOf);
-  if (unbuilt !== undefined)
+  const unsupported = unsupportedSource(textOf);
+  if (unsupported !== undefined)
     throw new ConfigurationError(
-      `${unbuilt} is not supported: tokens can be read from a file, or requested with a client id and secret`,
+      `${unsupported} is not supported: tokens can be read from a file, or requested with a client id and secret`,
     );
   const url = allowedUrl(textOf, "sasl.oauthbearer.token.endpoint.url");
   const extensions = withPrefix(options, "extension_");
@@ -83,8 +83,8 @@ export function tokenSource(
   return { ...tokenServer(url, options, textOf), extensions };
 }
 
-/** Returns the key that asks for an unsupported way to get tokens, if one is set. */
-function unbuiltWay(textOf: ConfigLookup): string | undefined {
+/** Returns the key that enables an unsupported way to get tokens, if one is set. */
+function unsupportedSource(textOf: ConfigLookup): string | undefined {
   const retriever = textOf("sasl.oauthbearer.jwt.retriever.class")?.trim() || retrievers[0];
   if (retriever === undefined || !retrievers.includes(retriever)) return "sasl.oauthbearer.jwt.retriever.class";
   const assertions = ["sasl.oauthbearer.assertion.file", "sasl.oauthbearer.assertion.private.key.file"];

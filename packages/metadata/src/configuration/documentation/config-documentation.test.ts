@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ConfigScope, configDefinition } from "../keys/config-definition.ts";
-import { brokerConfigDocs } from "./broker-meanings.ts";
-import { clientMetricsConfigDocs, groupConfigDocs } from "./group-meanings.ts";
-import { configDocumentation } from "./meanings.ts";
-import { securityConfigDocs } from "./security-meanings.ts";
-import { topicConfigDocs } from "./topic-meanings.ts";
+import { brokerConfigDocs } from "./broker-configs.ts";
+import { clientMetricsConfigDocs, groupConfigDocs } from "./group-configs.ts";
+import { configDocumentation } from "./config-documentation.ts";
+import { securityConfigDocs } from "./security-configs.ts";
+import { topicConfigDocs } from "./topic-configs.ts";
 
 const scopes: readonly ConfigScope[] = ["topic", "group", "client-metrics", "broker"];
 
@@ -28,9 +28,9 @@ test("every config description belongs to an existing key", () => {
     ["client-metrics", clientMetricsConfigDocs],
     ["broker", { ...brokerConfigDocs, ...securityConfigDocs }],
   ] as const;
-  for (const [scope, meanings] of tables)
+  for (const [scope, configDocs] of tables)
     assert.deepEqual(
-      Object.keys(meanings).filter((name) => !configDefinition(scope).has(name)),
+      Object.keys(configDocs).filter((name) => !configDefinition(scope).has(name)),
       [],
     );
 });
