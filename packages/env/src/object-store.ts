@@ -55,7 +55,7 @@ export interface StoredObject {
 
 export interface ObjectStore {
   /** The location for messages: a folder's path, or a URL. */
-  readonly place: string;
+  readonly location: string;
   put(key: string, content: ObjectContent): Promise<void>;
   /**
    * Writes the object unless there is one with this key. Returns false if there is one. It can be the caller's own: if

@@ -21,12 +21,12 @@ const partBytes = 4 * 1024 * 1024;
 const unfinishedSuffix = ".unfinished";
 
 export class FolderStore implements ObjectStore {
-  readonly place: string;
+  readonly location: string;
   readonly #files: FileSystem;
 
   constructor(files: FileSystem, folder: string) {
     this.#files = files;
-    this.place = folder;
+    this.location = folder;
   }
 
   put(key: string, content: ObjectContent): Promise<void> {
@@ -69,7 +69,7 @@ export class FolderStore implements ObjectStore {
   async #makeDirectory(directory: string): Promise<void> {
     if ((await this.#files.status(directory)) !== undefined) return;
     await this.#files.makeDirectory(directory);
-    for (let path = directory; path.length > this.place.length; path = parentOf(path))
+    for (let path = directory; path.length > this.location.length; path = parentOf(path))
       await this.#files.syncDirectory(parentOf(path) || "/");
   }
 
@@ -141,7 +141,7 @@ export class FolderStore implements ObjectStore {
 
   #path(key: string): string {
     checkObjectKey(key);
-    return key === "" ? this.place : `${this.place}/${key}`;
+    return key === "" ? this.location : `${this.location}/${key}`;
   }
 
   async #attempt<T>(work: () => Promise<T>): Promise<T> {

@@ -12,11 +12,11 @@ const deletedAtOnceMax = 8;
 const preconditionFailed = 412;
 
 export class S3Store implements ObjectStore {
-  readonly place: string;
+  readonly location: string;
   readonly #requests: S3Requests;
 
   constructor(world: World, place: S3Place) {
-    this.place = `s3://${place.bucket}`;
+    this.location = `s3://${place.bucket}`;
     this.#requests = new S3Requests(world, place);
   }
 
@@ -41,7 +41,7 @@ export class S3Store implements ObjectStore {
     const headers = { "x-amz-checksum-algorithm": "CRC32C" };
     const created = await this.#requests.send({ method: "POST", key, query: { uploads: "" }, headers });
     const [uploadId] = elementsOf(created.body.toString(), "UploadId");
-    if (uploadId === undefined) throw new ObjectStoreError("unavailable", `${this.place} began no upload of ${key}`);
+    if (uploadId === undefined) throw new ObjectStoreError("unavailable", `${this.location} began no upload of ${key}`);
     try {
       const parts: string[] = [];
       const buffer = Buffer.allocUnsafe(partBytes);
@@ -62,7 +62,7 @@ export class S3Store implements ObjectStore {
       // The status may be 200 although the upload failed.
       const [code] = elementsOf(completed.body.toString(), "Code");
       if (code !== undefined)
-        throw new ObjectStoreError("unavailable", `${this.place} did not complete ${key}: ${code}`);
+        throw new ObjectStoreError("unavailable", `${this.location} did not complete ${key}: ${code}`);
     } catch (error) {
       // Parts of an upload that is neither completed nor aborted would be paid for ever.
       await this.#requests.send({ method: "DELETE", key, query: { uploadId } }).catch(() => {});

@@ -195,7 +195,7 @@ test("connections over max.connections wait in arrival order until another one c
     clients.push({ client, response: response });
     if (index === 0) await response;
   }
-  for (const { client, response: response } of clients) {
+  for (const { client, response } of clients) {
     await response;
     assert.strictEqual(listener.connectionCount, 1);
     client.close();

@@ -125,7 +125,7 @@ export class RemoteStorage implements RemoteRecords {
     const isFirst = partitions.visible.topics.topic(remoteLogMetadataTopic) === undefined;
     const checked = this.#check().then((refusal) => {
       if (refusal === undefined) return;
-      const sentence = `Remote storage at ${store.place} cannot be used: ${refusal}`;
+      const sentence = `Remote storage at ${store.location} cannot be used: ${refusal}`;
       if (isFirst) throw new NodeRefusedError(sentence);
       logger.error(sentence);
     });
@@ -147,7 +147,7 @@ export class RemoteStorage implements RemoteRecords {
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
       if (error.problem !== "unavailable") return error.message;
-      logger.warn(`Remote storage at ${store.place} does not answer: ${error.message}`);
+      logger.warn(`Remote storage at ${store.location} does not answer: ${error.message}`);
     }
     return undefined;
   }

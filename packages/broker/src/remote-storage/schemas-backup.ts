@@ -67,7 +67,7 @@ export class SchemasBackup {
       this.#failingSinceMs ??= clock.monotonicMs();
       if (clock.monotonicMs() - this.#failingSinceMs < delayMsMax)
         throw new Error(`${schemasTopic} must be saved first: ${problem}`);
-      const sentence = `${schemasTopic} is not saved in ${store.place}, so a recovery would lack the newest schemas`;
+      const sentence = `${schemasTopic} is not saved in ${store.location}, so a recovery would lack the newest schemas`;
       if (problem !== this.#loggedProblem) logger.error(sentence, { problem });
       this.#loggedProblem = problem;
     }

@@ -88,8 +88,8 @@ export class UpkeepSchedule {
     const directories = () => partitions.store.directories.map(({ path }) => path);
     this.#disks = new DiskTimeLeft({
       ...{ world, logger, directories },
-      problem: `Segments cannot be copied to ${store.place} and stay here`,
-      recovery: `Segments are copied to ${store.place} again`,
+      problem: `Segments cannot be copied to ${store.location} and stay here`,
+      recovery: `Segments are copied to ${store.location} again`,
     });
   }
 
@@ -307,7 +307,7 @@ export class UpkeepSchedule {
     const isRemoved = this.#isUnwanted(partition);
     if (!isRemoved) this.#countsOf(topic).copyErrors++;
     const problem = messageOf(error);
-    const state = isRemoved ? `is not removed from ${store.place} yet` : `is not copied to ${store.place}`;
+    const state = isRemoved ? `is not removed from ${store.location} yet` : `is not copied to ${store.location}`;
     logger.warn(`${topic}-${index} ${state}; next attempt follows`, { problem, delayMs });
   }
 }

@@ -25,7 +25,7 @@ export interface SubscribedTopics {
 export function updateGroupEpoch(
   state: GroupState,
   group: GroupWithTopics,
-  { hasChanged: hasChanged, topicNames }: SubscribedTopics,
+  { hasChanged, topicNames }: SubscribedTopics,
   epochRecord: (groupId: string, epoch: number, metadataHash: Int64) => GroupRecord,
   change: GroupChange,
 ): number {

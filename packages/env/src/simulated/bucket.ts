@@ -37,7 +37,7 @@ export class SimulatedBucket {
   from(clock: Clock): ObjectStore {
     const { objects } = this;
     return {
-      place: "simulated bucket",
+      location: "simulated bucket",
       put: (key, content) =>
         this.#request(clock, { kind: "put", key }, async (isCutShort) => {
           const bytes = await read(content, isCutShort);

@@ -26,7 +26,7 @@ export class Warehouse {
 
   /** For messages. */
   get place(): string {
-    return this.#store.place;
+    return this.#store.location;
   }
 
   locationOf(table: string): string {

@@ -585,7 +585,8 @@ function rejectDuplicates(directories: readonly LogDirectory[]): void {
   const ids = new Map<string, string>();
   for (const { id, path } of directories) {
     const duplicate = ids.get(id);
-    if (duplicate !== undefined) throw new LogDirectoryError(`${duplicate} and ${path} have the same directory.id ${id}`);
+    if (duplicate !== undefined)
+      throw new LogDirectoryError(`${duplicate} and ${path} have the same directory.id ${id}`);
     ids.set(id, path);
   }
 }

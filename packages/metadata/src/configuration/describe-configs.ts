@@ -65,7 +65,9 @@ export function describeTopicConfigs(overrides: ReadonlyMap<string, string>, bro
     const value = key === undefined ? null : formatConfigValue(key.type, topicValue(name, overrides, broker));
     const brokerName = topicSynonyms.get(name)?.[0]?.name;
     const synonymChain = brokerName === undefined ? [] : brokerSynonymChain(brokerName, broker, false);
-    const synonyms = overrides.has(name) ? [{ name, value, source: configSource.dynamicTopic }, ...synonymChain] : synonymChain;
+    const synonyms = overrides.has(name)
+      ? [{ name, value, source: configSource.dynamicTopic }, ...synonymChain]
+      : synonymChain;
     return described(name, key, value, synonyms, false);
   });
 }
@@ -209,7 +211,8 @@ function brokerSynonymChain(name: string, broker: BrokerConfig, sensitive: boole
   const definition = configDefinition("broker");
   for (const synonym of names) {
     const value = dynamicOnlyKeys.has(synonym) ? null : (definition.get(synonym)?.defaultText ?? null);
-    if (value !== null) synonymChain.push({ name: synonym, value: sensitive ? null : value, source: configSource.default });
+    if (value !== null)
+      synonymChain.push({ name: synonym, value: sensitive ? null : value, source: configSource.default });
   }
   const start = synonymChain.findIndex((synonym) => synonym.name === name);
   return start < 0 ? [] : synonymChain.slice(start);

@@ -30,6 +30,7 @@ export {
   describeGroupConfigs,
   describeTopicConfigs,
 } from "./describe-configs.ts";
+export { configDocumentation } from "./documentation/config-documentation.ts";
 export { type DynamicLevel, dynamicBrokerConfigError, dynamicKeyErrors } from "./dynamic-broker-config.ts";
 export { type ConfigKey, type ConfigScope, configDefinition } from "./keys/config-definition.ts";
 export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
@@ -47,7 +48,6 @@ export { type ListenerLogins, listenerLogins, type NodeLogin, nodeLogins, usesSa
 export { loginModules, type SaslMechanism } from "./logins/listener-settings.ts";
 export type { JwksEndpoint, SignedTokenCheck, TokenCheck, UnsignedTokenCheck } from "./logins/token-check.ts";
 export { type TokenServer, type TokenSource, tokenSource, type UnsignedToken } from "./logins/token-source.ts";
-export { configDocumentation } from "./documentation/config-documentation.ts";
 export { listenerKey, topicSynonyms, unitSynonyms } from "./synonyms.ts";
 export { isTiered, topicConfig, topicConfigsError } from "./topic-config.ts";
 export { remoteStorageManager, unsupportedFeaturesOf } from "./unsupported-features.ts";

@@ -42,7 +42,7 @@ async function ownCertificate(files: Files, settings: TlsSettings): Promise<TlsM
   const inline = key === undefined ? undefined : `${key}\n${chain}`;
   const store = await readStore(files, settings, { name: "keystore", inline, setting: "ssl.keystore.key" });
   if (store === undefined) return undefined;
-  const { content, place: location } = store;
+  const { content, location } = store;
   if (content.key === undefined) throw new ConfigurationError(`${location} contains no private key`);
   const cert = chainOf(content.key, content.certificates);
   if (cert === undefined) throw new ConfigurationError(`${location} contains no certificate for its private key`);
@@ -54,7 +54,7 @@ async function trustedCertificates(files: Files, settings: TlsSettings): Promise
   const setting = "ssl.truststore.certificates";
   const store = await readStore(files, settings, { name: "truststore", inline, setting });
   if (store === undefined) return undefined;
-  const { content, place: location } = store;
+  const { content, location } = store;
   if (content.certificates.length === 0) throw new ConfigurationError(`${location} contains no certificates`);
   return content.certificates;
 }
@@ -70,7 +70,7 @@ async function readStore(
   files: Files,
   settings: TlsSettings,
   { name, inline, setting }: StoreSettings,
-): Promise<{ readonly content: StoreContent; readonly place: string } | undefined> {
+): Promise<{ readonly content: StoreContent; readonly location: string } | undefined> {
   const location = settings(`ssl.${name}.location`);
   const password = settings(`ssl.${name}.password`);
   const isPem = (settings(`ssl.${name}.type`) ?? "JKS").toUpperCase() === "PEM";
@@ -85,19 +85,19 @@ async function readStore(
       `ssl.${name}.password is set, but PEM stores have no password; that of a private key is ssl.key.password`,
     );
   if (inline !== undefined)
-    return { content: withErrorsAt(setting, () => readPem(inline, keyPassword)), place: setting };
+    return { content: withErrorsAt(setting, () => readPem(inline, keyPassword)), location: setting };
   const position = `ssl.${name}.location=${location}`;
   const bytes = await files.readWhole(location ?? "").catch((error: Error) => {
     throw new ConfigurationError(`${position} cannot be read: ${error.message}`);
   });
   if (isPem)
-    return { content: withErrorsAt(position, () => readPem(bytes.toString("utf8"), keyPassword)), place: position };
+    return { content: withErrorsAt(position, () => readPem(bytes.toString("utf8"), keyPassword)), location: position };
   // As in Java, a store without a password is read without checking its integrity.
   const content = await readJavaStore(bytes, { password: password ?? "", keyPassword }).catch((error: unknown) => {
     if (password !== undefined || !(error instanceof StoreError)) return refuse(position, error);
     throw new ConfigurationError(`${position} requires a password: ssl.${name}.password. Without it, ${error.message}`);
   });
-  return { content, place: position };
+  return { content, location: position };
 }
 
 function withErrorsAt<T>(location: string, read: () => T): T {

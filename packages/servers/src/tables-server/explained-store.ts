@@ -15,12 +15,12 @@ const settings: readonly (readonly [codes: RegExp, setting: string])[] = [
 ];
 
 export class ExplainedStore implements ObjectStore {
-  readonly place: string;
+  readonly location: string;
   readonly #store: ObjectStore;
 
   constructor(store: ObjectStore) {
     this.#store = store;
-    this.place = store.place;
+    this.location = store.location;
   }
 
   put(key: string, content: ObjectContent): Promise<void> {

@@ -379,7 +379,7 @@ test("a node writes a table whose first partition is led by a node without table
     const world = createRealWorld({ logger: silentLogger });
     const setTimer = world.clock.setTimer.bind(world.clock);
     world.clock.setTimer = (ms, due) => setTimer(ms / 100, due);
-    const warehouse = new Warehouse({ store, url: `file://${store.place}`, prefix: "" });
+    const warehouse = new Warehouse({ store, url: `file://${store.location}`, prefix: "" });
     const written = Promise.withResolvers<void>();
     const tables = new Tables({
       ...{ world, kafka, values: jsonValues, commitIntervalMs: 0 },

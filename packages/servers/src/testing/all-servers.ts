@@ -78,7 +78,7 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
   registry.join({ scheme: "http", host: "127.0.0.1", port: Number(new URL(schemas).port) });
 
   const store = new FolderStore(world.files, join(folder, "tables"));
-  const warehouse = new Warehouse({ store, url: `file://${store.place}`, prefix: "" });
+  const warehouse = new Warehouse({ store, url: `file://${store.location}`, prefix: "" });
   const tables = new Tables({
     ...{ world, kafka, values: jsonValues, commitIntervalMs: 1_000_000, committed: () => {} },
     versionsOf: (table) => new StoredVersions(warehouse, table),

@@ -30,8 +30,8 @@ export class PacedStore implements ObjectStore {
     this.#reads = new Throttle(clock, { bytesPerSecond: quotas.reads() });
   }
 
-  get place(): string {
-    return this.#store.place;
+  get location(): string {
+    return this.#store.location;
   }
 
   put(key: string, content: ObjectContent): Promise<void> {

@@ -84,7 +84,7 @@ export class StoredSegment {
 
   /** Names the segment's object, for messages. */
   get place(): string {
-    return `${this.#objects.log} in ${this.#options.store.place}`;
+    return `${this.#objects.log} in ${this.#options.store.location}`;
   }
 
   head(): SegmentHead | Missing {

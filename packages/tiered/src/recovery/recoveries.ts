@@ -134,7 +134,7 @@ export class Recoveries {
     });
     for (const name of names ?? []) {
       if (topics.some((each) => each.name === name || folderOf(each) === name)) continue;
-      topics.push(refused(name, `${store.place} has no segments of it`));
+      topics.push(refused(name, `${store.location} has no segments of it`));
     }
     const recoverable = topics.filter(({ state }) => state === "recoverable");
     if (includeSchemas === true) recovery.schemas = await this.#schemasOf(recoverable);
@@ -196,8 +196,8 @@ export class Recoveries {
     topic.state = topic.problem === undefined ? "recovered" : "refused";
     const { segmentsRead, segmentsDamaged, problem } = topic;
     if (problem === undefined)
-      logger.info(`Topic ${topic.name} was recovered from ${store.place}`, { segmentsRead, segmentsDamaged });
-    else logger.warn(`Topic ${topic.name} was not recovered from ${store.place}: ${problem}`);
+      logger.info(`Topic ${topic.name} was recovered from ${store.location}`, { segmentsRead, segmentsDamaged });
+    else logger.warn(`Topic ${topic.name} was not recovered from ${store.location}: ${problem}`);
   }
 }
 

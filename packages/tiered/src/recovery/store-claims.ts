@@ -77,7 +77,7 @@ export class StoreClaims {
       const stored = await readTopicNote(store, prefix, topic).catch(unlessDamaged);
       const other = stored?.clusterId;
       if (other !== undefined && other !== clusterId)
-        throw new Error(`cluster ${other} has recovered ${topic.topic} from ${store.place} and now has it`);
+        throw new Error(`cluster ${other} has recovered ${topic.topic} from ${store.location} and now has it`);
     }
     await writeTopicNote(store, prefix, note);
     this.#written.set(topic.topicId, text);
@@ -93,7 +93,7 @@ export class StoreClaims {
     if (note === undefined || (note.clusterId === clusterId && !note.isBeingRecovered)) return true;
     if (note.clusterId !== clusterId && !this.#spared.has(topic.topicId)) {
       this.#spared.add(topic.topicId);
-      logger.warn(`The segments of ${topic.topic} stay in ${store.place}: cluster ${note.clusterId} has the topic`);
+      logger.warn(`The segments of ${topic.topic} stay in ${store.location}: cluster ${note.clusterId} has the topic`);
     }
     return false;
   }

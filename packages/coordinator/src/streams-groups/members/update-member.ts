@@ -33,7 +33,7 @@ interface GroupEpoch {
 }
 
 export function updateEpoch(update: MemberUpdate, change: GroupChange): GroupEpoch {
-  const { state, group, topology, configured, metadataHash, hasChanged: hasChanged } = update;
+  const { state, group, topology, configured, metadataHash, hasChanged } = update;
   const validatedTopologyEpoch = configured.status === undefined ? topology.epoch : -1;
   const replicas = String(state.settings().streamsGroup(group.id).standbyReplicas);
   const isRaised =

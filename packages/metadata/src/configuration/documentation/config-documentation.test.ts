@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ConfigScope, configDefinition } from "../keys/config-definition.ts";
 import { brokerConfigDocs } from "./broker-configs.ts";
-import { clientMetricsConfigDocs, groupConfigDocs } from "./group-configs.ts";
 import { configDocumentation } from "./config-documentation.ts";
+import { clientMetricsConfigDocs, groupConfigDocs } from "./group-configs.ts";
 import { securityConfigDocs } from "./security-configs.ts";
 import { topicConfigDocs } from "./topic-configs.ts";
 
