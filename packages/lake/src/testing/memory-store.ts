@@ -5,7 +5,7 @@ import { Warehouse } from "../table/warehouse.ts";
 export type Fault = "refused" | "lost answer";
 
 export class MemoryStore implements ObjectStore {
-  readonly place = "memory";
+  readonly location = "memory";
   readonly objects = new Map<string, Buffer>();
   /** Called for each request. */
   fault: (operation: "get" | "put" | "putNew" | "delete" | "list", key: string) => Fault | undefined = () => undefined;

@@ -19,7 +19,7 @@ export class FileCache {
   readonly #renaming = new Set<{ readonly from: string; readonly to: string }>();
 
   constructor(files: FileSystem, options: { readonly openFilesMax: number }) {
-    assert(options.openFilesMax > 0, "openFilesMax");
+    assert(options.openFilesMax > 0, "openFilesMax must be positive");
     this.#files = files;
     this.#openFilesMax = options.openFilesMax;
   }

@@ -93,8 +93,8 @@ export function gunzip(bytes: Buffer, bytesMax: number, _expectedBytes?: number)
     at = inflater.position;
     if (bytes.length - at < gzipTrailerBytes) throw malformedCompressedData("gzip", "the stream is truncated");
     if (bytes.readUInt32LE(at) !== crc32Range(content, 0, content.length))
-      throw malformedCompressedData("gzip", "the checksum");
-    if (bytes.readUInt32LE(at + 4) !== content.length >>> 0) throw malformedCompressedData("gzip", "the length");
+      throw malformedCompressedData("gzip", "wrong checksum");
+    if (bytes.readUInt32LE(at + 4) !== content.length >>> 0) throw malformedCompressedData("gzip", "wrong length");
     at += gzipTrailerBytes;
     left -= content.length;
     contents.push(content);

@@ -251,7 +251,7 @@ export class SimulatedQuorum {
         const isReached = member?.endpoints.some(({ name, port }) => name === listenerName && port === to.port);
         const sent = this.simulation.world(from.host).clock;
         return new Promise((resolve, reject) => {
-          sent.setTimer(requestTimeoutMs, () => reject(new Error("no answer")));
+          sent.setTimer(requestTimeoutMs, () => reject(new Error("request timed out")));
           if (member === undefined || isReached !== true || this.#isLost(from, member)) return;
           const request = recoded(api.request, message);
           const arrive = () => {

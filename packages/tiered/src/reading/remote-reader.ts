@@ -169,10 +169,10 @@ export class RemoteReader {
           if (await this.#isStillStored(partition, request, segmentId)) this.#noteUnreadable(partition, request, error);
           return;
         }
-        const { place } = this.#options.store;
+        const { location } = this.#options.store;
         const delayMs = backoffMs(retryMs, retries++);
         const found = { offset: request.offset, problem: error.message, retryMs: delayMs };
-        this.#logger.warn(`${nameOf(partition)} cannot be read from ${place}; the readers wait`, found);
+        this.#logger.warn(`${nameOf(partition)} cannot be read from ${location}; the readers wait`, found);
         await sleep(this.#clock, delayMs, { background: true });
       }
     }

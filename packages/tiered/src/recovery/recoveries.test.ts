@@ -10,7 +10,7 @@ import { formatTopicNote, topicNoteKey } from "./topic-note.ts";
 import type { TopicToCreate } from "./topic-recovery.ts";
 
 class MemoryStore implements ObjectStore {
-  readonly place = "memory";
+  readonly location = "memory";
   readonly objects: Map<string, Buffer>;
 
   constructor() {

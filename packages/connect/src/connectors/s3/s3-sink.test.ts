@@ -15,7 +15,7 @@ beforeEach(async () => {
 afterEach(() => node.stop());
 
 class MemoryStore implements ObjectStore {
-  readonly place = "memory";
+  readonly location = "memory";
   readonly objects = new Map<string, Buffer>();
   readonly #markers = new Set<string>();
   /** Called before and after each write; it may throw. */

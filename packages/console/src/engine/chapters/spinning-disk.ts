@@ -41,7 +41,7 @@ export class SpinningDisk {
   }
 
   get head(): ShownHead {
-    const { from, to, leavesUs, arrivesUs } = this.#stage.simulation.files(host).headWay;
+    const { from, to, leavesUs, arrivesUs } = this.#stage.simulation.files(host).headMovement;
     return { from: from / blockBytes, to: to / blockBytes, leavesMs: leavesUs / 1000, arrivesMs: arrivesUs / 1000 };
   }
 
