@@ -159,7 +159,8 @@ test("a database's table in several partitions is joined by its key, and DESCRIB
     ["1.50", "2.50", "3.50", "4.50", "5.50", null],
   );
   const [described] = await db.run`DESCRIBE orders;`;
-  const joins = await db.run`CREATE STREAM clicks (id INT KEY, page STRING) WITH (KAFKA_TOPIC = 'clicks', PARTITIONS = 4, VALUE_FORMAT = 'JSON');
+  const joins =
+    await db.run`CREATE STREAM clicks (id INT KEY, page STRING) WITH (KAFKA_TOPIC = 'clicks', PARTITIONS = 4, VALUE_FORMAT = 'JSON');
     CREATE STREAM priced AS SELECT c.id, price FROM clicks c JOIN orders o ON c.id = o.id;
     CREATE STREAM annotated AS SELECT c.id, note FROM clicks c JOIN notes n ON c.id = n.id;`;
   assert.deepEqual(
