@@ -186,7 +186,7 @@ export class CachedFile {
 
   /**
    * Closes the file permanently; resolves when the last pin is released. Later uses throw `FileSystemError`
-   * (`isLetGo`).
+   * (`isClosedFileError`).
    */
   async close(): Promise<void> {
     this.#isClosed = true;

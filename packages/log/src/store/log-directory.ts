@@ -108,7 +108,7 @@ export class LogDirectory {
   creations = 0;
   /** Copies of partitions that are being moved here from other directories, by partition name. */
   readonly futures = new Map<string, PartitionLog>();
-  /** Copies found at the start, until `settleFutureLogs` has processed them. */
+  /** Copies found at the start, until `recoverFutureLogs` has processed them. */
   readonly foundFutures: PartitionLog[] = [];
   readonly previousBrokerEpoch: number;
   /** The epoch of a broker that was killed without losing any data here; -1 if data may have been lost. */

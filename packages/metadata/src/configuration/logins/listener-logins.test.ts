@@ -62,7 +62,7 @@ test("an invalid SASL config is reported with the valid choices and without the 
     ],
     [{ "sasl.enabled.mechanisms": "PLAIN,OAUTHBEARER" }, /is required to validate tokens/],
     [{ [jaasKey]: `${plain} user_shop=7secret;` }, /^listener\.name\.clients\.plain\.sasl\.jaas\.config .* line 1, ch/],
-    [{ [jaasKey]: `${scram} user_shop=secret;` }, /^listener\.name\.clients\.plain.* has another login module/],
+    [{ [jaasKey]: `${scram} user_shop=secret;` }, /^listener\.name\.clients\.plain.* must use the login module/],
     [{ "sasl.mechanism.inter.broker.protocol": "SCRAM-SHA-256" }, /must be included in sasl\.enabled\.mechanisms/],
     [{ "listener.name.clients.connections.max.reauth.ms": "x" }, /^Invalid value x for .*connections\.max\.reauth\.ms/],
   ] as const;
