@@ -41,7 +41,7 @@ test("a user is added and removed, and the password is never shown", async () =>
   await page.close();
 });
 
-test("by keyboard: may alice read orders? No; she is allowed, and the ACL that decides is named", async () => {
+test("by keyboard, a permission check is denied, an ACL is added, and the check then names that ACL", async () => {
   const page = await openPage("/users");
   await tabTo(page, "User name");
   await page.keyboard.type("alice");

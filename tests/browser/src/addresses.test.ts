@@ -44,7 +44,7 @@ async function startProxy({ passesWebSockets }: { readonly passesWebSockets: boo
   };
 }
 
-test("what was typed is looked for, whatever it would mean in an address", async () => {
+test("search text with URL special characters is searched literally", async () => {
   const { topics } = kafka.admin();
   await topics.create([{ name: "visits", partitions: 1 }]);
   const producer = kafka.producer();
@@ -63,7 +63,7 @@ test("what was typed is looked for, whatever it would mean in an address", async
   await page.close();
 });
 
-test("a group is found by its address, whatever its name", async () => {
+test("a group's page opens from its URL, whatever characters its name has", async () => {
   const { groups, topics } = kafka.admin();
   await topics.create([{ name: "read", partitions: 1 }]);
   for (const name of [".", "..", String.raw`a\b`, "100%", "a/b"])
@@ -79,7 +79,7 @@ test("a group is found by its address, whatever its name", async () => {
   await page.close();
 });
 
-test("below a path of a proxy every view is there", async () => {
+test("every view works under a proxy's path prefix", async () => {
   await using proxy = await startProxy({ passesWebSockets: true });
   const page = await browser.newPage();
   await page.goto(`${proxy.address}/`);
@@ -94,10 +94,10 @@ test("below a path of a proxy every view is there", async () => {
   await page.close();
 });
 
-test("a proxy that passes on no WebSockets is named as the reason", async () => {
+test("the page reports a proxy that does not forward WebSockets", async () => {
   await using proxy = await startProxy({ passesWebSockets: false });
   const page = await browser.newPage();
   await page.goto(`${proxy.address}/topics/visits`);
-  await page.getByText("passes on no WebSockets").first().waitFor();
+  await page.getByText("does not forward WebSockets").first().waitFor();
   await page.close();
 });

@@ -22,7 +22,7 @@ mkdirSync(directory, { recursive: true });
 const introduction = await openIntroduction();
 for (const chapter of chapters?.split(",") ?? Object.keys(courses)) {
   for (const width of widths?.split(",") ?? Object.keys(heights)) {
-    test(`${chapter}, ${width} pixels`, async () => {
+    test(`screenshots of the chapter ${chapter} are taken at ${width} pixels`, async () => {
       const viewport = { width: Number(width), height: heights[width] ?? 800 };
       const page = await introduction.openPage(`#${chapter}`, { viewport });
       await takeAll(page, join(directory, `${chapter}-${width}`));

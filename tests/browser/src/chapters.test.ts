@@ -22,7 +22,7 @@ const introduction = await openIntroduction();
 
 for (const chapter of Object.keys(chapters)) {
   for (const way of ["pointer", "keyboard"] as const) {
-    test(`${chapter} by ${way}`, async () => {
+    test(`the chapter ${chapter} can be completed by ${way}`, async () => {
       const { buttons, consequence } =
         courses[chapter] ?? assert.fail(`nobody has written down what a reader does in ${chapter}`);
       const page = await introduction.openPage(`#${chapter}`, { viewport: laptop });

@@ -7,7 +7,7 @@ import { openPagesWithClient } from "./pages-with-client.ts";
 const { kafka, openPage } = await openPagesWithClient();
 
 for (const bundler of bundlers) {
-  test(`a page writes and reads with the package as ${bundler} bundles it`, async () => {
+  test(`a web page produces and consumes with the client bundled by ${bundler}`, async () => {
     const topic = `${bundler.replace(" ", "-")}-orders`;
     await kafka.admin().topics.create([{ name: topic, partitions: 2 }]);
     for (const compression of ["none", "gzip", "snappy", "lz4", "zstd"] as const)
@@ -127,7 +127,7 @@ test("transactions and share groups work, and a transaction within a transaction
   await page.close();
 });
 
-test("where the browser does not say who calls, nobody waits for itself for long", async () => {
+test("in a browser without V8 stack traces, a call that would wait for itself times out quickly", async () => {
   const topic = "unknown-callers";
   await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
   await kafka.producer().send(topic, { value: "1" });
@@ -156,7 +156,7 @@ test("where the browser does not say who calls, nobody waits for itself for long
   await page.close();
 });
 
-test("the address of a broker is refused at once in a page, and the message names the gateway", async () => {
+test("a plain broker address is rejected at once in a web page, and the error mentions the gateway", async () => {
   const page = await openPage("vite");
   const refusal = await page.evaluate(async () => {
     const startedMs = performance.now();

@@ -44,7 +44,7 @@ async function shownIn(page: Page, region: string): Promise<string[][]> {
 
 const amount = (text: string | undefined): number => Number(text?.replaceAll(",", ""));
 
-test("controllers and directories are what Kafka's tools say", async () => {
+test("the cluster page shows the same controllers and log directories as Kafka's tools", async () => {
   const page = await openPage("/cluster");
   const endOf = async () => {
     const leader = (await told("MetadataQuorumCommand", "describe", "--replication")).find((row) =>
@@ -54,10 +54,10 @@ test("controllers and directories are what Kafka's tools say", async () => {
   };
   const first = await endOf();
   await page.reload();
-  const [controller, ...others] = await shownIn(page, "Controllers and those who read from them");
+  const [controller, ...others] = await shownIn(page, "Voters and observers of the controller quorum");
   const { id, end } = await endOf();
   assert.deepEqual(others, []);
-  assert.deepEqual([controller?.[0], controller?.[1], controller?.[3]], [id, "Leads", "0"]);
+  assert.deepEqual([controller?.[0], controller?.[1], controller?.[3]], [id, "Leader", "0"]);
   const shownEnd = amount(controller?.[2]);
   assert(first.end <= shownEnd && shownEnd <= end, `${first.end}, ${shownEnd}, ${end}`);
 
@@ -65,7 +65,7 @@ test("controllers and directories are what Kafka's tools say", async () => {
   const { brokers } = JSON.parse(answer?.join(" ") ?? "{}");
   const [directory] = brokers[0].logDirs;
   const sizes = directory.partitions.map(({ size }: { size: number }) => size);
-  const [shown] = await shownIn(page, "Directories of the brokers");
+  const [shown] = await shownIn(page, "Log directories");
   assert.deepEqual([shown?.[1]?.trim(), amount(shown?.[2])], [directory.logDir, sizes.length]);
   const inBytes = await page.getByTitle(/ bytes$/).getAttribute("title");
   assert.equal(
@@ -80,7 +80,7 @@ test("an open transaction is shown with its partitions, as Kafka's tool describe
   const producer = kafka.producer({ transactionalId: "billing" });
   await producer.transaction(async (transaction) => {
     await transaction.send("orders", { value: "paid", partition: 2 });
-    const [id, openFor, , state, partitions, producerId] = (await shownIn(page, "Transactions that are open"))[0] ?? [];
+    const [id, openFor, , state, partitions, producerId] = (await shownIn(page, "List of open transactions"))[0] ?? [];
     assert.match(openFor ?? "", /second|ms/);
     const described = await told("TransactionsCommand", "describe", "--transactional-id", "billing");
     const row = described.find((words) => words.includes("billing")) ?? [];
@@ -92,30 +92,30 @@ test("an open transaction is shown with its partitions, as Kafka's tool describe
   await page.close();
 });
 
-test("a transaction that hangs is found, and ended by the keyboard alone", async () => {
+test("a hanging transaction is found and aborted using only the keyboard", async () => {
   const hanging = () => told("TransactionsCommand", "find-hanging", "--topic", "hung", "--partition", "0");
   assert((await hanging()).some(([topic]) => topic === "hung"));
   const page = await openPage("/cluster");
-  await page.getByText("A transaction hangs").waitFor();
+  await page.getByText("1 hanging transaction").waitFor();
   await checkAccess(page);
-  await tabTo(page, "End it");
+  await tabTo(page, "Abort");
   await page.keyboard.press("Enter");
   await page.getByText(`samsa transactions abort --topic hung --partition 0 --start-offset 0`).waitFor();
   await checkAccess(page);
-  await tabTo(page, "End the transaction");
+  await tabTo(page, "Abort the transaction");
   await page.keyboard.press("Enter");
-  await page.getByText("A transaction hangs").waitFor({ state: "detached" });
+  await page.getByText("1 hanging transaction").waitFor({ state: "detached" });
   assert(!(await hanging()).some(([topic]) => topic === "hung"));
   await page.close();
 });
 
-test("a broker has a page with its disks and settings, also at its old address", async () => {
+test("a broker's page shows its disks and configs, also at its earlier URL", async () => {
   const page = await openPage("/cluster");
-  await page.getByRole("list").getByText("leads here").first().waitFor();
+  await page.getByRole("list").getByText("is the leader here").first().waitFor();
   await tabTo(page, "1");
   await page.keyboard.press("Enter");
   await page.waitForURL(/\/cluster\/1$/);
-  await page.getByRole("region", { name: "Directories of the brokers" }).waitFor();
+  await page.getByRole("region", { name: "Log directories" }).waitFor();
   await page.getByLabel("Find settings").fill("log.retention.hours");
   await page.getByRole("row", { name: /^log\.retention\.hours/ }).waitFor();
   await checkAccess(page);

@@ -38,7 +38,7 @@ async function add(name: string, config: Readonly<Record<string, string>>): Prom
   assert.equal(response.status, 201, await response.text());
 }
 
-test("a failed connector says why, runs after a restart, and is deleted", async () => {
+test("a failed connector shows its error, runs after a restart, and can be deleted", async () => {
   const file = join(inbox, "<b>orders.csv");
   writeFileSync(file, Buffer.from("id,city\n1,Malm\xf6\n", "latin1"));
   await add("orders", { "connector.class": "file-source", file, topic: "orders" });
@@ -61,7 +61,7 @@ test("a failed connector says why, runs after a restart, and is deleted", async 
   await page.close();
 });
 
-test("a connector is created by a form that knows its settings and their mistakes", async () => {
+test("a connector is created with a form that lists its settings and shows validation errors", async () => {
   const outside = join(directory, "outside.csv");
   for (const file of [outside, join(inbox, "shop.csv")]) writeFileSync(file, "id,city\n1,Oslo\n2,Lima\n");
   const page = await openPage("/connectors");
@@ -88,7 +88,7 @@ test("a connector is created by a form that knows its settings and their mistake
   assert.deepEqual(config, { name: "shop", "connector.class": "file-source", ...given });
 });
 
-test("the settings of a connector are changed by the same form, and its password stays", async () => {
+test("a connector's settings are edited with the same form, and its password is kept", async () => {
   const secret = "s3cret";
   const config = {
     "connector.class": "redis",
@@ -112,7 +112,7 @@ test("the settings of a connector are changed by the same form, and its password
   await fetch(`${url}/connectors/cache`, { method: "DELETE" });
 });
 
-test("the list says which worker runs what", async () => {
+test("the connector list shows which worker runs each task", async () => {
   await startWorker(otherPort);
   await add("files", { "connector.class": "file-source", file: "*.csv", topic: "files", "tasks.max": "4" });
   const page = await openPage("/connectors");

@@ -39,7 +39,7 @@ async function assertShared(page: Page): Promise<void> {
   await shared.close();
 }
 
-test("yesterday's order is found and shared", async () => {
+test("a record from yesterday is found and shared as a link", async () => {
   const pointer = await open("orders");
   await pointer.steps.click(pointer.page.getByRole("searchbox"));
   await pointer.steps.type("ORD-1500");
@@ -73,10 +73,10 @@ async function assertRepaired(page: Page, value: string): Promise<void> {
   await details(page).getByRole("button", { name: "Find all with key customer-239" }).waitFor();
 }
 
-test("a corrected copy goes to another topic", async () => {
+test("a record is edited and sent to another topic", async () => {
   const pointer = await open("orders");
   await pointer.steps.click(pointer.page.locator(".record", { hasText: "ORD-2879" }));
-  await pointer.steps.click(pointer.page.getByRole("button", { name: "Change and write again" }));
+  await pointer.steps.click(pointer.page.getByRole("button", { name: "Edit and resend" }));
   await pointer.page.getByRole("textbox", { name: "Value" }).and(pointer.page.locator(":focus")).waitFor();
   await pointer.steps.press("Control+A");
   await pointer.steps.type("by pointer");
@@ -91,7 +91,7 @@ test("a corrected copy goes to another topic", async () => {
   await steps.press("ArrowUp");
   await steps.press("Enter");
   await details(page).waitFor();
-  await steps.tabTo("Change and write again");
+  await steps.tabTo("Edit and resend");
   await steps.press("Enter");
   await page.getByRole("textbox", { name: "Value" }).and(page.locator(":focus")).waitFor();
   await steps.press("Control+A");
@@ -104,7 +104,7 @@ test("a corrected copy goes to another topic", async () => {
   await page.close();
 });
 
-test("the 1,000 newest matches are saved", async () => {
+test("the 1,000 newest search matches are saved to a file", async () => {
   const assertSaved = async (page: Page, save: () => Promise<void>): Promise<void> => {
     const [download] = await Promise.all([page.waitForEvent("download"), save()]);
     const lines = readFileSync(await download.path(), "utf8")
@@ -138,7 +138,7 @@ test("the 1,000 newest matches are saved", async () => {
   await page.close();
 });
 
-test("a test record is written", async () => {
+test("a test record is produced from the console", async () => {
   const pointer = await open("tried");
   await pointer.steps.click(pointer.page.getByRole("button", { name: "Write a record" }));
   await pointer.steps.type("by pointer");

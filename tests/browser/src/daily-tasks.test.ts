@@ -42,7 +42,7 @@ async function enter(steps: Steps, ...names: readonly string[]): Promise<void> {
 
 /** The first element that the Tab key reaches skips the header. */
 async function skipHeader(steps: Steps): Promise<void> {
-  await enter(steps, "Skip to the view");
+  await enter(steps, "Skip to the content");
 }
 
 /** Finds a row of the list by its name, and opens it. */
@@ -71,7 +71,7 @@ function daily(
   keyboard: readonly [most: number, work: (steps: Steps, page: Page) => Promise<void>],
 ): void {
   for (const [kind, [most, work]] of Object.entries({ pointer, keyboard }))
-    test(`${task}, by ${kind}`, async (context) => {
+    test(`a user can ${task}, by ${kind}`, async (context) => {
       const page = await openPage(path);
       const steps = new Steps(page);
       await work(steps, page);
@@ -81,7 +81,7 @@ function daily(
     });
 }
 
-const isLate = (page: Page) => page.getByText("no member reads it").first().waitFor();
+const isLate = (page: Page) => page.getByText("no active members").first().waitFor();
 
 daily(
   "see why a group is late",
@@ -111,15 +111,15 @@ daily(
     7,
     async (steps, page) => {
       await steps.click(page.getByRole("link", { name: "Reset offsets" }));
-      await steps.choose(page.getByLabel("Go on at"), "a duration ago");
+      await steps.choose(page.getByLabel("Reset to"), "a duration ago");
       await steps.click(page.getByLabel("How long ago"));
       await steps.type("2 hours");
       await steps.click(page.getByRole("button", { name: "Reset 2 partitions" }));
-      await page.getByText("Done: the group goes on at these offsets.").waitFor();
+      await page.getByText("Done: the group resumes at these offsets.").waitFor();
       assert.deepEqual(await offsets("billing"), [30, 30]);
       await steps.click(page.getByRole("button", { name: "Undo the reset" }));
       await steps.click(page.getByRole("button", { name: "Undo", exact: true }));
-      await page.getByText("Done: the group goes on at these offsets.").waitFor({ state: "detached" });
+      await page.getByText("Done: the group resumes at these offsets.").waitFor({ state: "detached" });
       assert.deepEqual(await offsets("billing"), [50, 50]);
     },
   ],
@@ -129,16 +129,16 @@ daily(
       await page.getByRole("link", { name: "Reset offsets" }).waitFor();
       await skipHeader(steps);
       await enter(steps, "Reset offsets");
-      await fill(steps, "Go on at", "a duration");
+      await fill(steps, "Reset to", "a duration");
       await fill(steps, "How long ago", "2 hours");
       await page.getByText("Reads 40 records again.").waitFor();
       await enter(steps, "Reset 2 partitions");
-      await page.getByText("Done: the group goes on at these offsets.").waitFor();
+      await page.getByText("Done: the group resumes at these offsets.").waitFor();
       assert.deepEqual(await offsets("billing"), [30, 30]);
       await enter(steps, "Undo the reset");
       await page.getByRole("button", { name: "Undo", exact: true }).waitFor();
       await enter(steps, "Undo");
-      await page.getByText("Done: the group goes on at these offsets.").waitFor({ state: "detached" });
+      await page.getByText("Done: the group resumes at these offsets.").waitFor({ state: "detached" });
       assert.deepEqual(await offsets("billing"), [50, 50]);
     },
   ],

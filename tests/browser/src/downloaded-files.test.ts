@@ -16,7 +16,7 @@ const introduction = await openIntroduction();
 const directory = mkdtempSync(join(tmpdir(), "samsa-downloads-"));
 after(() => rmSync(directory, { recursive: true }));
 
-test("Kafka reads the log's files that the page gives out", async () => {
+test("Kafka's tools read the segment files that the introduction offers for download", async () => {
   const page = await introduction.openPage("#segments");
   for (const button of courses.segments?.buttons ?? []) {
     await ways.pointer(page, button);

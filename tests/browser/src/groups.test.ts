@@ -45,7 +45,7 @@ async function shownOnPage(page: Page): Promise<string[][]> {
   return shown;
 }
 
-test("the lag of each partition is what Kafka's tool says, the worst first", async () => {
+test("the group page shows the same partition lags as Kafka's tool, largest first", async () => {
   const page = await openPage("/groups");
   await page
     .getByRole("row", { name: /billing/ })
@@ -65,12 +65,12 @@ test("the lag of each partition is what Kafka's tool says, the worst first", asy
   await page.close();
 });
 
-test("a group is reset by the keyboard alone, to exactly what was shown before", async () => {
+test("a group's offsets are reset using only the keyboard, exactly as previewed", async () => {
   const page = await openPage("/groups/billing");
   await page.getByRole("link", { name: "Reset offsets" }).waitFor();
   await tabTo(page, "Reset offsets");
   await page.keyboard.press("Enter");
-  await tabTo(page, "Go on at");
+  await tabTo(page, "Reset to");
   await page.keyboard.type("some records");
   await tabTo(page, "Records");
   await page.keyboard.type("-2");
@@ -78,7 +78,7 @@ test("a group is reset by the keyboard alone, to exactly what was shown before",
   await checkAccess(page);
   await tabTo(page, "Reset 3 partitions");
   await page.keyboard.press("Enter");
-  await page.getByText("Done: the group goes on at these offsets.").waitFor();
+  await page.getByText("Done: the group resumes at these offsets.").waitFor();
   const offsets = (await toldByKafka("billing")).toSorted().map(([, offset]) => offset);
   assert.deepEqual(offsets, ["1", "8", "43"]);
   await page.close();
@@ -95,7 +95,7 @@ test("a group with members is not reset, and the page says what to do", async ()
   await page.close();
 });
 
-test("a group may have any name, and goes when it is deleted", async () => {
+test("a group with any name is shown, and disappears when it is deleted", async () => {
   const page = await openPage("/groups?find=100%25");
   await page.getByRole("link", { name: "team/bill ing 100%" }).click();
   await page.getByRole("button", { name: "Delete", exact: true }).click();

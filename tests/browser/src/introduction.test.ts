@@ -28,7 +28,7 @@ function words(frame: Frame, topic = "words"): (string | null)[] {
   return frame.replicas.find((replica) => replica.topic === topic)?.records.map(({ value }) => value) ?? [];
 }
 
-test("who goes back in time and does something else gets another future, and the address has it", async () => {
+test("rewinding a simulation and choosing another action changes its future and its URL", async () => {
   const page = await introduction.openPage();
   await ways.pointer(page, "Append");
   await quiet(page);
@@ -43,14 +43,14 @@ test("who goes back in time and does something else gets another future, and the
   await Promise.all([page.close(), again.close()]);
 });
 
-test("time passes by itself while the figure is in sight", async () => {
+test("a simulation advances automatically while its figure is visible", async () => {
   const page = await introduction.openPage("", { isRunning: true });
   await ways.pointer(page, "Append");
   await page.getByText("“time” is entry 3 now").waitFor();
   await page.close();
 });
 
-test("with motion off it goes in steps", async () => {
+test("with motion turned off, a simulation advances in steps", async () => {
   const page = await introduction.openPage("", { reducedMotion: "reduce" });
   await ways.pointer(page, "Append");
   assert.deepEqual(words(await quiet(page)), ["once", "upon", "a", "time"]);
@@ -78,7 +78,7 @@ test("the same seed and actions have the same trace in Chromium and in Node", as
   await page.close();
 });
 
-test("one HTML file does the same without a server", async () => {
+test("the offline introduction works as one HTML file without a server", async () => {
   const file = join(introduction.directory, "offline.html");
   const [command, options] = samsaCommand(["console", "--introduction", file]);
   execFileSync(command, options, { stdio: "inherit" });
@@ -93,7 +93,7 @@ test("one HTML file does the same without a server", async () => {
   await page.close();
 });
 
-test("axe finds nothing, in both themes, wide and narrow", async () => {
+test("axe finds no accessibility violations in the introduction, in both themes, wide and narrow", async () => {
   const page = await introduction.openPage("", { reducedMotion: "reduce" });
   await ways.pointer(page, "Append");
   await quiet(page);
@@ -101,7 +101,7 @@ test("axe finds nothing, in both themes, wide and narrow", async () => {
   await page.close();
 });
 
-test("nobody gets a list of names for an answer", async () => {
+test("the introduction shows no list of API names after a refused action", async () => {
   const page = await introduction.openPage();
   await openTask(page, "Change entry 3");
   await ways.pointer(page, "I do not know");
@@ -145,14 +145,14 @@ test("chapter 4 says that the value was copied, not the entries", async () => {
   await page.close();
 });
 
-test("Kafka’s words are explained", async () => {
+test("the introduction explains Kafka's terms", async () => {
   const page = await introduction.openPage();
   const words = await page.locator(".words dt").allTextContents();
   for (const word of ["topic", "offset", "lag", "rebalance"]) assert(words.includes(word), word);
   await page.close();
 });
 
-test("on a phone the names of both readers are whole", async () => {
+test("on a phone, the names of both consumers are not truncated", async () => {
   const page = await introduction.openPage("#consumers", {
     viewport: { width: 390, height: 664 },
     reducedMotion: "reduce",
@@ -164,7 +164,7 @@ test("on a phone the names of both readers are whole", async () => {
   await page.close();
 });
 
-test("a reader whose cluster does not answer learns how to start one", async () => {
+test("the introduction explains how to start a cluster if none responds", async () => {
   const page = await introduction.openPage("#tables");
   await openTask(page, "In Kafka’s words");
   await page.getByText("npx samsa start").waitFor();
@@ -172,7 +172,7 @@ test("a reader whose cluster does not answer learns how to start one", async () 
   await page.close();
 });
 
-test("a chapter keeps its run while the reader looks at another one", async () => {
+test("a chapter keeps its simulation state while the user views another chapter", async () => {
   const page = await introduction.openPage();
   await ways.pointer(page, "Append");
   await quiet(page);

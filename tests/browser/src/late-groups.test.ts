@@ -24,7 +24,7 @@ before(async () => {
   await configs.alter([{ type: "group", name: "resizing", set: { "share.auto.offset.reset": "earliest" } }]);
 });
 
-test("a group that reads one partition after the other catches up, and does not stand still", async () => {
+test("a group that reads its partitions one after the other is shown as catching up, not as stalled", async () => {
   const consumer = kafka.consumer({ group: "slow", topics: "orders", from: "earliest", commitIntervalMs: 1000 });
   after(() => consumer.close());
   const reading = (async () => {
@@ -41,17 +41,17 @@ test("a group that reads one partition after the other catches up, and does not 
   await reading;
 });
 
-test("the overview names a group that nobody reads for", async () => {
+test("the overview names a group that has lag and no members", async () => {
   const page = await openPage("/");
   await page.getByText(/forgotten has no members: 1,999 records wait, the oldest for 1\d minutes\./).waitFor();
   assert.equal(await page.getByText("All is well").count(), 0);
   await checkAccess(page);
   await page.getByRole("link", { name: "forgotten" }).click();
-  await page.getByText("no member reads it").first().waitFor();
+  await page.getByText("no active members").first().waitFor();
   await page.close();
 });
 
-test("a share group has its lag, its members, and what became of its records", async () => {
+test("a share group's page shows its lag, members and record states", async () => {
   const consumer = kafka.shareConsumer({
     ...{ group: "resizing", topics: "jobs", recordsMax: 5, acquireMode: "record_limit" },
     autoAccept: false,

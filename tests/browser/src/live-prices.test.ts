@@ -21,7 +21,7 @@ const [, server = ""] = /```js\n(.*?)```/s.exec(manual) ?? [];
 const open = new AsyncDisposableStack();
 after(() => open.disposeAsync());
 
-test("the page shows the prices of today and each new one, with a token that may only read them", async () => {
+test("the live prices example shows today's prices and each new one, with a read-only token", async () => {
   const setup = await setUpNode({
     properties: {
       ...securedSettings(),

@@ -21,7 +21,7 @@ after(() => removeSetup(setup));
 /** Long enough to distinguish the time of the visit from that of the change. */
 const awayMs = 8000;
 
-test("a broker that came while nobody looked has its own time", async () => {
+test("a broker that joined while no page was open is listed with the time at which it joined", async () => {
   const first = await openPage("/");
   await first.getByText("Nothing since").waitFor();
   await first.close();
@@ -30,7 +30,7 @@ test("a broker that came while nobody looked has its own time", async () => {
   const cameMs = Date.now();
   while (Date.now() - cameMs < awayMs) assert.equal((await admin.cluster.describe()).brokers.length, 2);
   const page = await openPage("/");
-  const entry = page.getByRole("listitem").filter({ hasText: "Broker 2 has come." });
+  const entry = page.getByRole("listitem").filter({ hasText: "Broker 2 came online." });
   await entry.waitFor();
   const shownMs = Date.parse((await entry.locator("time").getAttribute("datetime")) ?? "");
   assert(Math.abs(shownMs - cameMs) < awayMs / 2, `${new Date(shownMs)} and ${new Date(cameMs)}`);
@@ -40,7 +40,7 @@ test("a broker that came while nobody looked has its own time", async () => {
   await kafka.producer().send("orders", { value: "x".repeat(5000) });
   await second.kill();
   const topics = await openPage("/topics");
-  await topics.getByText("Broker 2 does not answer, so the copies there are missing").waitFor();
+  await topics.getByText("Broker 2 does not respond, so the replicas there are not counted").waitFor();
   await topics
     .getByRole("row", { name: /orders/ })
     .getByText("≥")

@@ -44,7 +44,7 @@ test("JSON is found as the list shows it, whatever its white space and the order
   await page.close();
 });
 
-test("a common word gives the newest messages first, from the chosen time on, and says what is left", async () => {
+test("a search for a common word lists the newest matches first, from the chosen time, and shows what remains", async () => {
   const page = await openPage("/topics/orders");
   await searchFor(page, "Oslo");
   await page.getByText(/^500 found, newest first/).waitFor();
@@ -84,7 +84,7 @@ test("a search can be stopped, and continued", async () => {
   await page.close();
 });
 
-test("fields are searched as people write it, and a mistake is shown at its place", async () => {
+test("fields are searched with simple conditions, and a syntax error is marked at its position", async () => {
   const page = await openPage("/topics/orders");
   await searchFor(page, 'total > 990 and city = "Oslo"');
   await page.getByText(/^12 found in 3,000 messages/).waitFor();
@@ -106,7 +106,7 @@ test("fields are searched as people write it, and a mistake is shown at its plac
   await page.close();
 });
 
-test("after a search the file has the matches", async () => {
+test("an export after a search contains the matches", async () => {
   const page = await openPage("/topics/orders");
   await searchFor(page, "ORD-00299");
   await page.getByText(/^10 found/).waitFor();
@@ -142,13 +142,13 @@ for (const [width, height] of [
     await page.close();
   });
 
-test("a link to a message that is not there says so", async () => {
+test("a link to a missing message says that it does not exist", async () => {
   const page = await openPage("/topics/orders?record=1:99999");
   await page.getByText("There is no message with offset 99,999 in partition 1").waitFor();
   await page.close();
 });
 
-test("no row moves under the pointer while messages come", async () => {
+test("no row moves under the pointer while new messages arrive", async () => {
   await createTopic("busy", 1);
   let sent = 0;
   const timer = setInterval(() => producer.send("busy", { value: `message ${sent++}` }), 25);
@@ -181,7 +181,7 @@ test("no row moves under the pointer while messages come", async () => {
   }
 });
 
-test("broken JSON is pointed out before it is written", async () => {
+test("invalid JSON is flagged before it is produced", async () => {
   await createTopic("written", 1);
   const page = await openPage("/topics/written");
   await page.getByRole("button", { name: "Write a record" }).click();
@@ -196,7 +196,7 @@ test("broken JSON is pointed out before it is written", async () => {
   await page.close();
 });
 
-test("messages go to another topic with their keys and headers, and that can be cancelled", async () => {
+test("messages are copied to another topic with their keys and headers, and the copy can be cancelled", async () => {
   await createTopic("dead-letters", 1);
   await createTopic("repaired", 3);
   const value = "x".repeat(500);
@@ -233,7 +233,7 @@ test("messages go to another topic with their keys and headers, and that can be 
   await page.close();
 });
 
-test("the first message is two keys away", async () => {
+test("the first message opens with two key presses", async () => {
   const page = await openPage("/topics/orders");
   await page.getByRole("listbox", { name: "Messages" }).and(page.locator(":focus")).waitFor();
   await page.keyboard.press("ArrowUp");

@@ -29,7 +29,7 @@ async function readInTerminal(page: Page, word: string): Promise<void> {
   await command.end("SIGINT");
 }
 
-test("the reader writes a first record, reads it in a group, and sees the lag in the console", async () => {
+test("following the introduction, a user produces a record, consumes it in a group, and sees the lag in the console", async () => {
   const page = await openPage("/introduction#tables");
   await page.locator("section:not([hidden]) summary", { hasText: "In Kafka’s words" }).click();
   await write(page, "Grüße", 0);
@@ -52,7 +52,7 @@ test("the reader writes a first record, reads it in a group, and sees the lag in
   await Promise.all([page.close(), recordPage.close(), groupPage.close()]);
 });
 
-test("the commands of the conclusions work", async () => {
+test("the commands at the end of each chapter work", async () => {
   const page = await openPage("/introduction");
   const code = await page.locator(".words pre code").allTextContents();
   await page.close();

@@ -25,7 +25,7 @@ const { kafka, kind, openPage } = await openConsole({
   },
 });
 
-test("the log's picture says where the records are", async () => {
+test("the log view shows which records are local and which are in remote storage", async () => {
   const { records, topics } = kafka.admin();
   const configs = {
     ...{ "remote.storage.enable": "true", "retention.ms": "-1" },
@@ -51,7 +51,7 @@ test("the log's picture says where the records are", async () => {
   // Only a node of Samsa that serves the page itself knows the sizes.
   assert.equal(/ MB/.test(numbers), kind === "samsa", numbers);
   const strip = page.getByRole("list", { name: "Partitions" }).getByRole("listitem");
-  assert.match((await strip.textContent()) ?? "", /records are in remote storage alone/);
+  assert.match((await strip.textContent()) ?? "", /records are only in remote storage/);
   await checkAccess(page);
   await page.close();
 });

@@ -13,7 +13,7 @@ test("the page shows what is in the cluster", async () => {
   await page.close();
 });
 
-test("markup that came into the page runs nothing", async () => {
+test("HTML injected into the page executes no script", async () => {
   const page = await browser.newPage();
   await page.goto(address);
   const refused = await page.evaluate(
@@ -27,7 +27,7 @@ test("markup that came into the page runs nothing", async () => {
   await page.close();
 });
 
-test("a page of another place cannot follow what the console shows", async () => {
+test("a page of another origin cannot subscribe to the console's feeds", async () => {
   await using other = createServer((_, response) => response.setHeader("content-type", "text/html").end("Other"));
   await new Promise<void>((resolve) => other.listen(0, "127.0.0.1", resolve));
   const bound = other.address();

@@ -27,7 +27,7 @@ for (const [id, state] of [
 ])
   await producer.send("orders", { value: { id, state } });
 
-test("a message is shown by its schema, with all digits, and found by what its bytes do not say", async () => {
+test("a message with a schema is shown decoded, with exact numbers, and is found by its decoded content", async () => {
   const page = await openPage("/topics/orders");
   const large = page.getByText('{"id":9007199254740993,"state":"PAID"}');
   await large.waitFor();
@@ -44,10 +44,10 @@ test("a message is shown by its schema, with all digits, and found by what its b
   await page.close();
 });
 
-test("a message is changed as JSON, and written with its schema", async () => {
+test("a message is edited as JSON and produced with its schema", async () => {
   const page = await openPage("/topics/orders");
   await page.getByText('{"id":1,"state":"OPEN"}').click();
-  await page.getByRole("button", { name: "Change and write again" }).click();
+  await page.getByRole("button", { name: "Edit and resend" }).click();
   const value = page.getByRole("textbox", { name: "Value", exact: true });
   await value.fill('{"id":4,"state":"PAID"}');
   await checkAccess(page);

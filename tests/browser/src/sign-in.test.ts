@@ -40,7 +40,7 @@ async function signIn(page: Page, name: string, password: string): Promise<void>
   await page.getByRole("button", { name: "Sign in" }).click();
 }
 
-test("who signs in by keyboard sees the view that was asked for, with their topics alone", async () => {
+test("after signing in by keyboard, a user sees the requested view with only their own topics", async () => {
   const page = await openPage("/topics");
   await page.getByRole("heading", { name: "Sign in" }).waitFor();
   await checkAccess(page);
@@ -59,7 +59,7 @@ test("who signs in by keyboard sees the view that was asked for, with their topi
   await page.close();
 });
 
-test("a view says in words what its reader may not see, and who may more sees it", async () => {
+test("a view explains what the user is not authorized to see, and an authorized user sees it", async () => {
   const page = await openPage("/");
   await signIn(page, "ben", passwords.ben);
   await page.getByRole("button", { name: "Sign out" }).waitFor();
@@ -86,7 +86,7 @@ test("a view says in words what its reader may not see, and who may more sees it
   await page.close();
 });
 
-test("a change that is refused names the permission that is missing", async () => {
+test("a denied change names the missing permission", async () => {
   const page = await openPage("/topics/orders/settings");
   await signIn(page, "anna", passwords.anna);
   await page.getByRole("button", { name: "Delete" }).click();

@@ -25,7 +25,7 @@ async function barriersOf(page: Page): Promise<string[]> {
   return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ target }) => target.join(" ")).join(", ")}`);
 }
 
-test("offsets and lag are those that Kafka's tools tell", async () => {
+test("the topic page shows the same offsets and lag as Kafka's tools", async () => {
   await createTopic("orders", 3);
   for (let index = 0; index < 60; index++) producer.send("orders", { value: `${index}`, partition: (index % 4) % 3 });
   await producer.flush();
@@ -55,7 +55,7 @@ test("offsets and lag are those that Kafka's tools tell", async () => {
   await page.close();
 });
 
-test("markup, turned text and control characters are seen and do nothing", async () => {
+test("HTML, bidirectional text and control characters in records are displayed as inert text", async () => {
   await createTopic("hostile", 1);
   const script = "<img src=x onerror=\"document.title='run'\"><script>document.title='run'</script>";
   await producer.send("hostile", { key: script, value: script, headers: { [script]: script } });
@@ -86,7 +86,7 @@ test("markup, turned text and control characters are seen and do nothing", async
   await page.close();
 });
 
-test("every record is there once, from the newest to the oldest and back", async () => {
+test("scrolling from the newest record to the oldest and back shows every record once", async () => {
   const count = 700;
   await createTopic("long", 2);
   for (let index = 0; index < count; index++) producer.send("long", { value: `${index}`, partition: (index % 3) % 2 });
@@ -115,7 +115,7 @@ test("every record is there once, from the newest to the oldest and back", async
   await page.close();
 });
 
-test("new records come by themselves, and are counted while the list is paused", async () => {
+test("new records appear automatically, and are counted while the list is paused", async () => {
   await createTopic("live", 1);
   const page = await openPage("/topics/live");
   await page.getByText("No messages yet").waitFor();
@@ -130,7 +130,7 @@ test("new records come by themselves, and are counted while the list is paused",
   await page.close();
 });
 
-test("search, choose, read and go back by keyboard alone", async () => {
+test("a user can search, select and read a record, and go back, using only the keyboard", async () => {
   await createTopic("keys", 1);
   for (let index = 0; index < 30; index++)
     await producer.send("keys", { key: `key-${index}`, value: `value ${index}` });
@@ -156,7 +156,7 @@ test("search, choose, read and go back by keyboard alone", async () => {
   await again.close();
 });
 
-test("a record is written on the page, and shown", async () => {
+test("a record is produced from the topic page, and shown", async () => {
   await createTopic("written", 2);
   const page = await openPage("/topics/written");
   await page.getByRole("button", { name: "Write a record" }).click();
@@ -169,7 +169,7 @@ test("a record is written on the page, and shown", async () => {
 });
 
 for (const colorScheme of ["light", "dark"] as const)
-  test(`nothing stands in the way of anybody, ${colorScheme}`, async () => {
+  test(`the topic page has no accessibility violations in the ${colorScheme} theme`, async () => {
     const page = await openPage("/topics/orders?log=open", { colorScheme, reducedMotion: "reduce" });
     await page.locator(".record").first().click();
     await page.getByRole("complementary").waitFor();

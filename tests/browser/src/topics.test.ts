@@ -12,7 +12,7 @@ async function describedByKafka(topic: string): Promise<string> {
   return (await kafkaTool("org.apache.kafka.tools.TopicCommand", args)).stdout.toString();
 }
 
-test("an empty cluster says what to do, and the first topic is created by the keyboard", async () => {
+test("an empty cluster shows the next step, and the first topic is created by keyboard", async () => {
   const page = await openPage("/topics");
   await page.getByText("There is no topic yet").waitFor();
   await checkAccess(page);
@@ -34,7 +34,7 @@ test("an empty cluster says what to do, and the first topic is created by the ke
   await page.close();
 });
 
-test("the list shows what a topic keeps, and how much was written", async () => {
+test("the topic list shows each topic's retention and write volume", async () => {
   const producer = kafka.producer();
   for (let index = 0; index < 25; index++) producer.send("orders", { value: `${index}` });
   await producer.flush();
@@ -46,7 +46,7 @@ test("the list shows what a topic keeps, and how much was written", async () => 
   await page.close();
 });
 
-test("a setting is changed as people write it, and taken back", async () => {
+test("a topic config is changed using a value with a unit, and reset to its default", async () => {
   const page = await openPage("/topics/orders/settings");
   await page.getByText("compression.type", { exact: true }).waitFor();
   // Apache Kafka's descriptions are in HTML.
@@ -63,7 +63,7 @@ test("a setting is changed as people write it, and taken back", async () => {
   assert.match(await describedByKafka("orders"), /retention\.ms=1209600000/);
   await checkAccess(page);
   await page.getByRole("button", { name: "retention.ms", exact: true }).click();
-  await page.getByLabel("Take it back").check();
+  await page.getByLabel("Remove the override").check();
   await page.getByRole("button", { name: "Change the setting" }).click();
   // The test brokers have no retention limit.
   await page
@@ -73,7 +73,7 @@ test("a setting is changed as people write it, and taken back", async () => {
   await page.close();
 });
 
-test("a topic is emptied and deleted only by its name, and the page says who reads it and what will be gone", async () => {
+test("emptying or deleting a topic requires typing its name, and the page shows its consumers and what will be lost", async () => {
   await kafka.admin().groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset: 0 }]);
   const page = await openPage("/topics/orders/settings");
   await page.getByRole("button", { name: "Empty" }).click();
@@ -99,7 +99,7 @@ test("a topic is emptied and deleted only by its name, and the page says who rea
   await page.close();
 });
 
-test("the overview is well, and says how many records were written", async () => {
+test("the overview reports a healthy cluster and the number of records written", async () => {
   const page = await openPage("/");
   await page.getByText("All is well").waitFor();
   await page.getByText("Records written").waitFor();

@@ -14,7 +14,7 @@ const action = fc.record(
   { noNullPrototype: true },
 );
 
-test("actions come back from their address", () => {
+test("the introduction's user actions survive a round trip through the URL", () => {
   fc.assert(
     fc.property(fc.array(action), (actions) => {
       const text = writeActions(actions);
@@ -24,13 +24,13 @@ test("actions come back from their address", () => {
   );
 });
 
-test("what is no action is left out", () => {
+test("invalid actions in the introduction's URL are ignored", () => {
   assert.deepEqual(readActions("soon.append.a~12.append.%E0~7.flip.3~~-1.flip"), [
     { atMs: 7, name: "flip", argument: "3" },
   ]);
 });
 
-test("where nothing goes on, nobody waits for a moment that an address names", async () => {
+test("an idle simulation does not wait for the time of an action in the URL", async () => {
   const asked = { call: "begin", chapter: "log", seed: 1, untilMs: 0 } as const;
   const session = new Session();
   const { nowMs } = await session.answer({ ...asked, actions: [] });

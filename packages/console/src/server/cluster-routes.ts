@@ -29,9 +29,9 @@ function addOperation(server: FastifyInstance, name: string, operation: AnyOpera
   server.post(`/api/${name}`, async (request, reply) => {
     const context = contextOf(request);
     if (operation.access === "write" && context.isReadOnly)
-      return reply.code(403).send({ error: { code: "READ_ONLY", message: "This console may only read." } });
+      return reply.code(403).send({ error: { code: "READ_ONLY", message: "This console is read-only." } });
     if (!Value.Check(operation.input, request.body))
-      return reply.code(400).send({ error: { code: "INVALID_REQUEST", message: `${name} does not take this.` } });
+      return reply.code(400).send({ error: { code: "INVALID_REQUEST", message: `The input for ${name} is invalid.` } });
     const refusal = operation.hasSecrets?.(request.body as never) ? secretsRefusal(request) : undefined;
     if (refusal !== undefined) return reply.code(403).send({ error: { code: "NOT_ENCRYPTED", message: refusal } });
     const needs: Needs = operation.needs?.(request.body as never) ?? {};

@@ -19,10 +19,10 @@ export type Needs = Readonly<
 >;
 
 const notAllowed: Readonly<Record<string, readonly [kind: keyof Needs | undefined, message: string]>> = {
-  TOPIC_AUTHORIZATION_FAILED: ["topic", "You may not do this with the topic."],
-  GROUP_AUTHORIZATION_FAILED: ["group", "You may not do this with the group."],
-  CLUSTER_AUTHORIZATION_FAILED: ["cluster", "You may not see or change this part of the cluster."],
-  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: [undefined, "You may not see or change this transaction."],
+  TOPIC_AUTHORIZATION_FAILED: ["topic", "You are not authorized to do this with the topic."],
+  GROUP_AUTHORIZATION_FAILED: ["group", "You are not authorized to do this with the group."],
+  CLUSTER_AUTHORIZATION_FAILED: ["cluster", "You are not authorized to see or change this part of the cluster."],
+  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: [undefined, "You are not authorized to see or change this transaction."],
 };
 
 const tooLarge = "The record is larger than max.message.bytes of the topic allows.";

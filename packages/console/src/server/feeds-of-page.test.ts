@@ -33,7 +33,7 @@ function open(isReadOnly: boolean) {
 
 const nextTurn = () => new Promise(setImmediate);
 
-test("a feed that is stopped still sends its last state, and a closed one nothing", async () => {
+test("a stopped feed still sends its last state, and a closed feed sends nothing", async () => {
   const { sent, say, socket } = open(false);
   for (const id of [1, 2]) say({ id, feed: "count", input: {} });
   await nextTurn();

@@ -55,11 +55,11 @@ export function serveFeeds(socket: WebSocket, context: ConsoleContext, feeds: Re
     if (name === undefined) return;
     const feed = Object.hasOwn(feeds, name) ? feeds[name] : undefined;
     if (feed === undefined || !Value.Check(feed.input, input) || open.size >= feedsMax) {
-      send({ id, error: { code: "INVALID_REQUEST", message: `The console cannot open the feed ${name} like this.` } });
+      send({ id, error: { code: "INVALID_REQUEST", message: `The feed ${name} cannot be opened: the request is invalid or not allowed.` } });
       return;
     }
     if (feed.access === "write" && context.isReadOnly) {
-      send({ id, error: { code: "READ_ONLY", message: "This console may only read." } });
+      send({ id, error: { code: "READ_ONLY", message: "This console is read-only." } });
       return;
     }
     const following = follow(feed, input as Static<TSchema>, context, (answer) => send({ id, ...answer }));

@@ -37,7 +37,7 @@ function isAddress(name: string): boolean {
 function foreignName(request: FastifyRequest, names: ReadonlySet<string>): string | undefined {
   const name = withoutPort(hostOf(request));
   if (names.has(name) || isAddress(name)) return undefined;
-  return `The console does not answer to the name ${name}. Add it to samsa.console.hosts, or open the page by the machine's address.`;
+  return `The console does not accept the host name ${name}. Add it to samsa.console.hosts, or open the page by the machine's address.`;
 }
 
 function foreignPage(request: FastifyRequest, origins: ReadonlySet<string>): string | undefined {
@@ -49,5 +49,5 @@ function foreignPage(request: FastifyRequest, origins: ReadonlySet<string>): str
   const isAllowed = isRead
     ? !isFromPage || headers["sec-fetch-mode"] === "navigate"
     : originsOf(hostOf(request)).includes(origin) || origins.has(origin);
-  return isAllowed ? undefined : "Only the console's own page may do this, and this request came from elsewhere.";
+  return isAllowed ? undefined : "Cross-origin requests to the console are not allowed.";
 }

@@ -52,7 +52,7 @@ const write = { method: "POST", path: "/api/listTopics", body: '"no input"' };
 const letThrough = 400;
 const refused = 403;
 
-test("the page answers to addresses and to names that it knows, and to no name that somebody points here", async () => {
+test("the console accepts IP addresses and known host names, and rejects other Host headers", async () => {
   await using console = await serve({ allowedHosts: ["Console.example.org", "proxy.example.org:8443"] });
   const known = ["localhost", "LocalHost:9080", "127.0.0.1", "192.168.1.5:80", "[::1]:9080", "[::1]"];
   for (const host of [...known, "console.example.org", "CONSOLE.example.org:80", "proxy.example.org"])
@@ -68,7 +68,7 @@ test("the page answers to addresses and to names that it knows, and to no name t
     assert.equal((await console.ask({ host })).statusCode, refused, host);
 });
 
-test("every view finds the page's files, wherever a proxy has the console", async () => {
+test("every view loads the console's assets, under any path prefix of a proxy", async () => {
   await using console = await serve();
   const textAt = async (path: string) => (await fetch(`http://127.0.0.1:${console.port}${path}`)).text();
   const scriptAt = async (path: string) => /src="(.*)"/.exec(await textAt(path))?.[1];
@@ -84,7 +84,7 @@ test("every view finds the page's files, wherever a proxy has the console", asyn
   );
 });
 
-test("only the console's own page may ask for more than files", async () => {
+test("API requests are accepted only from the console's own origin", async () => {
   await using console = await serve({ allowedHosts: ["console.example.org", "proxy.example.org:8443"] });
   const status = async (host: string, origin?: string) =>
     (await console.ask({ host, ...json, ...(origin === undefined ? {} : { origin }) }, write)).statusCode;
@@ -107,7 +107,7 @@ test("only the console's own page may ask for more than files", async () => {
   assert.equal(await status("127.0.0.1:9080", "https://console.example.org:3000"), refused);
 });
 
-test("a WebSocket is for the console's own page, and a refused one leaves no connection", async () => {
+test("a WebSocket is accepted only from the console's own origin, and a rejected one leaves no connection", async () => {
   await using console = await serve();
   const follow = (origin: string) =>
     console.ask(
@@ -127,7 +127,7 @@ test("a WebSocket is for the console's own page, and a refused one leaves no con
   // Closing the server at the end of the test waits for each connection.
 });
 
-test("a foreign page may have a link to the console and nothing else of it", async () => {
+test("another site can link to the console, but cannot embed it or load its resources", async () => {
   await using console = await serve();
   const status = async (site: string, mode: string) =>
     (await console.ask({ host: "localhost", "sec-fetch-site": site, "sec-fetch-mode": mode })).statusCode;
@@ -138,7 +138,7 @@ test("a foreign page may have a link to the console and nothing else of it", asy
   assert.equal(await status("same-site", "cors"), refused);
 });
 
-test("each answer forbids scripts that did not come with the page", async () => {
+test("every response has a Content-Security-Policy that forbids foreign scripts", async () => {
   await using console = await serve();
   for (const path of ["/", "/topics/orders", "/no-such-file.js"]) {
     const { headers } = await console.ask({ host: "localhost" }, { path });
@@ -156,7 +156,7 @@ test("a body that is too large is refused before it is read", async () => {
   assert.equal((await answer).statusCode, 413);
 });
 
-test("a console that is read-only refuses each operation that writes, whatever is asked", async () => {
+test("a read-only console rejects every write operation, whatever its input", async () => {
   await using console = await serve({ isReadOnly: true });
   const headers = { host: "localhost", origin: "http://localhost", ...json };
   for (const [name, { access }] of Object.entries(operations)) {

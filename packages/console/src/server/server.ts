@@ -35,7 +35,7 @@ const contentPolicy = [
 
 /** Operations and feeds validate their own input. Fastify's validator is as large as the rest of Fastify. */
 const notNeeded = (): never => {
-  throw new Error("No route has a schema.");
+  throw new Error("The console's routes must not declare Fastify schemas.");
 };
 
 interface PageOptions {

@@ -223,7 +223,7 @@ test(`no route shows or changes more than the permission of its user allows (SAM
           faults.push(`${name}: ${user} may not GET it`);
         if (method === "HEAD" && url.endsWith(tablePath) && status < 400 !== (user === "TOPIC-READ"))
           faults.push(`${name}: ${user} gets ${status}`);
-        if (text.includes("does not take this")) faults.push(`${name}: the test needs an input for it`);
+        if (text.includes("The input for")) faults.push(`${name}: the test needs an input for it`);
         for (const fact of search.foundIn(text)) {
           seen.add(fact);
           if (facts[fact]?.[1].test(user ?? "anonymous") !== true) faults.push(`${name}: ${user} gets the ${fact}`);
@@ -235,7 +235,7 @@ test(`no route shows or changes more than the permission of its user allows (SAM
       const text = await followFeeds(urls.console ?? "", cookies.get(user) ?? "");
       if ((user === undefined) !== (text === undefined))
         faults.push(`console /live: ${user} is ${text ? "accepted" : "refused"}`);
-      if (text?.includes("cannot open the feed")) faults.push("console /live: the test needs an input for a feed");
+      if (text?.includes("cannot be opened")) faults.push("console /live: the test needs an input for a feed");
       if (user === "TOPIC-READ" && !search.foundIn(text ?? "").includes("record"))
         faults.push("console /live: no record");
       for (const fact of search.foundIn(text ?? ""))

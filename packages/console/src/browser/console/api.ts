@@ -59,7 +59,7 @@ async function post<Result>(name: string, input: object, signal?: AbortSignal): 
     if (signal?.aborted) throw error;
     throw new RefusedError({
       code: "NO_SERVER",
-      message: "The console's server does not answer. Is it still running?",
+      message: "The console's server does not respond. Is it still running?",
     });
   });
   const answer = (await response.json()) as { result: Result; error?: Failure & { message?: string } };

@@ -44,7 +44,7 @@ export function App({ userName, clusters }: AppProps) {
   return (
     <>
       <a className="skip" href="#view">
-        Skip to the view
+        Skip to the content
       </a>
       <header className="top">
         <Link href="/" className="brand">
@@ -83,7 +83,7 @@ export function App({ userName, clusters }: AppProps) {
           <Route path="/topics" component={TopicsPage} />
           <Route path="/topics/:topic/settings">{({ topic }) => <TopicSettingsPage key={topic} topic={topic} />}</Route>
           <Route path="/topics/:topic">{({ topic }) => <TopicPage key={topic} topic={topic} />}</Route>
-          <Route>There is nothing at this address.</Route>
+          <Route>Page not found.</Route>
         </Switch>
       </main>
     </>

@@ -22,7 +22,7 @@ export interface Following {
 
 const reconnectMs = 1000;
 
-const noAnswer = "The console's server does not answer. Trying again …";
+const noAnswer = "The console's server does not respond. Retrying …";
 
 /** Returns why the WebSocket fails: if the server answers other requests, a proxy is blocking it. */
 async function reasonForSilence(): Promise<string> {
@@ -31,7 +31,7 @@ async function reasonForSilence(): Promise<string> {
     () => false,
   );
   return answers
-    ? "The console's server answers, but a proxy in between passes on no WebSockets. It has to pass on the headers Host, Upgrade and Connection."
+    ? "The console's server responds, but a proxy does not forward WebSockets. It must forward the headers Host, Upgrade and Connection."
     : noAnswer;
 }
 

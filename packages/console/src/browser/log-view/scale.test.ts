@@ -5,7 +5,7 @@ import { firstOffset, offsetAt, pixelsPerRecord, placeOf, type Scale, spanOf } f
 
 const whole: Scale = { span: 100, width: 500, align: "end" };
 
-test("logs that end at the right side show the same lag at the same place", () => {
+test("right-aligned logs draw the same lag at the same x position", () => {
   const far = { start: 1_000_000, end: 1_000_010 };
   const long = { start: 0, end: 100 };
   assert.equal(placeOf(far.end, whole, far), 500);
@@ -14,14 +14,14 @@ test("logs that end at the right side show the same lag at the same place", () =
   assert.equal(placeOf(long.start, whole, long), 0);
 });
 
-test("a log that begins at the left side moves only when the view is full", () => {
+test("a left-aligned log scrolls only when the view is full", () => {
   const scale: Scale = { span: 10, width: 100, align: "start" };
   assert.equal(firstOffset(scale, { start: 3, end: 8 }), 3);
   assert.equal(placeOf(3, scale, { start: 3, end: 8 }), 0);
   assert.equal(placeOf(8, scale, { start: 0, end: 12 }), 60);
 });
 
-test("a place has the record that is drawn there", () => {
+test("an x position maps to the offset of the record drawn there", () => {
   const log = { start: 40, end: 60 };
   for (const offset of [40, 41, 59]) {
     const middle = placeOf(offset, whole, log) + pixelsPerRecord(whole) / 2;
@@ -31,7 +31,7 @@ test("a place has the record that is drawn there", () => {
   assert.equal(offsetAt(501, whole, log), undefined);
 });
 
-test("the room for all logs is that of the longest", () => {
+test("the scale for several logs fits the longest one", () => {
   assert.equal(spanOf([]), 1);
   assert.equal(
     spanOf([

@@ -14,7 +14,7 @@ function press(...keys: string[]): (string | number)[] {
   return pointed === undefined ? [] : [pointed.log.id, pointed.offset];
 }
 
-test("keys move along a log and stop at its ends", () => {
+test("arrow keys move along a log and stop at its ends", () => {
   assert.deepEqual(press("ArrowLeft"), ["a", 99]);
   assert.deepEqual(press("ArrowLeft", "ArrowLeft"), ["a", 97]);
   assert.deepEqual(press("ArrowLeft", "+ArrowLeft", "ArrowRight"), ["a", 81]);
@@ -23,7 +23,7 @@ test("keys move along a log and stop at its ends", () => {
   assert.deepEqual(press("x"), []);
 });
 
-test("the next log is entered at the same distance from its end, and empty ones are passed over", () => {
+test("moving to the next log keeps the distance from the end, and skips empty logs", () => {
   assert.deepEqual(press("ArrowDown", "ArrowLeft", "ArrowDown"), ["b", 1007]);
   assert.deepEqual(press("ArrowDown", "Home", "ArrowDown"), ["b", 1000]);
   assert.deepEqual(press("ArrowDown", "ArrowDown", "ArrowDown", "ArrowUp"), ["a", 99]);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { bytesOf, durationOf, settingValueOf } from "./amounts.ts";
 
-test("durations and sizes have units, and numbers alone are neither", () => {
+test("durations and sizes are parsed only if they have a unit", () => {
   const day = 86_400_000;
   const durations = [
     "14d",
@@ -26,7 +26,7 @@ test("durations and sizes have units, and numbers alone are neither", () => {
   for (const wrong of ["", "5", "3 days", "GB"]) assert.equal(bytesOf(wrong), undefined, wrong);
 });
 
-test("a setting gets its amount in its own unit, and any other text as it is", () => {
+test("a config value with a unit is converted to the config's unit, and other text is unchanged", () => {
   assert.equal(settingValueOf("retention.ms", "14d"), "1209600000");
   assert.equal(settingValueOf("log.retention.hours", "3 days"), "72");
   assert.equal(settingValueOf("log.retention.hours", "90 min"), "90 min");

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { bytesInWords, countInWords, durationInWords } from "./words.ts";
 
-test("amounts are read at a glance", () => {
+test("sizes, durations and counts are formatted for reading", () => {
   assert.deepEqual([0, 1, 1023, 1536, 12_582_912].map(bytesInWords), [
     "0 bytes",
     "1 byte",

@@ -56,7 +56,7 @@ const courses: Readonly<Record<string, readonly (readonly PlayedAction[])[]>> = 
 };
 
 for (const name of Object.keys(chapters)) {
-  test(`the tasks of “${name}” in any order`, async () => {
+  test(`the tasks of the introduction's chapter “${name}” can be done in any order`, async () => {
     const chapter = chapters[name] ?? assert.fail();
     const tasks = courses[name] ?? assert.fail(`nobody has written down what the tasks of ${name} do`);
     const course = tasks.flat();

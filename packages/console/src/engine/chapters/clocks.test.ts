@@ -12,7 +12,7 @@ const byTime = (frame: Frame<ClocksState>) =>
     .toSorted((one, other) => one.timestampMs - other.timestampMs)
     .map(({ value }) => value);
 
-test("while the clocks are right, time and numbers agree", async () => {
+test("clocks chapter: with correct clocks, timestamps and offsets give the same order", async () => {
   const { last } = await play(["talk"]);
   assert.deepEqual(byTime(last), ["Tea?", "Yes!", "Milk?", "No."]);
   assert.deepEqual(
@@ -22,7 +22,7 @@ test("while the clocks are right, time and numbers agree", async () => {
   assert.deepEqual(last.done, ["talk"]);
 });
 
-test("with a clock an hour ahead only the numbers are right", async () => {
+test("clocks chapter: with a clock one hour ahead, only offsets give the right order", async () => {
   const { last } = await play(["setAhead"]);
   assert.deepEqual(
     records(last).map(({ value }) => value),
@@ -32,7 +32,7 @@ test("with a clock an hour ahead only the numbers are right", async () => {
   assert.deepEqual(last.done, ["ahead"]);
 });
 
-test("the broker finds something in the future", async () => {
+test("clocks chapter: a search by time finds a record with a future timestamp", async () => {
   const { last } = await play(["find"]);
   assert.match(last.explanation?.text ?? "", /finds nothing/);
   assert.deepEqual(last.done, []);

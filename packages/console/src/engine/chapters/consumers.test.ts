@@ -6,7 +6,7 @@ import { consumersChapter } from "./consumers.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(consumersChapter, actions);
 
-test("Ada makes an order, and commits it", async () => {
+test("consumers chapter: a consumer processes an order and commits its offset", async () => {
   const { frames, last } = await play(["work"], ["work"]);
   assert.equal(last.state.committed, 2);
   assert.deepEqual(last.state.made.slice(0, 3), [1, 1, 0]);
@@ -15,14 +15,14 @@ test("Ada makes an order, and commits it", async () => {
   assert(frames.some(({ messages }) => messages.some(({ api }) => api === "OffsetCommit")));
 });
 
-test("Dora has a place of her own", async () => {
+test("consumers chapter: a second consumer has its own offset", async () => {
   const { last } = await play(["work"], ["book"], ["book"]);
   assert.deepEqual([last.state.booked, last.state.committed], [6, 1]);
   assert.deepEqual(last.done, ["work", "book"]);
   assert.match(last.explanation?.text ?? "", /has read all orders already/);
 });
 
-test("after the commit a crash costs nothing", async () => {
+test("consumers chapter: a crash after the commit loses and repeats nothing", async () => {
   const { frames, last } = await play(["crashAfterCommit"], ["work"], ["crashAfterCommit"]);
   assert.match(
     frames.find(({ explanationCount }) => explanationCount === 2)?.explanation?.text ?? "",
@@ -33,21 +33,21 @@ test("after the commit a crash costs nothing", async () => {
   assert.deepEqual(last.done, ["work", "crash"]);
 });
 
-test("work that was not committed is done again", async () => {
+test("consumers chapter: a record processed but not committed is processed again after a crash", async () => {
   const { last } = await play(["work"], ["crashBeforeCommit"]);
   assert.deepEqual(last.state.made.slice(0, 3), [1, 2, 0]);
   assert.equal(last.state.committed, 2);
   assert.deepEqual(last.done, ["work", "twice"]);
 });
 
-test("what was committed before the work is never done", async () => {
+test("consumers chapter: a record committed before processing is lost in a crash", async () => {
   const { last } = await play(["crashBeforeWork"]);
   assert.deepEqual(last.state.made.slice(0, 3), [0, 1, 0]);
   assert.equal(last.state.committed, 2);
   assert.deepEqual(last.done, ["never"]);
 });
 
-test("more orders come when all are made, and impatient readers wait their turn", async () => {
+test("consumers chapter: new orders arrive when all are processed, and early actions are queued", async () => {
   const { run } = await play();
   for (let each = 0; each < 9; each++) await run.act("work", "");
   const frames = await run.advance(run.nowMs + 100_000, { framesMax: Number.POSITIVE_INFINITY });
@@ -55,7 +55,7 @@ test("more orders come when all are made, and impatient readers wait their turn"
   assert.equal(frames.at(-1)?.state.made.length, 12);
 });
 
-test("there are new orders for Ada when she has made all of them before Dora reads", async () => {
+test("consumers chapter: the first consumer gets new orders if it finishes before the second one reads", async () => {
   const { last } = await play(...Array.from({ length: 6 }, () => ["work"] as const), ["book"]);
   assert.deepEqual(last.outcomes, { book: "all" });
 });

@@ -7,7 +7,7 @@ import { copyChapter } from "./copy.ts";
 const play = (...actions: readonly PlayedAction[]) => playChapter(copyChapter, actions);
 const copied: readonly PlayedAction[] = [["copy"], ["append", "+3"], ["append", "×2"]];
 
-test("the copy says what is known, and what comes next", async () => {
+test("copy chapter: the copy shows its state and its next offset", async () => {
   const { frames, last } = await play(...copied);
   assert.deepEqual(last.state.copy, { value: 24, next: 6 });
   assert.deepEqual(last.state.new, { value: 24, next: 6 });
@@ -17,28 +17,28 @@ test("the copy says what is known, and what comes next", async () => {
   assert.deepEqual([...new Set(carried.map(({ from, to }) => `${from} ${to}`))], ["old node-1", "node-1 new"]);
 });
 
-test("after the replay both are in sync, and stay so", async () => {
+test("copy chapter: after the replay, copy and original stay in sync", async () => {
   const { last } = await play(...copied, ["replay", "0"], ["append", "−1"]);
   assert.deepEqual(last.state.new, { value: 53, next: 9 });
   assert.deepEqual(last.state.new, last.state.old);
   assert.deepEqual(last.done, ["copy", "append", "sync"]);
 });
 
-test("one entry too late, and it is missing", async () => {
+test("copy chapter: resuming one offset too late misses a record", async () => {
   const { last } = await play(...copied, ["replay", "1"]);
   assert.deepEqual([last.state.new?.value, last.state.start], [48, 7]);
   assert.match(last.explanation?.text ?? "", /never read entry 6.*48 instead of 54/);
   assert.deepEqual(last.done, ["copy", "append", "late"]);
 });
 
-test("one entry too early, and it counts twice", async () => {
+test("copy chapter: resuming one offset too early applies a record twice", async () => {
   const { last } = await play(...copied, ["replay", "-1"]);
   assert.deepEqual([last.state.new?.value, last.state.start], [62, 5]);
   assert.match(last.explanation?.text ?? "", /already included entry 5/);
   assert.deepEqual(last.done, ["copy", "append", "early"]);
 });
 
-test("what cannot be done is explained, and a new copy begins anew", async () => {
+test("copy chapter: an impossible action is explained, and a new copy starts from scratch", async () => {
   const { last } = await play(["replay", "0"]);
   assert.match(last.explanation?.text ?? "", /Copy the old system’s V first/);
   const { last: empty } = await play(["copy"], ["replay", "0"]);

@@ -6,7 +6,7 @@ import { diskChapter } from "./disk.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(diskChapter, actions);
 
-test("fifty blocks at random take many times as long as fifty in order", async () => {
+test("disk chapter: writing fifty random blocks takes much longer than fifty sequential ones", async () => {
   const { last } = await play(["order"], ["random"]);
   const { inOrderMs = 0, atRandomMs = 0, written } = last.state;
   assert.equal(new Set(written).size, 50);
@@ -15,14 +15,14 @@ test("fifty blocks at random take many times as long as fifty in order", async (
   assert.deepEqual(last.done, ["order", "random"]);
 });
 
-test("without a log half an update is left", async () => {
+test("disk chapter: without a log, a crash leaves half an update", async () => {
   const { frames, last } = await play(["half"]);
   assert(frames.some(({ state }) => !state.isOn));
   assert.deepEqual(last.state.purses, { ada: 5, ben: 10, log: "" });
   assert.deepEqual(last.done, ["half"]);
 });
 
-test("with a log the update is done again", async () => {
+test("disk chapter: with a log, an interrupted update is redone", async () => {
   const { last } = await play(["half"], ["logged"]);
   assert.deepEqual(last.state.purses, { ada: 5, ben: 15, log: '{"ada":5,"ben":15}' });
   assert.deepEqual(last.done, ["half", "logged"]);

@@ -16,7 +16,7 @@ function partitionsOf({ state }: Frame<GroupsState>): Record<string, readonly nu
   return Object.fromEntries(state.staff.map(({ host, partitions }) => [host, partitions]));
 }
 
-test("each order goes to one cook of the group", async () => {
+test("groups chapter: each record goes to one member of the group", async () => {
   const { frames, last } = await play(["order"], ["order"]);
   assert.equal(last.state.finished.length, 6);
   assert.equal(new Set(last.state.finished.map(({ host }) => host)).size, 3);
@@ -24,13 +24,13 @@ test("each order goes to one cook of the group", async () => {
   assert(frames.some(({ state }) => state.staff.some(({ inHand }) => inHand === "soup")));
 });
 
-test("a second group gets every order again", async () => {
+test("groups chapter: a second group receives every record too", async () => {
   const { last } = await play(["order"], ["again"], ["order"]);
   assert.equal(last.state.finished.filter(({ host }) => host === "dora").length, 6);
   assert.deepEqual(last.done, ["order", "again"]);
 });
 
-test("the partition of a dead cook moves, and so does the order that was in hand", async () => {
+test("groups chapter: a dead member's partition and its unfinished record move to another member", async () => {
   const { last } = await play(["kill"]);
   assert.equal(last.state.finished.length, 3);
   assert.deepEqual(partitionsOf(last).ada, []);
@@ -41,7 +41,7 @@ test("the partition of a dead cook moves, and so does the order that was in hand
   assert.deepEqual(last.done, ["kill"]);
 });
 
-test("a cook who comes back gets a partition again", async () => {
+test("groups chapter: a member that rejoins is assigned a partition again", async () => {
   const { last } = await play(["kill"], ["revive"], ["order"]);
   assert.deepEqual(
     Object.values(partitionsOf(last)).map(({ length }) => length),
@@ -50,7 +50,7 @@ test("a cook who comes back gets a partition again", async () => {
   assert.equal(last.state.finished.length, 6);
 });
 
-test("a cook who freezes and wakes up makes an order for the second time, and the group refuses it", async () => {
+test("groups chapter: a frozen member that resumes processes a record twice, and its commit is rejected", async () => {
   const { last } = await play(["freeze"]);
   assert.equal(made(last).length, 4);
   assert.equal(new Set(made(last).map((each) => each.split(" ")[0])).size, 3);
@@ -58,7 +58,7 @@ test("a cook who freezes and wakes up makes an order for the second time, and th
   assert.deepEqual(last.done, ["freeze"]);
 });
 
-test("what cannot be done is explained", async () => {
+test("groups chapter: an impossible action is explained", async () => {
   const { last } = await play(["revive"]);
   assert.equal(last.explanation?.text, "Ada is here.");
 });

@@ -11,7 +11,7 @@ function words(frame: Frame<LogState>, topic = "words"): (string | null)[] {
   return frame.replicas.find((replica) => replica.topic === topic)?.records.map(({ value }) => value) ?? [];
 }
 
-test("a word is appended with the next number, and travels to the broker", async () => {
+test("log chapter: a record is sent to the broker and appended at the next offset", async () => {
   const { frames, last } = await play(["append", "time"]);
   assert.deepEqual(words(last), ["once", "upon", "a", "time"]);
   assert.match(last.explanation?.text ?? "", /“time” is entry 3/);
@@ -20,19 +20,19 @@ test("a word is appended with the next number, and travels to the broker", async
   assert.deepEqual([travelling?.from, travelling?.to, travelling?.values], ["you", "node-1", ["time"]]);
 });
 
-test("the reader obeys the commands", async () => {
+test("log chapter: the consumer applies the commands in the log", async () => {
   const { last } = await play(["append", "+2"], ["append", "×3"], ["append", "+2"], ["append", "-1"]);
   assert.equal(last.state.value, 7);
   assert.deepEqual(last.done, ["append", "value"]);
 });
 
-test("no request changes an entry", async () => {
+test("log chapter: no request can change a record", async () => {
   const { last } = await play(["change", "3"]);
   assert.match(last.explanation?.text ?? "", /^It supports \d\d kinds of requests, and none of them changes an entry/);
   assert.deepEqual(last.outcomes, { change: "impossible" });
 });
 
-test("a bit turns over, and recovery cuts the log there", async () => {
+test("log chapter: after a bit flip, recovery truncates the log at the corrupt record", async () => {
   const { frames, last } = await play(["append", "time"], ["flip", "2"], ["restart"]);
   assert(frames.some(({ replicas }) => replicas[0]?.records[2]?.isDamaged));
   assert.deepEqual(words(last), ["once", "upon"]);
@@ -40,19 +40,19 @@ test("a bit turns over, and recovery cuts the log there", async () => {
   assert(last.done.includes("flip"));
 });
 
-test("the log goes on after the cut", async () => {
+test("log chapter: appends continue after the truncation", async () => {
   const { last } = await play(["append", "time"], ["flip", "2"], ["restart"], ["append", "again"]);
   assert.deepEqual(words(last), ["once", "upon", "again"]);
 });
 
-test("the same commands in another order lead to another value", async () => {
+test("log chapter: the same commands in another order give another value", async () => {
   const { last } = await play(["append", "+2"], ["append", "×3"], ["swap"]);
   assert.equal(last.state.value, 6);
   assert.equal(last.state.copied?.value, 2);
   assert.deepEqual(words(last, "copy-1"), ["once", "upon", "a", "×3", "+2"]);
 });
 
-test("commands that were cut off are appended again for the swap", async () => {
+test("log chapter: truncated commands are appended again before they are swapped", async () => {
   const { last } = await play(
     ["append", "time"],
     ["append", "+2"],
@@ -65,7 +65,7 @@ test("commands that were cut off are appended again for the swap", async () => {
   assert(last.done.includes("swap"));
 });
 
-test("who does not wait gets one thing after the other", async () => {
+test("log chapter: actions in quick succession run one after the other", async () => {
   const { run } = await play();
   await run.act("append", "time");
   await run.act("restart", "");

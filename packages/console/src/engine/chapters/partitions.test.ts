@@ -11,13 +11,13 @@ function words({ replicas }: Frame<PartitionsState>): string[] {
   return replicas.map(({ records }) => records.map(({ value }) => value).join(", "));
 }
 
-test("what has the same key lies in the same partition", async () => {
+test("partitions chapter: records with the same key go to the same partition", async () => {
   const { last } = await play(["switch", "hall"], ["switch", "hall"]);
   assert.deepEqual(words(last), ["bed on, bed off, desk on", "hall on, kitchen on, hall off, hall on"]);
   assert.deepEqual(last.done, ["same"]);
 });
 
-test("a reader takes another order, and has every lamp right", async () => {
+test("partitions chapter: reading partitions in another order gives the same state per key", async () => {
   const { last } = await play(["switch", "hall"], ["read"]);
   assert.deepEqual(
     last.state.read.map(({ partition }) => partition),
@@ -27,7 +27,7 @@ test("a reader takes another order, and has every lamp right", async () => {
   assert.deepEqual(last.done, ["same", "order"]);
 });
 
-test("with another partition a key moves, and its order is lost", async () => {
+test("partitions chapter: adding a partition moves a key and breaks its order", async () => {
   const { last } = await play(["grow"], ["switch", "hall"], ["read"]);
   assert.deepEqual(words(last), ["bed on, bed off, desk on, hall off", "hall on, kitchen on", ""]);
   assert.deepEqual(
@@ -37,7 +37,7 @@ test("with another partition a key moves, and its order is lost", async () => {
   assert.deepEqual(last.done, ["grow"]);
 });
 
-test("a lamp that is switched while somebody reads is switched after that", async () => {
+test("partitions chapter: a write during a read is applied after that read", async () => {
   const { run } = await play();
   await run.act("read", "");
   await run.act("switch", "hall");
@@ -45,7 +45,7 @@ test("a lamp that is switched while somebody reads is switched after that", asyn
   assert.deepEqual(last?.done, ["order", "same"]);
 });
 
-test("who adds a partition too early gets two again for the second task", async () => {
+test("partitions chapter: adding a partition too early restores two partitions for the second task", async () => {
   const { last } = await play(["grow"], ["switch", "hall"], ["switch", "hall"], ["read"], ["read", "two"]);
   assert.deepEqual(words(last), ["bed on, bed off, desk on", "hall on, kitchen on"]);
   assert.deepEqual(last.outcomes, { order: "right" });

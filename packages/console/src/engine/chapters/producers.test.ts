@@ -8,7 +8,7 @@ import { type ProducersState, producersChapter } from "./producers.ts";
 const play = (...actions: readonly PlayedAction[]) => playChapter(producersChapter, actions);
 const values = ({ replicas }: Frame<ProducersState>) => replicas[0]?.records.map(({ value }) => value);
 
-test("several records travel together, and are acknowledged together", async () => {
+test("producers chapter: several records are sent and acknowledged as one batch", async () => {
   const { frames, last } = await play(["send"], ["sendMany"]);
   assert.deepEqual(values(last), ["tea", "soup", "rice", "cake", "stew", "bread"]);
   assert.deepEqual(
@@ -20,7 +20,7 @@ test("several records travel together, and are acknowledged together", async () 
   assert.deepEqual(last.done, ["send", "batch"]);
 });
 
-test("a lost answer makes a double", async () => {
+test("producers chapter: a lost response causes a duplicate without idempotence", async () => {
   const { frames, last } = await play(["lose", "plain"]);
   assert(frames.some(({ state, messages }) => state.isCut && messages.some(({ isHeld }) => isHeld)));
   assert.deepEqual(values(last), ["tea", "soup", "soup"]);
@@ -28,7 +28,7 @@ test("a lost answer makes a double", async () => {
   assert.deepEqual(last.done, ["double"]);
 });
 
-test("the broker recognises a numbered batch", async () => {
+test("producers chapter: the broker deduplicates a batch with a sequence number", async () => {
   const { frames, last } = await play(["lose", "numbered"]);
   const requests = frames.flatMap(({ messages }) => messages.filter(({ isRequest }) => isRequest));
   assert.equal(new Set(requests.map(({ id }) => id)).size, 2, "it was sent twice");
@@ -37,7 +37,7 @@ test("the broker recognises a numbered batch", async () => {
   assert.deepEqual(last.done, ["once"]);
 });
 
-test("it goes on after lost answers", async () => {
+test("producers chapter: producing continues after lost responses", async () => {
   const { last } = await play(["lose", "plain"], ["lose", "numbered"], ["lose", "plain"], ["send"]);
   assert.deepEqual(values(last), ["tea", "soup", "soup", "rice", "cake", "cake", "stew"]);
 });

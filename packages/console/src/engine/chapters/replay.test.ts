@@ -8,7 +8,7 @@ import { replayChapter } from "./replay.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(replayChapter, actions);
 
-test("every value that Ada had is still to be seen", async () => {
+test("replay chapter: every earlier value can still be shown", async () => {
   const { last } = await play(["look", "3"], ["look", "4"]);
   assert.deepEqual(last.state.ada, [0, 5, 10, 7, 28, 20, 21, 42, 40]);
   assert.equal(last.state.lookedAt, 4);
@@ -16,7 +16,7 @@ test("every value that Ada had is still to be seen", async () => {
   assert.deepEqual(last.done, ["look"]);
 });
 
-test("Ben goes from entry to entry, and comes to the same value", async () => {
+test("replay chapter: a second consumer replays each record and reaches the same value", async () => {
   const { frames, last } = await play(["replay"]);
   assert.deepEqual(last.state.ben, last.state.ada);
   assert.deepEqual(last.done, ["second"]);
@@ -24,7 +24,7 @@ test("Ben goes from entry to entry, and comes to the same value", async () => {
   assert.equal(lengths.size, 10, "each value is seen");
 });
 
-test("a random number parts them, and Ben even from himself", async () => {
+test("replay chapter: a random number makes consumers, and repeated replays, diverge", async () => {
   const { last } = await play(["replay"], ["append", "+luck"]);
   assert.notEqual(last.state.ben?.at(-1), last.state.ada.at(-1));
   assert.deepEqual(last.state.ben?.slice(0, -1), last.state.ada.slice(0, -1));
@@ -34,13 +34,13 @@ test("a random number parts them, and Ben even from himself", async () => {
   assert.match(again.explanation?.text ?? "", /has drawn another number/);
 });
 
-test("their clocks part them", async () => {
+test("replay chapter: reading the clock makes consumers diverge", async () => {
   const { last } = await play(["replay"], ["append", "+clock"]);
   assert.equal((60 + (last.state.ben?.at(-1) ?? 0) - (last.state.ada.at(-1) ?? 0)) % 60, 7);
   assert.deepEqual(last.done, ["second", "clock"]);
 });
 
-test("what cannot be done is explained", async () => {
+test("replay chapter: an impossible action is explained", async () => {
   const { last } = await play(["append", "+luck"]);
   assert.match(last.explanation?.text ?? "", /Let Ben read the log first/);
   const { last: far } = await play(["look", "99"]);

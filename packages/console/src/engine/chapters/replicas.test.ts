@@ -14,7 +14,7 @@ function copies({ replicas, state }: Frame<ReplicasState>): string[] {
     .map(({ records }) => records.map(({ value }) => value).join(" "));
 }
 
-test("a word is in every copy before it counts", async () => {
+test("replicas chapter: a record is committed only when every replica has it", async () => {
   const { frames, last } = await play(["write", "Grete"]);
   assert.deepEqual(copies(last), Array(5).fill("Dear Grete"));
   assert(
@@ -25,14 +25,14 @@ test("a word is in every copy before it counts", async () => {
   assert.deepEqual(last.done, ["write"]);
 });
 
-test("two nodes die, the leader each time, and it goes on", async () => {
+test("replicas chapter: the partition stays available when its leader dies twice", async () => {
   const { last } = await play(["stop"], ["stop"], ["write", "Grete"]);
   assert.equal(last.nodes.filter(({ isRunning }) => isRunning).length, 3);
   assert.deepEqual(copies(last).toSorted(), ["Dear", "Dear", "Dear Grete", "Dear Grete", "Dear Grete"]);
   assert.deepEqual(last.done, ["write", "two"]);
 });
 
-test("two of five decide nothing, and what was sent arrives when a majority is there again", async () => {
+test("replicas chapter: two of five nodes have no quorum, and pending records arrive when a majority is back", async () => {
   const { frames, last } = await play(["stop"], ["stop"], ["stop"], ["write", "Grete"], ["start"]);
   assert(
     frames.some(({ explanation }) => /Nobody takes “Grete”, because there is no leader/.test(explanation?.text ?? "")),
@@ -41,7 +41,7 @@ test("two of five decide nothing, and what was sent arrives when a majority is t
   assert.deepEqual(last.done, ["three"]);
 });
 
-test("who is muted is voted out, and loses what it took alone", async () => {
+test("replicas chapter: an isolated leader is replaced, and loses its unreplicated records", async () => {
   const { frames, last } = await play(["mute"]);
   assert(frames.some((frame) => copies(frame).includes("Dear alone")));
   assert(
@@ -53,7 +53,7 @@ test("who is muted is voted out, and loses what it took alone", async () => {
   assert.deepEqual(last.done, ["mute"]);
 });
 
-test("an old copy that may lead loses what was acknowledged", async () => {
+test("replicas chapter: an unclean leader election loses acknowledged records", async () => {
   const { frames, last } = await play(["lose"], ["elect"]);
   assert(frames.some(({ state }) => state.topic === "sketches" && state.leader === undefined));
   assert(frames.some((frame) => copies(frame).includes("sketch 1 sketch 2")));
@@ -61,14 +61,14 @@ test("an old copy that may lead loses what was acknowledged", async () => {
   assert.deepEqual(last.done, ["unclean"]);
 });
 
-test("when the newer copy comes back in time, nothing is lost", async () => {
+test("replicas chapter: nothing is lost if the up-to-date replica returns in time", async () => {
   const { last } = await play(["lose"], ["start"], ["elect"]);
   assert.deepEqual(copies(last), ["sketch 1 sketch 2", "sketch 1 sketch 2"]);
   assert.equal(last.explanation?.text, "Lose the newer copy first.");
   assert.deepEqual(last.done, []);
 });
 
-test("no copy can lead while both of its nodes are down", async () => {
+test("replicas chapter: a partition has no leader while both of its replicas are down", async () => {
   // With this seed, the stopped leader of the other log has the outdated replica.
   const { last } = await playChapter(replicasChapter, [["lose"], ["stop"], ["elect"]], { seed: 6 });
   assert.match(last.explanation?.text ?? "", /older copy is down, too/);

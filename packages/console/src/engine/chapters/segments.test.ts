@@ -15,19 +15,19 @@ function shown({ replicas, state }: Frame<SegmentsState>) {
   };
 }
 
-test("a full file is followed by a new one", async () => {
+test("segments chapter: a full segment is followed by a new one", async () => {
   const { last } = await play(["write"]);
   assert.deepEqual(shown(last), { files: [0, 3], words: ["day 1", "day 2", "day 3", "day 4", "day 5"] });
   assert.deepEqual(last.done, ["segment"]);
 });
 
-test("the oldest file is deleted when there is too much", async () => {
+test("segments chapter: the oldest segment is deleted when the log exceeds its size limit", async () => {
   const { last } = await play(["write"], ["write"], ["write"]);
   assert.deepEqual(shown(last).files, [3, 6, 9]);
   assert.deepEqual(last.done, ["segment", "retention"]);
 });
 
-test("who stays away too long misses what was deleted", async () => {
+test("segments chapter: a consumer that is away too long misses deleted records", async () => {
   const { last } = await play(["leave"]);
   assert.match(
     last.explanation?.text ?? "",
@@ -37,13 +37,13 @@ test("who stays away too long misses what was deleted", async () => {
   assert.deepEqual(last.done, ["leave"]);
 });
 
-test("of each key the last entry stays", async () => {
+test("segments chapter: compaction keeps the last record of each key", async () => {
   const { last } = await play(["compact"]);
   assert.deepEqual(shown(last).words, ["Franz: Prague", "Grete: Berlin", "Felice: Berlin", "Gregor: Prague"]);
   assert.deepEqual(last.done, ["compact"]);
 });
 
-test("the files are those on the disk", async () => {
+test("segments chapter: the displayed segments match the files on disk", async () => {
   const { last } = await play(["write"], ["save"]);
   assert.deepEqual(
     last.state.files.map(({ name }) => name),

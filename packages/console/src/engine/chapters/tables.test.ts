@@ -21,7 +21,7 @@ const begun = {
   ],
 };
 
-test("a move changes a row of one table and two of the other, and these changes are a stream", async () => {
+test("tables chapter: one event updates rows of two tables, and these updates form a stream", async () => {
   const { frames, last } = await play(["move", "Ada garden"]);
   assert.deepEqual(frames[0]?.state, {
     ...begun,
@@ -46,7 +46,7 @@ test("a move changes a row of one table and two of the other, and these changes 
   assert.deepEqual(last.done, ["move"]);
 });
 
-test("who leaves is gone from the table and stays in the stream", async () => {
+test("tables chapter: a deleted key leaves the table but stays in the stream", async () => {
   const { last } = await play(["leave", "Ben"]);
   assert.deepEqual(last.state.where, [
     ["Ada", "kitchen"],
@@ -56,7 +56,7 @@ test("who leaves is gone from the table and stays in the stream", async () => {
   assert.deepEqual(last.done, ["leave"]);
 });
 
-test("lost tables are made again, with what happened in the meantime", async () => {
+test("tables chapter: lost tables are rebuilt, including the events in the meantime", async () => {
   const { frames, last } = await play(["lose"], ["move", "Ben library"], ["start"]);
   const lost = frames.findLast(({ state }) => !state.isThere);
   assert.deepEqual(lost?.state, { isThere: false, where: [], people: [] });
@@ -74,7 +74,7 @@ test("lost tables are made again, with what happened in the meantime", async () 
   assert.deepEqual(last.done, ["lose", "move"]);
 });
 
-test("what cannot be done is explained", async () => {
+test("tables chapter: an impossible action is explained", async () => {
   assert.equal((await play(["start"])).last.explanation?.text, "The application is running. Let it crash first.");
   const { last } = await play(["move", "Ada kitchen"]);
   assert.equal(last.explanation?.text, "Ada is in the kitchen already. Choose another room.");

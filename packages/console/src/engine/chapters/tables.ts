@@ -189,7 +189,7 @@ class Scene {
     this.#stage.explain(
       `The tables are back. The old application had appended each change to a log, and the new one has read it.${caughtUp}`,
       {
-        code: { file: "packages/streams/src/application/tasks/store-restorer.ts", name: "StoreCopy" },
+        code: { file: "packages/streams/src/application/tasks/store-restorer.ts", name: "StoreRestorer" },
         command: `samsa consume ${changesOf("people")} --from-beginning --property print.key=true`,
       },
     );

@@ -27,7 +27,7 @@ after(() => running?.[Symbol.asyncDispose]());
 const orders = { resourceType: "TOPIC", resourceName: "orders" } as const;
 const allowed = { ...orders, patternType: "LITERAL", host: "*", operation: "READ", permissionType: "ALLOW" } as const;
 
-test("a user is added, found and removed", async () => {
+test("a SCRAM user is added, listed and removed", async () => {
   const { context } = running;
   assert.deepEqual(await setPassword.answer(context, { name: "alice", password: "secret" }), []);
   const [alice, ...others] = await listUsers.answer(context, {});
@@ -37,7 +37,7 @@ test("a user is added, found and removed", async () => {
   assert.equal((await removeUser.answer(context, { name: "alice" })).length, 1);
 });
 
-test("the question who may do what names the rule that decides", async () => {
+test("the permission check names the ACL that decides", async () => {
   const { context } = running;
   const ask = (principal: string) => explainAccess.answer(context, { ...orders, operation: "READ", principal });
   assert.deepEqual(await ask("User:alice"), { isAllowed: false, because: "no-rule", rule: null, elsewhere: [] });
@@ -53,7 +53,7 @@ test("the question who may do what names the rule that decides", async () => {
   assert.deepEqual(await listRules.answer(context, {}), []);
 });
 
-test("without an authorizer everybody may do everything", async () => {
+test("without an authorizer, the permission check allows everything", async () => {
   await using open = await startConsoleNode();
   const question = { ...orders, operation: "READ", principal: "User:alice" } as const;
   assert.equal((await explainAccess.answer(open.context, question)).because, "no-authorizer");

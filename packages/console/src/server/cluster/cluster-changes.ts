@@ -52,8 +52,8 @@ export class ClusterChanges {
 
 function changedBrokers(before: readonly number[], now: readonly number[]): string[] {
   return [
-    ...before.filter((id) => !now.includes(id)).map((id) => `Broker ${id} is gone.`),
-    ...now.filter((id) => !before.includes(id)).map((id) => `Broker ${id} has come.`),
+    ...before.filter((id) => !now.includes(id)).map((id) => `Broker ${id} went offline.`),
+    ...now.filter((id) => !before.includes(id)).map((id) => `Broker ${id} came online.`),
   ];
 }
 
@@ -92,7 +92,7 @@ function movedLeaders(old: ReadonlyMap<string, SeenTopic>, now: readonly SeenTop
   );
   const [first] = moved;
   if (first === undefined) return [];
-  if (moved.length > 1) return [`${moved.length} partitions have other leaders, such as ${first.name}.`];
+  if (moved.length > 1) return [`${moved.length} partitions have new leaders, such as ${first.name}.`];
   return [
     first.leader < 0
       ? `Partition ${first.name} has lost its leader.`

@@ -33,21 +33,20 @@ export function healthOf(topics: readonly SeenTopic[], live: readonly number[]):
       else if (inSyncReplicas.length < replicas.length) behind.push({ topic, partition });
     }
   const gone = [...missing].toSorted((a, b) => a - b);
-  const reason = gone.length === 0 ? "" : `${brokersInWords(gone)} not there. `;
+  const reason = gone.length === 0 ? "" : `${brokersInWords(gone)} offline. `;
   if (leaderless.length > 0)
     return {
       state: "bad",
-      sentence: `${reason}${partitionsInWords(leaderless)} no leader, and can neither be read nor written.`,
+      sentence: `${reason}${partitionsInWords(leaderless)} no leader, and cannot be read or written.`,
     };
-  const whose = behind.length === 1 ? "it" : "they";
   if (behind.length > 0)
     return {
       state: "warn",
-      sentence: `${reason}${partitionsInWords(behind)} fewer copies in sync than ${whose} should.`,
+      sentence: `${reason}${partitionsInWords(behind)} out-of-sync replicas.`,
     };
   if (gone.length > 0) return { state: "warn", sentence: reason.trim() };
   const brokers = live.length === 1 ? "The broker is" : `All ${live.length} brokers are`;
-  return { state: "good", sentence: `${brokers} there, and every partition has its leader and its copies.` };
+  return { state: "good", sentence: `${brokers} online. All partitions are in sync.` };
 }
 
 function brokersInWords(ids: readonly number[]): string {

@@ -20,7 +20,7 @@ before(async () => {
 
 after(() => running?.[Symbol.asyncDispose]());
 
-test("controllers, replicas and directories are those of the only node", async () => {
+test("a single node is described with its controller, replicas and log directories", async () => {
   const { context, node } = running;
   const { leaderId, replicas } = await describeQuorum.answer(context, {});
   assert.equal(leaderId, 1);
@@ -41,7 +41,7 @@ test("controllers, replicas and directories are those of the only node", async (
   assert.deepEqual(await listReassignments.answer(context, {}), []);
 });
 
-test("an open transaction is there until it ends", async () => {
+test("an open transaction is listed until it ends", async () => {
   const { context } = running;
   const producer = context.kafka.producer({ transactionalId: "billing" });
   await producer.transaction(async (transaction) => {
@@ -56,7 +56,7 @@ test("an open transaction is there until it ends", async () => {
   assert.deepEqual((await listOpenTransactions.answer(context, {})).transactions, []);
 });
 
-test("a transaction that nobody will end is found and ended, and one that is in order is left alone", async () => {
+test("a hanging transaction is found and aborted, and a healthy one is left alone", async () => {
   const { context, node } = running;
   await leaveTransactionOpen(node.port, "hung", Date.now() - hourMs);
   const { hanging, missing } = await findHangingTransactions.answer(context, {});
@@ -75,7 +75,7 @@ test("a transaction that nobody will end is found and ended, and one that is in 
     const { offset } = await transaction.send("hung", { value: "in order", partition: 0, timestamp: 0 });
     assert.deepEqual((await findHangingTransactions.answer(context, {})).hanging, []);
     const refused = await abortTransaction.answer(context, { ...place, startOffset: Number(offset) });
-    assert.match(refused[0]?.message ?? "", /does not hang/);
+    assert.match(refused[0]?.message ?? "", /is not hanging/);
   });
   await producer.close();
 });

@@ -10,21 +10,21 @@ const partition = (number: number, leader: number, inSyncReplicas: number[]): Se
 });
 const orders = (...partitions: SeenPartition[]): SeenTopic => ({ name: "orders", partitions });
 
-test("health has a reason with a name", () => {
+test("the cluster's health message names the affected broker or partition", () => {
   const well = orders(partition(0, 1, [1, 2]), partition(1, 2, [1, 2]));
-  assert.match(healthOf([well], [1, 2]).sentence, /^All 2 brokers are there/);
+  assert.match(healthOf([well], [1, 2]).sentence, /^All 2 brokers are online/);
   assert.deepEqual(healthOf([orders(partition(0, 1, [1]))], [1]), {
     state: "warn",
-    sentence: "Broker 2 is not there. Partition orders 0 has fewer copies in sync than it should.",
+    sentence: "Broker 2 is offline. Partition orders 0 has out-of-sync replicas.",
   });
   assert.deepEqual(healthOf([orders(partition(0, -1, []), partition(1, -1, []))], []), {
     state: "bad",
     sentence:
-      "Brokers 1 and 2 are not there. Partition orders 0 and 1 more have no leader, and can neither be read nor written.",
+      "Brokers 1 and 2 are offline. Partition orders 0 and 1 more have no leader, and cannot be read or written.",
   });
 });
 
-test("changes are reported once, the newest first", () => {
+test("cluster changes are reported once, newest first", () => {
   const changes = new ClusterChanges(0);
   const topics = [orders(partition(0, 1, [1])), { name: "paid", partitions: [] }];
   changes.lookAtBrokers([1, 2], 1);
@@ -37,7 +37,7 @@ test("changes are reported once, the newest first", () => {
   assert.deepEqual(changes.all, [
     { atMs: 5, afterMs: 1, sentence: "Topic paid was created." },
     { atMs: 5, afterMs: 1, sentence: "Broker 1 now leads orders 0." },
-    { atMs: 2, afterMs: 1, sentence: "Broker 2 is gone." },
+    { atMs: 2, afterMs: 1, sentence: "Broker 2 went offline." },
   ]);
   assert.deepEqual(changedTopics(topics, []), ["2 topics were deleted, such as orders."]);
 });

@@ -46,7 +46,7 @@ function progressOf(group: string): Promise<GroupProgress> {
   });
 }
 
-test("groups are listed at once, and a few are measured", async () => {
+test("groups are listed without their lag, which is measured for selected groups", async () => {
   const { context } = running;
   const { groups, missing } = await listGroups.answer(context, {});
   assert.deepEqual([groups, missing], [[{ name: "billing", type: "classic", state: "Empty" }], []]);
@@ -58,7 +58,7 @@ test("groups are listed at once, and a few are measured", async () => {
   assert.deepEqual(lags, [{ name: "billing", lag: 5, worst, trouble: null }]);
 });
 
-test("a group shows its members, and what they read without having committed anything", async () => {
+test("a group is shown with its members, including assigned partitions without committed offsets", async () => {
   const consumer = await startReader("reports");
   const { group, partitions } = await progressOf("reports");
   assert.deepEqual([group?.type, group?.state, group?.members[0]?.partitions.length], ["classic", "Stable", 2]);
@@ -73,7 +73,7 @@ test("a group shows its members, and what they read without having committed any
   await assert.rejects(progressOf("nobody"), { code: "GROUP_ID_NOT_FOUND" });
 });
 
-test("what was previewed is what is done, and a group with members is left alone", async () => {
+test("an offset reset applies exactly the previewed offsets, and is refused for a group with members", async () => {
   const { context } = running;
   const { planned } = await planReset.answer(context, { group: "billing", goal: { to: "earliest" } });
   const offsets = planned.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
@@ -93,7 +93,7 @@ test("what was previewed is what is done, and a group with members is left alone
   assert(partitions.every(({ waitingMs }) => waitingMs !== null && waitingMs > 0));
 });
 
-test("a share group has its lag, its members, and what became of its records", async () => {
+test("a share group is shown with its lag, members and record states", async () => {
   const { context } = running;
   const { admin, kafka } = context;
   await admin.configs.alter([{ type: "group", name: "jobs", set: { "share.auto.offset.reset": "earliest" } }]);
@@ -123,14 +123,14 @@ test("a share group has its lag, its members, and what became of its records", a
   assert.equal((await readGroupLags.answer(context, { groups: ["jobs"] }))[0]?.lag, 0);
 });
 
-test("a group that nobody reads for, or that is late, is found", async () => {
+test("groups that have lag and no members, or are far behind, are found", async () => {
   const { late, known, total, missing } = await findLateGroups.answer(running.context, {});
   const [billing, ...others] = late;
   assert.deepEqual([billing?.name, billing?.lag, billing?.hasMembers], ["billing", 10, false]);
   assert.deepEqual([others, missing, known], [[], [], total]);
 });
 
-test("offsets and groups are deleted, and a refusal says why", async () => {
+test("offsets and groups can be deleted, and a refusal includes the reason", async () => {
   const { context } = running;
   const partitions = [{ topic: "orders", partition: 1 }];
   assert.deepEqual(await deleteGroupOffsets.answer(context, { group: "billing", partitions }), []);

@@ -5,7 +5,7 @@ import { outlookOf, ProgressRates } from "./rates.ts";
 
 const orders = { topic: "orders", partition: 0 };
 
-test("a rate is known after a while, and unknown again when the offset was set back", () => {
+test("a group's consumption rate is known after a while, and unknown again after its offset is reset", () => {
   const rates = new ProgressRates();
   rates.add(0, [{ ...orders, offset: 100, endOffset: 500 }]);
   rates.add(5000, [{ ...orders, offset: 200, endOffset: 550 }]);
@@ -18,7 +18,7 @@ test("a rate is known after a while, and unknown again when the offset was set b
   assert.equal(rates.of(orders), null);
 });
 
-test("only the last minutes count", () => {
+test("a group's consumption rate covers only the last minutes", () => {
   const rates = new ProgressRates();
   rates.add(0, [{ ...orders, offset: 0, endOffset: 1000 }]);
   for (let seconds = 20; seconds <= 400; seconds++)
@@ -26,7 +26,7 @@ test("only the last minutes count", () => {
   assert.deepEqual(rates.of(orders), { readPerSecond: 0, writtenPerSecond: 0, stillForMs: 380_000 });
 });
 
-test("a group that reads one partition after the other catches up as a whole", () => {
+test("a group that reads its partitions one after the other is reported as catching up", () => {
   const rates = new ProgressRates();
   const offsets = [0, 0, 0, 0, 0, 0];
   const lagOf = () => offsets.reduce((lag, offset) => lag + 6600 - offset, 0);
@@ -45,7 +45,7 @@ test("a group that reads one partition after the other catches up as a whole", (
   assert(Math.abs(outlook.inMs / expectedMs - 1) < 0.1, `${outlook.inMs} and ${expectedMs}`);
 });
 
-test("an outlook says whether and when the lag ends", () => {
+test("the lag forecast says whether and when a group catches up", () => {
   const of = (lag: number, readPerSecond: number, writtenPerSecond: number) =>
     outlookOf(lag, 60_000, { readPerSecond, writtenPerSecond, stillForMs: 7000 });
   assert.deepEqual(outlookOf(100, 2000, null), { kind: "keeps-up" });

@@ -28,7 +28,7 @@ export interface Rates {
 
 /** The expected development of a lag. */
 export type Outlook =
-  /** `unread`: no member reads it. */
+  /** `unread`: no active members. */
   | { readonly kind: "caught-up" | "keeps-up" | "falls-behind" | "unread" }
   | { readonly kind: "stands-still"; readonly forMs: number }
   | { readonly kind: "catches-up"; readonly inMs: number };

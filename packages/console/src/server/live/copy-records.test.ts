@@ -41,7 +41,7 @@ async function recordsOf(topic: string, partitions: number) {
   }));
 }
 
-test("the matches of a search go to another topic by their keys, with headers and in order", async () => {
+test("search matches are copied to another topic, partitioned by key, with headers and in order", async () => {
   const input = { topic: "dead", from: start(2), filter: "city = Oslo", to: "orders" };
   const last = (await followFeed(copyRecords, running.context, input)).at(-1);
   assert.deepEqual(last, { written: 1000, searched: 3000, total: 3000, isDone: true });
@@ -68,7 +68,7 @@ test("the matches of a search go to another topic by their keys, with headers an
   }
 });
 
-test("the newest ones keep their partitions and times where that is asked for", async () => {
+test("copying the newest records can keep their partitions and timestamps", async () => {
   const options = { newest: 10, keepsPartition: true, keepsTime: true };
   await followFeed(copyRecords, running.context, { topic: "dead", from: start(2), to: "again", ...options });
   const copies = await recordsOf("again", 2);
@@ -78,7 +78,7 @@ test("the newest ones keep their partitions and times where that is asked for", 
   );
 });
 
-test("what cannot be copied is refused by name", async () => {
+test("a copy that is impossible fails with the reason", async () => {
   const copy = (to: string, options: object = {}) =>
     followFeed(copyRecords, running.context, { topic: "dead", from: start(2), to, ...options });
   await assert.rejects(copy("missing"), { code: "UNKNOWN_TOPIC_OR_PARTITION" });

@@ -34,7 +34,7 @@ test("the newest record with the key is found", async () => {
   assert.equal(await find("missing"), null);
 });
 
-test("a key that was put into other partitions is found there, by time", async () => {
+test("a key written by another partitioner is found in other partitions, by timestamp", async () => {
   const producer = running.context.kafka.producer();
   const key = "moved";
   const own = partitionOfKey(Buffer.from(key), 4);

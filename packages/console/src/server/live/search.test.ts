@@ -19,7 +19,7 @@ const start = (partitions: number) => Array.from({ length: partitions }, (_, par
 const found = (states: readonly SearchState[]) =>
   states.flatMap((state) => state.found.map(({ partition, offset }) => `${partition}:${offset}`));
 
-test("a text is found in key, value and headers, and only where it is asked for", async () => {
+test("a text search looks in the key, value and headers, or only in the selected parts", async () => {
   const producer = running.context.kafka.producer();
   await producer.send("words", { key: "Needle", value: "x", partition: 0 });
   await producer.send("words", { key: "x", value: '{"a":"a needle here"}', partition: 0 });
@@ -50,7 +50,7 @@ test("compressed records are searched too, also in batches that inflate to megab
   assert.deepEqual(found(await followFeed(search, running.context, input)), ["0:4", "0:3", "0:2", "0:1", "0:0"]);
 });
 
-test("a search that has found enough says so, and the next one goes on", async () => {
+test("a search that reaches its match limit reports that, and the next one continues there", async () => {
   const producer = running.context.kafka.producer();
   for (let index = 0; index < 1200; index++) producer.send("many", { value: `row ${index}` });
   await producer.flush();
@@ -70,7 +70,7 @@ test("a search that has found enough says so, and the next one goes on", async (
   assert.equal(offsets.size, 1200);
 });
 
-test("records of an aborted transaction are found only when they are asked for", async () => {
+test("a search finds records of aborted transactions only on request", async () => {
   const producer = running.context.kafka.producer({ transactionalId: "search" });
   const abort = producer.transaction(async (transaction) => {
     await transaction.send("aborted", { value: "needle" });
@@ -84,7 +84,7 @@ test("records of an aborted transaction are found only when they are asked for",
   assert.deepEqual(found(all), ["0:2", "0:0"]);
 });
 
-test("a filter finds records by what is in them", async () => {
+test("a filter finds records by their content", async () => {
   const input = { topic: "many", from: start(1) };
   const states = await followFeed(search, running.context, { ...input, filter: 'value == "row 7" || offset == 1100' });
   assert.deepEqual(found(states), ["0:1100", "0:7"]);
@@ -93,7 +93,7 @@ test("a filter finds records by what is in them", async () => {
   await assert.rejects(followFeed(search, running.context, { ...input, filter: "offset >" }), { code: "BAD_VALUE" });
 });
 
-test("records that name a schema are searched as the page shows them", async () => {
+test("records with a schema are searched in their decoded form", async () => {
   const producer = running.context.kafka.producer();
   for (const id of [1, 2, 3]) await producer.send("schemas", { value: Buffer.of(0, 0, 0, 0, 9, id) });
   await producer.send("schemas", { value: '{"state":"PAID","id":2,"city":"\\u00c5lesund"}' });

@@ -18,7 +18,7 @@ const start = [
   { partition: 1, offset: 0 },
 ];
 
-test("records come as they are written, in the order of their partitions", async () => {
+test("the live tail delivers new records in partition order", async () => {
   const producer = running.context.kafka.producer();
   const offsets: string[] = [];
   const send = (index: number) =>
@@ -37,7 +37,7 @@ test("records come as they are written, in the order of their partitions", async
   );
 });
 
-test("who is far behind gets the newest 500, and how many were left out", async () => {
+test("a live tail that is far behind gets the newest 500 records and the number of skipped ones", async () => {
   const producer = running.context.kafka.producer();
   const value = "x".repeat(1000);
   for (let index = 0; index < 5000; index++) producer.send("fast", { value });
@@ -51,7 +51,7 @@ test("who is far behind gets the newest 500, and how many were left out", async 
   assert(states.every(({ records }) => records.length <= 500));
 });
 
-test("two states that a slow page has not taken become one, with the newest records", () => {
+test("two tail updates that a slow page has not received are merged, keeping the newest records", () => {
   const record = (offset: number) => ({ partition: 0, offset }) as never;
   const state = (from: number) => ({
     records: Array.from({ length: 300 }, (_, index) => record(from + index)),
@@ -61,7 +61,7 @@ test("two states that a slow page has not taken become one, with the newest reco
   assert.deepEqual([joined?.records.length, joined?.records[0]?.offset, joined?.skipped], [500, 100, 102]);
 });
 
-test("a topic that is not there ends the feed at once", async () => {
+test("the live tail of a missing topic fails at once", async () => {
   await assert.rejects(followFeed(tail, running.context, { topic: "missing", from: start }), {
     code: "UNKNOWN_TOPIC_OR_PARTITION",
   });

@@ -27,7 +27,7 @@ before(async () => {
 
 after(() => running?.[Symbol.asyncDispose]());
 
-test("a log shows where it begins and ends, and where its groups are", async () => {
+test("the topic log feed has the start and end offsets and the offsets of groups", async () => {
   const { admin } = running.context;
   await admin.records.delete([{ topic: "orders", partition: 0, offset: 5 }]);
   await admin.groups.alterOffsets("billing", [
@@ -55,13 +55,13 @@ test("a log shows where it begins and ends, and where its groups are", async () 
   ]);
 });
 
-test("a share group reads the topic, too", async () => {
+test("the topic log feed includes share groups", async () => {
   const isThere = ({ groups }: { readonly groups: { readonly readers: number } }) => groups.readers === 1;
   const states = await followFeed(topicLog, running.context, { topic: "queued" }, isThere);
   assert.deepEqual(states.at(-1)?.groups.readers, 1);
 });
 
-test("a thousand groups are found with few requests", async () => {
+test("the topic log feed finds a thousand groups with few requests", async () => {
   const { kafka, admin } = running.context;
   const count = 1000;
   for (let first = 0; first < count; first += 100)
@@ -78,7 +78,7 @@ test("a thousand groups are found with few requests", async () => {
   assert.equal(states.at(-1)?.groups.groups.length, 50);
 });
 
-test("while no broker answers, the page keeps its data and gets the reason", async () => {
+test("while no broker responds, the page keeps its data and gets the reason", async () => {
   await using other = await startConsoleNode({ topics: { kept: 1 } });
   let stopping: Promise<void> | undefined;
   const states = await followFeed(topicLog, other.context, { topic: "kept" }, ({ trouble }) => {
@@ -89,13 +89,13 @@ test("while no broker answers, the page keeps its data and gets the reason", asy
   assert.equal(states.at(-1)?.partitions.length, 1);
 });
 
-test("a topic that is not there is an error at once", async () => {
+test("the topic log feed of a missing topic fails at once", async () => {
   await assert.rejects(followFeed(topicLog, running.context, { topic: "missing" }), {
     code: "UNKNOWN_TOPIC_OR_PARTITION",
   });
 });
 
-test("the past says where the partitions stood", async () => {
+test("the offsets of all partitions can be looked up for a past time", async () => {
   assert.deepEqual(await topicTimes.answer(running.context, { topic: "orders" }), { oldest: 1005, newest: 1029 });
   assert.equal(await topicTimes.answer(running.context, { topic: "empty" }), undefined);
   const past = await offsetsAtTime.answer(running.context, { topic: "orders", times: [0, 1010, 1025, 5000] });
@@ -110,7 +110,7 @@ test("the past says where the partitions stood", async () => {
   );
 });
 
-test("of a tiered topic it shows what is on the broker and what is in remote storage", async () => {
+test("the topic log feed of a tiered topic distinguishes local and remote offsets", async () => {
   const folder = mkdtempSync(join(tmpdir(), "samsa-console-"));
   const properties = {
     "remote.log.storage.system.enable": "true",

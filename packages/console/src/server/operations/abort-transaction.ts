@@ -14,7 +14,7 @@ export const abortTransaction = operation({
       return [{ message: `No open transaction begins at offset ${startOffset} of ${topic} ${partition} any more.` }];
     const [hanging] = await admin.transactions.hanging([{ topic, partition, ...open }]);
     if (hanging === undefined)
-      return [{ message: "This transaction does not hang: its coordinator knows it and will end it." }];
+      return [{ message: "This transaction is not hanging: its coordinator knows it and will end it." }];
     await admin.transactions.abort(hanging);
     return [];
   },

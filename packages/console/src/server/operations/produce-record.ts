@@ -56,6 +56,6 @@ async function encoded(
 function bytesOf(base64: string | null, what: string): Buffer | null {
   if (base64 === null) return null;
   const bytes = Buffer.from(base64, "base64");
-  if (bytes.toString("base64") !== base64) throw new KafkaError("BAD_VALUE", `The ${what} is no base64.`);
+  if (bytes.toString("base64") !== base64) throw new KafkaError("BAD_VALUE", `The ${what} is not valid base64.`);
   return bytes;
 }

@@ -36,7 +36,7 @@ async function walk(topic: string, direction: "newer" | "older", limit: number):
   }
 }
 
-test("pages of several partitions are merged by time, the same in both directions", async () => {
+test("record pages of several partitions are merged by timestamp, identically in both directions", async () => {
   const producer = running.context.kafka.producer();
   for (let index = 0; index < 50; index++)
     producer.send("orders", { value: `${index}`, partition: (index * 7) % 3, timestamp: 1000 + index });
@@ -59,7 +59,7 @@ async function consumed(topic: string, lastValue: string): Promise<(string | nul
   return values;
 }
 
-test("a compacted log with transactions and a deleted beginning is what a consumer reads", async () => {
+test("record pages of a compacted, transactional, truncated log match what a consumer reads", async () => {
   const { kafka, admin } = running.context;
   const configs = {
     "cleanup.policy": "compact,delete",
@@ -105,7 +105,7 @@ test("a compacted log with transactions and a deleted beginning is what a consum
   assert.deepEqual(count, { records: expected.length, isExact: true });
 });
 
-test("null, empty and bytes that are no text stay apart, and long ones are cut", async () => {
+test("record pages distinguish null, empty and binary values, and truncate long ones", async () => {
   const producer = running.context.kafka.producer();
   const bytes = Buffer.of(0xff, 0, 0xc3);
   const large = Buffer.alloc(5000, 1);
@@ -132,7 +132,7 @@ test("null, empty and bytes that are no text stay apart, and long ones are cut",
   ]);
 });
 
-test("an empty topic has an empty page, and a topic that is not there is an error at once", async () => {
+test("an empty topic gives an empty page, and a missing topic fails at once", async () => {
   assert.deepEqual(await walk("empty", "newer", 5), []);
   assert.deepEqual(await walk("empty", "older", 5), []);
   const from = [{ partition: 0, offset: 0 }];
@@ -151,7 +151,7 @@ test("a position is found by time and by offset, within the log", async () => {
   assert.deepEqual(await find({ offset: 500 }), [{ partition: 0, offset: 17 }]);
 });
 
-test("values that name a schema are also there in JSON, and a registry that hangs delays nobody for long", async () => {
+test("values with a schema are also returned as JSON, and a hanging registry delays a page only briefly", async () => {
   const producer = running.context.kafka.producer();
   await producer.send("schemas", { key: "a", value: Buffer.from("00000000010e", "hex") });
   const input = { topic: "schemas", from: [{ partition: 0, offset: 0 }], direction: "newer" as const, limit: 1 };

@@ -7,7 +7,7 @@ import { logStep } from "../testing/log-steps.ts";
 import { ModelPartition, ModelReader } from "../testing/model-log.ts";
 import { countBetween } from "./count-readable.ts";
 
-test("it counts the records that can be read, and says so when some may not be", async () => {
+test("the true lag counts only readable records, and says when the count is an upper bound", async () => {
   const offset = fc.nat(80);
   const log = fc.array(logStep, { maxLength: 15, size: "max" });
   await fc.assert(
@@ -33,7 +33,7 @@ test("it counts the records that can be read, and says so when some may not be",
   );
 });
 
-test("beyond the limit the rest counts by its offsets", async () => {
+test("beyond its read limit, the true lag estimates the rest from offsets", async () => {
   const batch = { producerId: 0, compression: compression.NONE, leavesHeader: false };
   const compacted = { ...batch, records: [0, 1, 2, 3].map((timestamp) => ({ timestamp, isCompacted: timestamp > 0 })) };
   const partition = new ModelPartition(0, [compacted, compacted, compacted]);

@@ -47,7 +47,7 @@ function merged(logs: readonly (readonly ModelRecord[])[], direction: Direction)
   }
 }
 
-test("pages to and fro are exactly what a consumer reads, whatever is written and deleted meanwhile", async () => {
+test("paging in both directions matches what a consumer reads, despite concurrent writes and deletions", async () => {
   const logs = fc.array(fc.array(logStep, { maxLength: 15, size: "max" }), { minLength: 1, maxLength: 4 });
   const moves = fc.array(move, { minLength: 1, maxLength: 30, size: "max" });
   const walk = async (steps: readonly LogStep[][], done: readonly Move[], bytesMax: number, isGrowing: boolean) => {
@@ -85,7 +85,7 @@ test("pages to and fro are exactly what a consumer reads, whatever is written an
   });
 });
 
-test("records before damaged ones come, and then the error", async () => {
+test("a page returns the records before a corrupt batch, and then the error", async () => {
   const partition = new ModelPartition(0, [plainRecords, plainRecords]);
   partition.grow(2);
   const reader = new ModelReader([partition], 1, false);

@@ -22,7 +22,7 @@ export function serveRecords(server: FastifyInstance, contextOf: ContextOf): voi
       const { params } = request;
       try {
         const bytes = await bytesAt(contextOf(request), params);
-        if (bytes === undefined) return reply.code(404).type("text/plain").send("There is nothing at this address.");
+        if (bytes === undefined) return reply.code(404).type("text/plain").send("Page not found.");
         const { topic, partition, offset, part, header } = params;
         const name = [topic, partition, offset, part, header].filter((each) => each !== undefined).join("-");
         return reply

@@ -61,7 +61,7 @@ export async function findInBatches(
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     const where = `between the offsets ${readFrom} and ${end} of partition ${partition}`;
-    throw new KafkaError("CORRUPT_MESSAGE", `There are damaged records ${where} (${error.message}).`);
+    throw new KafkaError("CORRUPT_MESSAGE", `There are corrupt records ${where} (${error.message}).`);
   }
 }
 

@@ -7,7 +7,7 @@ import { wantedMembers } from "./json-members.ts";
 const isFound = (text: string, json: string, matchCase = false) =>
   wantedMembers(text, matchCase)?.isIn(parseJson(json));
 
-test("members are found in any order, at any depth, with others between them", () => {
+test("a JSON search matches object members in any order, at any depth, among other members", () => {
   const order = '{"id":9007199254740993,"customer":{"city":"Oslo","name":"Ada"},"lines":[{"count":3,"article":"B"}]}';
   assert(isFound('"name":"ada", "city":"OSLO"', order));
   assert(isFound('{"article":"B","count":3}', order));
@@ -17,11 +17,11 @@ test("members are found in any order, at any depth, with others between them", (
   assert(!isFound('"name":"ada","city":"Oslo"', order, true));
 });
 
-test("what is no object is searched as a text", () => {
+test("a search term that is not a JSON object is searched as text", () => {
   for (const text of ['"a":1', "a, b", "12", '["a","b"]', '{"a":']) assert.equal(wantedMembers(text, false), undefined);
 });
 
-test("JSON that is nested deeper than the stack is searched, or is no JSON", () => {
+test("JSON nested deeper than the call stack does not crash a search", () => {
   const depth = 200_000;
   assert(!isFound('{"a":1}', `${"[".repeat(depth)}${"]".repeat(depth)}`));
 });

@@ -37,7 +37,7 @@ const refused: ReadonlySet<string> = new Set(["matches", "bind"]);
 /** Throws KafkaError if the filter is invalid. */
 export function recordFilter(filter: string): RecordFilter {
   const parsed = parse(filter);
-  if ("message" in parsed) throw new KafkaError("BAD_VALUE", `This is no filter: ${parsed.message}`);
+  if ("message" in parsed) throw new KafkaError("BAD_VALUE", `Invalid filter: ${parsed.message}`);
   return {
     texts: textsIn(parsed.ast),
     matches: (partition, record) => {

@@ -10,7 +10,7 @@ import { ModelPartition, ModelReader } from "../testing/model-log.ts";
 import { queryOf } from "./query.ts";
 import { newestMatches } from "./search-topic.ts";
 
-test("pages of matches have every record once, each partition from its end to its start", async () => {
+test("pages of search matches contain every record once, newest first in each partition", async () => {
   const turns = new Turns(createRealWorld({ logger: silentLogger }).clock);
   const logs = fc.array(fc.array(logStep, { maxLength: 15, size: "max" }), { minLength: 1, maxLength: 4 });
   const sizes = { pages: fc.integer({ min: 1, max: 12 }), bytes: fc.integer({ min: 1, max: 600 }) };

@@ -7,7 +7,7 @@ import { textPattern } from "./text-pattern.ts";
 const isFound = (text: string, written: string | Buffer, matchCase = false): boolean =>
   textPattern(text, { matchCase }).isIn(Buffer.from(written as string));
 
-test("upper and lower case are the same, unless it is asked for", () => {
+test("a text search ignores case unless it is case-sensitive", () => {
   assert(isFound("ÉCOLE", "une école"));
   assert(isFound("straße", "STRASSE"));
   assert(!isFound("École", "une école", true));
@@ -15,12 +15,12 @@ test("upper and lower case are the same, unless it is asked for", () => {
   assert(!isFound("ecole", "une école"));
 });
 
-test("characters of a pattern are only characters", () => {
+test("regular expression characters in a search text match literally", () => {
   assert(isFound("a.b*[c]$", "x a.b*[c]$ y"));
   assert(!isFound("a.b", "axb"));
 });
 
-test("what JSON writes with escapes is found", () => {
+test("a text search finds characters that JSON has escaped", () => {
   assert(isFound("école", String.raw`{"name":"\u00c9cole"}`));
   assert(isFound("😀 ok", String.raw`"\uD83D\uDE00 ok"`));
   assert(isFound('say "hi"', JSON.stringify('say "hi"')));
@@ -29,7 +29,7 @@ test("what JSON writes with escapes is found", () => {
   assert(!isFound("école", String.raw`{"name":"\u00c8cole"}`));
 });
 
-test("white space beside the signs of JSON does not count", () => {
+test("a text search ignores white space around JSON punctuation", () => {
   const pretty = JSON.stringify({ orderId: "ORD-012345", tags: ["a b", "c"] }, null, 2);
   for (const text of ['"orderId":"ORD-012345"', '"orderId" : "ORD-0', '{"orderId":"ORD-012345","tags":["a b","c"]}'])
     for (const written of [pretty, pretty.replaceAll(/\n */g, " ")]) assert(isFound(text, written), text);
@@ -37,7 +37,7 @@ test("white space beside the signs of JSON does not count", () => {
   assert(!isFound('"ab"', '"a b"'));
 });
 
-test("any text is found in its bytes, in its JSON, and in neither when a part is missing", () => {
+test("any text is found in its raw and its JSON-encoded bytes, but not if a part is missing", () => {
   const unit = fc.constantFrom(...'aBkéÉßŉİıK\\"/\n\t\0\u2028😀{}$.*[日');
   const text = fc.string({ unit, minLength: 1, maxLength: 12 });
   fc.assert(

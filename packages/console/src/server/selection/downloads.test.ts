@@ -30,7 +30,7 @@ const ask = async (operation: string, input: object) => {
   return (await server.inject({ method: "POST", url, headers, payload: input })).json();
 };
 
-test("a record of 10 MB is shown by its beginning, and comes whole as a download", async () => {
+test("a 10 MB record is shown truncated, and can be downloaded in full", async () => {
   const value = Buffer.alloc(10_000_000, "<script>alert(1)</script>");
   const record = { topic: "things", partition: 1, key: "", value: value.toString("base64") };
   const headers = [
@@ -53,14 +53,14 @@ test("a record of 10 MB is shown by its beginning, and comes whole as a download
   assert.equal((await ask("readRecord", { topic: "things", partition: 0, offset: 0 })).result, null);
 });
 
-test("what is no base64 is refused, and so is a topic that is not there", async () => {
+test("producing invalid base64, or to a missing topic, is rejected", async () => {
   const nowhere = await ask("produceRecord", { topic: "missing", key: null, value: null, headers: [] });
   assert.equal(nowhere.error.code, "UNKNOWN_TOPIC_OR_PARTITION");
   const { error } = await ask("produceRecord", { topic: "things", key: null, value: "a b", headers: [] });
   assert.equal(error.code, "BAD_VALUE");
 });
 
-test("an export tells null, empty, text and bytes apart, and a spreadsheet runs none of it", async () => {
+test("an export distinguishes null, empty, text and binary values, and escapes spreadsheet formulas", async () => {
   const producer = running.context.kafka.producer();
   const send = (key: Buffer | string | null, value: Buffer | string | null, timestamp: number) =>
     producer.send("cells", { key, value, timestamp });
@@ -88,13 +88,13 @@ test("an export tells null, empty, text and bytes apart, and a spreadsheet runs 
   assert.equal(keys.length, 3);
 });
 
-test("an address that is no export, and a topic that is not there, are said plainly", async () => {
+test("an invalid export URL and a missing topic get clear errors", async () => {
   assert.equal((await get("/export?input=x")).statusCode, 400);
   const missing = await exported({ topic: "missing", format: "csv", from: [{ partition: 0, offset: 0 }] });
   assert.equal(missing.statusCode, 422);
 });
 
-test("a file has the matches of a search, or the newest of them, the oldest first", async () => {
+test("an export contains all or the newest matches of a search, oldest first", async () => {
   const producer = running.context.kafka.producer();
   for (let index = 0; index < 50; index++)
     producer.send("matches", {

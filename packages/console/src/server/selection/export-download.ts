@@ -29,7 +29,7 @@ export function serveExports(server: FastifyInstance, contextOf: ContextOf): voi
   server.get<{ Querystring: { input?: string } }>("/export", async (request, reply) => {
     const input = inputOf(request.query.input);
     const context = contextOf(request);
-    if (input === undefined) return reply.code(400).type("text/plain").send("This is no address of an export.");
+    if (input === undefined) return reply.code(400).type("text/plain").send("The export URL is invalid.");
     const { topic, format, limit = Number.POSITIVE_INFINITY } = input;
     const ending = new AbortController();
     reply.raw.once("close", () => ending.abort());

@@ -23,7 +23,7 @@ export function requireSession(server: FastifyInstance, sessions: Sessions): Ses
   });
   return (request) => {
     const session = signedIn.get(request);
-    if (session === undefined) throw new Error("This route is not for those who have signed in.");
+    if (session === undefined) throw new Error("This route has no session, because it does not require a login.");
     return session;
   };
 }

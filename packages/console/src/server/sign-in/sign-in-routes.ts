@@ -44,7 +44,7 @@ export function serveSignIn(
     const refusal = signInRefusal(request);
     if (refusal !== undefined) return { result: { refusal } };
     const { body } = request;
-    if (!Value.Check(credentials, body)) return { result: { refusal: "Type the name and the password of a user." } };
+    if (!Value.Check(credentials, body)) return { result: { refusal: "Enter a user name and a password." } };
     try {
       const secret = await sessions.signIn(body, request.socket.remoteAddress ?? "");
       sessions.end(secretOf(request, sessions.cluster));

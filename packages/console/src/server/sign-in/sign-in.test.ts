@@ -35,7 +35,7 @@ class Visitor {
   }
 }
 
-test("people see and do at the page what the cluster's permissions say", async (context) => {
+test("signed-in users see and do only what their ACLs allow", async (context) => {
   await using node = await startNode({
     users,
     topics: { orders: 1, secrets: 1 },
@@ -49,7 +49,7 @@ test("people see and do at the page what the cluster's permissions say", async (
   const address = node.consoleAddress ?? assert.fail("there is a page");
   const [admin, anna, ben] = [new Visitor(address), new Visitor(address), new Visitor(address)];
 
-  await context.test("nobody sees anything before", async () => {
+  await context.test("nothing is visible before signing in", async () => {
     assert.equal((await anna.ask("listTopics")).error.code, "NOT_SIGNED_IN");
     assert.equal((await fetch(`${address}/record/orders/0/0/value`)).status, 401);
     assert.equal((await fetch(`${address}/topics`)).status, 200, "the page itself is no secret");
@@ -63,7 +63,7 @@ test("people see and do at the page what the cluster's permissions say", async (
     assert.equal(anna.cookie, "");
   });
 
-  await context.test("each sees their topics", async () => {
+  await context.test("each user sees only the topics they are authorized for", async () => {
     for (const [visitor, name] of [
       [admin, "admin"],
       [anna, "anna"],
@@ -81,16 +81,16 @@ test("people see and do at the page what the cluster's permissions say", async (
     });
   });
 
-  await context.test("what is refused names the permission that is missing", async () => {
+  await context.test("an authorization error names the missing permission", async () => {
     const [refusal] = (await anna.ask("deleteTopic", { topic: "orders" })).result as {
       message: string;
       cure: string[];
     }[];
-    assert.equal(refusal?.message, "You may not do this with the topic.");
+    assert.equal(refusal?.message, "You are not authorized to do this with the topic.");
     assert.equal(refusal?.cure.join(" "), "acls add --allow User:anna --operation Delete --topic orders");
   });
 
-  await context.test("a session ends when its person signs out, and is no other's", async () => {
+  await context.test("a session ends when its user signs out, and is not shared with other users", async () => {
     const { cookie } = anna;
     await anna.ask("signOut");
     assert.match(anna.cookie, /=$/);

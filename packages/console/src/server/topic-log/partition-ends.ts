@@ -32,11 +32,11 @@ export async function partitionEnds(
   // Requested last, because the end of a log is never below its high watermark.
   const ends = await listOffsets(cluster, led, { topic, timestamp: latest, as: "debugging" }, deadline);
   return partitions.map(({ partition, leader }): PartitionEnds => {
-    if (leader < 0) return { partition, leader, ...unknown, trouble: "No broker leads this partition now." };
+    if (leader < 0) return { partition, leader, ...unknown, trouble: "This partition has no leader." };
     const [start, highWatermark, end] = [starts, watermarks, ends].map((each) => offsetOf(each.get(partition)));
     const error = [start, highWatermark].find((each) => typeof each !== "number");
     if (typeof start !== "number" || typeof highWatermark !== "number")
-      return { partition, leader, ...unknown, trouble: error instanceof KafkaError ? sentenceOf(error) : "No answer." };
+      return { partition, leader, ...unknown, trouble: error instanceof KafkaError ? sentenceOf(error) : "No response." };
     return {
       partition,
       leader,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { plainText } from "./plain-text.ts";
 
-test("elements and entities go, and placeholders stay", () => {
+test("HTML tags and entities are removed from config descriptions, and placeholders are kept", () => {
   const html = 'Either <code>delete</code> or <a href="#compaction">compact</a>:<ul><li>one</li><li>two</li></ul>';
   assert.equal(plainText(html), "Either delete or compact: one two");
   assert.equal(plainText("a &lt; b &amp;&amp; c &#39;d&#39; &unknown;"), "a < b && c 'd' &unknown;");

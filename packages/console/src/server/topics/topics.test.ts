@@ -32,7 +32,7 @@ before(async () => {
 
 after(() => running?.[Symbol.asyncDispose]());
 
-test("a topic is measured by the times of its records", async () => {
+test("a topic's activity is measured from the timestamps of its records", async () => {
   const { context } = running;
   const [orders, gone] = await measureTopics.answer(context, { topics: ["orders", "gone"] });
   assert.equal(orders?.recordsOfLastMinute, 5);
@@ -46,7 +46,7 @@ test("a topic is measured by the times of its records", async () => {
   assert.deepEqual(missing, []);
 });
 
-test("a topic is created, changed, emptied and deleted, and a refusal says why", async () => {
+test("a topic is created, altered, emptied and deleted, and a refusal includes the reason", async () => {
   const { context } = running;
   const { health, brokers } = await describeCluster.answer(context, {});
   assert.deepEqual([health.state, brokers.length, brokers[0]?.isServing], ["good", 1, true]);

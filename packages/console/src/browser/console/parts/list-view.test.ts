@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { matcherOf, sortedBy } from "./list-view.ts";
 
-test("all words have to be there, in any order and case", () => {
+test("a list filter matches only if all words occur, in any order and case", () => {
   const texts = ["billing.eu", "billing.us", "reports.EU"];
   assert.deepEqual(texts.filter(matcherOf("eu bill")), ["billing.eu"]);
   assert.deepEqual(texts.filter(matcherOf("EU")), ["billing.eu", "reports.EU"]);
   assert.deepEqual(texts.filter(matcherOf("  ")), texts);
 });
 
-test("what is not known yet comes last in both orders", () => {
+test("unknown values are sorted last in both directions", () => {
   const rows = [3, null, 1, undefined, 2];
   assert.deepEqual(
     sortedBy(rows, (row) => row, false),

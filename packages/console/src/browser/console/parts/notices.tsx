@@ -14,7 +14,7 @@ export function Waiting({ what }: { readonly what: string }) {
   }, []);
   return (
     <p className="notice quiet" role="status">
-      Reading {what} …{isLong && ` ${shown?.bootstrapServers ?? "The console"} has not answered yet.`}
+      Reading {what} …{isLong && ` ${shown?.bootstrapServers ?? "The console"} has not responded yet.`}
     </p>
   );
 }
@@ -41,7 +41,7 @@ export function Trouble({ error: { message, cure } }: { readonly error: Refusal 
       <p>{message}</p>
       {cure !== undefined && (
         <>
-          <p>Who administers the cluster can allow it:</p>
+          <p>A cluster administrator can allow it:</p>
           <ClusterCommand words={cure} />
         </>
       )}

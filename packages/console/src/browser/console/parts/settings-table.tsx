@@ -166,8 +166,7 @@ function ChangeSetting({ resource, setting, done, close }: ChangeSettingProps) {
       )}
       {isOwn(setting, resource) && (
         <label>
-          <input type="checkbox" checked={isInherited} onChange={({ target }) => setInherited(target.checked)} /> Take
-          it back: then {setting.inherited === null ? "the default" : <code>{setting.inherited}</code>} holds
+          <input type="checkbox" checked={isInherited} onChange={({ target }) => setInherited(target.checked)} /> Remove the override: then {setting.inherited === null ? "the default" : <code>{setting.inherited}</code>} applies
         </label>
       )}
     </ChangeDialog>

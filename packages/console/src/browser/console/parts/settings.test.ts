@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { settingCommand, valueInWords } from "./settings.ts";
 
-test("large numbers are read at a glance", () => {
+test("large config values are displayed with readable units", () => {
   const of = (name: string, value: string | null) => valueInWords({ name, value, source: "DEFAULT_CONFIG" });
   assert.equal(of("retention.ms", "604800000"), "7 days");
   assert.equal(of("retention.ms", "-1"), "no limit");
@@ -15,7 +15,7 @@ test("large numbers are read at a glance", () => {
   );
 });
 
-test("the command names the resource as the page does", () => {
+test("a config change's command names the same resource as the page", () => {
   const change = { type: "topic", name: "orders", setting: "cleanup.policy" } as const;
   assert.equal(
     settingCommand({ ...change, value: "compact,delete" }).join(" "),

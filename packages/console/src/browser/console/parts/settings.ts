@@ -6,7 +6,7 @@ type Setting = Pick<Answer<"describeSettings">[number], "name" | "value" | "sour
 
 const sources: Readonly<Record<Setting["source"], string>> = {
   DEFAULT_CONFIG: "the default",
-  STATIC_BROKER_CONFIG: "the broker's file",
+  STATIC_BROKER_CONFIG: "the broker's configuration file",
   DYNAMIC_DEFAULT_BROKER_CONFIG: "set for all brokers",
   DYNAMIC_BROKER_CONFIG: "set for this broker",
   DYNAMIC_TOPIC_CONFIG: "set for this topic",

@@ -25,7 +25,7 @@ export function SignInPage({ refusal, clusters }: Pick<Visitor, "refusal" | "clu
       <main id="view" className="sign-in">
         <Heading
           title="Sign in"
-          about="With your name and password at the cluster. Its permissions say what you see."
+          about="Use your user name and password for the cluster. Your permissions determine what you see."
         />
         {refusal === null ? <SignInForm /> : <Trouble error={{ message: refusal }} />}
       </main>

@@ -84,7 +84,7 @@ export function AddRules({ form: first, close }: AddRulesProps) {
             checked={form.isPrefix}
             onChange={({ target }) => setForm((before) => ({ ...before, isPrefix: target.checked }))}
           />{" "}
-          Also all names that begin with this
+          Match names with this prefix
         </label>
       )}
       <Labelled title="Host">

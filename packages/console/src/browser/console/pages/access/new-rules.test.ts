@@ -7,7 +7,7 @@ import { ruleCommand, ruleInWords } from "./rule-words.ts";
 const alice = { ...emptyForm, user: "alice", name: "orders" };
 const inWords = (form: typeof emptyForm) => newRules(form).rules.map(ruleInWords);
 
-test("reading and writing take the rules that the command gives", () => {
+test("the consume and produce presets create the same ACLs as their command", () => {
   assert.deepEqual(inWords(alice), [
     "alice may read topic orders",
     "alice may describe topic orders",
@@ -22,7 +22,7 @@ test("reading and writing take the rules that the command gives", () => {
   );
 });
 
-test("a single rule may deny, and be for the cluster or for a prefix", () => {
+test("a single ACL can deny, and can apply to the cluster or to a prefix", () => {
   const other = { ...alice, task: "other" } as const;
   const denied = { ...other, permissionType: "DENY", operation: "DELETE", isPrefix: true } as const;
   assert.deepEqual(inWords(denied), ["alice may not delete every topic that begins with orders"]);
@@ -40,7 +40,7 @@ test("a single rule may deny, and be for the cluster or for a prefix", () => {
   );
 });
 
-test("what is missing is said", () => {
+test("the ACL form reports missing fields", () => {
   assert.match(newRules({ ...alice, user: " " }).problem ?? "", /a user/);
   assert.match(newRules({ ...alice, name: "" }).problem ?? "", /a name/);
   assert.match(newRules({ ...alice, isPrefix: true }).problem ?? "", /first characters/);

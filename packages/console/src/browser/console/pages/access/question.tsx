@@ -55,7 +55,7 @@ export function Question({ allow }: QuestionProps) {
   });
   return (
     <section className="question panel" aria-labelledby="question">
-      <h2 id="question">Who may do what?</h2>
+      <h2 id="question">Check permissions</h2>
       <div className="question-fields">
         <Labelled title="User name">
           <input {...field("user")} value={user} placeholder="alice" autoComplete="off" spellCheck={false} />
@@ -113,7 +113,7 @@ function Decision({ asked, explained, allow }: DecisionProps) {
     rule: "This ACL decides:",
     "no-rule-allows": "No ACL allows it.",
     "no-rule": "There is no ACL for it.",
-    "no-authorizer": "The cluster has no authorizer, so everybody may do everything.",
+    "no-authorizer": "The cluster has no authorizer, so all operations are allowed.",
   }[because];
   const place =
     resourceType === "CLUSTER" ? "cluster" : `${resourceType.toLowerCase().replaceAll("_", "-")}:${resourceName}`;
@@ -122,7 +122,7 @@ function Decision({ asked, explained, allow }: DecisionProps) {
       <p>
         <strong className={isAllowed === true ? "yes" : "no"}>{answer}</strong>: {userOf(principal)}{" "}
         {isAllowed === false ? "may not" : "may"} {actionInWords(operation, asked)}. {reason}
-        {isAllowed === null && " Where the brokers' allow.everyone.if.no.acl.found is true, everybody may."}
+        {isAllowed === null && " If the brokers' allow.everyone.if.no.acl.found is true, it is allowed."}
       </p>
       {rule !== null && <p className="rule">{aclInWords(rule)}</p>}
       {elsewhere.map(({ host, isAllowed: isAllowedThere, rule: other }) => (
@@ -132,7 +132,7 @@ function Decision({ asked, explained, allow }: DecisionProps) {
         </p>
       ))}
       {isAllowed !== true && (
-        <p className="quiet small">Users in the brokers' super.users may do everything, whatever the ACLs say.</p>
+        <p className="quiet small">Users in the brokers' super.users are allowed everything, regardless of ACLs.</p>
       )}
       {isAllowed !== true && rule === null && allow !== undefined && (
         <button type="button" className="button" onClick={allow}>

@@ -41,8 +41,7 @@ export function Rules({ rules: data }: { readonly rules: Answer<"listRules"> | u
       {data === undefined && <Waiting what="the ACLs" />}
       {data === null && (
         <p className="notice quiet">
-          The cluster has no authorizer, so everybody may do everything. With authorizer.class.name in the brokers'
-          files, ACLs say who may do what.
+          The cluster has no authorizer, so all operations are allowed. Set authorizer.class.name in the broker configuration to enable ACLs.
         </p>
       )}
       {data?.length === 0 && <p className="quiet">There is no ACL yet.</p>}
@@ -122,8 +121,8 @@ function RemoveRule({ rule, close }: { readonly rule: Rule; readonly close: () =
       <p className="rule">{aclInWords(rule)}</p>
       <p>
         {isAllowing
-          ? "Applications that need it are refused from then on, unless another ACL allows the same."
-          : "Other ACLs decide from then on, and may allow it."}
+          ? "Applications that need it will be denied, unless another ACL allows the operation."
+          : "Other ACLs will apply, and may allow the operation."}
       </p>
     </ChangeDialog>
   );

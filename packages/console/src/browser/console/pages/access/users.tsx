@@ -156,7 +156,7 @@ function RemoveUser({ name, rules, done, close }: UserDialogProps & { readonly r
       close={close}
     >
       {isOneself && <p className="notice warning">You are signed in as this user, and will be signed out.</p>}
-      <p>Nobody can log in as {name} any more. Connections that are open now stay until they end.</p>
+      <p>Nobody can log in as {name} any more. Existing connections stay open.</p>
       {rules.length > 0 && (
         <>
           <p>

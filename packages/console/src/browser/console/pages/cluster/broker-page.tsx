@@ -13,7 +13,7 @@ export function BrokerPage({ id }: { readonly id: string }) {
   const broker = data?.brokers.find((each) => String(each.id) === id);
   return (
     <>
-      <Heading title={`Broker ${id}`} about="What it has to do, and the settings with which it runs.">
+      <Heading title={`Broker ${id}`} about="The broker's partitions, log directories and configuration.">
         <Link className="button" href="/cluster">
           All brokers
         </Link>

@@ -22,7 +22,7 @@ export function BrokersTable({ brokers }: { readonly brokers: Answer<"describeCl
           <tr key={id}>
             <th scope="row">{isServing ? <Link href={`/cluster/${id}`}>{id}</Link> : id}</th>
             <td>
-              <span className={isServing ? "mark good" : "mark bad"}>{isServing ? "Serving" : "Not there"}</span>
+              <span className={isServing ? "mark good" : "mark bad"}>{isServing ? "Serving" : "Offline"}</span>
             </td>
             <td>
               {address ?? "–"} {rack !== null && <span className="quiet">in {rack}</span>}

@@ -14,9 +14,9 @@ export function ClusterPage() {
   const { data, error } = useCluster();
   return (
     <>
-      <Heading title="Cluster" about="Its brokers and controllers, and where each partition is.">
+      <Heading title="Cluster" about="Brokers, controllers and replica placement.">
         <a className="button" href="#replicas">
-          Picture of the replicas
+          Replica map
         </a>
       </Heading>
       {error !== null && <Trouble error={error} />}

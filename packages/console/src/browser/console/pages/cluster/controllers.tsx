@@ -10,7 +10,7 @@ const refreshMs = 2000;
 /** Lagging for longer than this is a problem, not a short delay. */
 const lateMs = 10_000;
 
-const roles = { leader: "Leads", follower: "Votes", observer: "Only reads" } as const;
+const roles = { leader: "Leader", follower: "Voter", observer: "Observer" } as const;
 
 export function Controllers() {
   const answer = useQuery({
@@ -24,20 +24,19 @@ export function Controllers() {
         <>
           <p className="sentence">
             {leaderId < 0 ? (
-              "No controller leads now. Until one does, nothing about the cluster can be changed."
+              "There is no active controller. Cluster metadata cannot be changed until one is elected."
             ) : (
               <>
-                Controller {leaderId} leads, in epoch {countInWords(leaderEpoch)}. All that is known of topics, brokers
-                and settings stands in its metadata log{replicas.length > 1 && ", and the other nodes read it"}.
+                Controller {leaderId} is the active controller, in epoch {countInWords(leaderEpoch)}. Its metadata log stores topics, brokers and configurations{replicas.length > 1 && ", and the other nodes replicate it"}.
               </>
             )}
           </p>
-          <ScrolledTable label="Controllers and those who read from them">
+          <ScrolledTable label="Voters and observers of the controller quorum">
             <thead>
               <tr>
                 <th>Node</th>
                 <th>Role</th>
-                <th className="amount">Has read up to</th>
+                <th className="amount">Log end offset</th>
                 <th className="amount">Behind</th>
                 <th>State</th>
               </tr>
@@ -67,7 +66,7 @@ function State({ replica: { role, behindForMs } }: { readonly replica: Replica }
     return <span className="mark good">Up to date</span>;
   return (
     <span className="mark bad">
-      {behindForMs === null ? "Never up to date" : `Behind for ${durationInWords(behindForMs)}`}
+      {behindForMs === null ? "Never caught up" : `Behind for ${durationInWords(behindForMs)}`}
     </span>
   );
 }

@@ -32,13 +32,13 @@ export function Directories({ broker, absent = [] }: DirectoriesProps) {
           {missing.map((message) => (
             <Trouble key={message} error={{ message }} />
           ))}
-          <ScrolledTable label="Directories of the brokers">
+          <ScrolledTable label="Log directories">
             <thead>
               <tr>
                 {broker === undefined && <th>Broker</th>}
                 <th>Directory</th>
                 <th className="amount">Replicas</th>
-                <th className="amount">Their size</th>
+                <th className="amount">Size</th>
                 <th>Volume</th>
               </tr>
             </thead>
@@ -50,7 +50,7 @@ export function Directories({ broker, absent = [] }: DirectoriesProps) {
                     {broker === undefined && <th scope="row">{directory.broker}</th>}
                     <td>
                       <code>{directory.path}</code>{" "}
-                      {directory.isCordoned && <span className="mark warn">Gets no new replicas</span>}
+                      {directory.isCordoned && <span className="mark warn">Cordoned: gets no new replicas</span>}
                     </td>
                     <td className="amount">{countInWords(directory.replicas)}</td>
                     <td className="amount" title={`${countInWords(directory.replicaBytes)} bytes`}>
@@ -68,7 +68,7 @@ export function Directories({ broker, absent = [] }: DirectoriesProps) {
           </p>
           {absent.length > 0 && (
             <p className="quiet">
-              Nothing is known of the disks of {absent.length === 1 ? "broker" : "brokers"} {absent.join(", ")} now.
+              No disk information is available for {absent.length === 1 ? "broker" : "brokers"} {absent.join(", ")}.
             </p>
           )}
         </>
@@ -78,7 +78,7 @@ export function Directories({ broker, absent = [] }: DirectoriesProps) {
 }
 
 function Volume({ volume }: Pick<Directory, "volume">) {
-  if (volume === null) return <span className="quiet">The broker does not say.</span>;
+  if (volume === null) return <span className="quiet">Not reported by the broker.</span>;
   const { totalBytes, usableBytes } = volume;
   const part = totalBytes === 0 ? 1 : 1 - usableBytes / totalBytes;
   return (

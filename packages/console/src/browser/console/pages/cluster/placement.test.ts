@@ -10,14 +10,14 @@ const partitions = [
   { partition: 3, leader: 3, replicas: [3], inSyncReplicas: [3] },
 ];
 
-test("each replica of a broker has its state, and trouble is shown before others", () => {
+test("each replica of a broker gets its state, and unhealthy replicas are listed first", () => {
   const states = (broker: number) => replicasOn(broker, partitions, 10).shown.map(({ state }) => state);
   assert.deepEqual(states(1), ["leads", "leads"]);
   assert.deepEqual(states(2), ["follows", "behind", "lost"]);
   assert.deepEqual(replicasOn(2, partitions, 1), { shown: [{ partition: 1, state: "behind" }], more: 2 });
 });
 
-test("topics without leader come first, the brokers' own last", () => {
+test("topics with leaderless partitions are sorted first, and internal topics last", () => {
   const topic = (name: string, notInSync: number, withoutLeader = 0) => ({
     ...{ name, notInSync, withoutLeader },
     isInternal: name.startsWith("_"),

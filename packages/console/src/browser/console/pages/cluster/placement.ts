@@ -9,7 +9,7 @@ export interface Placement {
 export type ReplicaState = keyof typeof stateWords;
 
 export const stateWords = {
-  leads: "leads here",
+  leads: "is the leader here",
   follows: "is in sync here",
   behind: "is not in sync here",
   lost: "has no leader",

@@ -21,7 +21,7 @@ export function Reassignments() {
     <Section title="Reassignments" what="the reassignments" answer={answer}>
       {(underWay) =>
         underWay.length === 0 ? (
-          <p className="quiet">No partition moves to another broker.</p>
+          <p className="quiet">No reassignments are in progress.</p>
         ) : (
           <UnderWay underWay={underWay} />
         )
@@ -35,10 +35,10 @@ function UnderWay({ underWay }: { readonly underWay: readonly Reassignment[] }) 
   return (
     <>
       <p className="sentence">
-        {underWay.length === 1 ? "A partition moves" : `${countInWords(underWay.length)} partitions move`}:{" "}
+        {underWay.length === 1 ? "1 partition is being reassigned" : `${countInWords(underWay.length)} partitions are being reassigned`}:{" "}
         {bytesInWords(total("copiedBytes"))} of {bytesInWords(total("bytes"))} are copied.
       </p>
-      <ScrolledTable label="Partitions that move">
+      <ScrolledTable label="Reassignments in progress">
         <thead>
           <tr>
             <th>Partition</th>

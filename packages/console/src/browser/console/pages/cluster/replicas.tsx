@@ -51,7 +51,7 @@ export function Replicas({ brokers }: { readonly brokers: readonly Broker[] }) {
     <Section title="Replicas" what="the topics" answer={answer}>
       {({ length }) =>
         length === 0 ? (
-          <p className="quiet">There is no topic yet, and so nothing to keep.</p>
+          <p className="quiet">There are no topics yet.</p>
         ) : (
           <>
             <Legend />
@@ -91,9 +91,8 @@ export function Replicas({ brokers }: { readonly brokers: readonly Broker[] }) {
 function Legend() {
   return (
     <p className="legend quiet">
-      Each box is a partition on that broker. <span className="replica leads">0</span> leads: it is read and written
-      there. <span className="replica follows">0</span> has all records too. <span className="replica behind">0</span>{" "}
-      is not in sync. <span className="replica lost">0</span> has no leader anywhere.
+      Each box is a replica on that broker. <span className="replica leads">0</span> is the leader. <span className="replica follows">0</span> is an in-sync follower. <span className="replica behind">0</span>{" "}
+      is not in sync. <span className="replica lost">0</span> has no leader.
     </p>
   );
 }
@@ -109,7 +108,7 @@ function columnsWith(
       cell: ({ name }) => <Link href={`/topics/${encodeURIComponent(name)}`}>{name}</Link>,
     },
     ...brokers.map(({ id, isServing }) => ({
-      title: `Broker ${id}${isServing ? "" : " (not there)"}`,
+      title: `Broker ${id}${isServing ? "" : " (offline)"}`,
       width: "minmax(0, 2fr)",
       cell: ({ name }: Listed) => <Boxes broker={id} partitions={details.get(name)?.partitions ?? []} />,
     })),

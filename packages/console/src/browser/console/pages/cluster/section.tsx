@@ -18,7 +18,7 @@ export function Section<Data>({ title, what, answer, children }: SectionProps<Da
       {data === undefined && (error === null ? <Waiting what={what} /> : <Trouble error={error} />)}
       {data !== undefined && error !== null && (
         <p className="notice warning" role="status">
-          This is how it was at {new Date(dataUpdatedAt).toLocaleTimeString("en-GB")}. {error.message}
+          Last updated at {new Date(dataUpdatedAt).toLocaleTimeString("en-GB")}. {error.message}
         </p>
       )}
       {data !== undefined && children(data)}

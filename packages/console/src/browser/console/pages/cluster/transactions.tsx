@@ -34,7 +34,7 @@ export function Transactions() {
           {transactions.length === 0 && <p className="quiet">No transaction is open.</p>}
           {transactions.length > 0 && <OpenOnes transactions={transactions} />}
           {open > transactions.length && transactions.length > 0 && (
-            <p className="quiet">{countInWords(open)} are open in all.</p>
+            <p className="quiet">{countInWords(open)} are open in total.</p>
           )}
           <HangingOnes />
         </>
@@ -45,7 +45,7 @@ export function Transactions() {
 
 function OpenOnes({ transactions }: { readonly transactions: readonly Open[] }) {
   return (
-    <ScrolledTable label="Transactions that are open">
+    <ScrolledTable label="List of open transactions">
       <thead>
         <tr>
           <th>Transactional id</th>
@@ -93,14 +93,14 @@ function HangingOnes() {
   return (
     <>
       <p className="notice warning hanging" role="status">
-        {data.hanging.length === 1 ? "A transaction hangs" : `${countInWords(data.hanging.length)} transactions hang`}:
-        nobody will end what is open here, and consumers of committed records wait before it for ever.
+        {data.hanging.length === 1 ? "1 hanging transaction" : `${countInWords(data.hanging.length)} hanging transactions`}:
+        no coordinator will end it, and read_committed consumers cannot read past it.
       </p>
-      <ScrolledTable label="Transactions that hang">
+      <ScrolledTable label="Hanging transactions">
         <thead>
           <tr>
             <th>Partition</th>
-            <th className="amount">Begins at</th>
+            <th className="amount">Start offset</th>
             <th>Last record</th>
             <th className="amount">Producer</th>
             {mayChange && <th>Change</th>}
@@ -120,7 +120,7 @@ function HangingOnes() {
               {mayChange && (
                 <td>
                   <button type="button" className="button small" onClick={() => setEnding(each)}>
-                    End it
+                    Abort
                   </button>
                 </td>
               )}
@@ -145,9 +145,9 @@ function EndTransaction({ hanging: { topic, partition, startOffset }, done, clos
   const place = ["--topic", topic, "--partition", String(partition), "--start-offset", String(startOffset)];
   return (
     <ChangeDialog
-      title={`End the transaction in ${topic} ${partition}?`}
+      title={`Abort the transaction in ${topic} ${partition}?`}
       command={["transactions", "abort", ...place]}
-      action="End the transaction"
+      action="Abort the transaction"
       isDangerous
       change={() => ask("abortTransaction", { topic, partition, startOffset })}
       done={() => {
@@ -157,8 +157,7 @@ function EndTransaction({ hanging: { topic, partition, startOffset }, done, clos
       close={close}
     >
       <p>
-        The records that it has written from offset {countInWords(startOffset)} on count as aborted: consumers of
-        committed records never get them, and go on behind them. This cannot be taken back.
+        The records that it has written from offset {countInWords(startOffset)} on are aborted: read_committed consumers skip them and continue. This cannot be undone.
       </p>
     </ChangeDialog>
   );

@@ -7,7 +7,7 @@ import type { Setting } from "./setting-field.tsx";
 const known = [{ name: "url", type: "PASSWORD" }] as unknown as readonly Setting[];
 const form = { name: " shop ", plugin: "redis", values: { topics: "orders", "key.prefix": "" }, others: "" };
 
-test("only given settings are sent, and passwords are not in the command", () => {
+test("the connector form sends only filled settings, and its command omits passwords", () => {
   const values = { ...form.values, url: "redis://:secret@db" };
   const { input, command, problem } = wantedConnector({ ...form, values, others: "transforms = a\n\n" }, known);
   const settings = { topics: "orders", transforms: "a" };
@@ -16,15 +16,15 @@ test("only given settings are sent, and passwords are not in the command", () =>
   assert.equal(problem, undefined);
 });
 
-test("a reference to a secret is shown, and a line without a name is refused", () => {
+test("the connector form shows a reference to a secret, and rejects a line without a setting name", () => {
   // biome-ignore lint/suspicious/noTemplateCurlyInString: that is how secrets are written
   const url = "${env:URL}";
   const { command, problem } = wantedConnector({ ...form, values: { url }, others: "oops" }, known);
   assert.equal(command[4], `url=${url}`);
-  assert.match(problem ?? "", /“oops” is no setting/);
+  assert.match(problem ?? "", /“oops” is not a setting/);
 });
 
-test("settings become a form and come back unchanged, and passwords stay unless they are typed", () => {
+test("connector settings survive a round trip through the form, and passwords are kept unless retyped", () => {
   const settings = { "key.prefix": "a", "transforms.route.regex": "a=b" };
   const edited = { connector: "shop", plugin: "redis", settings, kept: ["url"] };
   const fields = [...known, { name: "key.prefix", type: "STRING" }] as unknown as readonly Setting[];

@@ -59,6 +59,6 @@ export function wantedConnector(
       ...given.map(([key, value]) => `${key}=${isPassword.has(key) && !value.startsWith("${") ? "PASSWORD" : value}`),
       ...(remaining ?? []).map((key) => `${key}=PASSWORD`),
     ],
-    problem: wrong === undefined ? undefined : `“${wrong}” is no setting. Write its name, = and the value.`,
+    problem: wrong === undefined ? undefined : `“${wrong}” is not a setting. Expected name=value.`,
   };
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Connector, lagInWords, messagesIn } from "./connector-words.ts";
 
-test("of a Java stack trace, the messages are shown", () => {
+test("only the messages of a Java stack trace are shown, without its frames", () => {
   const trace = [
     "org.apache.kafka.connect.errors.ConnectException: Tolerance exceeded in error handler",
     "\tat org.apache.kafka.connect.runtime.WorkerSinkTask.execute(WorkerSinkTask.java:206)",
@@ -14,7 +14,7 @@ test("of a Java stack trace, the messages are shown", () => {
   assert.equal(messagesIn("orders.csv is missing\n at the place"), "orders.csv is missing\n at the place");
 });
 
-test("the lag is in records or bytes, with the age of the oldest", () => {
+test("a connector's lag is shown in records or bytes, with the age of the oldest record", () => {
   const lag = (behindRecords: number | null, behindBytes: number | null, waitingMs: number | null) =>
     lagInWords({ progress: { records: 1, skipped: 0, behindRecords, behindBytes, waitingMs } } as Connector);
   assert.equal(lag(1204, null, 180_000), "1,204 records, 3 minutes");

@@ -134,7 +134,7 @@ function columnsWith(
 }
 
 const workers: Column<Connector> = {
-  title: "Tasks at",
+  title: "Workers",
   width: "minmax(10rem, 2fr)",
   cell: ({ workers: own }) =>
     own.map(({ worker, tasks }) => (
@@ -178,10 +178,10 @@ function changes(change: (change: Change) => void): Column<Connector> {
 
 function NoWorker() {
   return (
-    <Empty title="This console knows no Connect worker">
-      <p>A node starts one beside it, and the console then finds it:</p>
+    <Empty title="No Connect worker is configured">
+      <p>Start a node with a Connect worker, and the console finds it:</p>
       <code>samsa start --connect</code>
-      <p>For any other worker, Samsa's or Kafka's, the console is told where it is:</p>
+      <p>For any other worker, Samsa's or Kafka's, pass its URL to the console:</p>
       <code>samsa console --connect http://localhost:8083</code>
     </Empty>
   );

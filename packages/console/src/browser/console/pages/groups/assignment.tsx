@@ -59,7 +59,7 @@ export function Assignment({ name, state }: { readonly name: string; readonly st
             <div className="member">
               <strong>Nobody</strong>
               <span className="quiet">
-                {members.length === 0 ? "The group has no member now." : "Read by no member now."}
+                {members.length === 0 ? "The group has no members." : "Not assigned to any member."}
               </span>
             </div>
             <Boxes places={idle} lags={lags} most={most} />
@@ -76,7 +76,7 @@ function Copies({ member: { tasks } }: { readonly member: Member }) {
   const copies = tasks.filter(({ role }) => role !== "active");
   if (copies.length === 0) return null;
   const names = copies.map(({ subtopologyId, partition }) => `${subtopologyId}_${partition}`);
-  return <span className="quiet">keeps copies of {names.join(", ")}</span>;
+  return <span className="quiet">has standby tasks for {names.join(", ")}</span>;
 }
 
 interface BoxesProps {

@@ -32,7 +32,7 @@ export function DeleteGroup({ name, state, done, close }: GroupDialogProps & { r
     >
       {members > 0 && (
         <p className="notice warning">
-          {countInWords(members)} {members === 1 ? "member reads" : "members read"} in this group now, so it cannot be
+          {countInWords(members)} {members === 1 ? "member is" : "members are"} active in this group, so it cannot be
           deleted. Stop its applications first.
         </p>
       )}
@@ -51,9 +51,9 @@ function DeletedOffsets({ partitions }: Pick<GroupProgress, "partitions">) {
     <p>
       This deletes the group's offsets for {namesInWords(topics)}.{" "}
       {unread === 0
-        ? "It has read everything there."
+        ? "It has no lag there."
         : `${records(unread)} there ${unread === 1 ? "is" : "are"} unread.`}{" "}
-      The records stay. If the group reads there again, it begins where its applications' auto.offset.reset says.
+      The records stay. If the group consumes these topics again, auto.offset.reset decides where it starts.
     </p>
   );
 }
@@ -94,7 +94,7 @@ export function DeleteOffsets({
         </select>
       </Labelled>
       {reads && (
-        <p className="notice warning">Members read this topic now. Its offsets can be deleted when they are gone.</p>
+        <p className="notice warning">Members are subscribed to this topic. Stop them before deleting its offsets.</p>
       )}
       <DeletedOffsets partitions={deleted} />
     </ChangeDialog>
@@ -115,8 +115,7 @@ export function RemoveMember({ name, member, close }: DialogProps & { readonly m
       close={close}
     >
       <p>
-        Its {partitions.length === 1 ? "partition goes" : `${partitions.length} partitions go`} to the other members. A
-        member that still runs joins again by itself.
+        Its {partitions.length === 1 ? "partition goes" : `${partitions.length} partitions go`} to the other members. A member that is still running rejoins automatically.
       </p>
     </ChangeDialog>
   );

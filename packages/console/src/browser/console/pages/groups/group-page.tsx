@@ -39,7 +39,7 @@ export function GroupPage() {
         <Actions name={name} state={state} />
       </Heading>
       {error !== undefined && <Trouble error={error} />}
-      {state?.trouble && <Trouble error={{ message: `${state.trouble} Trying again …` }} />}
+      {state?.trouble && <Trouble error={{ message: `${state.trouble} Retrying …` }} />}
       {state === undefined && error === undefined && <Waiting what="the group" />}
       {state?.group && <Progress name={name} state={state} />}
     </>
@@ -125,7 +125,7 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
           <dd>{rates === null ? <span className="quiet">measuring …</span> : trendInWords(rates)}</dd>
         </div>
         <div>
-          <dt>Longest wait of a record</dt>
+          <dt>Age of the oldest unconsumed record</dt>
           <dd>{waitingMs === 0 ? "none" : durationInWords(waitingMs)}</dd>
         </div>
         <div>

@@ -36,12 +36,12 @@ export function outlookInWords(outlook: Outlook | null): string {
   if (outlook === null) return "";
   if (outlook.kind === "catches-up") return `catches up in ${durationInWords(outlook.inMs)}`;
   if (outlook.kind === "stands-still")
-    return `has not read on for ${durationInWords(Math.round(outlook.forMs / 1000) * 1000)}`;
+    return `has not advanced for ${durationInWords(Math.round(outlook.forMs / 1000) * 1000)}`;
   return {
     "caught-up": "caught up",
     "keeps-up": "keeps up",
     "falls-behind": "falls further behind",
-    unread: "no member reads it",
+    unread: "no active members",
   }[outlook.kind];
 }
 

@@ -42,7 +42,7 @@ export function GroupsPage() {
   const columns = useMemo(() => columnsWith(measured), [measured]);
   return (
     <>
-      <Heading title="Groups" about="Who reads from this cluster, and how far behind." />
+      <Heading title="Groups" about="The groups of this cluster and their lag." />
       {error !== null && <Trouble error={error} />}
       {data === undefined && error === null && <Waiting what="the groups" />}
       {data?.missing.map((message) => (
@@ -54,7 +54,7 @@ export function GroupsPage() {
           <Find what="groups" view={view} found={found.length} all={groups.length} />
           {view.sort.by === "lag" && !isWhole && (
             <p className="quiet" role="status">
-              Reading how far behind {countInWords(lags.size)} of {countInWords(groups.length)} groups are …
+              Loading the lag of {countInWords(lags.size)} of {countInWords(groups.length)} groups …
             </p>
           )}
           <LongTable
@@ -118,7 +118,7 @@ function Worst({ measured }: { readonly measured: Measured | undefined }) {
 
 function NoGroups() {
   return (
-    <Empty title="Nobody has read in a group yet">
+    <Empty title="There are no consumer groups yet">
       <p>Consumers that share a topic's records form a group. This one reads all records of a topic:</p>
       <code>samsa consume TOPIC --group NAME --from-beginning</code>
     </Empty>

@@ -6,7 +6,7 @@ import { type Way, wantedReset } from "./reset-goal.ts";
 const nowMs = Date.parse("2026-12-31T12:00:00Z");
 const of = (way: Way, value = "", places = "") => wantedReset("billing", { way, value, places }, nowMs);
 
-test("each form has its goal and its command", () => {
+test("each kind of offset reset gives the right target and command", () => {
   const expected: [Way, string, unknown, string][] = [
     ["earliest", "", { to: "earliest" }, "--to-earliest"],
     ["latest", "", { to: "latest" }, "--to-latest"],
@@ -26,14 +26,14 @@ test("each form has its goal and its command", () => {
   }
 });
 
-test("topics and partitions are chosen as in the command", () => {
+test("an offset reset selects topics and partitions with the syntax of the command", () => {
   const wanted = of("earliest", "", "orders paid:0,2");
   assert(typeof wanted !== "string");
   assert.deepEqual(wanted.topics, [{ name: "orders" }, { name: "paid", partitions: [0, 2] }]);
   assert.match(wanted.command.join(" "), /--topic orders --topic paid:0,2 --to-earliest/);
 });
 
-test("a list is taken as the command exports it", () => {
+test("an offset reset accepts the CSV that the command exports", () => {
   const wanted = of("list", '"orders",0,5\npaid,1,7\n');
   assert(typeof wanted !== "string");
   const offsets = [
@@ -44,9 +44,9 @@ test("a list is taken as the command exports it", () => {
   assert.equal(wanted.command.join(" "), "groups reset-offsets billing --from-file offsets.csv --execute");
 });
 
-test("what is missing or wrong is said", () => {
-  assert.match(String(of("offset", "-1")), /which offset/);
-  assert.match(String(of("shift", "")), /how many records/);
+test("the offset reset form reports missing and invalid input", () => {
+  assert.match(String(of("offset", "-1")), /Enter an offset/);
+  assert.match(String(of("shift", "")), /number of records/);
   assert.match(String(of("time", "soon")), /date/);
   assert.match(String(of("duration", "2")), /how long/);
   assert.match(String(of("list", "orders,0")), /topic,partition,offset/);

@@ -80,19 +80,19 @@ function goalOf(way: Way, value: string, nowMs: number): readonly [Goal, readonl
     case "current":
       return [{ to: way }, [`--to-${way}`]];
     case "offset":
-      return /^\d{1,15}$/.test(value) ? [{ offset: Number(value) }, ["--to-offset", value]] : "Say at which offset.";
+      return /^\d{1,15}$/.test(value) ? [{ offset: Number(value) }, ["--to-offset", value]] : "Enter an offset.";
     case "shift":
       return /^[+-]?\d{1,15}$/.test(value)
         ? [{ shiftBy: Number(value) }, ["--shift-by", String(Number(value))]]
-        : "Say by how many records: 100 skips them, -100 reads them again.";
+        : "Enter a number of records: 100 skips them, -100 reads them again.";
     case "time": {
       const time = new Date(value);
-      if (Number.isNaN(time.getTime())) return "Say the date and the time.";
+      if (Number.isNaN(time.getTime())) return "Enter a date and a time.";
       return [{ time: time.getTime() }, ["--to-datetime", time.toISOString()]];
     }
     case "duration": {
       const ms = durationOf(value);
-      if (ms === undefined) return "Say how long ago, such as 90m, 2 hours or 7d.";
+      if (ms === undefined) return "Enter a duration, such as 90m, 2 hours or 7d.";
       return [{ time: nowMs - ms }, ["--by-duration", isoDuration(ms)]];
     }
     case "list":

@@ -39,7 +39,7 @@ export function ResetPage() {
     <>
       <Heading
         title={`Reset ${name}`}
-        about="Choose where the group goes on. Nothing changes before you have seen what it means."
+        about="Choose the group's new offsets. You see a preview before anything changes."
       >
         <Link className="button" href={groupPath(name)}>
           Back to the group
@@ -77,7 +77,7 @@ function Choice({ way, value, places }: ChoiceProps) {
   const title = valueTitles[way];
   return (
     <div className="choice">
-      <Labelled title="Go on at">
+      <Labelled title="Reset to">
         <select className="field" value={way} onChange={({ target }) => change({ to: target.value, value: "" })}>
           {Object.entries(ways).map(([each, words]) => (
             <option key={each} value={each}>
@@ -187,7 +187,7 @@ const columns: readonly Column<Planned>[] = [
     cell: ({ current }) => (current === null ? "–" : countInWords(current)),
   },
   { title: "To", width: "7rem", isAmount: true, cell: ({ offset }) => <strong>{countInWords(offset)}</strong> },
-  { title: "What it means", width: "minmax(0, 2fr)", cell: (planned) => meaningOf(planned) },
+  { title: "Effect", width: "minmax(0, 2fr)", cell: (planned) => meaningOf(planned) },
   {
     title: "Note",
     width: "minmax(0, 2fr)",
@@ -229,13 +229,13 @@ function Execute({ name, group, wanted, planned, isReady, done }: ExecuteProps) 
     if (refused.length < offsets.length) setReset(rememberReset(name, planned));
     done();
   };
-  if (!mayChange) return <p className="notice quiet">This console may only read.</p>;
+  if (!mayChange) return <p className="notice quiet">This console is read-only.</p>;
   return (
     <div className="execute">
       {members > 0 && (
         <p className="notice warning">
           The group has {countInWords(members)} member{members === 1 ? "" : "s"} now, and while it has any, its offsets
-          cannot be reset. Stop its applications. A member that ended without a word is gone after its session timeout.
+          cannot be reset. Stop its applications. A member that crashed is removed after its session timeout.
         </p>
       )}
       <ClusterCommand words={wanted.command} />
@@ -247,7 +247,7 @@ function Execute({ name, group, wanted, planned, isReady, done }: ExecuteProps) 
       ))}
       {reset !== undefined && (
         <div className="notice" role="status">
-          <p>Done: the group goes on at these offsets.</p>
+          <p>Done: the group resumes at these offsets.</p>
           <UndoReset
             name={name}
             tool={groupCommand({ group })}

@@ -23,9 +23,9 @@ export function SharedRecords({ partitions }: Pick<GroupProgress, "partitions">)
           about={acquired === null ? "not finished yet" : "wait for a member"}
           count={lag - (acquired ?? 0)}
         />
-        <Amount title="Acquired" about="a member works on them" count={acquired} />
-        <Amount title="Redelivered" about="came back, and are given out again" count={sumOf("redelivered")} />
-        <Amount title="Archived" about="rejected, or tried too often, behind the offset" count={sumOf("archived")} />
+        <Amount title="Acquired" about="acquired by a member" count={acquired} />
+        <Amount title="Redelivered" about="released, and will be delivered again" count={sumOf("redelivered")} />
+        <Amount title="Archived" about="rejected, or over the delivery limit, after the start offset" count={sumOf("archived")} />
       </dl>
       {known.length > 0 && acquired === null && (
         <p className="quiet small">
@@ -35,7 +35,7 @@ export function SharedRecords({ partitions }: Pick<GroupProgress, "partitions">)
       )}
       {known.length === 0 && lag > 0 && (
         <p className="quiet small">
-          The cluster tells what came back or was archived only to users who may do ClusterAction.
+          Released and archived records are only shown to users with the permission ClusterAction.
         </p>
       )}
     </section>

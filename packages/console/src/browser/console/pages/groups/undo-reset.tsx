@@ -54,7 +54,7 @@ export function UndoReset({ name, tool, reset, done }: UndoResetProps) {
           close={() => setOpen(false)}
         >
           <p>
-            The group goes on where it was before {new Date(atMs).toLocaleString("en-GB")}, in{" "}
+            The group returns to its offsets from before {new Date(atMs).toLocaleString("en-GB")}, in{" "}
             {offsets.length === 1 ? "1 partition" : `${countInWords(offsets.length)} partitions`}. What it has read
             since counts as unread, or as read, accordingly.
           </p>

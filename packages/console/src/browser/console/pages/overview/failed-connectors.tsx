@@ -14,7 +14,7 @@ export function FailedConnectors({ connectors }: { readonly connectors: readonly
   const troubled = connectors.filter(isTroubled);
   if (troubled.length === 0) return null;
   return (
-    <section className="late health warn" aria-label="Connectors that do not run">
+    <section className="late health warn" aria-label="Failing connectors">
       <ul>
         {troubled.slice(0, shownMax).map(({ name, state, reasons }) => (
           <li key={name}>

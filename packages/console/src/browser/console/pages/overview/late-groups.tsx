@@ -15,7 +15,7 @@ export function LateGroups({ groups }: { readonly groups: Groups }) {
   const hidden = Math.max(0, late.length - shownMax) + more;
   if (late.length === 0) return null;
   return (
-    <section className="late health warn" aria-label="Groups that are behind">
+    <section className="late health warn" aria-label="Lagging groups">
       <ul>
         {late.slice(0, shownMax).map((group) => (
           <li key={group.name}>

@@ -40,7 +40,7 @@ export function OverviewPage() {
           <Written />
           <h2 className="section">Brokers</h2>
           <BrokersTable brokers={data.brokers} />
-          <h2 className="section">What changed lately</h2>
+          <h2 className="section">Recent changes</h2>
           <Changes cluster={data} />
         </>
       )}
@@ -76,7 +76,7 @@ function Amounts({ cluster: { topics, partitions, brokers } }: { readonly cluste
   const count = (amount: number, what: string) => `${countInWords(amount)} ${what}${amount === 1 ? "" : "s"}`;
   return (
     <>
-      <Link href="/topics">{count(topics, "topic")}</Link>, {count(partitions, "partition")} with the brokers' own, and{" "}
+      <Link href="/topics">{count(topics, "topic")}</Link>, {count(partitions, "partition")} including internal ones, and{" "}
       {count(brokers.length, "broker")}.
     </>
   );
@@ -96,8 +96,7 @@ function Written() {
     <section className="written panel" aria-labelledby="written">
       <h2 id="written">Records written</h2>
       <p className="quiet">
-        {countInWords(total)} in the last {minutes === 1 ? "minute" : `${countInWords(minutes)} minutes`}, by the times
-        of the records
+        {countInWords(total)} in the last {minutes === 1 ? "minute" : `${countInWords(minutes)} minutes`}, by record timestamp
       </p>
       <Suspense fallback={<div className="chart" />}>
         <Throughput written={data.written} stepMs={data.stepMs} />
@@ -113,7 +112,7 @@ const timeInWords = (ms: number): string => new Date(ms).toLocaleTimeString("en-
 
 function Changes({ cluster: { changes, seenSinceMs } }: { readonly cluster: Cluster }) {
   if (changes.length === 0)
-    return <p className="quiet">Nothing since {timeInWords(seenSinceMs)}, when this console first looked.</p>;
+    return <p className="quiet">Nothing since {timeInWords(seenSinceMs)}, when this console started watching.</p>;
   return (
     <ul className="changes panel">
       {changes.map(({ atMs, afterMs, sentence }) => (

@@ -25,7 +25,7 @@ export function MakeTable({ topic, address, done, close }: MakeTableProps) {
     >
       <p>
         DuckDB, pandas, Spark and other engines can then read the topic as a table, with a column for each field of its
-        records. Producers and consumers notice nothing.
+        records. Producers and consumers are not affected.
       </p>
     </ChangeDialog>
   );

@@ -26,7 +26,7 @@ export function TableDialog({ topic, table, address, error, close }: TableDialog
     <Dialog title={`The table ${table?.name ?? topic}`} close={close}>
       {error !== null && <Trouble error={error} />}
       {table === null && error === null && (
-        <p>The table is not ready. If that takes longer than a minute, the log of the node says why.</p>
+        <p>The table is not ready. If that takes longer than a minute, see the node's log.</p>
       )}
       {table !== null && <TableState table={table} address={address} />}
       <div className="actions">

@@ -5,7 +5,7 @@ import { linesFor } from "./table-lines.ts";
 
 const address = "http://localhost:8181";
 
-test("without a login, the lines name the catalog and the table", () => {
+test("without a login, the query snippets name the catalog and the table", () => {
   const [duckdb = "", pandas = "", spark = ""] = linesFor({ address, table: "shop.orders-eu", userName: null }).map(
     ({ text }) => text,
   );
@@ -17,7 +17,7 @@ test("without a login, the lines name the catalog and the table", () => {
   assert.match(spark, /FROM samsa\.kafka\.`shop\.orders-eu`/);
 });
 
-test("a user's name stays text in SQL, in Python and in a shell", () => {
+test("a user name is escaped in the SQL, Python and shell snippets", () => {
   const [duckdb = "", pandas = "", spark = ""] = linesFor({ address, table: "orders", userName: `o'n"il` }).map(
     ({ text }) => text,
   );

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parsePartitions, parsePlace, parseRecord, placeText } from "./address.ts";
 
-test("places come back from an address", () => {
+test("a log position survives a round trip through the URL", () => {
   const places = [
     "start",
     "end",
@@ -15,7 +15,7 @@ test("places come back from an address", () => {
   for (const text of [null, "", "nowhere", "time:", "offset:-1", "1:2:3"]) assert.equal(parsePlace(text), "end");
 });
 
-test("records and partitions come back, and nonsense is nothing", () => {
+test("a record location and partitions are parsed from the URL, and invalid text is ignored", () => {
   assert.deepEqual(parseRecord("3:12"), { partition: 3, offset: 12 });
   assert.equal(parseRecord("time:12"), undefined);
   assert.deepEqual(parsePartitions("0,12,x"), new Set([0, 12]));

@@ -57,7 +57,7 @@ export function BytesView({ title, bytes, missing, address }: BytesViewProps) {
   const load = async (): Promise<void> => {
     const response = await fetch(address).catch(() => undefined);
     if (response?.ok) setLoaded(new Uint8Array(await response.arrayBuffer()));
-    else setError("The record is no longer there, or the server does not answer.");
+    else setError("The record no longer exists, or the server does not respond.");
   };
   const shown = known.subarray(0, shownBytesMax);
   return (
@@ -94,7 +94,7 @@ export function BytesView({ title, bytes, missing, address }: BytesViewProps) {
             The first {countInWords(known.length)} of {countInWords(bytes.size)} bytes.
           </span>
           <button type="button" className="button small" onClick={() => void load()}>
-            Load the whole
+            Load all
           </button>
         </p>
       )}

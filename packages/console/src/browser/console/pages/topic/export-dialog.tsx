@@ -24,8 +24,7 @@ export function ExportDialog({ topic, partitions, address, close }: ExportDialog
     <Dialog title={`Save messages of ${topic}`} close={close}>
       {fields}
       <p className="quiet">
-        The oldest come first. Bytes that are no text come as base64. The browser shows how far the file is, and can
-        cancel it.
+        The oldest messages come first. Binary data is saved as base64. The browser shows the download's progress, and can cancel it.
       </p>
       <div className="actions">
         {selection !== undefined &&

@@ -9,19 +9,19 @@ const at = (time: number, ...offsets: number[]) => ({
 });
 const history = [at(1000, 0, 50), at(2000, 100, 50), at(3000, 100, 70)];
 
-test("the times reach from the oldest record to now, and fewer are asked where there are many partitions", () => {
+test("the history's sample times span from the oldest record to now, with fewer samples for many partitions", () => {
   const few = timesOf(1000, 61_000, 1);
   assert.deepEqual([few[0], few[1], few.at(-1), few.length], [1000, 2000, 61_000, 61]);
   assert.equal(timesOf(0, 1000, 400).length, 7);
   assert.ok(timesOf(5, 5, 3).every((time) => time >= 5 && time <= 6));
 });
 
-test("arrivals are counted over all partitions", () => {
+test("the history counts new records across all partitions", () => {
   assert.deepEqual(arrivalsOf(history), [100, 20]);
   assert.deepEqual(arrivalsOf([]), []);
 });
 
-test("between two known times the place is estimated, and beyond them it is the nearest", () => {
+test("offsets are interpolated between two sampled times, and clamped outside them", () => {
   assert.deepEqual(
     [...offsetsNear(history, 1500)],
     [
@@ -40,7 +40,7 @@ test("between two known times the place is estimated, and beyond them it is the 
   assert.equal(offsetsNear([], 5).size, 0);
 });
 
-test("a place far away is cut at one time in all partitions", () => {
+test("jumping to a distant row uses one timestamp for all partitions", () => {
   const bounds = new Map([
     [0, { start: 0, end: 120 }],
     [1, { start: 50, end: 70 }],

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { jsonMistake } from "./json-mistake.ts";
 
-test("the mistake has its place and its reason", () => {
+test("a JSON syntax error is reported with its position and reason", () => {
   for (const [text, place, reason] of [
     ['{"a": 1,\n  "b": 2 "c": 3}', "2:10", /comma/],
     ['{"a": 1', "1:8", /closing bracket/],
@@ -22,7 +22,7 @@ test("the mistake has its place and its reason", () => {
   }
 });
 
-test("there is a mistake exactly when JSON.parse refuses the text", () => {
+test("a JSON syntax error is reported exactly when JSON.parse rejects the text", () => {
   const isJson = (text: string): boolean => {
     try {
       JSON.parse(text);

@@ -8,26 +8,26 @@ const laidOut = (text: string) =>
     ?.map((token) => token.text)
     .join("");
 
-test("JSON is laid out as JSON.stringify does it", () => {
+test("JSON is indented like JSON.stringify does it", () => {
   const value = { a: [1, { b: null }, [], {}], "c:,{": 'x "quoted" \\ \n', d: true, e: -1.5 };
   for (const text of [JSON.stringify(value), JSON.stringify(value, undefined, 7), "[]", '"x"', "3"])
     assert.equal(laidOut(text), JSON.stringify(JSON.parse(text), undefined, 2));
 });
 
-test("numbers of 64 bits, names that come twice and odd spellings stay", () => {
+test("formatting JSON preserves 64-bit numbers, duplicate keys and unusual number notations", () => {
   const text = '{"id":9223372036854775807,"id":1.0e+2,"s":"\\u0041"}';
   assert.equal(laidOut(text), '{\n  "id": 9223372036854775807,\n  "id": 1.0e+2,\n  "s": "\\u0041"\n}');
   assert.equal(jsonLine(' { "a" : [ 9007199254740993 , " x " ] } '), '{"a":[9007199254740993," x "]}');
 });
 
-test("what is no JSON is not laid out", () => {
+test("text that is not JSON is not formatted", () => {
   for (const text of ["", "{", "{a:1}", "hello", "1 2", "NaN"]) {
     assert.equal(jsonTokens(text), undefined);
     assert.equal(jsonLine(text), undefined);
   }
 });
 
-test("the beginning of a long JSON is laid out as far as it goes", () => {
+test("truncated JSON is formatted as far as it goes", () => {
   const text = JSON.stringify({ id: 9, list: [1, 'a " \\ b', { c: null }], end: "text" });
   for (let length = 1; length < text.length; length++) {
     const cut = text.slice(0, length);

@@ -7,7 +7,7 @@ import { bytesOf } from "./value-kinds.ts";
 
 export async function loadDraft(topic: string, record: ShownRecord): Promise<Draft> {
   if (record.headerCount > record.headers.length)
-    throw new Error("The record has more headers than a page can write again.");
+    throw new Error("The record has too many headers to be edited here.");
   const address = recordAddress(topic, record);
   const [key, value, ...headers] = await Promise.all([
     load(`${address}/key`, record.key),
@@ -26,6 +26,6 @@ async function load(address: string, bytes: ShownBytes | null): Promise<DraftPar
   const known = bytes && bytesOf(bytes.base64);
   if (known === null || known.length === bytes?.size) return draftPart(known);
   const response = await fetch(address);
-  if (!response.ok) throw new Error("The record is no longer there.");
+  if (!response.ok) throw new Error("The record no longer exists.");
   return draftPart(new Uint8Array(await response.arrayBuffer()));
 }

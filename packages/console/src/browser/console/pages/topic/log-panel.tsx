@@ -47,7 +47,7 @@ export function LogPanel({ topic, log, readFrom }: LogPanelProps) {
                 onClick={() => setHidden(toggled(hidden, groupId))}
               >
                 <i className="log-dot" style={{ background: `var(--kind-${kind})` }} />
-                {groupId} <span className="quiet">{lag === 0 ? "reads along" : `${countInWords(lag)} behind`}</span>
+                {groupId} <span className="quiet">{lag === 0 ? "caught up" : `${countInWords(lag)} behind`}</span>
               </button>
             </li>
           ))}
@@ -82,7 +82,7 @@ export function LogPanel({ topic, log, readFrom }: LogPanelProps) {
         <TimeAxis
           topic={topic}
           partitions={log.partitions.length}
-          hint={pointed === undefined ? "Drag to see where the log stood" : pointedInWords(log, pointed)}
+          hint={pointed === undefined ? "Drag to see the log at an earlier time" : pointedInWords(log, pointed)}
           moment={moment}
           setMoment={setMoment}
           readFrom={(time) => readFrom({ time })}
@@ -137,7 +137,7 @@ function pointedInWords(
 ): string {
   const log = partitions.find((each) => each.partition === partition);
   const place = `Partition ${partition}, offset ${countInWords(offset)}`;
-  if (offset < (log?.stored?.localStart ?? 0)) return `${place}, in remote storage alone. Choose it to read from here.`;
+  if (offset < (log?.stored?.localStart ?? 0)) return `${place}, only in remote storage. Choose it to read from here.`;
   const segment = log?.segments?.findLast(({ baseOffset }) => baseOffset <= offset);
   if (segment === undefined) return `${place}. Choose it to read from here.`;
   const { baseOffset, sizeInBytes, largestTimestamp } = segment;

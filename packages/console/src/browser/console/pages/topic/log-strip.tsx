@@ -40,7 +40,7 @@ export function LogStrip({ topic, log, address: { isLogOpen, change, goTo } }: L
           <span key={groupId} className="log-fold-group">
             <i className="log-dot" style={{ background: `var(--kind-${kind})` }} />
             <span className="log-fold-name">{groupId}</span>{" "}
-            <span className="quiet">{lag === 0 ? "reads along" : `${countInWords(lag)} behind`}</span>
+            <span className="quiet">{lag === 0 ? "caught up" : `${countInWords(lag)} behind`}</span>
           </span>
         ))}
         {others > 0 && <span className="quiet">{countInWords(others)} more</span>}

@@ -5,7 +5,7 @@ import { placesOf } from "./places-in-words.ts";
 
 const log = { partition: 0, leader: 1, start: 100, highWatermark: 1000, end: 1000 };
 
-test("records, sizes and lag of all partitions are added", () => {
+test("the tiered storage summary adds up records, sizes and copy lag of all partitions", () => {
   const segments = [{ baseOffset: 600, sizeInBytes: 5120, largestTimestamp: 5000 }];
   const stored = { localStart: 600, end: 900, sizeInBytes: 10_240, largestTimestamp: 1_700_000_000_000 };
   const behind = { ...log, partition: 1, segments, stored: { ...stored, end: 700, largestTimestamp: -1 } };
@@ -15,7 +15,7 @@ test("records, sizes and lag of all partitions are added", () => {
   assert.equal(places?.lag, "Not copied yet: 400 records, from the last 1 minute");
 });
 
-test("what is not known is left out, and other topics have no such line", () => {
+test("the tiered storage summary omits unknown values, and is absent for topics that are not tiered", () => {
   const stored = { localStart: 1000, end: 1000 };
   assert.deepEqual(placesOf([{ ...log, stored }]), {
     local: "0 records",

@@ -62,12 +62,12 @@ export function RecordDetails({ topic, record, close, seek, findKey, writeAgain 
         )}
         {seek !== undefined && (
           <button type="button" className="button small" onClick={seek}>
-            Show surroundings
+            Show in context
           </button>
         )}
         {writeAgain !== undefined && (
           <button type="button" className="button small" onClick={writeAgain}>
-            Change and write again …
+            Edit and resend …
           </button>
         )}
       </div>

@@ -5,12 +5,12 @@ import { textParts } from "./record-text.ts";
 
 const of = (text: string) => textParts(new TextEncoder().encode(text));
 
-test("plain text of all languages stays as it is", () => {
+test("plain text in any language is displayed unchanged", () => {
   for (const text of ["grüße", "שלום", "日本語", "👩‍💻", "a\tb\nc", "<script>"]) assert.deepEqual(of(text), [{ text }]);
   assert.deepEqual(of(""), []);
 });
 
-test("what cannot be seen or turns the text around has a name", () => {
+test("invisible and bidirectional control characters are displayed by name", () => {
   assert.deepEqual(of("a\u202eb\u0000"), [
     { text: "a" },
     { text: "U+202E", mark: "character" },
@@ -19,7 +19,7 @@ test("what cannot be seen or turns the text around has a name", () => {
   ]);
 });
 
-test("bytes that are no UTF-8 are shown one by one, as a decoder finds them", () => {
+test("invalid UTF-8 bytes are displayed one by one, where a decoder would reject them", () => {
   const cases = [
     [0xff, 0x61],
     [0xc0, 0x80],

@@ -48,7 +48,7 @@ function assertWhole(window: RecordWindow): void {
   assert.ok(window.records.length <= recordsMax);
 }
 
-test("a window goes to both ends of the log and back", () => {
+test("the window of loaded records can move to both ends of the log and back", () => {
   let window = emptyWindow([
     { partition: 0, offset: 1000 },
     { partition: 1, offset: 2000 },

@@ -65,7 +65,7 @@ function rowOf(view: RecordsInView, offset: number): number {
   return first + at;
 }
 
-test("a list at the end goes back to the start, and every record has the row of its offset", async () => {
+test("the record list scrolls from the end to the start, with each record in the row of its offset", async () => {
   const log = new Log(1000, 6000);
   const view = await viewOf(log);
   assert.deepEqual([view.rows().total, view.rows().target.row, rowOf(view, 5999)], [5000, 5000, 4999]);
@@ -73,14 +73,14 @@ test("a list at the end goes back to the start, and every record has the row of 
   assert.deepEqual([rowOf(view, 1000), rowOf(view, 1500), view.rows().total, view.rows().moved], [0, 500, 5000, 0]);
 });
 
-test("records far away are found by their row", async () => {
+test("the record list loads distant records by their row number", async () => {
   const log = new Log(0, 5000);
   const view = await viewOf(log);
   await view.jumpToRow(1200, async (count) => [{ partition: 0, offset: count }]);
   assert.equal(rowOf(view, 1200), 1200);
 });
 
-test("a topic with more records than rows still has both its ends", async () => {
+test("a topic with more records than the list has rows still shows its first and last record", async () => {
   const log = new Log(0, 10_000_000);
   const view = await viewOf(log);
   assert.equal(view.rows().total, rowsMax);
@@ -90,7 +90,7 @@ test("a topic with more records than rows still has both its ends", async () => 
   assert.equal(rowOf(view, 0), 0);
 });
 
-test("new records are counted until the reader follows them, and many of them are jumped over", async () => {
+test("new records are counted until the user follows them, and a large backlog is skipped", async () => {
   const log = new Log(0, 100);
   const view = await viewOf(log);
   log.end = 130;
@@ -104,7 +104,7 @@ test("new records are counted until the reader follows them, and many of them ar
   assert.deepEqual([view.rows().waiting, rowOf(view, 89_999)], [0, 89_999]);
 });
 
-test("a busy log is followed, though more has come whenever its records arrive", async () => {
+test("the record list follows a busy log even if each response is already outdated", async () => {
   const log = new Log(0, 100);
   const view = await viewOf(log);
   const { read } = log;
@@ -125,7 +125,7 @@ test("a busy log is followed, though more has come whenever its records arrive",
   assert.equal(view.rows().moved, 0);
 });
 
-test("an error is reported, and the next request continues", async () => {
+test("the record list reports a failed request, and continues with the next one", async () => {
   const log = new Log(0, 1000);
   const view = await viewOf(log);
   const { read } = log;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { looksLikeConditions } from "./search-query.ts";
 
-test("conditions are recognised, and other texts stay texts", () => {
+test("search input is recognised as a filter condition or as plain text", () => {
   for (const text of [
     'total > 100 and city = "Oslo"',
     "total>100",

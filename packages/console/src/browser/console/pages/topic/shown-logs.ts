@@ -75,7 +75,7 @@ function sentenceOf(
   return [
     `Partition ${partition}: ${recordsInWords(highWatermark - start)}, from offset ${start} to high watermark ${highWatermark}.`,
     ...copiesInWords(log),
-    ...(behind > 0 ? [`${recordsInWords(behind)} more, up to ${end}, wait for other replicas.`] : []),
+    ...(behind > 0 ? [`${recordsInWords(behind)} more, up to ${end}, are not fully replicated yet.`] : []),
     ...cursors.map(({ group, offset, lag }) => `${group.groupId} is at ${offset}, ${countInWords(lag)} behind.`),
   ].join(" ");
 }
@@ -84,7 +84,7 @@ function copiesInWords({ start, highWatermark, stored }: PartitionLog): string[]
   if (stored === undefined) return [];
   const { localStart, end } = stored;
   return [
-    ...(localStart > start ? [`${recordsInWords(localStart - start)} are in remote storage alone.`] : []),
+    ...(localStart > start ? [`${recordsInWords(localStart - start)} are only in remote storage.`] : []),
     `${recordsInWords(highWatermark - Math.max(start, end))} are not copied there yet.`,
   ];
 }

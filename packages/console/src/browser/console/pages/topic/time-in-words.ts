@@ -20,7 +20,7 @@ export function exactTime(time: number, now: number = Date.now()): string {
 }
 
 function format(time: number, now: number, thisYear: Intl.DateTimeFormat, other: Intl.DateTimeFormat): string {
-  if (time === -1) return "no time";
+  if (time === -1) return "no timestamp";
   if (Math.abs(time) > timeMax) return String(time);
   const isThisYear = new Date(time).getFullYear() === new Date(now).getFullYear();
   return (isThisYear ? thisYear : other).format(time);

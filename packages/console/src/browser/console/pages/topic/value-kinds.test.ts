@@ -17,7 +17,7 @@ function float64(value: number): Uint8Array {
   return bytes;
 }
 
-test("the kind is guessed", () => {
+test("a value's display format is guessed from its bytes", () => {
   assert.equal(guessKind(encode('{"a":1}')), "json");
   assert.equal(guessKind(encode('{"a":1')), "text");
   assert.equal(guessKind(encode('{"a":1'), false), "json");
@@ -38,13 +38,13 @@ test("the kind is guessed", () => {
   assert.equal(guessKind(Uint8Array.from([...encode("nearly all text"), 0xff])), "text");
 });
 
-test("numbers of 64 bits are exact", () => {
+test("64-bit integers are displayed exactly", () => {
   for (const value of [9_223_372_036_854_775_807n, -9_223_372_036_854_775_808n, 9_007_199_254_740_993n])
     assert.equal(numberText(int64(value), "int64"), String(value));
   assert.equal(numberText(float64(0.1), "float64"), "0.1");
   assert.deepEqual(possibleKinds(int64(1n)), ["json", "text", "int64", "float64", "hex"]);
 });
 
-test("bytes are laid out in lines", () => {
+test("binary values are displayed as lines of hex", () => {
   assert.equal(hexText(bytesOf("AEE=")), `000000  ${"00 41".padEnd(47)}  ·A`);
 });

@@ -5,7 +5,7 @@ import { newTopic } from "./new-topic.ts";
 
 const empty = { name: "orders", partitions: "", replicas: "", keeps: "", settings: "" };
 
-test("what is left empty is left to the brokers", () => {
+test("empty fields of the new topic form use the brokers' defaults", () => {
   assert.deepEqual(newTopic(empty), {
     input: { name: "orders", configs: {} },
     command: ["topics", "create", "orders"],
@@ -13,7 +13,7 @@ test("what is left empty is left to the brokers", () => {
   });
 });
 
-test("numbers and settings go into the command", () => {
+test("partitions, replicas and configs of a new topic appear in its command", () => {
   const { input, command } = newTopic({ ...empty, partitions: "3", replicas: "2", settings: "a=b=c\n\n x = 1 " });
   assert.deepEqual(input, { name: "orders", partitions: 3, replicationFactor: 2, configs: { a: "b=c", x: "1" } });
   assert.equal(
@@ -22,15 +22,15 @@ test("numbers and settings go into the command", () => {
   );
 });
 
-test("amounts have units", () => {
+test("the new topic form accepts durations and sizes with units", () => {
   const { input } = newTopic({ ...empty, keeps: "3 days", settings: "segment.bytes=1 GB" });
   assert.deepEqual(input.configs, { "retention.ms": "259200000", "segment.bytes": "1073741824" });
   assert.equal(newTopic({ ...empty, keeps: "no limit" }).input.configs["retention.ms"], "-1");
 });
 
-test("what cannot be is said", () => {
+test("the new topic form reports invalid input", () => {
   assert.match(newTopic({ ...empty, keeps: "3" }).problem ?? "", /unit/);
   assert.match(newTopic({ ...empty, name: "my orders" }).problem ?? "", /name/);
   assert.match(newTopic({ ...empty, partitions: "many" }).problem ?? "", /whole numbers/);
-  assert.match(newTopic({ ...empty, settings: "retention" }).problem ?? "", /no setting/);
+  assert.match(newTopic({ ...empty, settings: "retention" }).problem ?? "", /not a setting/);
 });

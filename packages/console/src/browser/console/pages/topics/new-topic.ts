@@ -45,14 +45,14 @@ export function newTopic({ name, partitions, replicas, keeps, settings }: Form):
     ],
     problem:
       problemOf(name, Object.values(counts), wrong) ??
-      (/^(-1|\d{4,})?$/.test(retention) ? undefined : "Say how long with a unit, such as 3 days or 12 h."),
+      (/^(-1|\d{4,})?$/.test(retention) ? undefined : "Enter a duration with a unit, such as 3 days or 12 h."),
   };
 }
 
 function problemOf(name: string, counts: readonly number[], wrong: string | undefined): string | undefined {
   if (name === "" || name === "." || name === ".." || !/^[\w.-]+$/.test(name))
-    return "A name has letters, digits, dots, hyphens and underscores.";
+    return "A topic name may only contain letters, digits, dots, hyphens and underscores.";
   if (counts.some((count) => !Number.isInteger(count) || count < 1))
-    return "Partitions and replicas are whole numbers from 1 on.";
-  return wrong === undefined ? undefined : `“${wrong}” is no setting. Write its name, = and the value.`;
+    return "Partitions and replicas must be whole numbers of at least 1.";
+  return wrong === undefined ? undefined : `“${wrong}” is not a setting. Expected name=value.`;
 }

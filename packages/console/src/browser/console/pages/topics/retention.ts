@@ -13,7 +13,7 @@ export function retentionInWords(settings: RetentionSettings): string {
   if (policies === undefined) return "";
   const limits = policies.includes("delete") ? limitsOf(settings) : "";
   if (!policies.includes("compact")) return limits === "" ? "everything" : limits;
-  return limits === "" ? "the newest of each key" : `the newest of each key, for ${limits}`;
+  return limits === "" ? "compacted" : `compacted, for ${limits}`;
 }
 
 function limitsOf(settings: RetentionSettings): string {

@@ -26,8 +26,7 @@ export function AddPartitions({ topic, now, done, close }: TopicDialogProps & { 
       close={close}
     >
       <p>
-        New records with the same key may then go to another partition than the old ones, and their order is lost. Kafka
-        can never take a partition away again.
+        New records with the same key may then go to another partition than the old ones, and their order is lost. The number of partitions cannot be reduced later.
       </p>
       <Labelled title={`Partitions, now ${now}`}>
         <input
@@ -56,7 +55,7 @@ export function EmptyTopic({ topic, partitions, done, close }: TopicDialogProps 
       done={done}
       close={close}
     >
-      All records that the topic has now are deleted for good. The topic and its settings stay.
+      All records that the topic has now are deleted permanently. The topic and its settings stay.
       {partitions > placesMax && ` The command shows the first ${placesMax} partitions.`}
     </NamedDialog>
   );
@@ -73,7 +72,7 @@ export function DeleteTopic({ topic, done, close }: TopicDialogProps) {
       done={done}
       close={close}
     >
-      The topic is deleted for good, with all its records and settings.
+      The topic is deleted permanently, with all its records and settings.
     </NamedDialog>
   );
 }

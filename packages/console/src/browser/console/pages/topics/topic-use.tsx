@@ -16,8 +16,8 @@ export function TopicUse({ topic }: { readonly topic: string }) {
     queryKey: ["measured", topic],
     queryFn: () => ask("measureTopics", { topics: [topic] }),
   });
-  if (error !== undefined) return <p className="notice warning">Who reads the topic is not known: {error.message}</p>;
-  if (state === undefined) return <p className="quiet">Looking who reads the topic …</p>;
+  if (error !== undefined) return <p className="notice warning">The topic's consumers are unknown: {error.message}</p>;
+  if (state === undefined) return <p className="quiet">Finding the topic's consumers …</p>;
   const records = state.partitions.reduce((sum, { start, highWatermark }) => sum + highWatermark - start, 0);
   const bytes = sizes?.topics.find(({ name }) => name === topic)?.bytes;
   const written = measured?.[0]?.recordsOfLastMinute ?? 0;
@@ -33,7 +33,7 @@ export function TopicUse({ topic }: { readonly topic: string }) {
       <Readers groups={state.groups} />
       {written > 0 && (
         <p className="notice warning">
-          Somebody writes to it: {countInWords(written)} record{written === 1 ? "" : "s"} in the last minute.
+          It has active producers: {countInWords(written)} record{written === 1 ? "" : "s"} in the last minute.
         </p>
       )}
     </div>
@@ -46,7 +46,7 @@ function Readers({ groups: { groups, readers, isWhole, known, total } }: { reado
       <p>No group reads it.</p>
     ) : (
       <p className="quiet" role="status">
-        Looking who reads it: {countInWords(known)} of {countInWords(total)} groups …
+        Finding its consumers: {countInWords(known)} of {countInWords(total)} groups …
       </p>
     );
   return (
@@ -58,7 +58,7 @@ function Readers({ groups: { groups, readers, isWhole, known, total } }: { reado
         {groups.slice(0, groupsMax).map(({ groupId, state, lag }) => (
           <li key={groupId}>
             <Link href={groupPath(groupId)}>{groupId}</Link>{" "}
-            {state === "Empty" || state === "Dead" ? "has no members now" : "reads now"}
+            {state === "Empty" || state === "Dead" ? "has no members now" : "active"}
             {lag > 0 && `, ${countInWords(lag)} record${lag === 1 ? "" : "s"} behind`}
           </li>
         ))}

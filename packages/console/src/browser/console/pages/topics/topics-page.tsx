@@ -83,7 +83,7 @@ export function TopicsPage() {
       {disks !== undefined && disks.absent.length > 0 && (
         <p className="notice warning" role="status">
           {disks.absent.length === 1 ? "Broker" : "Brokers"} {disks.absent.join(", ")}{" "}
-          {disks.absent.length === 1 ? "does" : "do"} not answer, so the copies there are missing in “On disk”.
+          {disks.absent.length === 1 ? "does" : "do"} not respond, so the replicas there are not counted in “On disk”.
         </p>
       )}
       {data !== undefined && topics.length === 0 && (
