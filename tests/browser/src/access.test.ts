@@ -17,7 +17,7 @@ const { bootstrap, kafka, openPage } = await openConsole({
 
 before(() => kafka.admin().topics.create([{ name: "orders" }]));
 
-async function told(mainClass: string, ...words: string[]): Promise<string> {
+async function reported(mainClass: string, ...words: string[]): Promise<string> {
   return (await kafkaTool(mainClass, ["--bootstrap-server", bootstrap, ...words])).stdout.toString();
 }
 
@@ -33,7 +33,7 @@ test("a user is added and removed, and the password is never shown", async () =>
   await page.getByRole("button", { name: "Add the user" }).click();
   await page.getByRole("row", { name: /alice/ }).getByText("SCRAM-SHA-512").waitFor();
   const configs = "kafka.admin.ConfigCommand";
-  assert.match(await told(configs, "--describe", "--entity-type", "users"), /alice.*SCRAM-SHA-512/);
+  assert.match(await reported(configs, "--describe", "--entity-type", "users"), /alice.*SCRAM-SHA-512/);
   await checkAccess(page);
   await page.getByRole("button", { name: "Remove alice" }).click();
   await page.getByRole("button", { name: "Remove the user" }).click();
@@ -55,7 +55,7 @@ test("by keyboard, a permission check is denied, an ACL is added, and the check 
   await checkAccess(page);
   await page.getByRole("button", { name: "Add 3 ACLs" }).click();
   await page.getByText("alice may read topic orders. This ACL decides:").waitFor();
-  const rules = await told("org.apache.kafka.tools.AclCommand", "--list", "--topic", "orders");
+  const rules = await reported("org.apache.kafka.tools.AclCommand", "--list", "--topic", "orders");
   assert.match(rules, /User:alice.*operation=READ.*ALLOW/);
   await page.getByRole("button", { name: "Remove the ACL: alice may read topic orders" }).click();
   await page.getByRole("button", { name: "Remove the ACL", exact: true }).click();

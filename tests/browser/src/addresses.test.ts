@@ -12,21 +12,21 @@ const { hostname, port } = new URL(address);
 async function startProxy({ passesWebSockets }: { readonly passesWebSockets: boolean }) {
   const pathOf = ({ url = "" }: IncomingMessage) =>
     url.startsWith("/tools/") ? url.slice("/tools".length) : undefined;
-  const server = createServer((asked, answer) => {
-    const path = pathOf(asked);
+  const server = createServer((requested, answer) => {
+    const path = pathOf(requested);
     if (path === undefined) return answer.writeHead(404).end();
-    const { upgrade: _, connection: __, ...headers } = asked.headers;
-    const passed = request({ hostname, port, path, method: asked.method, headers }, (response) => {
+    const { upgrade: _, connection: __, ...headers } = requested.headers;
+    const passed = request({ hostname, port, path, method: requested.method, headers }, (response) => {
       answer.writeHead(response.statusCode ?? 502, response.headers);
       response.pipe(answer);
     });
-    asked.pipe(passed.on("error", () => answer.destroy()));
+    requested.pipe(passed.on("error", () => answer.destroy()));
   });
   if (passesWebSockets)
-    server.on("upgrade", (asked, socket) => {
-      const headers = Object.entries(asked.headers).map(([name, value]) => `${name}: ${value}\r\n`);
+    server.on("upgrade", (requested, socket) => {
+      const headers = Object.entries(requested.headers).map(([name, value]) => `${name}: ${value}\r\n`);
       const passed = connect(Number(port), hostname, () => {
-        passed.write(`GET ${pathOf(asked)} HTTP/1.1\r\n${headers.join("")}\r\n`);
+        passed.write(`GET ${pathOf(requested)} HTTP/1.1\r\n${headers.join("")}\r\n`);
         passed.pipe(socket).pipe(passed);
       });
       passed.on("error", () => socket.destroy());

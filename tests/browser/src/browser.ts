@@ -1,7 +1,7 @@
 /** Headless Chromium for every test and screenshot of the console's pages. Throws if there is no browser. */
 import { type Browser, chromium } from "playwright-core";
 
-const quiet = [
+const waitUntilIdle = [
   "--no-sandbox",
   "--disable-gpu",
   "--disable-quic",
@@ -12,5 +12,5 @@ const quiet = [
 ];
 
 export function launchBrowser(): Promise<Browser> {
-  return chromium.launch({ executablePath: process.env.SAMSA_CHROMIUM ?? "/usr/bin/chromium", args: quiet });
+  return chromium.launch({ executablePath: process.env.SAMSA_CHROMIUM ?? "/usr/bin/chromium", args: waitUntilIdle });
 }

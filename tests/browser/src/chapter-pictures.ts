@@ -10,8 +10,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 import { courses } from "./courses.ts";
-import { passSome, quiet, shownFrame } from "./drive-figure.ts";
-import { openIntroduction, ways } from "./introduction-under-test.ts";
+import { passSome, shownFrame, waitUntilIdle } from "./drive-figure.ts";
+import { inputMethods, openIntroduction } from "./introduction-under-test.ts";
 
 const heights: Readonly<Record<string, number>> = { 1440: 780, 1024: 768, 390: 844 };
 const { PICTURES: directory = "pictures", CHAPTERS: chapters, WIDTHS: widths } = process.env;
@@ -44,14 +44,14 @@ async function takeAll(page: Page, name: string): Promise<void> {
   const chapter = /#(\w+)/.exec(page.url())?.[1] ?? "";
   for (const button of courses[chapter]?.buttons ?? []) {
     const { actions } = await shownFrame(page);
-    await ways.pointer(page, button);
+    await inputMethods.pointer(page, button);
     if ((await shownFrame(page)).actions === actions) continue;
     await passSome(page, travelMs);
     await take(["light"]);
-    await quiet(page);
+    await waitUntilIdle(page);
     const isDone = await page.getByRole("button", { name: "Next", exact: true }).isVisible();
     await take(isDone ? ["light", "dark"] : ["light"]);
   }
-  await ways.pointer(page, "In Kafka’s words");
+  await inputMethods.pointer(page, "In Kafka’s words");
   await take(["light", "dark"]);
 }

@@ -4,13 +4,13 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Answer, chapters, readActions, Session } from "@samsa/console/engine";
+import { chapters, type EngineResponse, readActions, Session } from "@samsa/console/engine";
 import type { Page } from "playwright-core";
 import { checkAccess } from "./check-access.ts";
 import { checkPhone } from "./check-phone.ts";
 import { courses } from "./courses.ts";
-import { quiet, shownFrame, traceHash, watch } from "./drive-figure.ts";
-import { openIntroduction, type Press, ways } from "./introduction-under-test.ts";
+import { shownFrame, traceHash, waitUntilIdle, watch } from "./drive-figure.ts";
+import { inputMethods, openIntroduction, type Press } from "./introduction-under-test.ts";
 
 /** The time that a fast reader needs for a letter. */
 const letterMs = 20;
@@ -28,9 +28,9 @@ for (const chapter of Object.keys(chapters)) {
       const page = await introduction.openPage(`#${chapter}`, { viewport: laptop });
       const words = page.locator("section:not([hidden]) details.words");
       assert.equal(await words.getAttribute("open"), null, "the conclusion comes last");
-      const press = ways[way];
+      const press = inputMethods[way];
       for (const button of buttons) await pressAndWatch(page, press, button);
-      const last = await quiet(page);
+      const last = await waitUntilIdle(page);
       assert(await page.getByText("You have done it all.").isVisible(), `done: ${last.done}`);
       if (consequence instanceof RegExp) assert.match(last.explanation?.text ?? "", consequence);
       else assert.partialDeepStrictEqual(last.state, consequence);
@@ -76,11 +76,17 @@ async function playInNode(address: string) {
   const [, chapter = "", seed, did = ""] = /#(\w+)\?seed=(\d+)&did=(.+)$/.exec(address) ?? [];
   const session = new Session();
   const actions = readActions(did);
-  let answer: Answer = await session.answer({ call: "begin", chapter, seed: Number(seed), actions, untilMs: 0 });
-  let last = answer.frames.at(-1);
-  while (!answer.isQuiet && !answer.isOver) {
-    answer = await session.answer({ call: "advance", untilMs: Number.POSITIVE_INFINITY, framesMax: 500 });
-    last = answer.frames.at(-1) ?? last;
+  let response: EngineResponse = await session.answer({
+    call: "begin",
+    chapter,
+    seed: Number(seed),
+    actions,
+    untilMs: 0,
+  });
+  let last = response.frames.at(-1);
+  while (!response.isQuiet && !response.isOver) {
+    response = await session.answer({ call: "advance", untilMs: Number.POSITIVE_INFINITY, framesMax: 500 });
+    last = response.frames.at(-1) ?? last;
   }
-  return { last, traceHash: answer.traceHash };
+  return { last, traceHash: response.traceHash };
 }

@@ -27,12 +27,12 @@ export async function checkAccess(page: Page): Promise<void> {
  * Presses Tab until the element with this name has the focus. Returns the number of key presses. `Shift+Tab` goes back.
  */
 export async function tabTo(page: Page, name: string, key: "Tab" | "Shift+Tab" = "Tab"): Promise<number> {
-  const wanted = page
+  const requested = page
     .locator(":focus")
     .and(page.getByRole("link", { name }).or(page.getByRole("button", { name })).or(page.getByLabel(name)));
   for (let step = 1; step <= stepsMax; step++) {
     await page.keyboard.press(key);
-    if ((await wanted.count()) > 0) return step;
+    if ((await requested.count()) > 0) return step;
   }
   return assert.fail(`the Tab key does not reach "${name}"`);
 }

@@ -27,7 +27,7 @@ before(async () => {
 });
 
 /** Returns the tool's output as lines of words. */
-async function told(tool: string, ...words: string[]): Promise<string[][]> {
+async function reported(tool: string, ...words: string[]): Promise<string[][]> {
   const { stdout } = await kafkaTool(`${tools}.${tool}`, ["--bootstrap-server", bootstrap, ...words]);
   return stdout
     .toString()
@@ -47,7 +47,7 @@ const amount = (text: string | undefined): number => Number(text?.replaceAll(","
 test("the cluster page shows the same controllers and log directories as Kafka's tools", async () => {
   const page = await openPage("/cluster");
   const endOf = async () => {
-    const leader = (await told("MetadataQuorumCommand", "describe", "--replication")).find((row) =>
+    const leader = (await reported("MetadataQuorumCommand", "describe", "--replication")).find((row) =>
       row.includes("Leader"),
     );
     return { id: leader?.[0], end: Number(leader?.[2]) };
@@ -61,8 +61,8 @@ test("the cluster page shows the same controllers and log directories as Kafka's
   const shownEnd = amount(controller?.[2]);
   assert(first.end <= shownEnd && shownEnd <= end, `${first.end}, ${shownEnd}, ${end}`);
 
-  const answer = (await told("LogDirsCommand", "--describe")).find(([word]) => word?.startsWith("{"));
-  const { brokers } = JSON.parse(answer?.join(" ") ?? "{}");
+  const response = (await reported("LogDirsCommand", "--describe")).find(([word]) => word?.startsWith("{"));
+  const { brokers } = JSON.parse(response?.join(" ") ?? "{}");
   const [directory] = brokers[0].logDirs;
   const sizes = directory.partitions.map(({ size }: { size: number }) => size);
   const [shown] = await shownIn(page, "Log directories");
@@ -82,7 +82,7 @@ test("an open transaction is shown with its partitions, as Kafka's tool describe
     await transaction.send("orders", { value: "paid", partition: 2 });
     const [id, openFor, , state, partitions, producerId] = (await shownIn(page, "List of open transactions"))[0] ?? [];
     assert.match(openFor ?? "", /second|ms/);
-    const described = await told("TransactionsCommand", "describe", "--transactional-id", "billing");
+    const described = await reported("TransactionsCommand", "describe", "--transactional-id", "billing");
     const row = described.find((words) => words.includes("billing")) ?? [];
     assert.deepEqual([id, producerId, state], [row[1], row[2], row[4]]);
     assert.deepEqual([partitions, row.at(-1)], ["orders 2", "orders-2"]);
@@ -93,7 +93,7 @@ test("an open transaction is shown with its partitions, as Kafka's tool describe
 });
 
 test("a hanging transaction is found and aborted using only the keyboard", async () => {
-  const hanging = () => told("TransactionsCommand", "find-hanging", "--topic", "hung", "--partition", "0");
+  const hanging = () => reported("TransactionsCommand", "find-hanging", "--topic", "hung", "--partition", "0");
   assert((await hanging()).some(([topic]) => topic === "hung"));
   const page = await openPage("/cluster");
   await page.getByText("1 hanging transaction").waitFor();

@@ -9,8 +9,8 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { kafkaTool } from "@samsa/interop-tests/targets";
 import { courses } from "./courses.ts";
-import { quiet } from "./drive-figure.ts";
-import { openIntroduction, ways } from "./introduction-under-test.ts";
+import { waitUntilIdle } from "./drive-figure.ts";
+import { inputMethods, openIntroduction } from "./introduction-under-test.ts";
 
 const introduction = await openIntroduction();
 const directory = mkdtempSync(join(tmpdir(), "samsa-downloads-"));
@@ -19,10 +19,10 @@ after(() => rmSync(directory, { recursive: true }));
 test("Kafka's tools read the segment files that the introduction offers for download", async () => {
   const page = await introduction.openPage("#segments");
   for (const button of courses.segments?.buttons ?? []) {
-    await ways.pointer(page, button);
-    await quiet(page);
+    await inputMethods.pointer(page, button);
+    await waitUntilIdle(page);
   }
-  const { replicas } = await quiet(page);
+  const { replicas } = await waitUntilIdle(page);
   const diary = replicas.find(({ topic }) => topic === "diary");
   const files: string[] = [];
   for (const link of await page.getByRole("list", { name: "Files to download" }).getByRole("link").all()) {

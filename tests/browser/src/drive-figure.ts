@@ -4,7 +4,7 @@
  */
 import type { Frame } from "@samsa/console/engine";
 import type { Page } from "playwright-core";
-import { type Press, ways } from "./introduction-under-test.ts";
+import { inputMethods, type Press } from "./introduction-under-test.ts";
 
 interface ShownFigure {
   readonly frame: Frame;
@@ -24,13 +24,16 @@ export interface PassingCaption {
 const openFigure = "section:not([hidden]) samsa-figure";
 
 /** The engine's state when nothing moves any more. Ends each pause with `press`. */
-export async function quiet<State = unknown>(page: Page, press: Press = ways.pointer): Promise<Frame<State>> {
+export async function waitUntilIdle<State = unknown>(
+  page: Page,
+  press: Press = inputMethods.pointer,
+): Promise<Frame<State>> {
   await watch(page, press);
   return shownFrame(page);
 }
 
-/** Like `quiet`, but returns the captions that disappeared by themselves. */
-export async function watch(page: Page, press: Press = ways.pointer): Promise<PassingCaption[]> {
+/** Like `waitUntilIdle`, but returns the captions that disappeared by themselves. */
+export async function watch(page: Page, press: Press = inputMethods.pointer): Promise<PassingCaption[]> {
   const captions: PassingCaption[] = [];
   for (;;) {
     const { isPaused, passing } = await passUntilPause(page);

@@ -22,7 +22,7 @@ before(async () => {
 });
 
 /** Offset, end and lag of each partition, from Kafka's tool. */
-async function toldByKafka(group: string): Promise<string[][]> {
+async function reportedByKafka(group: string): Promise<string[][]> {
   const { stdout } = await kafkaTool(groupTool, ["--bootstrap-server", bootstrap, "--describe", "--group", group]);
   const rows = stdout
     .toString()
@@ -53,9 +53,9 @@ test("the group page shows the same partition lags as Kafka's tool, largest firs
     .waitFor();
   await page.getByRole("link", { name: "billing", exact: true }).click();
   const shown = await shownOnPage(page);
-  const told = await toldByKafka("billing");
-  assert.equal(told.length, 3);
-  assert.deepEqual(shown.toSorted(), told.toSorted());
+  const reported = await reportedByKafka("billing");
+  assert.equal(reported.length, 3);
+  assert.deepEqual(shown.toSorted(), reported.toSorted());
   const lags = shown.map(([, , , lag]) => Number(lag));
   assert.deepEqual(
     lags,
@@ -79,7 +79,7 @@ test("a group's offsets are reset using only the keyboard, exactly as previewed"
   await tabTo(page, "Reset 3 partitions");
   await page.keyboard.press("Enter");
   await page.getByText("Done: the group resumes at these offsets.").waitFor();
-  const offsets = (await toldByKafka("billing")).toSorted().map(([, offset]) => offset);
+  const offsets = (await reportedByKafka("billing")).toSorted().map(([, offset]) => offset);
   assert.deepEqual(offsets, ["1", "8", "43"]);
   await page.close();
 });

@@ -84,4 +84,4 @@ const byKeyboard: Press = async (page, name) => {
 };
 
 /** The two ways to press a button. */
-export const ways = { pointer: byPointer, keyboard: byKeyboard } as const;
+export const inputMethods = { pointer: byPointer, keyboard: byKeyboard } as const;

@@ -7,19 +7,19 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { type Answer, type Asked, type Frame, Session } from "@samsa/console/engine";
+import { type EngineRequest, type EngineResponse, type Frame, Session } from "@samsa/console/engine";
 import { samsaCommand } from "@samsa/interop-tests/targets";
 import type { Page } from "playwright-core";
 import { checkAccess } from "./check-access.ts";
-import { quiet } from "./drive-figure.ts";
-import { openIntroduction, ways } from "./introduction-under-test.ts";
+import { waitUntilIdle } from "./drive-figure.ts";
+import { inputMethods, openIntroduction } from "./introduction-under-test.ts";
 
 /** The browser's global `Worker`. */
 declare const Worker: new (
   url: string,
 ) => {
   postMessage(message: unknown): void;
-  onmessage: (event: { readonly data: { readonly answer: Answer } }) => void;
+  onmessage: (event: { readonly data: { readonly answer: EngineResponse } }) => void;
 };
 
 const introduction = await openIntroduction();
@@ -30,30 +30,30 @@ function words(frame: Frame, topic = "words"): (string | null)[] {
 
 test("rewinding a simulation and choosing another action changes its future and its URL", async () => {
   const page = await introduction.openPage();
-  await ways.pointer(page, "Append");
-  await quiet(page);
+  await inputMethods.pointer(page, "Append");
+  await waitUntilIdle(page);
   const axis = page.getByRole("slider", { name: "Time" });
   await axis.focus();
   await page.keyboard.press("Home");
   await page.getByRole("textbox", { name: "A word" }).fill("beetle");
-  await ways.pointer(page, "Append");
-  assert.deepEqual(words(await quiet(page)), ["once", "upon", "a", "beetle"]);
+  await inputMethods.pointer(page, "Append");
+  assert.deepEqual(words(await waitUntilIdle(page)), ["once", "upon", "a", "beetle"]);
   const again = await introduction.openPage(page.url());
-  assert.deepEqual(await quiet(again), await quiet(page));
+  assert.deepEqual(await waitUntilIdle(again), await waitUntilIdle(page));
   await Promise.all([page.close(), again.close()]);
 });
 
 test("a simulation advances automatically while its figure is visible", async () => {
   const page = await introduction.openPage("", { isRunning: true });
-  await ways.pointer(page, "Append");
+  await inputMethods.pointer(page, "Append");
   await page.getByText("“time” is entry 3 now").waitFor();
   await page.close();
 });
 
 test("with motion turned off, a simulation advances in steps", async () => {
   const page = await introduction.openPage("", { reducedMotion: "reduce" });
-  await ways.pointer(page, "Append");
-  assert.deepEqual(words(await quiet(page)), ["once", "upon", "a", "time"]);
+  await inputMethods.pointer(page, "Append");
+  assert.deepEqual(words(await waitUntilIdle(page)), ["once", "upon", "a", "time"]);
   await page.close();
 });
 
@@ -63,16 +63,16 @@ test("the same seed and actions have the same trace in Chromium and in Node", as
     { atMs: 2500, name: "flip", argument: "3" },
     { atMs: 2600, name: "restart", argument: "" },
   ];
-  const asked: Asked = { call: "begin", chapter: "log", seed: 7, actions, untilMs: 10_000 };
-  const inNode = await new Session().answer(asked);
+  const requested: EngineRequest = { call: "begin", chapter: "log", seed: 7, actions, untilMs: 10_000 };
+  const inNode = await new Session().answer(requested);
   const page = await introduction.openPage();
   const inBrowser = await page.evaluate(async (question) => {
     const worker = new Worker("/introduction/engine.js");
-    const { promise, resolve } = Promise.withResolvers<Answer>();
+    const { promise, resolve } = Promise.withResolvers<EngineResponse>();
     worker.onmessage = ({ data }) => resolve(data.answer);
     worker.postMessage(question);
     return promise;
-  }, asked);
+  }, requested);
   assert.equal(inBrowser.traceHash, inNode.traceHash);
   assert.equal(JSON.stringify(inBrowser.frames), JSON.stringify(inNode.frames));
   await page.close();
@@ -83,8 +83,8 @@ test("the offline introduction works as one HTML file without a server", async (
   const [command, options] = samsaCommand(["console", "--introduction", file]);
   execFileSync(command, options, { stdio: "inherit" });
   const page = await introduction.openPage(pathToFileURL(file).href);
-  await ways.pointer(page, "Append");
-  assert.deepEqual(words(await quiet(page)), ["once", "upon", "a", "time"]);
+  await inputMethods.pointer(page, "Append");
+  assert.deepEqual(words(await waitUntilIdle(page)), ["once", "upon", "a", "time"]);
   assert.match(page.url(), /#log\?seed=1&did=/);
   await page.goto(`${pathToFileURL(file).href}#tables`);
   await openTask(page, "In Kafka’s words");
@@ -95,8 +95,8 @@ test("the offline introduction works as one HTML file without a server", async (
 
 test("axe finds no accessibility violations in the introduction, in both themes, wide and narrow", async () => {
   const page = await introduction.openPage("", { reducedMotion: "reduce" });
-  await ways.pointer(page, "Append");
-  await quiet(page);
+  await inputMethods.pointer(page, "Append");
+  await waitUntilIdle(page);
   await checkAccess(page);
   await page.close();
 });
@@ -104,9 +104,9 @@ test("axe finds no accessibility violations in the introduction, in both themes,
 test("the introduction shows no list of API names after a refused action", async () => {
   const page = await introduction.openPage();
   await openTask(page, "Change entry 3");
-  await ways.pointer(page, "I do not know");
-  await ways.pointer(page, "Change entry 3");
-  await quiet(page);
+  await inputMethods.pointer(page, "I do not know");
+  await inputMethods.pointer(page, "Change entry 3");
+  await waitUntilIdle(page);
   assert.doesNotMatch((await page.locator("samsa-figure:visible").textContent()) ?? "", /ListOffsets/);
   await page.close();
 });
@@ -115,13 +115,13 @@ test("chapter 3 has one slider, and its log stays in order with many entries", a
   const page = await introduction.openPage("#replay", { viewport: { width: 1440, height: 780 } });
   assert.equal(await page.getByRole("slider").count(), 1);
   await openTask(page, "Let Ben read the log");
-  await ways.pointer(page, "I do not know");
-  await ways.pointer(page, "Let Ben read the log");
-  await quiet(page);
+  await inputMethods.pointer(page, "I do not know");
+  await inputMethods.pointer(page, "Let Ben read the log");
+  await waitUntilIdle(page);
   await openTask(page, "Add the time");
   for (let count = 0; count < 8; count++) {
-    await ways.pointer(page, "Append +clock");
-    await quiet(page);
+    await inputMethods.pointer(page, "Append +clock");
+    await waitUntilIdle(page);
   }
   const boxes = await page
     .locator("samsa-figure:visible .entry .value")
@@ -138,8 +138,8 @@ test("chapter 3 has one slider, and its log stays in order with many entries", a
 
 test("chapter 4 says that the value was copied, not the entries", async () => {
   const page = await introduction.openPage("#copy");
-  await ways.pointer(page, "Copy");
-  await quiet(page);
+  await inputMethods.pointer(page, "Copy");
+  await waitUntilIdle(page);
   const notes = await page.locator("samsa-figure:visible .entry .note").allTextContents();
   assert.deepEqual(new Set(notes), new Set(["in V", ""]));
   await page.close();
@@ -174,13 +174,13 @@ test("the introduction explains how to start a cluster if none responds", async 
 
 test("a chapter keeps its simulation state while the user views another chapter", async () => {
   const page = await introduction.openPage();
-  await ways.pointer(page, "Append");
-  await quiet(page);
+  await inputMethods.pointer(page, "Append");
+  await waitUntilIdle(page);
   await page.getByRole("link", { name: "2 The disk" }).first().click();
   await page.locator("#disk .scene").waitFor();
   await page.getByRole("link", { name: "1 A log" }).click();
   await page.locator("#log .scene").waitFor();
-  assert.deepEqual(words(await quiet(page)), ["once", "upon", "a", "time"]);
+  assert.deepEqual(words(await waitUntilIdle(page)), ["once", "upon", "a", "time"]);
   await page.close();
 });
 

@@ -62,7 +62,7 @@ test("the live prices example shows today's prices and each new one, with a read
   const address = `http://127.0.0.1:${port}/`;
   while (
     !(await fetch(address)
-      .then((answer) => answer.ok)
+      .then((response) => response.ok)
       .catch(() => false))
   );
 

@@ -18,9 +18,9 @@ const core: readonly string[] = ["safety", "client-in-pages"];
 const files = new Map(
   globSync("tests/browser/src/**/*.test.ts", { cwd: root }).map((path) => [basename(path, ".test.ts"), path]),
 );
-const wanted = process.argv.slice(2);
-const isCore = wanted.length === 1 && wanted[0] === "core";
-const names = isCore ? core : wanted.length === 0 ? [...files.keys()].sort() : wanted;
+const requested = process.argv.slice(2);
+const isCore = requested.length === 1 && requested[0] === "core";
+const names = isCore ? core : requested.length === 0 ? [...files.keys()].sort() : requested;
 const brokers: readonly BrokerKind[] = isCore ? ["samsa"] : ["samsa", "apache-kafka"];
 const unknown = names.filter((name) => !files.has(name));
 if (unknown.length > 0) {

@@ -99,9 +99,9 @@ test("fields are searched with simple conditions, and a syntax error is marked a
   }
   assert.match(page.url(), /find=customer-298&in=key/);
   await searchFor(page, "total > 100 city = Oslo");
-  const mistake = page.getByRole("alert");
-  await mistake.getByText("“and” or “or” is missing").waitFor();
-  assert.equal(await mistake.locator("mark").textContent(), "city");
+  const validationError = page.getByRole("alert");
+  await validationError.getByText("“and” or “or” is missing").waitFor();
+  assert.equal(await validationError.locator("mark").textContent(), "city");
   await checkAccess(page);
   await page.close();
 });

@@ -15,7 +15,9 @@ const { kafka, kind, openPage } = await openConsole({
   properties: { "samsa.tables.place": place, "samsa.tables.port": String(port) },
 });
 
-test("a topic is made an Iceberg table from its page", { skip: kind === "samsa" ? false : "Apache Kafka has no tables" }, async () => {
+test("a topic is made an Iceberg table from its page", {
+  skip: kind === "samsa" ? false : "Apache Kafka has no tables",
+}, async () => {
   const producer = kafka.producer();
   await kafka.admin().topics.create([{ name: "orders", partitions: 1 }]);
   for (const cents of [5, 7, '"many"']) await producer.send("orders", { value: `{"<b>city":"Oslo","cents":${cents}}` });

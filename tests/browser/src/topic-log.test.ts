@@ -33,12 +33,12 @@ test("the topic page shows the same offsets and lag as Kafka's tools", async () 
   const committed = [11, 3, 15].map((offset, partition) => ({ topic: "orders", partition, offset }));
   // The first group of a cluster has no coordinator for a moment.
   while ((await admin.groups.alterOffsets("billing", committed)).some(({ error }) => error?.retriable));
-  const told = async (time: string): Promise<string[]> => {
+  const reported = async (time: string): Promise<string[]> => {
     const args = ["--bootstrap-server", bootstrap, "--topic", "orders", "--time", time];
     const { text: output } = await askKafkaTool("org.apache.kafka.tools.GetOffsetShell", args);
     return Array.from(output.matchAll(/^orders:\d+:(\d+)$/gm), ([, offset = ""]) => offset);
   };
-  const [starts, ends] = [await told("earliest"), await told("latest")];
+  const [starts, ends] = [await reported("earliest"), await reported("latest")];
   const group = ["--bootstrap-server", bootstrap, "--describe", "--group", "billing"];
   const { text: output } = await askKafkaTool("org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", group);
   const lags = Array.from(output.matchAll(/^billing +orders +\d+ +\d+ +\d+ +(\d+)/gm), ([, lag]) => lag);

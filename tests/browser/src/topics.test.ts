@@ -28,9 +28,9 @@ test("an empty cluster shows the next step, and the first topic is created by ke
   await tabTo(page, "Create");
   await page.keyboard.press("Enter");
   await page.waitForURL(/\/topics\/orders/);
-  const told = await describedByKafka("orders");
-  assert.match(told, /PartitionCount:\s*3/);
-  assert.match(told, /retention\.ms=3600000/);
+  const reported = await describedByKafka("orders");
+  assert.match(reported, /PartitionCount:\s*3/);
+  assert.match(reported, /retention\.ms=3600000/);
   await page.close();
 });
 

@@ -11,7 +11,7 @@ interface Asked {
 }
 
 /** `frame` has no length prefix. */
-export function carriedValues(frame: Buffer, { api, version, isRequest }: Asked): string[] {
+export function recordValuesInFrame(frame: Buffer, { api, version, isRequest }: Asked): string[] {
   if (api === "Produce" && isRequest) return valuesOfProduce(frame, version);
   return api === "Fetch" && !isRequest ? valuesOfFetch(frame, version) : [];
 }

@@ -3,7 +3,7 @@ import type { SimulatedClusterOptions } from "@samsa/broker/simulated";
 import type { ShownMessage } from "./frame.ts";
 import type { Stage } from "./stage.ts";
 
-export interface Play<State> {
+export interface ChapterScenario<State> {
   /** The user's actions by name. If one rejects, its message is shown, and the run continues. */
   readonly actions: Readonly<Record<string, (argument: string) => Promise<void>>>;
   /** Plain data, created for each frame. */
@@ -17,5 +17,5 @@ export interface Chapter<State> {
   /** Which messages are drawn; all by default. */
   readonly shows?: (message: ShownMessage) => boolean;
   /** Resolves when the scenario is set up. */
-  readonly begin: (stage: Stage) => Promise<Play<State>>;
+  readonly begin: (stage: Stage) => Promise<ChapterScenario<State>>;
 }

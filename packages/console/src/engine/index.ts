@@ -2,4 +2,4 @@
 export { chapters } from "./chapters/index.ts";
 export type { Code, Explanation, Frame, ShownMessage, ShownNode, ShownRecord, ShownReplica } from "./frame.ts";
 export { type ReaderAction, readActions } from "./reader-action.ts";
-export { type Answer, type Asked, Session } from "./session.ts";
+export { type EngineRequest, type EngineResponse, Session } from "./session.ts";

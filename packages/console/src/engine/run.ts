@@ -5,9 +5,9 @@
  * Invariant: only one call is in progress at a time.
  */
 import { messageOf } from "@samsa/env";
-import type { Chapter, Play } from "./chapter.ts";
+import type { Chapter, ChapterScenario } from "./chapter.ts";
 import type { Frame } from "./frame.ts";
-import { MessagesUnderWay } from "./messages-under-way.ts";
+import { MessagesInFlight } from "./messages-in-flight.ts";
 import { type ReaderAction, readerActionsMax } from "./reader-action.ts";
 import { ShownReplicas } from "./shown-replicas.ts";
 import { Stage } from "./stage.ts";
@@ -27,10 +27,10 @@ export interface AdvanceOptions {
 export class Run<State = unknown> {
   readonly #chapter: Chapter<State>;
   readonly #stage: Stage;
-  readonly #messages: MessagesUnderWay;
+  readonly #messages: MessagesInFlight;
   readonly #replicas: ShownReplicas;
   readonly actions: ReaderAction[] = [];
-  #play: Play<State> | undefined;
+  #play: ChapterScenario<State> | undefined;
   #actionsUnderWay = 0;
   #isEndExplained = false;
   #last = "";
@@ -38,7 +38,7 @@ export class Run<State = unknown> {
   private constructor(chapter: Chapter<State>, seed: number) {
     this.#chapter = chapter;
     this.#stage = new Stage(seed, chapter.cluster);
-    this.#messages = new MessagesUnderWay(() => this.#stage.simulation.nowMs);
+    this.#messages = new MessagesInFlight(() => this.#stage.simulation.nowMs);
     this.#replicas = new ShownReplicas(this.#stage.cluster);
   }
 

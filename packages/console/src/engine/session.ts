@@ -4,7 +4,7 @@ import type { Frame } from "./frame.ts";
 import type { ReaderAction } from "./reader-action.ts";
 import { Run } from "./run.ts";
 
-export type Asked =
+export type EngineRequest =
   /** Restarts the run, repeats these actions, and advances to `untilMs`. */
   | {
       readonly call: "begin";
@@ -17,7 +17,7 @@ export type Asked =
   | { readonly call: "advance"; readonly untilMs: number; readonly framesMax: number }
   | { readonly call: "act"; readonly name: string; readonly argument: string };
 
-export interface Answer {
+export interface EngineResponse {
   /** The new frames; after `begin` all of them. */
   readonly frames: readonly Frame[];
   readonly nowMs: number;
@@ -30,7 +30,7 @@ export interface Answer {
 export class Session {
   #run: Run | undefined;
 
-  async answer(asked: Asked): Promise<Answer> {
+  async answer(asked: EngineRequest): Promise<EngineResponse> {
     const frames = asked.call === "begin" ? await this.#begin(asked) : await this.#goOn(asked);
     const run = this.#running;
     const { nowMs, isQuiet, isOver, traceHash } = run;
@@ -42,7 +42,7 @@ export class Session {
     return this.#run;
   }
 
-  async #begin({ chapter, seed, actions, untilMs }: Asked & { call: "begin" }): Promise<Frame[]> {
+  async #begin({ chapter, seed, actions, untilMs }: EngineRequest & { call: "begin" }): Promise<Frame[]> {
     const wanted = chapters[chapter];
     if (wanted === undefined) throw new Error(`There is no chapter ${chapter}.`);
     const run = await Run.begin(wanted, seed);
@@ -53,7 +53,7 @@ export class Session {
     return frames;
   }
 
-  #goOn(asked: Exclude<Asked, { call: "begin" }>): Promise<Frame[]> {
+  #goOn(asked: Exclude<EngineRequest, { call: "begin" }>): Promise<Frame[]> {
     const run = this.#running;
     return asked.call === "act"
       ? run.act(asked.name, asked.argument)

@@ -1,7 +1,7 @@
 /** The routes that the page uses for the cluster: `POST /api/<operation>`, `/live` for updates, and downloads. */
 import type { FastifyInstance } from "fastify";
 import { Value } from "typebox/value";
-import { failureOf, type Needs, statusOf, withCure } from "./failure.ts";
+import { failureOf, type RequiredPermissions, statusOf, withHint } from "./failure.ts";
 import { serveFeeds } from "./feeds-of-page.ts";
 import { feeds } from "./live/index.ts";
 import type { AnyOperation } from "./operation.ts";
@@ -34,14 +34,14 @@ function addOperation(server: FastifyInstance, name: string, operation: AnyOpera
       return reply.code(400).send({ error: { code: "INVALID_REQUEST", message: `The input for ${name} is invalid.` } });
     const refusal = operation.hasSecrets?.(request.body as never) ? secretsRefusal(request) : undefined;
     if (refusal !== undefined) return reply.code(403).send({ error: { code: "NOT_ENCRYPTED", message: refusal } });
-    const needs: Needs = operation.needs?.(request.body as never) ?? {};
+    const needs: RequiredPermissions = operation.needs?.(request.body as never) ?? {};
     try {
-      const result = await operation.answer(context, request.body as never);
+      const result = await operation.handle(context, request.body as never);
       // A write operation returns the errors of the individual changes.
       const isRefusals = operation.access === "write" && Array.isArray(result);
-      return { result: isRefusals ? result.map((refusal) => withCure(refusal, needs, context.userName)) : result };
+      return { result: isRefusals ? result.map((refusal) => withHint(refusal, needs, context.userName)) : result };
     } catch (error) {
-      return reply.code(statusOf(error)).send({ error: withCure(failureOf(error), needs, context.userName) });
+      return reply.code(statusOf(error)).send({ error: withHint(failureOf(error), needs, context.userName) });
     }
   });
 }

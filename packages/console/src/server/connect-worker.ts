@@ -31,6 +31,6 @@ export function hasPassword({ passwords }: Input): boolean {
   return Object.values(passwords).some((value) => !/^\$\{[^}]*\}$/.test(value));
 }
 
-export function wantedConnector({ connector, plugin, settings, passwords }: Input): NewConnector {
+export function connectorFromInput({ connector, plugin, settings, passwords }: Input): NewConnector {
   return { connector, plugin, settings: { ...settings, ...passwords } };
 }

@@ -3,7 +3,7 @@ import type { Admin, Kafka, RecordOrigin } from "@samsa/client";
 import type { Clock } from "@samsa/env";
 
 /** A segment of a partition's log, which only its node knows. */
-export interface SegmentInside {
+export interface SegmentInfo {
   readonly baseOffset: number;
   readonly sizeInBytes: number;
   /** The timestamp of the newest record, in milliseconds; -1 if the segment is empty. */
@@ -11,18 +11,18 @@ export interface SegmentInside {
 }
 
 /** The copies of a partition in remote storage. */
-export interface StoredInside {
+export interface RemoteStorageInfo {
   readonly sizeInBytes: number;
   /** The newest timestamp, in milliseconds; -1 if there is none. */
   readonly largestTimestamp: number;
 }
 
 /** Information that Kafka's protocol does not have. Only available if a Samsa node serves the page itself. */
-export interface NodeInside {
+export interface NodeInternals {
   /** Returns the node's segments of the topic, by partition. */
-  segments(topic: string): Promise<ReadonlyMap<number, readonly SegmentInside[]>>;
+  segments(topic: string): Promise<ReadonlyMap<number, readonly SegmentInfo[]>>;
   /** Returns what remote storage has of the topic, by partition on the node. */
-  stored(topic: string): Promise<ReadonlyMap<number, StoredInside>>;
+  stored(topic: string): Promise<ReadonlyMap<number, RemoteStorageInfo>>;
   /** Returns how many records members of a share group are working on, by partition that the node leads. */
   acquired(group: string, topic: string): Promise<ReadonlyMap<number, number>>;
 }
@@ -114,11 +114,11 @@ export interface ConnectWorker {
   change(connector: string, action: ConnectorAction): Promise<void>;
   plugins(): Promise<readonly ConnectorPlugin[]>;
   /** Returns all settings, with what is wrong with them. */
-  check(wanted: NewConnector | EditedConnector): Promise<readonly ConnectorSetting[]>;
-  add(wanted: NewConnector): Promise<void>;
+  check(requested: NewConnector | EditedConnector): Promise<readonly ConnectorSetting[]>;
+  add(requested: NewConnector): Promise<void>;
   /** Returns the settings of a connector without its passwords. */
   read(connector: string): Promise<EditedConnector>;
-  edit(wanted: EditedConnector): Promise<void>;
+  edit(requested: EditedConnector): Promise<void>;
 }
 
 /** The table of a topic. */
@@ -164,12 +164,12 @@ export interface Clusters {
 }
 
 /** The dependencies that all users share. */
-export interface Surroundings {
+export interface SharedContext {
   readonly clock: Clock;
   /** The bootstrap servers for the commands on the page. */
   readonly bootstrapServers: string;
   /** Undefined if the page is not served by a Samsa node. */
-  readonly inside: NodeInside | undefined;
+  readonly inside: NodeInternals | undefined;
   readonly isReadOnly: boolean;
   /** Undefined if there is no schema registry. */
   readonly schemas?: SchemaReader | undefined;
@@ -189,7 +189,7 @@ export interface Surroundings {
   readonly loginFile?: string | undefined;
 }
 
-export interface ConsoleContext extends Surroundings {
+export interface ConsoleContext extends SharedContext {
   readonly kafka: Kafka;
   readonly admin: Admin;
   /** The authenticated user; undefined if all users share one login. */

@@ -14,11 +14,11 @@ export interface Failure {
 }
 
 /** The permissions that an operation needs, by resource type. */
-export type Needs = Readonly<
+export type RequiredPermissions = Readonly<
   Partial<Record<"topic" | "group" | "cluster", readonly [operation: string, name?: string]>>
 >;
 
-const notAllowed: Readonly<Record<string, readonly [kind: keyof Needs | undefined, message: string]>> = {
+const notAllowed: Readonly<Record<string, readonly [kind: keyof RequiredPermissions | undefined, message: string]>> = {
   TOPIC_AUTHORIZATION_FAILED: ["topic", "You are not authorized to do this with the topic."],
   GROUP_AUTHORIZATION_FAILED: ["group", "You are not authorized to do this with the group."],
   CLUSTER_AUTHORIZATION_FAILED: ["cluster", "You are not authorized to see or change this part of the cluster."],
@@ -27,14 +27,14 @@ const notAllowed: Readonly<Record<string, readonly [kind: keyof Needs | undefine
 
 const tooLarge = "The record is larger than max.message.bytes of the topic allows.";
 
-export function sentenceOf(error: unknown): string {
+export function errorMessageOf(error: unknown): string {
   if (KafkaError.is(error))
     return error.code === "MESSAGE_TOO_LARGE" ? tooLarge : (notAllowed[error.code]?.[1] ?? error.message);
   return messageOf(error);
 }
 
 export function failureOf(error: unknown): Failure {
-  return { code: KafkaError.is(error) ? error.code : "UNEXPECTED", message: sentenceOf(error) };
+  return { code: KafkaError.is(error) ? error.code : "UNEXPECTED", message: errorMessageOf(error) };
 }
 
 /** The HTTP status for an operation that has failed with this error. */
@@ -45,7 +45,7 @@ export function statusOf(error: unknown): number {
 }
 
 /** `userName` is the user who was refused, if known. */
-export function withCure(failure: Failure, needs: Needs, userName = "NAME"): Failure {
+export function withHint(failure: Failure, needs: RequiredPermissions, userName = "NAME"): Failure {
   const [kind] = notAllowed[failure.code] ?? [];
   const [operation, name] = (kind && needs[kind]) ?? [];
   if (kind === undefined || operation === undefined) return failure;

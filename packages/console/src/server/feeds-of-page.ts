@@ -55,14 +55,20 @@ export function serveFeeds(socket: WebSocket, context: ConsoleContext, feeds: Re
     if (name === undefined) return;
     const feed = Object.hasOwn(feeds, name) ? feeds[name] : undefined;
     if (feed === undefined || !Value.Check(feed.input, input) || open.size >= feedsMax) {
-      send({ id, error: { code: "INVALID_REQUEST", message: `The feed ${name} cannot be opened: the request is invalid or not allowed.` } });
+      send({
+        id,
+        error: {
+          code: "INVALID_REQUEST",
+          message: `The feed ${name} cannot be opened: the request is invalid or not allowed.`,
+        },
+      });
       return;
     }
     if (feed.access === "write" && context.isReadOnly) {
       send({ id, error: { code: "READ_ONLY", message: "This console is read-only." } });
       return;
     }
-    const following = follow(feed, input as Static<TSchema>, context, (answer) => send({ id, ...answer }));
+    const following = follow(feed, input as Static<TSchema>, context, (response) => send({ id, ...response }));
     open.set(id, following);
   });
   socket.on("close", () => {
@@ -97,7 +103,7 @@ function messageOf(text: string): Message {
   }
 }
 
-function follow(feed: AnyFeed, input: unknown, context: ConsoleContext, send: (answer: object) => void): OpenFeed {
+function follow(feed: AnyFeed, input: unknown, context: ConsoleContext, send: (response: object) => void): OpenFeed {
   const ending = new AbortController();
   let isClosed = false;
   let isTaken = true;

@@ -7,7 +7,7 @@ import { isIP } from "node:net";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 
 /** `allowedHosts` are further names of the console. One with a port is that of a proxy. */
-export function guard(server: FastifyInstance, allowedHosts: readonly string[]): void {
+export function originGuard(server: FastifyInstance, allowedHosts: readonly string[]): void {
   const allowed = allowedHosts.map((name) => name.toLowerCase());
   const names = new Set(["localhost", ...allowed.map(withoutPort)]);
   const origins = new Set(allowed.flatMap(originsOf));

@@ -2,12 +2,12 @@
 export type {
   ConnectWorker,
   ConsoleContext,
-  NodeInside,
+  NodeInternals,
+  RemoteStorageInfo,
   SchemaReader,
-  SegmentInside,
+  SegmentInfo,
+  SharedContext,
   SignedIn,
-  StoredInside,
-  Surroundings,
   TablesCatalog,
 } from "./context.ts";
 export { feeds } from "./live/index.ts";

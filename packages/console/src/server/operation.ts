@@ -4,7 +4,7 @@
  */
 import type { Static, TSchema } from "typebox";
 import type { ConsoleContext } from "./context.ts";
-import type { Needs } from "./failure.ts";
+import type { RequiredPermissions } from "./failure.ts";
 
 interface Operation<Input extends TSchema, Output> {
   /** A read-only console refuses all operations that write. */
@@ -13,8 +13,8 @@ interface Operation<Input extends TSchema, Output> {
   hasSecrets?(input: Static<Input>): boolean;
   readonly input: Input;
   /** The permissions that the operation needs, for error messages. */
-  needs?(input: Static<Input>): Needs;
-  answer(context: ConsoleContext, input: Static<Input>): Promise<Output>;
+  needs?(input: Static<Input>): RequiredPermissions;
+  handle(context: ConsoleContext, input: Static<Input>): Promise<Output>;
 }
 
 /**
@@ -25,8 +25,8 @@ export interface AnyOperation {
   readonly access: "read" | "write";
   hasSecrets?(input: never): boolean;
   readonly input: TSchema;
-  needs?(input: never): Needs;
-  answer(context: ConsoleContext, input: never): Promise<unknown>;
+  needs?(input: never): RequiredPermissions;
+  handle(context: ConsoleContext, input: never): Promise<unknown>;
 }
 
 /** Lets the compiler infer the types of an operation. */

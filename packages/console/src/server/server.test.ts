@@ -29,15 +29,15 @@ async function serve(options: { readonly isReadOnly?: boolean; readonly allowedH
     port,
     ask: (headers: OutgoingHttpHeaders, { method = "GET", path = "/", body = "" } = {}) =>
       new Promise<IncomingMessage>((resolve, reject) => {
-        const asked = request({ port, host: "127.0.0.1", method, path, headers, agent: false }, (response) =>
+        const requested = request({ port, host: "127.0.0.1", method, path, headers, agent: false }, (response) =>
           resolve(response.resume()),
         );
-        asked.on("upgrade", (response, socket) => {
+        requested.on("upgrade", (response, socket) => {
           socket.destroy();
           resolve(response);
         });
-        asked.on("error", reject);
-        asked.end(body);
+        requested.on("error", reject);
+        requested.end(body);
       }),
     [Symbol.asyncDispose]: async () => {
       await server.close();
@@ -122,8 +122,8 @@ test("a WebSocket is accepted only from the console's own origin, and a rejected
       { path: "/live" },
     );
   assert.equal((await follow("http://localhost")).statusCode, 101);
-  const answer = await follow("http://localhost:3000");
-  assert.equal(answer.statusCode, refused);
+  const response = await follow("http://localhost:3000");
+  assert.equal(response.statusCode, refused);
   // Closing the server at the end of the test waits for each connection.
 });
 
@@ -152,15 +152,15 @@ test("every response has a Content-Security-Policy that forbids foreign scripts"
 test("a body that is too large is refused before it is read", async () => {
   await using console = await serve();
   const headers = { host: "localhost", origin: "http://localhost", ...json, "content-length": 17 * 1024 * 1024 };
-  const answer = console.ask(headers, write);
-  assert.equal((await answer).statusCode, 413);
+  const response = console.ask(headers, write);
+  assert.equal((await response).statusCode, 413);
 });
 
 test("a read-only console rejects every write operation, whatever its input", async () => {
   await using console = await serve({ isReadOnly: true });
   const headers = { host: "localhost", origin: "http://localhost", ...json };
   for (const [name, { access }] of Object.entries(operations)) {
-    const answer = await console.ask(headers, { method: "POST", path: `/api/${name}`, body: '"no input"' });
-    assert.equal(answer.statusCode, access === "write" ? refused : letThrough, name);
+    const response = await console.ask(headers, { method: "POST", path: `/api/${name}`, body: '"no input"' });
+    assert.equal(response.statusCode, access === "write" ? refused : letThrough, name);
   }
 });

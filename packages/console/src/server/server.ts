@@ -9,11 +9,11 @@ import fastifyStatic from "@fastify/static";
 import fastifyWebsocket from "@fastify/websocket";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import { serveCluster } from "./cluster-routes.ts";
-import type { ConsoleContext, Surroundings } from "./context.ts";
-import { guard } from "./guard.ts";
+import type { ConsoleContext, SharedContext } from "./context.ts";
+import { originGuard } from "./guard.ts";
 import { engineScript } from "./offline-introduction.ts";
-import { everybodysSession, requireSession } from "./sign-in/access.ts";
-import { type People, Sessions } from "./sign-in/sessions.ts";
+import { requireSession, sharedSession } from "./sign-in/access.ts";
+import { type Authenticator, Sessions } from "./sign-in/sessions.ts";
 import { serveSignIn } from "./sign-in/sign-in-routes.ts";
 
 /** Enough for a produced record with the brokers' default size limit, in base64. */
@@ -44,7 +44,7 @@ interface PageOptions {
   /** Host names of the console besides `localhost` and IP addresses, with a port if a proxy uses one. */
   readonly allowedHosts?: readonly string[];
   /** Creates the server for HTTPS. */
-  readonly createServer?: ((answer: RequestListener) => Server) | undefined;
+  readonly createServer?: ((response: RequestListener) => Server) | undefined;
 }
 
 /** All users share one login. */
@@ -54,8 +54,8 @@ interface OneLogin {
 
 /** Each user signs in. */
 interface OwnLogins {
-  readonly people: People;
-  readonly surroundings: Surroundings;
+  readonly people: Authenticator;
+  readonly surroundings: SharedContext;
 }
 
 export type ConsoleServerOptions = PageOptions & (OneLogin | OwnLogins);
@@ -75,12 +75,12 @@ export async function createConsoleServer(options: ConsoleServerOptions): Promis
   });
   // Registered before the guard, because it closes the sockets of rejected WebSockets.
   await server.register(fastifyWebsocket, { options: { maxPayload: 1024 * 1024 } });
-  guard(server, allowedHosts);
+  originGuard(server, allowedHosts);
   const sessions = "people" in options ? new Sessions(options.people, options.surroundings) : options.context;
   const { clusters } = "people" in options ? options.surroundings : options.context;
   serveSignIn(server, sessions instanceof Sessions ? sessions : undefined, clusters);
   await server.register(async (inside) => {
-    serveCluster(inside, sessions instanceof Sessions ? requireSession(inside, sessions) : everybodysSession(sessions));
+    serveCluster(inside, sessions instanceof Sessions ? requireSession(inside, sessions) : sharedSession(sessions));
   });
   // One route for each file, because the URL of a view may have characters that are invalid in a file name.
   await server.register(fastifyStatic, { root: pagesDirectory, wildcard: false, index: false });

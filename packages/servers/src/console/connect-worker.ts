@@ -15,7 +15,7 @@ import {
   workersOf,
 } from "@samsa/commands/connect-service";
 import { type ConnectError, hasSecretName, isReference, type ListedPlugin, type Validation } from "@samsa/connect";
-import type { ConnectWorker, Surroundings } from "@samsa/console/server";
+import type { ConnectWorker, SharedContext } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
 import { allRights, type Right, type Rights, rightsOf } from "../connect-server/rights.ts";
 import { visibleTo } from "../connect-server/viewer-responses.ts";
@@ -46,7 +46,7 @@ const requests: Readonly<Record<Action, readonly [method: string, path: string]>
 export function connectWorkers(
   { url: written, tls }: ConnectOfPage,
   signsIn: boolean,
-): Pick<Surroundings, "connect" | "connectFor"> {
+): Pick<SharedContext, "connect" | "connectFor"> {
   const url = serverUrl(written);
   if (url === null) throw new StartError("The address of the Connect worker is invalid. Write http://localhost:8083");
   const accessOf = accessTo(url, tls);

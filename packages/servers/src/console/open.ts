@@ -1,7 +1,7 @@
 /** Opens the console of a node. The node accepts the connections and passes them to this process. */
 import type { Socket } from "node:net";
 import { Kafka, type KafkaOptions } from "@samsa/client";
-import type { NodeInside } from "@samsa/console/server";
+import type { NodeInternals } from "@samsa/console/server";
 import { clusterLogin } from "../http-security/cluster-login.ts";
 import type { NodeChannel, OpenServer, ServerContext } from "../server-setup/setup.ts";
 import { watchPaths } from "../watching/watch-paths.ts";
@@ -65,7 +65,7 @@ export async function open(context: ServerContext, { isReadOnly }: ConsoleSettin
   return { close: async () => {} };
 }
 
-function insideOf(node: NodeChannel): NodeInside {
+function insideOf(node: NodeChannel): NodeInternals {
   const pending = new Map<number, (partitions: Iterable<readonly [number, never]>) => void>();
   let lastId = 0;
   node.onMessage((message: ToPage) => {

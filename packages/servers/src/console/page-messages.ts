@@ -1,5 +1,5 @@
 /** The messages between a node and the process that serves its console. */
-import type { SegmentInside, StoredInside } from "@samsa/console/server";
+import type { RemoteStorageInfo, SegmentInfo } from "@samsa/console/server";
 
 export type ToPage =
   /** Sent together with a browser's connection. `head`: the bytes already read from it, in base64. */
@@ -11,9 +11,9 @@ export type ToPage =
 /** The number of records that members of a share group are working on. */
 export type AcquiredRecords = readonly [partition: number, records: number];
 
-export type PartitionSegments = readonly [partition: number, segments: readonly SegmentInside[]];
+export type PartitionSegments = readonly [partition: number, segments: readonly SegmentInfo[]];
 
-export type StoredPartition = readonly [partition: number, stored: StoredInside];
+export type StoredPartition = readonly [partition: number, stored: RemoteStorageInfo];
 
 export type ToNode =
   | { readonly kind: "segments" | "stored"; readonly id: number; readonly topic: string }

@@ -3,7 +3,7 @@
  * user.
  */
 import type { Kafka } from "@samsa/client";
-import { createConsoleServer, type NodeInside, type Surroundings } from "@samsa/console/server";
+import { createConsoleServer, type NodeInternals, type SharedContext } from "@samsa/console/server";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import type { LogIn } from "../http-security/cluster-login.ts";
 import { httpsServer } from "../http-security/https-server.ts";
@@ -22,7 +22,7 @@ export interface PageServerOptions {
   readonly bootstrapServers: string;
   /** The certificate for HTTPS; undefined for HTTP. */
   readonly certificate: ServerCertificate | undefined;
-  readonly inside: NodeInside | undefined;
+  readonly inside: NodeInternals | undefined;
   readonly isReadOnly: boolean;
   /** Undefined without a schema registry. */
   readonly registry?: RegistryOfPage | undefined;
@@ -32,7 +32,7 @@ export interface PageServerOptions {
   readonly tables?: TablesOfPage | undefined;
   readonly pagesDirectory: string;
   readonly allowedHosts: readonly string[];
-  readonly clusters?: Surroundings["clusters"];
+  readonly clusters?: SharedContext["clusters"];
   readonly loginFile?: string | undefined;
 }
 

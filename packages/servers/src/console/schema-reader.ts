@@ -1,7 +1,7 @@
 /** Lets the console decode keys and values by their schemas. */
 import { KafkaError, type RecordOrigin } from "@samsa/client";
 import { forwardedFor, type Voucher } from "@samsa/client/connections";
-import type { SchemaReader, SignedIn, Surroundings } from "@samsa/console/server";
+import type { SchemaReader, SharedContext, SignedIn } from "@samsa/console/server";
 import { createRealWorld, silentLogger, type TlsOptions } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
@@ -25,7 +25,7 @@ export interface RegistryOfPage {
 export function schemaReaders(
   { url, tls, voucher }: RegistryOfPage,
   signsIn: boolean,
-): Pick<Surroundings, "schemas" | "schemasFor"> {
+): Pick<SharedContext, "schemas" | "schemasFor"> {
   const options = { url, logger: silentLogger, ...(tls === undefined ? {} : { tls }) };
   const { urls } = registrySettings(options, silentLogger);
   const isSafe = urls.every(({ protocol, hostname }) => protocol === "https:" || isLoopback(hostname));

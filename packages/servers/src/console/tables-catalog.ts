@@ -2,7 +2,7 @@
 import { StartError } from "@samsa/commands/calling";
 import { serverUrl } from "@samsa/commands/connect-service";
 import { NoTablesServer, TablesRefusal, TablesService } from "@samsa/commands/tables-service";
-import type { SignedIn, Surroundings, TablesCatalog } from "@samsa/console/server";
+import type { SharedContext, SignedIn, TablesCatalog } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
 import { accessTo } from "../http-security/access-to.ts";
 
@@ -20,7 +20,7 @@ export interface TablesOfPage {
 export function tablesCatalogs(
   { url: written, tls, address, isListening = () => true }: TablesOfPage,
   signsIn: boolean,
-): Pick<Surroundings, "tables" | "tablesFor"> {
+): Pick<SharedContext, "tables" | "tablesFor"> {
   const url = serverUrl(written);
   if (url === null) throw new StartError("The address of the tables' catalog is invalid. Write http://localhost:8181");
   const accessOf = accessTo(url, tls);

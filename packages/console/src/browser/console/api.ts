@@ -6,11 +6,11 @@ import type { Static } from "typebox";
 import type { Failure } from "../../server/failure.ts";
 import type { Feeds } from "../../server/live/index.ts";
 import type { Operations } from "../../server/operations/index.ts";
-import type { SignInAnswer, Visitor } from "../../server/sign-in/sign-in-routes.ts";
+import type { CurrentUser, SignInResponse } from "../../server/sign-in/sign-in-routes.ts";
 import { root } from "./root.ts";
 
-export type Input<Name extends keyof Operations> = Static<Operations[Name]["input"]>;
-export type Answer<Name extends keyof Operations> = Awaited<ReturnType<Operations[Name]["answer"]>>;
+export type ApiInput<Name extends keyof Operations> = Static<Operations[Name]["input"]>;
+export type ApiResult<Name extends keyof Operations> = Awaited<ReturnType<Operations[Name]["handle"]>>;
 export type FeedInput<Name extends keyof Feeds> = Static<Feeds[Name]["input"]>;
 export type FeedState<Name extends keyof Feeds> = Parameters<Parameters<Feeds[Name]["run"]>[2]>[0];
 
@@ -20,28 +20,28 @@ export class RefusedError extends Error {
   /** The `samsa` command that solves the problem, if there is one. */
   readonly cure: readonly string[] | undefined;
 
-  constructor({ code, message, cure }: Failure) {
+  constructor({ code, message, cure: hint }: Failure) {
     super(message);
     this.code = code;
-    this.cure = cure;
+    this.cure = hint;
   }
 }
 
-export function ask<Name extends keyof Operations>(
+export function callApi<Name extends keyof Operations>(
   name: Name,
-  input: Input<Name>,
+  input: ApiInput<Name>,
   signal?: AbortSignal,
-): Promise<Answer<Name>> {
+): Promise<ApiResult<Name>> {
   return post(name, input, signal);
 }
 
-export function askVisitor(): Promise<Visitor> {
+export function fetchCurrentUser(): Promise<CurrentUser> {
   return post("visitor", {});
 }
 
 /** Returns why the login was refused; null if it succeeded. */
 export async function signIn(name: string, password: string): Promise<string | null> {
-  const { refusal } = await post<SignInAnswer>("signIn", { name, password });
+  const { refusal } = await post<SignInResponse>("signIn", { name, password });
   return refusal;
 }
 
@@ -62,7 +62,7 @@ async function post<Result>(name: string, input: object, signal?: AbortSignal): 
       message: "The console's server does not respond. Is it still running?",
     });
   });
-  const answer = (await response.json()) as { result: Result; error?: Failure & { message?: string } };
-  if (!response.ok) throw new RefusedError(answer.error ?? { code: "REFUSED", message: response.statusText });
-  return answer.result;
+  const result = (await response.json()) as { result: Result; error?: Failure & { message?: string } };
+  if (!response.ok) throw new RefusedError(result.error ?? { code: "REFUSED", message: response.statusText });
+  return result.result;
 }

@@ -19,7 +19,7 @@ import { TopicsPage } from "./pages/topics/topics-page.tsx";
 import { ClusterChoice } from "./parts/cluster-choice.tsx";
 import { useConsole } from "./parts/cluster-command.tsx";
 import { root } from "./root.ts";
-import { VisitorName } from "./sign-in/visitor-name.tsx";
+import { CurrentUserName } from "./sign-in/current-user-name.tsx";
 
 const places = [
   { path: "/", name: "Overview" },
@@ -63,7 +63,7 @@ export function App({ userName, clusters }: AppProps) {
           {shown?.bootstrapServers}
           {shown?.isReadOnly && " · read-only"}
         </p>
-        {userName !== null && <VisitorName name={userName} />}
+        {userName !== null && <CurrentUserName name={userName} />}
       </header>
       <main id="view" tabIndex={-1}>
         <Switch>

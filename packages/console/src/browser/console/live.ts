@@ -2,7 +2,7 @@
 import { useEffect, useState } from "react";
 import type { Failure } from "../../server/failure.ts";
 import type { Feeds } from "../../server/live/index.ts";
-import { askVisitor, type FeedInput, type FeedState, RefusedError } from "./api.ts";
+import { type FeedInput, type FeedState, fetchCurrentUser, RefusedError } from "./api.ts";
 import { root } from "./root.ts";
 
 interface Follower {
@@ -14,7 +14,7 @@ interface Follower {
   failed(error: RefusedError): void;
 }
 
-export interface Following {
+export interface FeedSubscription {
   /** Ends the server's work. Its last states still arrive. */
   stop(): void;
   close(): void;
@@ -22,17 +22,17 @@ export interface Following {
 
 const reconnectMs = 1000;
 
-const noAnswer = "The console's server does not respond. Retrying …";
+const noResponse = "The console's server does not respond. Retrying …";
 
 /** Returns why the WebSocket fails: if the server answers other requests, a proxy is blocking it. */
 async function reasonForSilence(): Promise<string> {
-  const answers = await askVisitor().then(
+  const responses = await fetchCurrentUser().then(
     () => true,
     () => false,
   );
-  return answers
+  return responses
     ? "The console's server responds, but a proxy does not forward WebSockets. It must forward the headers Host, Upgrade and Connection."
-    : noAnswer;
+    : noResponse;
 }
 
 class LiveConnection {
@@ -40,7 +40,7 @@ class LiveConnection {
   #socket: WebSocket | undefined;
   #lastId = 0;
 
-  follow(follower: Follower): Following {
+  follow(follower: Follower): FeedSubscription {
     const id = ++this.#lastId;
     this.#followers.set(id, follower);
     if (this.#socket === undefined) this.#connect();
@@ -68,7 +68,7 @@ class LiveConnection {
     };
     socket.onmessage = ({ data }) => this.#take(JSON.parse(data as string));
     socket.onclose = async () => {
-      const lost = { code: "NO_SERVER", message: wasOpen ? noAnswer : await reasonForSilence() };
+      const lost = { code: "NO_SERVER", message: wasOpen ? noResponse : await reasonForSilence() };
       for (const [id, { failed, isOnce }] of this.#followers) {
         failed(new RefusedError(lost));
         if (isOnce) this.#followers.delete(id);
@@ -102,19 +102,19 @@ const connection = new LiveConnection();
  * Opens a feed for work that ends by itself or is stopped, and calls `taken` with every state. After a failure it is not
  * repeated.
  */
-export function followWork<Name extends keyof Feeds>(
+export function followJob<Name extends keyof Feeds>(
   name: Name,
   input: FeedInput<Name>,
   taken: (state: FeedState<Name>) => void,
   failed: (error: RefusedError) => void,
-): Following {
+): FeedSubscription {
   return connection.follow({
     ...{ feed: name, input, isOnce: true, failed },
     taken: (state) => taken(state as FeedState<Name>),
   });
 }
 
-export interface Followed<State> {
+export interface FeedResult<State> {
   readonly state: State | undefined;
   readonly error: RefusedError | undefined;
 }
@@ -123,8 +123,8 @@ export interface Followed<State> {
 export function useFeed<Name extends keyof Feeds>(
   name: Name,
   input: FeedInput<Name> | undefined,
-): Followed<FeedState<Name>> {
-  const [followed, setFollowed] = useState<Followed<FeedState<Name>>>({ state: undefined, error: undefined });
+): FeedResult<FeedState<Name>> {
+  const [followed, setFollowed] = useState<FeedResult<FeedState<Name>>>({ state: undefined, error: undefined });
   const key = JSON.stringify(input);
   useEffect(() => {
     if (key === undefined) return;

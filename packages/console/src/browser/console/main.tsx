@@ -6,14 +6,14 @@ import { Router } from "wouter";
 import "../look/look.css";
 import { RefusedError } from "./api.ts";
 import { root } from "./root.ts";
-import { Door, visitorKey } from "./sign-in/door.tsx";
+import { SignInGate, currentUserKey } from "./sign-in/sign-in-gate.tsx";
 
 const queries = new QueryClient({
   queryCache: new QueryCache({
     // If the session has expired, the user signs in again, and the view is kept.
     onError(error) {
       if (error instanceof RefusedError && error.code === "NOT_SIGNED_IN")
-        void queries.invalidateQueries({ queryKey: visitorKey });
+        void queries.invalidateQueries({ queryKey: currentUserKey });
     },
   }),
   defaultOptions: { queries: { retry: false, refetchOnWindowFocus: false, staleTime: 2000 } },
@@ -25,7 +25,7 @@ if (place !== null)
     <StrictMode>
       <QueryClientProvider client={queries}>
         <Router base={root}>
-          <Door />
+          <SignInGate />
         </Router>
       </QueryClientProvider>
     </StrictMode>,

@@ -1,5 +1,5 @@
 /** The page's client of the engine. The worker answers requests in order. */
-import type { Answer, Asked } from "../../engine/index.ts";
+import type { EngineRequest, EngineResponse } from "../../engine/index.ts";
 import type { FromEngine } from "./engine-worker.ts";
 
 /** The offline version embeds the engine in the page, because browsers do not load workers from files. */
@@ -13,7 +13,7 @@ const script =
 
 export class EngineClient {
   readonly #worker = new Worker(script);
-  readonly #waiting: PromiseWithResolvers<Answer>[] = [];
+  readonly #waiting: PromiseWithResolvers<EngineResponse>[] = [];
 
   constructor() {
     this.#worker.addEventListener("message", ({ data }: MessageEvent<FromEngine>) => {
@@ -26,11 +26,11 @@ export class EngineClient {
     });
   }
 
-  ask(asked: Asked): Promise<Answer> {
-    const answer = Promise.withResolvers<Answer>();
-    this.#waiting.push(answer);
+  ask(asked: EngineRequest): Promise<EngineResponse> {
+    const response = Promise.withResolvers<EngineResponse>();
+    this.#waiting.push(response);
     this.#worker.postMessage(asked);
-    return answer.promise;
+    return response.promise;
   }
 
   close(): void {

@@ -1,16 +1,16 @@
 /** The worker that runs a figure's engine. It processes one request at a time, in order. */
-import { type Answer, type Asked, Session } from "../../engine/index.ts";
+import { type EngineRequest, type EngineResponse, Session } from "../../engine/index.ts";
 
-export type FromEngine = { readonly answer: Answer } | { readonly problem: string };
+export type FromEngine = { readonly answer: EngineResponse } | { readonly problem: string };
 
 const session = new Session();
 let last: Promise<void> = Promise.resolve();
 
-self.addEventListener("message", ({ data }: MessageEvent<Asked>) => {
+self.addEventListener("message", ({ data }: MessageEvent<EngineRequest>) => {
   last = last.then(async () => self.postMessage(await answered(data)));
 });
 
-async function answered(asked: Asked): Promise<FromEngine> {
+async function answered(asked: EngineRequest): Promise<FromEngine> {
   try {
     return { answer: await session.answer(asked) };
   } catch (error) {

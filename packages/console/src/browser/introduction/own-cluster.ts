@@ -2,7 +2,7 @@
  * `<samsa-own-cluster>`: the end of the last chapter. The user writes a record into the cluster of the console that
  * serves the page, and finds it there. Without a server, the text in the page's HTML stays.
  */
-import { ask, RefusedError } from "../console/api.ts";
+import { callApi, RefusedError } from "../console/api.ts";
 import { root } from "../console/root.ts";
 import { element } from "./element.ts";
 import { isOffline } from "./engine-client.ts";
@@ -21,9 +21,9 @@ export class OwnClusterElement extends HTMLElement {
 
   async #open(): Promise<void> {
     try {
-      const { bootstrapServers, isReadOnly } = await ask("describeConsole", {});
+      const { bootstrapServers, isReadOnly } = await callApi("describeConsole", {});
       // The page's own text stays until the cluster answers.
-      await ask("describeCluster", {});
+      await callApi("describeCluster", {});
       this.replaceChildren(...(isReadOnly ? readOnly(bootstrapServers) : this.#form(bootstrapServers)));
     } catch (error) {
       // The page's own text says how to start a cluster.
@@ -55,9 +55,9 @@ export class OwnClusterElement extends HTMLElement {
     write.disabled = true;
     try {
       // A topic that exists is refused, and used.
-      await ask("createTopic", { name: topic, configs: {} });
+      await callApi("createTopic", { name: topic, configs: {} });
       const value = btoa(String.fromCharCode(...new TextEncoder().encode(word)));
-      const { partition, offset } = await ask("produceRecord", { topic, key: null, value, headers: [] });
+      const { partition, offset } = await callApi("produceRecord", { topic, key: null, value, headers: [] });
       const command = `npx samsa consume ${topic} --group ${group} --from-beginning --bootstrap-server ${bootstrapServers}`;
       this.#answer.replaceChildren(
         element(

@@ -2,7 +2,7 @@
  * `<samsa-own-disk>`: the experiment of chapter 2 on the machine of the Samsa node that serves the page. Hidden if
  * there is no such node.
  */
-import { type Answer, ask } from "../console/api.ts";
+import { type ApiResult, callApi } from "../console/api.ts";
 import { button, element } from "./element.ts";
 import { isOffline } from "./engine-client.ts";
 
@@ -10,7 +10,7 @@ export class OwnDiskElement extends HTMLElement {
   readonly #answer = element("div", { role: "status" });
 
   async connectedCallback(): Promise<void> {
-    if (isOffline || !(await ask("canMeasureDisk", {}).catch(() => false))) return;
+    if (isOffline || !(await callApi("canMeasureDisk", {}).catch(() => false))) return;
     const measure = button("Measure this machine’s disk", () => void this.#measure(measure));
     this.replaceChildren(
       element("h2", {}, "And on your own machine?"),
@@ -29,7 +29,7 @@ export class OwnDiskElement extends HTMLElement {
     measure.disabled = true;
     this.#answer.replaceChildren("Measuring …");
     try {
-      this.#answer.replaceChildren(shown(await ask("measureDisk", {})));
+      this.#answer.replaceChildren(shown(await callApi("measureDisk", {})));
     } catch (error) {
       this.#answer.replaceChildren(Error.isError(error) ? error.message : String(error));
     }
@@ -37,7 +37,7 @@ export class OwnDiskElement extends HTMLElement {
   }
 }
 
-function shown(times: Answer<"measureDisk">): HTMLElement {
+function shown(times: ApiResult<"measureDisk">): HTMLElement {
   const { writeInOrderMs, writeAtRandomMs, readInOrderMs, readAtRandomMs } = times;
   const rows = [
     ["Write", writeInOrderMs, writeAtRandomMs],

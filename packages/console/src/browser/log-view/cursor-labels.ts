@@ -1,7 +1,7 @@
 /** Places the labels of cursors below a log. Cursors whose labels would overlap share one. */
 import type { ShownCursor } from "./shown-log.ts";
 
-export interface CursorPlace {
+export interface CursorPosition {
   readonly cursor: ShownCursor;
   /** Pixels from the left edge of the log. */
   readonly place: number;
@@ -21,7 +21,7 @@ const framePixels = 14;
 const namesMax = 2;
 
 /** Omits the notes if more labels fit without them. */
-export function labelsOf(places: readonly CursorPlace[], width: number): CursorLabel[] {
+export function labelsOf(places: readonly CursorPosition[], width: number): CursorLabel[] {
   const labels = joined(places, width);
   if (labels.length === places.length) return labels;
   const short = joined(
@@ -31,8 +31,8 @@ export function labelsOf(places: readonly CursorPlace[], width: number): CursorL
   return short.length > labels.length ? short : labels;
 }
 
-function joined(places: readonly CursorPlace[], width: number): CursorLabel[] {
-  const groups: CursorPlace[][] = [];
+function joined(places: readonly CursorPosition[], width: number): CursorLabel[] {
+  const groups: CursorPosition[][] = [];
   for (const place of places.toSorted((a, b) => a.place - b.place)) {
     let last = [place];
     for (let before = groups.at(-1); before !== undefined; before = groups.at(-1)) {
@@ -45,7 +45,7 @@ function joined(places: readonly CursorPlace[], width: number): CursorLabel[] {
   return groups.map((group) => labelOf(group, width));
 }
 
-function labelOf(group: readonly CursorPlace[], width: number): CursorLabel {
+function labelOf(group: readonly CursorPosition[], width: number): CursorLabel {
   // Sorted by name, so a label does not change when one cursor overtakes another.
   const cursors = group.map(({ cursor }) => cursor).toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const text = textOf(cursors);

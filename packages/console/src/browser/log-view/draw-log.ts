@@ -1,6 +1,6 @@
 /** Draws a log as a strip on a canvas: single records if they fit, or else its segment files. */
 import { kindColor, type Palette } from "./palette.ts";
-import { firstOffset, pixelsPerRecord, placeOf, type Scale } from "./scale.ts";
+import { firstOffset, offsetToX, pixelsPerRecord, type Scale } from "./scale.ts";
 import type { ShownLog } from "./shown-log.ts";
 
 export interface Box {
@@ -178,7 +178,7 @@ class Strip {
 
 function drawCursors(context: Context, { log, end }: DrawnLog, scale: Scale, box: Box, palette: Palette): void {
   for (const { offset, kind } of log.cursors ?? []) {
-    const place = placeOf(Math.min(offset, end), scale, { start: log.start, end });
+    const place = offsetToX(Math.min(offset, end), scale, { start: log.start, end });
     const left = box.left + Math.min(scale.width, Math.max(0, place));
     context.fillStyle = palette.ink;
     context.fillRect(left - 1, box.top - 2, 2, box.height + 4);

@@ -1,10 +1,10 @@
 /** Draws the overlays of the logs: the record under the pointer, and the line of a point in time. */
 import type { Box, DrawnLog } from "./draw-log.ts";
-import { pixelsPerRecord, placeOf, type Scale } from "./scale.ts";
+import { offsetToX, pixelsPerRecord, type Scale } from "./scale.ts";
 
 /** The position of a record in its strip. */
 export function recordBox(offset: number, { log, end }: DrawnLog, scale: Scale): { left: number; width: number } {
-  const left = placeOf(offset, scale, { start: log.start, end });
+  const left = offsetToX(offset, scale, { start: log.start, end });
   return { left, width: Math.max(2, pixelsPerRecord(scale)) };
 }
 
@@ -19,8 +19,8 @@ export function drawPointed(
   context.strokeRect(strip.left + record.left, strip.top - 1, record.width, strip.height + 2);
 }
 
-export function momentPlace({ log, end }: DrawnLog, scale: Scale): number {
-  const place = placeOf(log.moment ?? end, scale, { start: log.start, end });
+export function timeMarkerX({ log, end }: DrawnLog, scale: Scale): number {
+  const place = offsetToX(log.moment ?? end, scale, { start: log.start, end });
   return Math.min(scale.width, Math.max(0, place));
 }
 

@@ -1,7 +1,7 @@
 /** One log of a view: its name, the space for its strip, its cursor labels, and its facts. */
 import { type CursorLabel, dotsMax, labelsOf } from "./cursor-labels.ts";
 import type { Arrival, DrawnLog } from "./draw-log.ts";
-import { placeOf, type Scale } from "./scale.ts";
+import { offsetToX, type Scale } from "./scale.ts";
 import type { ShownCursor, ShownLog } from "./shown-log.ts";
 
 /** How long new records are highlighted. */
@@ -78,7 +78,7 @@ export class LogRow {
     const { start, cursors = [] } = this.#log;
     const places = cursors.map((cursor) => ({
       cursor,
-      place: Math.min(scale.width, Math.max(0, placeOf(Math.min(cursor.offset, end), scale, { start, end }))),
+      place: Math.min(scale.width, Math.max(0, offsetToX(Math.min(cursor.offset, end), scale, { start, end }))),
     }));
     const labels = labelsOf(places, scale.width);
     // Elements are only replaced if their texts change, so a label can be clicked while its log moves.

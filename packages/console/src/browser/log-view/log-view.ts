@@ -15,12 +15,12 @@
  */
 import "./log-view.css";
 import { type Box, type DrawnLog, drawLog } from "./draw-log.ts";
-import { drawMoment, drawPointed, momentPlace, recordBox } from "./draw-marks.ts";
+import { drawMoment, drawPointed, recordBox, timeMarkerX } from "./draw-marks.ts";
 import { LogRow } from "./log-row.ts";
 import { Colors } from "./palette.ts";
 import { offsetAt, type Scale, spanOf } from "./scale.ts";
 import type { ShownLog } from "./shown-log.ts";
-import { type PointedRecord, steered } from "./steering.ts";
+import { moveByKey, type PointedRecord } from "./steering.ts";
 
 export interface LogViewOptions {
   /** See `Scale`. `end` by default. */
@@ -153,7 +153,7 @@ export class LogView {
       if (row.log.id === this.#pointed?.log.id)
         drawPointed(context, box, recordBox(this.#pointed.offset, log, scale), this.#colors.palette.ink);
       if (rows.length <= labelledLogsMax) row.placeLabels(scale, log.end);
-      if (log.log.moment !== undefined) places.push({ ...box, left: box.left + momentPlace(log, scale) });
+      if (log.log.moment !== undefined) places.push({ ...box, left: box.left + timeMarkerX(log, scale) });
     }
     drawMoment(context, places, this.#colors.palette["log-fresh"]);
   }
@@ -192,7 +192,7 @@ export class LogView {
     if (event.key === "Enter" && this.#pointed !== undefined) this.onPick?.(this.#pointed.log, this.#pointed.offset);
     else {
       const logs = rows.map(({ log }) => log);
-      const next = steered(logs, this.#pointed, event, this.#options.span ?? spanOf(logs));
+      const next = moveByKey(logs, this.#pointed, event, this.#options.span ?? spanOf(logs));
       if (next === undefined) return;
       this.#rows.get(next.log.id)?.element.scrollIntoView({ block: "nearest" });
       this.#point(next);

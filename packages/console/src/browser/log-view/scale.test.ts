@@ -1,30 +1,30 @@
 /** Positions of offsets for logs of any length. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { firstOffset, offsetAt, pixelsPerRecord, placeOf, type Scale, spanOf } from "./scale.ts";
+import { firstOffset, offsetAt, offsetToX, pixelsPerRecord, type Scale, spanOf } from "./scale.ts";
 
 const whole: Scale = { span: 100, width: 500, align: "end" };
 
 test("right-aligned logs draw the same lag at the same x position", () => {
   const far = { start: 1_000_000, end: 1_000_010 };
   const long = { start: 0, end: 100 };
-  assert.equal(placeOf(far.end, whole, far), 500);
-  assert.equal(placeOf(far.end - 4, whole, far), placeOf(long.end - 4, whole, long));
-  assert.equal(placeOf(far.start, whole, far), 450);
-  assert.equal(placeOf(long.start, whole, long), 0);
+  assert.equal(offsetToX(far.end, whole, far), 500);
+  assert.equal(offsetToX(far.end - 4, whole, far), offsetToX(long.end - 4, whole, long));
+  assert.equal(offsetToX(far.start, whole, far), 450);
+  assert.equal(offsetToX(long.start, whole, long), 0);
 });
 
 test("a left-aligned log scrolls only when the view is full", () => {
   const scale: Scale = { span: 10, width: 100, align: "start" };
   assert.equal(firstOffset(scale, { start: 3, end: 8 }), 3);
-  assert.equal(placeOf(3, scale, { start: 3, end: 8 }), 0);
-  assert.equal(placeOf(8, scale, { start: 0, end: 12 }), 60);
+  assert.equal(offsetToX(3, scale, { start: 3, end: 8 }), 0);
+  assert.equal(offsetToX(8, scale, { start: 0, end: 12 }), 60);
 });
 
 test("an x position maps to the offset of the record drawn there", () => {
   const log = { start: 40, end: 60 };
   for (const offset of [40, 41, 59]) {
-    const middle = placeOf(offset, whole, log) + pixelsPerRecord(whole) / 2;
+    const middle = offsetToX(offset, whole, log) + pixelsPerRecord(whole) / 2;
     assert.equal(offsetAt(middle, whole, log), offset);
   }
   assert.equal(offsetAt(0, whole, log), undefined);

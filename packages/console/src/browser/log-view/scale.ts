@@ -29,7 +29,7 @@ export function firstOffset({ span, align }: Scale, { start, end }: Ends): numbe
 }
 
 /** The distance from the left edge, in pixels. It may be outside of the view. */
-export function placeOf(offset: number, scale: Scale, ends: Ends): number {
+export function offsetToX(offset: number, scale: Scale, ends: Ends): number {
   return (offset - firstOffset(scale, ends)) * pixelsPerRecord(scale);
 }
 

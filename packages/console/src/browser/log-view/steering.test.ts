@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ShownLog } from "./shown-log.ts";
-import { type PointedRecord, steered } from "./steering.ts";
+import { moveByKey, type PointedRecord } from "./steering.ts";
 
 const logOf = (id: string, start: number, end: number): ShownLog => ({ id, name: id, start, end, sentence: "" });
 const logs = [logOf("a", 0, 100), logOf("empty", 5, 5), logOf("b", 1000, 1010)];
@@ -10,7 +10,7 @@ const logs = [logOf("a", 0, 100), logOf("empty", 5, 5), logOf("b", 1000, 1010)];
 function press(...keys: string[]): (string | number)[] {
   let pointed: PointedRecord | undefined;
   for (const key of keys)
-    pointed = steered(logs, pointed, { key: key.replace("+", ""), shiftKey: key.startsWith("+") }, 200) ?? pointed;
+    pointed = moveByKey(logs, pointed, { key: key.replace("+", ""), shiftKey: key.startsWith("+") }, 200) ?? pointed;
   return pointed === undefined ? [] : [pointed.log.id, pointed.offset];
 }
 

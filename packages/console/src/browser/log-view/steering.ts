@@ -16,7 +16,7 @@ interface KeyPressed {
 }
 
 /** Returns undefined if the key does not move the cursor. The first key selects the newest record of the first log. */
-export function steered(
+export function moveByKey(
   logs: readonly ShownLog[],
   pointed: PointedRecord | undefined,
   { key, shiftKey }: KeyPressed,

@@ -3,7 +3,7 @@
  * not, once a clock is wrong.
  */
 import type { Chapter } from "../chapter.ts";
-import { inTurn } from "../in-turn.ts";
+import { serializeActions } from "../serialize-actions.ts";
 import { ValueReader } from "../value-reader.ts";
 
 const topic = "chat";
@@ -33,7 +33,7 @@ export const clocksChapter: Chapter<ClocksState> = {
     await adasKafka.admin().topics.create([{ name: topic, partitions: 1 }]);
     const [adasEar, bensEar] = ["ada", "ben"].map((host) => new ValueReader(stage, { host, topic }));
     let [said, benAheadMs] = [0, 0];
-    let answeredAtMs = 0;
+    let respondedAtMs = 0;
     /** A question has an earlier time than the answer before it. */
     let isTimeWrong = false;
     await exchange();
@@ -43,12 +43,12 @@ export const clocksChapter: Chapter<ClocksState> = {
 
     /** Ben answers each question that he reads, and Ada continues when she has read the answer. */
     async function exchange(): Promise<void> {
-      const [question, answer] = talks[said++ % talks.length] ?? talks[0];
-      if (clock.nowMs() < answeredAtMs) isTimeWrong = true;
+      const [question, response] = talks[said++ % talks.length] ?? talks[0];
+      if (clock.nowMs() < respondedAtMs) isTimeWrong = true;
       const asked = await ada.send(topic, { key: "Ada", value: question });
       await bensEar?.hasRead(asked.offset + 1);
-      answeredAtMs = stage.simulation.world("ben").clock.nowMs();
-      const answered = await ben.send(topic, { key: "Ben", value: answer });
+      respondedAtMs = stage.simulation.world("ben").clock.nowMs();
+      const answered = await ben.send(topic, { key: "Ben", value: response });
       await adasEar?.hasRead(answered.offset + 1);
     }
 
@@ -97,6 +97,6 @@ export const clocksChapter: Chapter<ClocksState> = {
       );
     }
 
-    return { actions: inTurn({ talk, setAhead, find }), state: () => ({ startedAt, benAheadMs }) };
+    return { actions: serializeActions({ talk, setAhead, find }), state: () => ({ startedAt, benAheadMs }) };
   },
 };

@@ -3,7 +3,7 @@
  * bookkeeping. When Ada's computer crashes, the result depends on what came first: the work or the commit.
  */
 import type { Chapter } from "../chapter.ts";
-import { inTurn } from "../in-turn.ts";
+import { serializeActions } from "../serialize-actions.ts";
 import { type Order, OrderReader } from "./order-reader.ts";
 
 const topic = "orders";
@@ -173,7 +173,7 @@ export const consumersChapter: Chapter<ConsumersState> = {
     }
 
     return {
-      actions: inTurn({ work: workOnce, book, crashAfterCommit, crashBeforeCommit, crashBeforeWork }),
+      actions: serializeActions({ work: workOnce, book, crashAfterCommit, crashBeforeCommit, crashBeforeWork }),
       state: () => ({ committed, inHand, isAdaRunning, made: [...made], booked }),
     };
   },

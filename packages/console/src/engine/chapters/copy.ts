@@ -4,7 +4,7 @@
  */
 import { text } from "@samsa/client";
 import type { Chapter } from "../chapter.ts";
-import { inTurn } from "../in-turn.ts";
+import { serializeActions } from "../serialize-actions.ts";
 import { readCommand } from "../value-commands.ts";
 import { ValueReader } from "../value-reader.ts";
 
@@ -14,16 +14,16 @@ const begun = ["+5", "×2", "−3", "×3", "−1", "+4"];
 const entryMs = 80;
 
 /** The state of a system, and the next offset that it reads. */
-export interface Knowledge {
+export interface ReplicatedState {
   readonly value: number;
   readonly next: number;
 }
 
 export interface CopyState {
-  readonly old: Knowledge;
-  readonly new: Knowledge | undefined;
+  readonly old: ReplicatedState;
+  readonly new: ReplicatedState | undefined;
   /** The last snapshot. */
-  readonly copy: Knowledge | undefined;
+  readonly copy: ReplicatedState | undefined;
   /** The offset from which the new system replayed the log. */
   readonly start: number | undefined;
 }
@@ -43,7 +43,7 @@ export const copyChapter: Chapter<CopyState> = {
     );
     const old = new ValueReader(stage, { host: "old", topic });
     const oldProducer = stage.client("old").producer();
-    let copied: Knowledge | undefined;
+    let copied: ReplicatedState | undefined;
     let start: number | undefined;
     let fresh: ValueReader | undefined;
     await old.hasRead(begun.length);
@@ -68,7 +68,7 @@ export const copyChapter: Chapter<CopyState> = {
     }
 
     /** The snapshot is sent through the cluster, too. */
-    async function receive(offset: number): Promise<Knowledge> {
+    async function receive(offset: number): Promise<ReplicatedState> {
       // The client is closed after its consumer. Closing both at once would give an order that differs between engines.
       await using kafka = stage.client("new");
       for await (const record of kafka.consumer({
@@ -113,7 +113,7 @@ export const copyChapter: Chapter<CopyState> = {
     }
 
     return {
-      actions: inTurn({ copy, append, replay }),
+      actions: serializeActions({ copy, append, replay }),
       state: () => ({
         old: knowledgeOf(old),
         new: fresh === undefined ? copied : knowledgeOf(fresh),
@@ -124,7 +124,7 @@ export const copyChapter: Chapter<CopyState> = {
   },
 };
 
-const knowledgeOf = ({ value, next }: ValueReader): Knowledge => ({ value, next });
+const knowledgeOf = ({ value, next }: ValueReader): ReplicatedState => ({ value, next });
 
 function explanationOf(next: number, start: number, value: number, wanted: number): string {
   if (start === next) return `Both have V = ${value}, and both read every new entry from now on.`;

@@ -4,7 +4,7 @@
  */
 import type { Chapter } from "../chapter.ts";
 import type { Explanation } from "../frame.ts";
-import { inTurn } from "../in-turn.ts";
+import { serializeActions } from "../serialize-actions.ts";
 import type { Stage } from "../stage.ts";
 import type { Cook } from "./cook.ts";
 import { bookkeeper, cooks, type FinishedOrder, partitions, Restaurant, topic } from "./restaurant.ts";
@@ -56,7 +56,7 @@ export const groupsChapter: Chapter<GroupsState> = {
     );
     const frozen = new Set<string>();
     return {
-      actions: inTurn({
+      actions: serializeActions({
         order: () => order(stage, restaurant),
         again: () => again(stage, restaurant),
         kill: () => kill(stage, restaurant),

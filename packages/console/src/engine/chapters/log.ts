@@ -5,7 +5,7 @@
 import { hostOf } from "@samsa/broker/simulated";
 import { type Kafka, text } from "@samsa/client";
 import type { Chapter } from "../chapter.ts";
-import { inTurn } from "../in-turn.ts";
+import { serializeActions } from "../serialize-actions.ts";
 import { servedRequests } from "../served-requests.ts";
 import { valuePosition } from "../shown-records.ts";
 import type { Stage } from "../stage.ts";
@@ -142,7 +142,7 @@ export const logChapter: Chapter<LogState> = {
     }
 
     return {
-      actions: inTurn({ append, change, flip, restart, swap }),
+      actions: serializeActions({ append, change, flip, restart, swap }),
       state: () => ({ value: reader.value, copied }),
     };
   },

@@ -6,7 +6,7 @@
 import { text } from "@samsa/client";
 import { sleep } from "@samsa/env";
 import type { Chapter } from "../chapter.ts";
-import { inTurn } from "../in-turn.ts";
+import { serializeActions } from "../serialize-actions.ts";
 import type { Stage } from "../stage.ts";
 
 const topic = "lamps";
@@ -39,7 +39,7 @@ export const partitionsChapter: Chapter<PartitionsState> = {
     const house = new House(stage);
     await house.begin();
     return {
-      actions: inTurn({
+      actions: serializeActions({
         switch: (lamp) => house.switch(lamp),
         read: (count) => house.read(count),
         grow: () => house.grow(),

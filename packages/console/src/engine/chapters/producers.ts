@@ -4,7 +4,7 @@
  * number.
  */
 import type { Chapter } from "../chapter.ts";
-import { inTurn } from "../in-turn.ts";
+import { serializeActions } from "../serialize-actions.ts";
 
 const topic = "orders";
 const menu = ["tea", "soup", "rice", "cake", "stew", "bread", "toast", "salad"];
@@ -113,6 +113,6 @@ export const producersChapter: Chapter<ProducersState> = {
       isCut = false;
     }
 
-    return { actions: inTurn({ send, sendMany, lose }), state: () => ({ doubles: [...doubles], isCut }) };
+    return { actions: serializeActions({ send, sendMany, lose }), state: () => ({ doubles: [...doubles], isCut }) };
   },
 };

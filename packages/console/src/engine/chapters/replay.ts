@@ -3,7 +3,7 @@
  * log later and gets the same value, until a command depends on something local: a random number or the time.
  */
 import type { Chapter } from "../chapter.ts";
-import { inTurn } from "../in-turn.ts";
+import { serializeActions } from "../serialize-actions.ts";
 import type { Stage } from "../stage.ts";
 import { follow } from "../value-commands.ts";
 import { ValueReader } from "../value-reader.ts";
@@ -103,7 +103,7 @@ export const replayChapter: Chapter<ReplayState> = {
     }
 
     return {
-      actions: inTurn({ look, replay, append }),
+      actions: serializeActions({ look, replay, append }),
       state: () => ({ ada: [...ada.values], ben: ben && [...ben.values], lookedAt }),
     };
   },

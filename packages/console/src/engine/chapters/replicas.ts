@@ -4,7 +4,7 @@
  */
 import { clientPort, hostOf } from "@samsa/broker/simulated";
 import type { Chapter } from "../chapter.ts";
-import { inTurn } from "../in-turn.ts";
+import { serializeActions } from "../serialize-actions.ts";
 import type { Stage } from "../stage.ts";
 import { wordCharactersMax } from "../value-commands.ts";
 import { Copies } from "./copies.ts";
@@ -44,7 +44,7 @@ export const replicasChapter: Chapter<ReplicasState> = {
     const scene = new Scene(stage);
     await scene.begin();
     return {
-      actions: inTurn({
+      actions: serializeActions({
         write: (word) => scene.write(word),
         stop: (count) => scene.stop(count),
         start: () => scene.start(),

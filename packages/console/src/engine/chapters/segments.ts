@@ -3,7 +3,7 @@
  * compacted to the last entry of each key. A consumer that stays away too long misses deleted entries.
  */
 import type { Chapter } from "../chapter.ts";
-import { inTurn } from "../in-turn.ts";
+import { serializeActions } from "../serialize-actions.ts";
 import type { Stage } from "../stage.ts";
 import { checkMs, Diary, diary, homes, type LogFile, unseenHost } from "./diary.ts";
 
@@ -49,7 +49,7 @@ export const segmentsChapter: Chapter<SegmentsState> = {
         return work();
       };
     return {
-      actions: inTurn({
+      actions: serializeActions({
         write: about(diary, () => write(stage, kept)),
         leave: about(diary, () => leave(stage, kept)),
         compact: about(homes, () => compact(stage, kept)),

@@ -29,33 +29,33 @@ const allowed = { ...orders, patternType: "LITERAL", host: "*", operation: "READ
 
 test("a SCRAM user is added, listed and removed", async () => {
   const { context } = running;
-  assert.deepEqual(await setPassword.answer(context, { name: "alice", password: "secret" }), []);
-  const [alice, ...others] = await listUsers.answer(context, {});
+  assert.deepEqual(await setPassword.handle(context, { name: "alice", password: "secret" }), []);
+  const [alice, ...others] = await listUsers.handle(context, {});
   assert.deepEqual([alice, others], [{ name: "alice", mechanisms: ["SCRAM-SHA-256", "SCRAM-SHA-512"] }, []]);
-  assert.deepEqual(await removeUser.answer(context, { name: "alice" }), []);
-  assert.deepEqual(await listUsers.answer(context, {}), []);
-  assert.equal((await removeUser.answer(context, { name: "alice" })).length, 1);
+  assert.deepEqual(await removeUser.handle(context, { name: "alice" }), []);
+  assert.deepEqual(await listUsers.handle(context, {}), []);
+  assert.equal((await removeUser.handle(context, { name: "alice" })).length, 1);
 });
 
 test("the permission check names the ACL that decides", async () => {
   const { context } = running;
-  const ask = (principal: string) => explainAccess.answer(context, { ...orders, operation: "READ", principal });
+  const ask = (principal: string) => explainAccess.handle(context, { ...orders, operation: "READ", principal });
   assert.deepEqual(await ask("User:alice"), { isAllowed: false, because: "no-rule", rule: null, elsewhere: [] });
   const rule = { ...allowed, principal: "User:alice" };
-  assert.deepEqual(await addRules.answer(context, { rules: [rule] }), []);
-  assert.deepEqual(await listRules.answer(context, {}), [rule]);
+  assert.deepEqual(await addRules.handle(context, { rules: [rule] }), []);
+  assert.deepEqual(await listRules.handle(context, {}), [rule]);
   assert.deepEqual(await ask("User:alice"), { isAllowed: true, because: "rule", rule, elsewhere: [] });
   assert.equal((await ask("User:ben")).because, "no-rule-allows");
   const denied = { ...rule, host: "10.0.0.1", permissionType: "DENY" } as const;
-  assert.deepEqual(await addRules.answer(context, { rules: [denied] }), []);
+  assert.deepEqual(await addRules.handle(context, { rules: [denied] }), []);
   assert.deepEqual((await ask("User:alice")).elsewhere, [{ host: "10.0.0.1", isAllowed: false, rule: denied }]);
-  for (const each of [rule, denied]) assert.deepEqual(await removeRule.answer(context, { rule: each }), []);
-  assert.deepEqual(await listRules.answer(context, {}), []);
+  for (const each of [rule, denied]) assert.deepEqual(await removeRule.handle(context, { rule: each }), []);
+  assert.deepEqual(await listRules.handle(context, {}), []);
 });
 
 test("without an authorizer, the permission check allows everything", async () => {
   await using open = await startConsoleNode();
   const question = { ...orders, operation: "READ", principal: "User:alice" } as const;
-  assert.equal((await explainAccess.answer(open.context, question)).because, "no-authorizer");
-  assert.equal(await listRules.answer(open.context, {}), null);
+  assert.equal((await explainAccess.handle(open.context, question)).because, "no-authorizer");
+  assert.equal(await listRules.handle(open.context, {}), null);
 });

@@ -33,27 +33,27 @@ export function healthOf(topics: readonly SeenTopic[], live: readonly number[]):
       else if (inSyncReplicas.length < replicas.length) behind.push({ topic, partition });
     }
   const gone = [...missing].toSorted((a, b) => a - b);
-  const reason = gone.length === 0 ? "" : `${brokersInWords(gone)} offline. `;
+  const reason = gone.length === 0 ? "" : `${formatBrokers(gone)} offline. `;
   if (leaderless.length > 0)
     return {
       state: "bad",
-      sentence: `${reason}${partitionsInWords(leaderless)} no leader, and cannot be read or written.`,
+      sentence: `${reason}${formatPartitions(leaderless)} no leader, and cannot be read or written.`,
     };
   if (behind.length > 0)
     return {
       state: "warn",
-      sentence: `${reason}${partitionsInWords(behind)} out-of-sync replicas.`,
+      sentence: `${reason}${formatPartitions(behind)} out-of-sync replicas.`,
     };
   if (gone.length > 0) return { state: "warn", sentence: reason.trim() };
   const brokers = live.length === 1 ? "The broker is" : `All ${live.length} brokers are`;
   return { state: "good", sentence: `${brokers} online. All partitions are in sync.` };
 }
 
-function brokersInWords(ids: readonly number[]): string {
+function formatBrokers(ids: readonly number[]): string {
   return ids.length === 1 ? `Broker ${ids[0]} is` : `Brokers ${ids.slice(0, -1).join(", ")} and ${ids.at(-1)} are`;
 }
 
-function partitionsInWords(found: readonly Found[]): string {
+function formatPartitions(found: readonly Found[]): string {
   const [first] = found;
   const name = `${first?.topic} ${first?.partition}`;
   if (found.length === 1) return `Partition ${name} has`;

@@ -22,23 +22,23 @@ after(() => running?.[Symbol.asyncDispose]());
 
 test("a single node is described with its controller, replicas and log directories", async () => {
   const { context, node } = running;
-  const { leaderId, replicas } = await describeQuorum.answer(context, {});
+  const { leaderId, replicas } = await describeQuorum.handle(context, {});
   assert.equal(leaderId, 1);
   assert.deepEqual(
     replicas.map(({ id, role, lag }) => ({ id, role, lag })),
     [{ id: 1, role: "leader", lag: 0 }],
   );
-  const [orders, ...others] = await describeReplicas.answer(context, { topics: ["orders", "gone"] });
+  const [orders, ...others] = await describeReplicas.handle(context, { topics: ["orders", "gone"] });
   assert.deepEqual(others, []);
   assert.deepEqual(orders?.partitions[1], { partition: 1, leader: 1, replicas: [1], inSyncReplicas: [1] });
-  const { directories, missing } = await describeDirectories.answer(context, {});
+  const { directories, missing } = await describeDirectories.handle(context, {});
   assert.deepEqual(missing, []);
   assert.deepEqual(
     directories.map(({ broker, path }) => ({ broker, path })),
     [{ broker: 1, path: node.directory }],
   );
   assert((directories[0]?.volume?.totalBytes ?? 0) > (directories[0]?.volume?.usableBytes ?? 0));
-  assert.deepEqual(await listReassignments.answer(context, {}), []);
+  assert.deepEqual(await listReassignments.handle(context, {}), []);
 });
 
 test("an open transaction is listed until it ends", async () => {
@@ -46,35 +46,35 @@ test("an open transaction is listed until it ends", async () => {
   const producer = context.kafka.producer({ transactionalId: "billing" });
   await producer.transaction(async (transaction) => {
     await transaction.send("orders", { value: "paid", partition: 1 });
-    const { open, transactions } = await listOpenTransactions.answer(context, {});
+    const { open, transactions } = await listOpenTransactions.handle(context, {});
     assert.equal(open, 1);
     const [billing] = transactions;
     assert.deepEqual([billing?.transactionalId, billing?.state], ["billing", "Ongoing"]);
     assert.deepEqual(billing?.partitions, [{ topic: "orders", partition: 1 }]);
   });
   await producer.close();
-  assert.deepEqual((await listOpenTransactions.answer(context, {})).transactions, []);
+  assert.deepEqual((await listOpenTransactions.handle(context, {})).transactions, []);
 });
 
 test("a hanging transaction is found and aborted, and a healthy one is left alone", async () => {
   const { context, node } = running;
   await leaveTransactionOpen(node.port, "hung", Date.now() - hourMs);
-  const { hanging, missing } = await findHangingTransactions.answer(context, {});
+  const { hanging, missing } = await findHangingTransactions.handle(context, {});
   assert.deepEqual(missing, []);
   const place = { topic: "hung", partition: 0, startOffset: 0 };
   assert.deepEqual(
     hanging.map(({ topic, partition, startOffset, producerId }) => ({ topic, partition, startOffset, producerId })),
     [{ ...place, producerId: forgottenProducer }],
   );
-  assert.deepEqual(await abortTransaction.answer(context, place), []);
-  assert.deepEqual((await findHangingTransactions.answer(context, {})).hanging, []);
-  assert.match((await abortTransaction.answer(context, place))[0]?.message ?? "", /any more/);
+  assert.deepEqual(await abortTransaction.handle(context, place), []);
+  assert.deepEqual((await findHangingTransactions.handle(context, {})).hanging, []);
+  assert.match((await abortTransaction.handle(context, place))[0]?.message ?? "", /any more/);
 
   const producer = context.kafka.producer({ transactionalId: "slow" });
   await producer.transaction(async (transaction) => {
     const { offset } = await transaction.send("hung", { value: "in order", partition: 0, timestamp: 0 });
-    assert.deepEqual((await findHangingTransactions.answer(context, {})).hanging, []);
-    const refused = await abortTransaction.answer(context, { ...place, startOffset: Number(offset) });
+    assert.deepEqual((await findHangingTransactions.handle(context, {})).hanging, []);
+    const refused = await abortTransaction.handle(context, { ...place, startOffset: Number(offset) });
     assert.match(refused[0]?.message ?? "", /is not hanging/);
   });
   await producer.close();

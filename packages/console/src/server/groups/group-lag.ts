@@ -1,7 +1,7 @@
 /** The lag of a group: in records as Kafka's tools count it, and the partition with the most. */
 import { type Admin, type KafkaError as ClientError, KafkaError, type TopicPartition } from "@samsa/client";
-import { sentenceOf } from "../failure.ts";
-import { isNone } from "./describe-any-group.ts";
+import { errorMessageOf } from "../failure.ts";
+import { isNoShareGroupError } from "./describe-any-group.ts";
 
 export interface WorstPartition {
   readonly topic: string;
@@ -30,14 +30,14 @@ export async function lagOfGroup(admin: Admin, name: string): Promise<GroupLag> 
     return sumOfLags(name, offsets.length > 0 ? offsets : await shareOffsets(admin, name));
   } catch (error) {
     if (!KafkaError.is(error)) throw error;
-    return { name, lag: null, worst: null, trouble: sentenceOf(error) };
+    return { name, lag: null, worst: null, trouble: errorMessageOf(error) };
   }
 }
 
 /** Share groups have no committed offsets, but a state of their own. Returns nothing for other groups. */
 async function shareOffsets(admin: Admin, name: string): Promise<readonly PartitionLag[]> {
   return admin.shareGroups.offsets(name).catch((error: unknown) => {
-    if (isNone(error)) return [];
+    if (isNoShareGroupError(error)) return [];
     throw error;
   });
 }
@@ -50,5 +50,5 @@ export function sumOfLags(name: string, partitions: readonly PartitionLag[]): Gr
     if ((lag ?? 0) > (worst?.lag ?? 0)) worst = { topic, partition, lag: lag ?? 0 };
   }
   const failed = partitions.find(({ error }) => error)?.error;
-  return { name, lag: sum, worst, trouble: failed === undefined ? null : sentenceOf(failed) };
+  return { name, lag: sum, worst, trouble: failed === undefined ? null : errorMessageOf(failed) };
 }

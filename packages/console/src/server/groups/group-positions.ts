@@ -1,6 +1,6 @@
 /** The committed offset and the end offset of each partition that a group reads or has read, as in Kafka's tools. */
 import type { Admin, TopicPartition } from "@samsa/client";
-import { sentenceOf } from "../failure.ts";
+import { errorMessageOf } from "../failure.ts";
 
 export interface GroupPosition extends TopicPartition {
   /** The committed offset; null if there is none. In share groups, all records before it are finished. */
@@ -25,13 +25,13 @@ export async function positionsOf(
   return [
     ...committed.map(({ topic, partition, offset, endOffset = null, lag = null, error }) => ({
       ...{ topic, partition, offset, endOffset, lag },
-      trouble: error === undefined ? null : sentenceOf(error),
+      trouble: error === undefined ? null : errorMessageOf(error),
     })),
     ...ends
       .filter((end) => !known.has(nameOf(end)))
       .map(({ topic, partition, offset: endOffset = null, error }) => ({
         ...{ topic, partition, offset: null, endOffset, lag: null },
-        trouble: error === undefined ? null : sentenceOf(error),
+        trouble: error === undefined ? null : errorMessageOf(error),
       })),
   ];
 }
@@ -57,7 +57,7 @@ export async function sharePositionsOf(
       offset: start?.startOffset ?? null,
       endOffset: end?.offset ?? null,
       lag: start?.lag ?? null,
-      trouble: error === undefined ? null : sentenceOf(error),
+      trouble: error === undefined ? null : errorMessageOf(error),
     };
   });
 }

@@ -4,10 +4,10 @@
  */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
 import type { Clock } from "@samsa/env";
-import { sentenceOf } from "../failure.ts";
+import { errorMessageOf } from "../failure.ts";
 import { type GroupLag, sumOfLags } from "./group-lag.ts";
 import { sharePositionsOf } from "./group-positions.ts";
-import { type Outlook, outlookOf, Trend } from "./rates.ts";
+import { type LagForecast, lagForecastOf, Trend } from "./rates.ts";
 
 /** Groups that one look measures. */
 const groupsOfLookMax = 2000;
@@ -26,7 +26,7 @@ export interface LateGroup {
   /** How long the next record of the worst partition has been waiting; null if unknown. */
   readonly waitingMs: number | null;
   /** Null until there is enough data. */
-  readonly outlook: Outlook | null;
+  readonly outlook: LagForecast | null;
 }
 
 export interface LateGroups {
@@ -83,7 +83,7 @@ export class GroupWatch {
 
   async #look(): Promise<LateGroups> {
     const missing: string[] = [];
-    const onMissing = (error: KafkaError): void => void missing.push(sentenceOf(error));
+    const onMissing = (error: KafkaError): void => void missing.push(errorMessageOf(error));
     const groups = await this.#admin.groups.list({ onMissing });
     const names = new Set(groups.map(({ groupId }) => groupId));
     for (const name of this.#watched.keys()) if (!names.has(name)) this.#watched.delete(name);
@@ -135,24 +135,24 @@ export class GroupWatch {
     const behind = [...this.#watched.values()]
       .filter(({ lag: { lag } }) => (lag ?? 0) > 0)
       .toSorted((a, b) => (b.lag.lag ?? 0) - (a.lag.lag ?? 0));
-    const asked = behind.slice(0, lateMax * 2);
-    const waiting = await this.#waitingMs(asked);
-    const late = asked.flatMap(({ lag: { name, lag, worst }, trend }, index): LateGroup[] => {
+    const requested = behind.slice(0, lateMax * 2);
+    const waiting = await this.#waitingMs(requested);
+    const late = requested.flatMap(({ lag: { name, lag, worst }, trend }, index): LateGroup[] => {
       const waitingMs = waiting[index] ?? null;
       const { rates } = trend;
       const isRead = hasMembers.get(name) === true || (rates?.readPerSecond ?? 0) > 0;
-      const outlook = isRead ? outlookOf(lag ?? 0, waitingMs, rates) : ({ kind: "unread" } as const);
+      const outlook = isRead ? lagForecastOf(lag ?? 0, waitingMs, rates) : ({ kind: "unread" } as const);
       const isLate = !isRead || (outlook?.kind !== "keeps-up" && (waitingMs ?? 0) >= lateMs);
       return worst !== null && isLate ? [{ name, lag: lag ?? 0, worst, hasMembers: isRead, waitingMs, outlook }] : [];
     });
-    const others = behind.slice(asked.length).filter(({ lag: { name } }) => hasMembers.get(name) === false);
+    const others = behind.slice(requested.length).filter(({ lag: { name } }) => hasMembers.get(name) === false);
     return { late: late.slice(0, lateMax), more: Math.max(0, late.length - lateMax) + others.length };
   }
 
   /** How long the next record of each group's worst partition has been waiting. */
   async #waitingMs(groups: readonly Watched[]): Promise<(number | null)[]> {
     const places = groups.flatMap(({ next }) => next ?? []);
-    const answers = (await this.#admin.groups.waitingMs(places)).values();
-    return groups.map(({ next }) => (next === undefined ? null : (answers.next().value?.waitingMs ?? null)));
+    const responses = (await this.#admin.groups.waitingMs(places)).values();
+    return groups.map(({ next }) => (next === undefined ? null : (responses.next().value?.waitingMs ?? null)));
   }
 }

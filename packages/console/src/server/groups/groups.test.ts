@@ -48,13 +48,13 @@ function progressOf(group: string): Promise<GroupProgress> {
 
 test("groups are listed without their lag, which is measured for selected groups", async () => {
   const { context } = running;
-  const { groups, missing } = await listGroups.answer(context, {});
+  const { groups, missing } = await listGroups.handle(context, {});
   assert.deepEqual([groups, missing], [[{ name: "billing", type: "classic", state: "Empty" }], []]);
-  const [billing, gone] = await measureGroups.answer(context, { groups: ["billing", "gone"] });
+  const [billing, gone] = await measureGroups.handle(context, { groups: ["billing", "gone"] });
   const worst = { topic: "orders", partition: 0, lag: 5 };
   assert.deepEqual(billing, { name: "billing", members: 0, lag: 5, worst, trouble: null });
   assert.deepEqual([gone?.members, gone?.lag], [null, 0]);
-  const lags = await readGroupLags.answer(context, { groups: ["billing"] });
+  const lags = await readGroupLags.handle(context, { groups: ["billing"] });
   assert.deepEqual(lags, [{ name: "billing", lag: 5, worst, trouble: null }]);
 });
 
@@ -68,14 +68,14 @@ test("a group is shown with its members, including assigned partitions without c
     [1, null, 3, null],
   ]);
   const memberId = group?.members[0]?.memberId ?? "";
-  assert.deepEqual(await removeGroupMember.answer(running.context, { group: "reports", memberId }), []);
+  assert.deepEqual(await removeGroupMember.handle(running.context, { group: "reports", memberId }), []);
   await consumer.close();
   await assert.rejects(progressOf("nobody"), { code: "GROUP_ID_NOT_FOUND" });
 });
 
 test("an offset reset applies exactly the previewed offsets, and is refused for a group with members", async () => {
   const { context } = running;
-  const { planned } = await planReset.answer(context, { group: "billing", goal: { to: "earliest" } });
+  const { planned } = await planReset.handle(context, { group: "billing", goal: { to: "earliest" } });
   const offsets = planned.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
   assert.deepEqual(
     planned.map(({ current, offset }) => [current, offset]),
@@ -85,9 +85,9 @@ test("an offset reset applies exactly the previewed offsets, and is refused for 
     ],
   );
   const consumer = await startReader("billing");
-  await assert.rejects(resetGroup.answer(context, { group: "billing", offsets }), { code: "NON_EMPTY_GROUP" });
+  await assert.rejects(resetGroup.handle(context, { group: "billing", offsets }), { code: "NON_EMPTY_GROUP" });
   await consumer.close();
-  assert.deepEqual(await resetGroup.answer(context, { group: "billing", offsets }), []);
+  assert.deepEqual(await resetGroup.handle(context, { group: "billing", offsets }), []);
   const { partitions, outlook } = await progressOf("billing");
   assert.deepEqual([partitions.map(({ lag }) => lag), outlook], [[7, 3], { kind: "unread" }]);
   assert(partitions.every(({ waitingMs }) => waitingMs !== null && waitingMs > 0));
@@ -107,7 +107,7 @@ test("a share group is shown with its lag, members and record states", async () 
     if (taken === 4) break;
   }
   await consumer.flush();
-  const [measured] = await measureGroups.answer(context, { groups: ["jobs"] });
+  const [measured] = await measureGroups.handle(context, { groups: ["jobs"] });
   assert.deepEqual([measured?.members, measured?.lag], [1, 8]);
   const { group, partitions } = await progressOf("jobs");
   assert.deepEqual([group?.type, group?.members.length], ["share", 1]);
@@ -117,14 +117,14 @@ test("a share group is shown with its lag, members and record states", async () 
   );
   assert(partitions.some(({ shared }) => (shared?.redelivered ?? 0) > 0));
   await consumer.close();
-  const { planned } = await planReset.answer(context, { group: "jobs", goal: { to: "latest" } });
+  const { planned } = await planReset.handle(context, { group: "jobs", goal: { to: "latest" } });
   const offsets = planned.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
-  assert.deepEqual(await resetGroup.answer(context, { group: "jobs", offsets }), []);
-  assert.equal((await readGroupLags.answer(context, { groups: ["jobs"] }))[0]?.lag, 0);
+  assert.deepEqual(await resetGroup.handle(context, { group: "jobs", offsets }), []);
+  assert.equal((await readGroupLags.handle(context, { groups: ["jobs"] }))[0]?.lag, 0);
 });
 
 test("groups that have lag and no members, or are far behind, are found", async () => {
-  const { late, known, total, missing } = await findLateGroups.answer(running.context, {});
+  const { late, known, total, missing } = await findLateGroups.handle(running.context, {});
   const [billing, ...others] = late;
   assert.deepEqual([billing?.name, billing?.lag, billing?.hasMembers], ["billing", 10, false]);
   assert.deepEqual([others, missing, known], [[], [], total]);
@@ -133,9 +133,9 @@ test("groups that have lag and no members, or are far behind, are found", async 
 test("offsets and groups can be deleted, and a refusal includes the reason", async () => {
   const { context } = running;
   const partitions = [{ topic: "orders", partition: 1 }];
-  assert.deepEqual(await deleteGroupOffsets.answer(context, { group: "billing", partitions }), []);
+  assert.deepEqual(await deleteGroupOffsets.handle(context, { group: "billing", partitions }), []);
   assert.equal((await progressOf("billing")).partitions.length, 1);
-  assert.deepEqual(await deleteGroup.answer(context, { group: "billing" }), []);
-  const [refusal] = await deleteGroup.answer(context, { group: "billing" });
+  assert.deepEqual(await deleteGroup.handle(context, { group: "billing" }), []);
+  const [refusal] = await deleteGroup.handle(context, { group: "billing" });
   assert.match(refusal?.message ?? "", /GROUP_ID_NOT_FOUND/);
 });

@@ -1,7 +1,7 @@
 /** Rates over time, and the predicted lag of a group. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { outlookOf, ProgressRates } from "./rates.ts";
+import { lagForecastOf, ProgressRates } from "./rates.ts";
 
 const orders = { topic: "orders", partition: 0 };
 
@@ -39,7 +39,7 @@ test("a group that reads its partitions one after the other is reported as catch
     const positions = offsets.map((offset, partition) => ({ topic: "orders", partition, offset, endOffset: 6600 }));
     rates.add(seconds * 1000, positions);
   }
-  const outlook = outlookOf(lagOf(), 3_600_000, rates.whole);
+  const outlook = lagForecastOf(lagOf(), 3_600_000, rates.whole);
   assert(outlook?.kind === "catches-up");
   const expectedMs = (lagOf() / (500 / 40)) * 1000;
   assert(Math.abs(outlook.inMs / expectedMs - 1) < 0.1, `${outlook.inMs} and ${expectedMs}`);
@@ -47,9 +47,9 @@ test("a group that reads its partitions one after the other is reported as catch
 
 test("the lag forecast says whether and when a group catches up", () => {
   const of = (lag: number, readPerSecond: number, writtenPerSecond: number) =>
-    outlookOf(lag, 60_000, { readPerSecond, writtenPerSecond, stillForMs: 7000 });
-  assert.deepEqual(outlookOf(100, 2000, null), { kind: "keeps-up" });
-  assert.equal(outlookOf(100, 60_000, null), null);
+    lagForecastOf(lag, 60_000, { readPerSecond, writtenPerSecond, stillForMs: 7000 });
+  assert.deepEqual(lagForecastOf(100, 2000, null), { kind: "keeps-up" });
+  assert.equal(lagForecastOf(100, 60_000, null), null);
   assert.deepEqual(of(0, 0, 0), { kind: "caught-up" });
   assert.deepEqual(of(100, 30, 10), { kind: "catches-up", inMs: 5000 });
   assert.deepEqual(of(100, 10, 10), { kind: "keeps-up" });

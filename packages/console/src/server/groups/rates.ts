@@ -10,7 +10,7 @@ const sampleMs = 4000;
 /** In a shorter period, even a steady consumer may not have committed. */
 const whileMsMin = 6000;
 /** Groups that commit every few seconds always lag by this much, although they read everything immediately. */
-const usualWaitMs = 10_000;
+const defaultWaitMs = 10_000;
 /** Differences below this share of the write rate are treated as noise. */
 const sameShare = 0.05;
 
@@ -27,7 +27,7 @@ export interface Rates {
 }
 
 /** The expected development of a lag. */
-export type Outlook =
+export type LagForecast =
   /** `unread`: no active members. */
   | { readonly kind: "caught-up" | "keeps-up" | "falls-behind" | "unread" }
   | { readonly kind: "stands-still"; readonly forMs: number }
@@ -124,9 +124,9 @@ export class ProgressRates {
  * `waitingMs` is how long the next record has been waiting. Returns null if the result depends on rates that are
  * unknown.
  */
-export function outlookOf(lag: number, waitingMs: number | null, rates: Rates | null): Outlook | null {
+export function lagForecastOf(lag: number, waitingMs: number | null, rates: Rates | null): LagForecast | null {
   if (lag === 0) return { kind: "caught-up" };
-  if (waitingMs !== null && waitingMs < usualWaitMs) return { kind: "keeps-up" };
+  if (waitingMs !== null && waitingMs < defaultWaitMs) return { kind: "keeps-up" };
   if (rates === null) return null;
   const { readPerSecond, writtenPerSecond, stillForMs } = rates;
   if (readPerSecond === 0) return { kind: "stands-still", forMs: stillForMs };

@@ -50,12 +50,12 @@ export async function storedShareRecords(
   const topics = new Map(
     await Promise.all(names.map(async (name) => [name, (await cluster.topic(name, deadline)).id] as const)),
   );
-  const asked = partitions.map((each): Asked => ({ ...each, topicId: topics.get(each.topic) ?? "" }));
+  const requested = partitions.map((each): Asked => ({ ...each, topicId: topics.get(each.topic) ?? "" }));
   const keyOf = ({ topicId, partition }: Asked): string => `${groupId}:${topicId}:${partition}`;
   const { coordinators } = await cluster.send(
     "any",
     coordinatorApi,
-    () => ({ keyType: shareCoordinator, coordinatorKeys: asked.map(keyOf) }),
+    () => ({ keyType: shareCoordinator, coordinatorKeys: requested.map(keyOf) }),
     { deadline },
   );
   const brokers = new Map(
@@ -64,7 +64,7 @@ export async function storedShareRecords(
       return [key, nodeId];
     }),
   );
-  const byBroker = Map.groupBy(asked, (each) => brokers.get(keyOf(each)) ?? -1);
+  const byBroker = Map.groupBy(requested, (each) => brokers.get(keyOf(each)) ?? -1);
   const found = await Promise.all(
     Array.from(byBroker, ([broker, stored]) => recordsAt(cluster, broker, { groupId, stored }, deadline)),
   );
@@ -105,10 +105,10 @@ async function recordsAt(
   return states.results.flatMap(({ topicId, partitions }) =>
     partitions.map(({ partition, errorCode, stateBatches }) => {
       check(errorCode, "reading the state of the share group");
-      const count = (isWanted: (state: number, deliveries: number) => boolean): number =>
+      const count = (isRequested: (state: number, deliveries: number) => boolean): number =>
         stateBatches.reduce(
           (sum, { firstOffset, lastOffset, deliveryState, deliveryCount }) =>
-            isWanted(deliveryState, deliveryCount) ? sum + Number(lastOffset) - Number(firstOffset) + 1 : sum,
+            isRequested(deliveryState, deliveryCount) ? sum + Number(lastOffset) - Number(firstOffset) + 1 : sum,
           0,
         );
       const records: ShareRecords = {

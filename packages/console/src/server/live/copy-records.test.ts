@@ -33,7 +33,7 @@ const start = (partitions: number) => Array.from({ length: partitions }, (_, par
 
 async function recordsOf(topic: string, partitions: number) {
   const input = { topic, from: start(partitions), direction: "newer" as const, limit: 1000 };
-  const { records } = await readRecords.answer(running.context, input);
+  const { records } = await readRecords.handle(running.context, input);
   return records.map((record) => ({
     ...record,
     key: Buffer.from(record.key?.base64 ?? "", "base64").toString(),

@@ -3,9 +3,9 @@ import type { Clock } from "@samsa/env";
 
 const intervalMs = 1000;
 
-export async function everySecond(clock: Clock, signal: AbortSignal, ask: () => Promise<void>): Promise<void> {
+export async function everySecond(clock: Clock, signal: AbortSignal, poll: () => Promise<void>): Promise<void> {
   while (!signal.aborted) {
-    await ask();
+    await poll();
     await pause(clock, signal);
   }
 }

@@ -6,8 +6,8 @@ import { newestWithKey } from "../records/newest-with-key.ts";
 import { partitionsOf } from "../records/partitions-of.ts";
 import { prepareSchemas } from "../records/record-schemas.ts";
 import { type ShownRecord, shownRecord } from "../records/shown-record.ts";
+import { TimeSlicer } from "../records/time-slicer.ts";
 import { TopicReader } from "../records/topic-reader.ts";
-import { Turns } from "../records/turns.ts";
 
 export interface KeySearchState {
   /** The number of offsets that were searched, and of all offsets. */
@@ -31,7 +31,7 @@ export const findByKey = feed({
       reader: new TopicReader(context, { topic, isolation, signal }),
       key: Buffer.from(key, "base64"),
       partitions: await partitionsOf(context, topic),
-      turns: new Turns(context.clock),
+      turns: new TimeSlicer(context.clock),
       progress: (searched, total) => {
         state = { ...state, searched, total };
         push(state);

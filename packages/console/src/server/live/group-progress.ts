@@ -3,12 +3,12 @@ import { KafkaError, type TopicPartition } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
-import { sentenceOf } from "../failure.ts";
+import { errorMessageOf } from "../failure.ts";
 import { type AnyGroup, describeAnyGroup } from "../groups/describe-any-group.ts";
 import { type GroupPosition, positionsOf, sharePositionsOf } from "../groups/group-positions.ts";
-import { type Outlook, outlookOf, ProgressRates, type Rates } from "../groups/rates.ts";
+import { type LagForecast, lagForecastOf, ProgressRates, type Rates } from "../groups/rates.ts";
+import { RecordAges } from "../groups/record-ages.ts";
 import { type ShareRecords, storedShareRecords } from "../groups/share-records.ts";
-import { WaitingSince } from "../groups/waiting-since.ts";
 import { feed } from "../operation.ts";
 import { everySecond } from "./every-second.ts";
 
@@ -17,19 +17,19 @@ export interface PartitionProgress extends GroupPosition {
   readonly waitingMs: number | null;
   /** Null until there is enough data. */
   readonly rates: Rates | null;
-  readonly outlook: Outlook | null;
+  readonly outlook: LagForecast | null;
   /** Null for groups that are no share groups, and where the cluster does not say it. */
   readonly shared: ShareRecords | null;
 }
 
 export interface GroupProgress {
-  /** Null if the coordinator does not answer; `trouble` has the reason. */
+  /** Null if the coordinator does not respond; `trouble` has the reason. */
   readonly group: AnyGroup | null;
   readonly partitions: readonly PartitionProgress[];
   /** The rates over all partitions together; null until there is enough data. */
   readonly rates: Rates | null;
   /** The outlook of the group as a whole. */
-  readonly outlook: Outlook | null;
+  readonly outlook: LagForecast | null;
   readonly trouble: string | null;
 }
 
@@ -40,7 +40,7 @@ export const groupProgress = feed({
   async run(context, { group: name }, push: (state: GroupProgress) => void, signal) {
     const { admin, clock } = context;
     const rates = new ProgressRates();
-    const waiting = new WaitingSince(admin, clock);
+    const waiting = new RecordAges(admin, clock);
     const look = async (): Promise<GroupProgress> => {
       const group = await describeAnyGroup(admin, name);
       const read = group.members.flatMap(({ partitions }) => partitions);
@@ -83,7 +83,7 @@ export const groupProgress = feed({
       } catch (error) {
         // A coordinator may recover, but a deleted group does not come back.
         if (!KafkaError.is(error) || error.code === "GROUP_ID_NOT_FOUND") throw error;
-        push({ group: null, partitions: [], rates: null, outlook: null, trouble: sentenceOf(error) });
+        push({ group: null, partitions: [], rates: null, outlook: null, trouble: errorMessageOf(error) });
       }
     });
   },
@@ -91,8 +91,8 @@ export const groupProgress = feed({
 
 const partitionName = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
-function outlookFor(isRead: boolean, lag: number, waitingMs: number | null, rates: Rates | null): Outlook | null {
-  return isRead || lag === 0 ? outlookOf(lag, waitingMs, rates) : { kind: "unread" };
+function outlookFor(isRead: boolean, lag: number, waitingMs: number | null, rates: Rates | null): LagForecast | null {
+  return isRead || lag === 0 ? lagForecastOf(lag, waitingMs, rates) : { kind: "unread" };
 }
 
 /** Returns undefined if the cluster does not say it, for example because the user may not ask for it. */

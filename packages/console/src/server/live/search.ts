@@ -7,8 +7,8 @@ import { Type } from "typebox";
 import { feed } from "../operation.ts";
 import { isolationSchema } from "../operations/read-records.ts";
 import { type Position, positionSchema, type ShownRecord, shownRecord } from "../records/shown-record.ts";
+import { TimeSlicer } from "../records/time-slicer.ts";
 import { TopicReader } from "../records/topic-reader.ts";
-import { Turns } from "../records/turns.ts";
 import { queryOf, querySchema } from "../search/query.ts";
 import { newestMatches } from "../search/search-topic.ts";
 
@@ -41,7 +41,7 @@ export const search = feed({
   }),
   async run(context, input, push: (state: SearchState) => void, signal) {
     const query = queryOf(input, context);
-    const turns = new Turns(context.clock);
+    const turns = new TimeSlicer(context.clock);
     const reader = new TopicReader(context, { ...input, signal });
     const keep = (partition: number, record: RawRecord) => shownRecord(partition, record, context.schemas);
     const matches = await newestMatches(reader, input, { query, countMax: foundMax, turns, keep });

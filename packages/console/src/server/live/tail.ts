@@ -2,12 +2,12 @@
 import { Type } from "typebox";
 import { feed } from "../operation.ts";
 import { isolationSchema } from "../operations/read-records.ts";
-import { followRecords, joinNew, type NewRecords } from "../records/live-records.ts";
+import { followRecords, mergeNewRecords, type NewRecords } from "../records/live-records.ts";
 import { positionSchema } from "../records/shown-record.ts";
 
 export const tail = feed({
   input: Type.Object({ topic: Type.String(), from: Type.Array(positionSchema), isolation: isolationSchema }),
   run: (context, input, push: (state: NewRecords) => void, signal) =>
     followRecords(context, { ...input, signal }, push),
-  join: joinNew,
+  join: mergeNewRecords,
 });

@@ -96,9 +96,9 @@ test("the topic log feed of a missing topic fails at once", async () => {
 });
 
 test("the offsets of all partitions can be looked up for a past time", async () => {
-  assert.deepEqual(await topicTimes.answer(running.context, { topic: "orders" }), { oldest: 1005, newest: 1029 });
-  assert.equal(await topicTimes.answer(running.context, { topic: "empty" }), undefined);
-  const past = await offsetsAtTime.answer(running.context, { topic: "orders", times: [0, 1010, 1025, 5000] });
+  assert.deepEqual(await topicTimes.handle(running.context, { topic: "orders" }), { oldest: 1005, newest: 1029 });
+  assert.equal(await topicTimes.handle(running.context, { topic: "empty" }), undefined);
+  const past = await offsetsAtTime.handle(running.context, { topic: "orders", times: [0, 1010, 1025, 5000] });
   assert.deepEqual(
     past.map(({ offsets }) => offsets.map(({ offset }) => offset)),
     [

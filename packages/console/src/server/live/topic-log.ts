@@ -4,12 +4,12 @@
 import { KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { Type } from "typebox";
-import type { SegmentInside, StoredInside } from "../context.ts";
-import { sentenceOf } from "../failure.ts";
+import type { RemoteStorageInfo, SegmentInfo } from "../context.ts";
+import { errorMessageOf } from "../failure.ts";
 import { feed } from "../operation.ts";
 import { type PartitionEnds, partitionEnds } from "../topic-log/partition-ends.ts";
-import { isTiered, type StoredEnds, storedEnds } from "../topic-log/stored-ends.ts";
-import { type GroupsOnTopic, TopicCursors } from "../topic-log/topic-cursors.ts";
+import { isTiered, type TieredOffsets, tieredOffsets } from "../topic-log/tiered-offsets.ts";
+import { type GroupsOnTopic, TopicGroupOffsets } from "../topic-log/topic-group-offsets.ts";
 import { everySecond } from "./every-second.ts";
 
 /** A slower response would be outdated for a live view. */
@@ -17,9 +17,9 @@ const stepMsMax = 5000;
 
 export interface PartitionLog extends PartitionEnds {
   /** Only available if a Samsa node serves the page itself. */
-  readonly segments?: readonly SegmentInside[] | undefined;
+  readonly segments?: readonly SegmentInfo[] | undefined;
   /** Undefined unless the topic uses remote storage. Sizes and times are available like the segments. */
-  readonly stored?: (StoredEnds & Partial<StoredInside>) | undefined;
+  readonly stored?: (TieredOffsets & Partial<RemoteStorageInfo>) | undefined;
 }
 
 export interface TopicLog {
@@ -33,11 +33,11 @@ export const topicLog = feed({
   input: Type.Object({ topic: Type.String() }),
   async run({ admin, kafka, clock, inside }, { topic }, push: (state: TopicLog) => void, signal) {
     const { cluster } = kafka;
-    const cursors = new TopicCursors(cluster, topic);
+    const cursors = new TopicGroupOffsets(cluster, topic);
     let ends: readonly PartitionEnds[] = [];
-    let segments: ReadonlyMap<number, readonly SegmentInside[]> | undefined;
-    let stored: ReadonlyMap<number, StoredEnds & Partial<StoredInside>> = new Map();
-    const usesRemoteStorage = await isTiered(admin, topic).catch(unlessAnswered);
+    let segments: ReadonlyMap<number, readonly SegmentInfo[]> | undefined;
+    let stored: ReadonlyMap<number, TieredOffsets & Partial<RemoteStorageInfo>> = new Map();
+    const usesRemoteStorage = await isTiered(admin, topic).catch(unlessResponded);
     const show = (trouble?: string): void => {
       const partitions = ends.map((each) => {
         const copies = stored.get(each.partition);
@@ -46,20 +46,20 @@ export const topicLog = feed({
       push({ partitions, groups: cursors.groupsAt(ends), trouble });
     };
     await everySecond(clock, signal, async () => {
-      const answer = await admin.topics.describe([topic], { timeoutMs: stepMsMax }).catch((error: unknown) => {
+      const response = await admin.topics.describe([topic], { timeoutMs: stepMsMax }).catch((error: unknown) => {
         // Without earlier data, the error ends the feed. Otherwise the next request may succeed.
         if (ends.length === 0 || !KafkaError.is(error)) throw error;
-        show(sentenceOf(error));
+        show(errorMessageOf(error));
       });
-      if (!answer) return;
-      const [described] = answer;
+      if (!response) return;
+      const [described] = response;
       if (described?.partitions === undefined) throw described?.error;
       const numbers = described.partitions.map(({ partition }) => partition);
       // The log is sent before the groups, which take longer if there are many.
       const finding = cursors.step(numbers);
       const deadline = new Deadline(clock, stepMsMax, signal);
       const [copies, insides] = usesRemoteStorage
-        ? await Promise.all([storedEnds(cluster, topic, described.partitions, deadline), inside?.stored(topic)])
+        ? await Promise.all([tieredOffsets(cluster, topic, described.partitions, deadline), inside?.stored(topic)])
         : [];
       stored = new Map(Array.from(copies ?? [], ([at, found]) => [at, { ...found, ...insides?.get(at) }]));
       // Requested last, because the end of a log is never below that of its copies.
@@ -75,7 +75,7 @@ export const topicLog = feed({
 });
 
 /** The first step reports why no broker answers. */
-function unlessAnswered(error: unknown): boolean {
+function unlessResponded(error: unknown): boolean {
   if (!KafkaError.is(error)) throw error;
   return false;
 }

@@ -6,7 +6,7 @@ export const abortTransaction = operation({
   access: "write",
   input: Type.Object({ topic: Type.String(), partition: Type.Integer(), startOffset: Type.Integer() }),
   needs: () => ({ cluster: ["Alter"] }),
-  async answer({ admin }, { topic, partition, startOffset }): Promise<{ readonly message: string }[]> {
+  async handle({ admin }, { topic, partition, startOffset }): Promise<{ readonly message: string }[]> {
     const [found] = await admin.transactions.producers([{ topic, partition }]);
     if (found?.error !== undefined) throw found.error;
     const open = found?.producers.find(({ transactionStartOffset }) => transactionStartOffset === startOffset);

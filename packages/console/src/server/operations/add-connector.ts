@@ -1,5 +1,5 @@
 /** Creates a connector. One with the same name is never replaced. */
-import { hasPassword, newConnector, wantedConnector, workerOf } from "../connect-worker.ts";
+import { connectorFromInput, hasPassword, newConnector, workerOf } from "../connect-worker.ts";
 import { type Failure, failureOf } from "../failure.ts";
 import { operation } from "../operation.ts";
 
@@ -8,9 +8,9 @@ export const addConnector = operation({
   hasSecrets: hasPassword,
   input: newConnector,
   needs: () => ({ cluster: ["Alter"] }),
-  async answer(context, input): Promise<readonly Failure[]> {
+  async handle(context, input): Promise<readonly Failure[]> {
     try {
-      await workerOf(context).add(wantedConnector(input));
+      await workerOf(context).add(connectorFromInput(input));
       return [];
     } catch (error) {
       return [failureOf(error)];

@@ -7,6 +7,6 @@ export const addPartitions = operation({
   access: "write",
   input: Type.Object({ topic: Type.String(), partitions: Type.Integer({ minimum: 1 }) }),
   needs: ({ topic }) => ({ topic: ["Alter", topic] }),
-  answer: async ({ admin }, { topic, partitions }) =>
+  handle: async ({ admin }, { topic, partitions }) =>
     refusalsOf(await admin.topics.addPartitions([{ name: topic, partitions }])),
 });

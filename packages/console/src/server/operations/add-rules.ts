@@ -8,5 +8,5 @@ export const addRules = operation({
   access: "write",
   input: Type.Object({ rules }),
   needs: () => ({ cluster: ["Alter"] }),
-  answer: async ({ admin }, { rules: added }) => refusalsOf(await admin.acls.create(added)),
+  handle: async ({ admin }, { rules: added }) => refusalsOf(await admin.acls.create(added)),
 });

@@ -7,5 +7,5 @@ import { operation } from "../operation.ts";
 export const canMeasureDisk = operation({
   access: "read",
   input: Type.Object({}),
-  answer: async ({ inside, isReadOnly, kafka }) => inside !== undefined && !isReadOnly && mayAlterCluster(kafka),
+  handle: async ({ inside, isReadOnly, kafka }) => inside !== undefined && !isReadOnly && mayAlterCluster(kafka),
 });

@@ -11,7 +11,7 @@ export const changeConnector = operation({
     action: Type.Union([Type.Literal("resume"), Type.Literal("stop"), Type.Literal("restart"), Type.Literal("remove")]),
   }),
   needs: () => ({ cluster: ["Alter"] }),
-  async answer(context, { connector, action }): Promise<readonly Failure[]> {
+  async handle(context, { connector, action }): Promise<readonly Failure[]> {
     try {
       await workerOf(context).change(connector, action);
       return [];

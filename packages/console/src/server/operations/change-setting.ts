@@ -2,7 +2,7 @@
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
 import { refusalsOf } from "../refusals.ts";
-import { configNeeds, configResource } from "../topics/config-input.ts";
+import { configPermissions, configResource } from "../topics/config-input.ts";
 
 export const changeSetting = operation({
   access: "write",
@@ -12,8 +12,8 @@ export const changeSetting = operation({
     /** Null resets the setting. */
     value: Type.Union([Type.String(), Type.Null()]),
   }),
-  needs: (resource) => configNeeds(resource, "AlterConfigs"),
-  answer: async ({ admin }, { type, name, setting, value }) =>
+  needs: (resource) => configPermissions(resource, "AlterConfigs"),
+  handle: async ({ admin }, { type, name, setting, value }) =>
     refusalsOf(
       await admin.configs.alter([
         { type, name, ...(value === null ? { remove: [setting] } : { set: { [setting]: value } }) },

@@ -1,6 +1,6 @@
 /** The settings of a new or a changed connector, with what is wrong with them. To check them, the worker connects to what they name. */
 import { Type } from "typebox";
-import { editedConnector, hasPassword, wantedConnector, workerOf } from "../connect-worker.ts";
+import { connectorFromInput, editedConnector, hasPassword, workerOf } from "../connect-worker.ts";
 import { operation } from "../operation.ts";
 
 const input = Type.Object({
@@ -14,9 +14,9 @@ export const checkConnector = operation({
   hasSecrets: hasPassword,
   input,
   needs: () => ({ cluster: ["Alter"] }),
-  async answer(context, given) {
+  async handle(context, given) {
     const { kept } = given;
-    const wanted = { ...wantedConnector(given), ...(kept === undefined ? {} : { kept }) };
-    return { settings: await workerOf(context).check(wanted) };
+    const requested = { ...connectorFromInput(given), ...(kept === undefined ? {} : { kept }) };
+    return { settings: await workerOf(context).check(requested) };
   },
 });

@@ -1,11 +1,11 @@
 /** Says what is wrong with a filter, and where, before a search begins. */
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
-import { type FilterMistake, mistakeIn } from "../search/record-filter.ts";
+import { type FilterError, filterErrorIn } from "../search/record-filter.ts";
 
 export const checkFilter = operation({
   access: "read",
   input: Type.Object({ filter: Type.String({ minLength: 1, maxLength: 10_000 }) }),
   /** Null if the filter is valid. */
-  answer: async (_, { filter }): Promise<FilterMistake | null> => mistakeIn(filter) ?? null,
+  handle: async (_, { filter }): Promise<FilterError | null> => filterErrorIn(filter) ?? null,
 });

@@ -27,7 +27,7 @@ export const countLag = operation({
       { maxItems: partitionsMax },
     ),
   }),
-  async answer(context, { partitions }): Promise<CountedLag[]> {
+  async handle(context, { partitions }): Promise<CountedLag[]> {
     const lags: CountedLag[] = [];
     // Sequentially, because this is not urgent, and should not burden the brokers.
     for (const { topic, partition, from, to } of partitions) {

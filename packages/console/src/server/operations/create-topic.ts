@@ -12,5 +12,5 @@ export const createTopic = operation({
     configs: Type.Record(Type.String(), Type.String()),
   }),
   needs: ({ name }) => ({ topic: ["Create", name], cluster: ["Create"] }),
-  answer: async ({ admin }, topic) => refusalsOf(await admin.topics.create([topic])),
+  handle: async ({ admin }, topic) => refusalsOf(await admin.topics.create([topic])),
 });

@@ -11,7 +11,7 @@ export const deleteGroupOffsets = operation({
   access: "write",
   input: Type.Object({ group: Type.String(), partitions: partitionList }),
   needs: ({ group }) => ({ group: ["Delete", group] }),
-  async answer({ admin }, { group, partitions }) {
+  async handle({ admin }, { group, partitions }) {
     if (!(await isShareGroup(admin, group))) return refusalsOf(await admin.groups.deleteOffsets(group, partitions));
     // Share groups only forget whole topics.
     const topics = [...new Set(partitions.map(({ topic }) => topic))];

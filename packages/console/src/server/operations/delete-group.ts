@@ -7,5 +7,5 @@ export const deleteGroup = operation({
   access: "write",
   input: Type.Object({ group: Type.String() }),
   needs: ({ group }) => ({ group: ["Delete", group] }),
-  answer: async ({ admin }, { group }) => refusalsOf(await admin.groups.delete([group])),
+  handle: async ({ admin }, { group }) => refusalsOf(await admin.groups.delete([group])),
 });

@@ -7,5 +7,5 @@ export const deleteTopic = operation({
   access: "write",
   input: Type.Object({ topic: Type.String() }),
   needs: ({ topic }) => ({ topic: ["Delete", topic] }),
-  answer: async ({ admin }, { topic }) => refusalsOf(await admin.topics.delete([topic])),
+  handle: async ({ admin }, { topic }) => refusalsOf(await admin.topics.delete([topic])),
 });

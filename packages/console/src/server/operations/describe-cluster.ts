@@ -21,7 +21,7 @@ export interface ShownBroker {
 export const describeCluster = operation({
   access: "read",
   input: Type.Object({}),
-  async answer({ admin, clock }) {
+  async handle({ admin, clock }) {
     const changes = changesOf(admin, clock);
     const [registered, topics] = await Promise.all([registeredBrokers(admin), admin.topics.list()]);
     const live = idsOfLive(registered);

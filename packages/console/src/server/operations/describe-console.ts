@@ -6,7 +6,7 @@ export const describeConsole = operation({
   access: "read",
   input: Type.Object({}),
   /** Does not ask the cluster, which may be down. */
-  async answer({ bootstrapServers, isReadOnly, userName = null, loginFile = null, schemas, connect, tables }) {
+  async handle({ bootstrapServers, isReadOnly, userName = null, loginFile = null, schemas, connect, tables }) {
     return {
       ...{ bootstrapServers, isReadOnly, userName, loginFile },
       hasSchemas: schemas !== undefined,

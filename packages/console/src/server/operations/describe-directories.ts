@@ -1,6 +1,6 @@
 /** The log directories of the brokers, and the free space on their volumes. */
 import { Type } from "typebox";
-import { sentenceOf } from "../failure.ts";
+import { errorMessageOf } from "../failure.ts";
 import { operation } from "../operation.ts";
 import { describeDisks } from "../topics/disks.ts";
 
@@ -8,7 +8,7 @@ export const describeDirectories = operation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),
-  async answer({ admin }) {
+  async handle({ admin }) {
     const brokers = await describeDisks(admin);
     const found = brokers.flatMap(({ broker, directories = [] }) =>
       directories.map((directory) => ({ broker, ...directory })),
@@ -27,8 +27,8 @@ export const describeDirectories = operation({
               },
             ],
       ),
-      /** Brokers and directories that do not answer. */
-      missing: [...brokers, ...found].flatMap(({ error }) => (error === undefined ? [] : [sentenceOf(error)])),
+      /** Brokers and directories that do not respond. */
+      missing: [...brokers, ...found].flatMap(({ error }) => (error === undefined ? [] : [errorMessageOf(error)])),
     };
   },
 });

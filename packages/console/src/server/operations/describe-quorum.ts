@@ -8,7 +8,7 @@ export const describeQuorum = operation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),
-  async answer({ admin, clock }) {
+  async handle({ admin, clock }) {
     const { leaderId, leaderEpoch, highWatermark, voters, observers } = await admin.cluster.quorum();
     const end = voters.find(({ id }) => id === leaderId)?.logEndOffset ?? highWatermark;
     const nowMs = clock.nowMs();

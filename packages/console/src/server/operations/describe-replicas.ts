@@ -7,7 +7,7 @@ const topicsMax = 200;
 export const describeReplicas = operation({
   access: "read",
   input: Type.Object({ topics: Type.Array(Type.String(), { maxItems: topicsMax }) }),
-  async answer({ admin }, { topics }) {
+  async handle({ admin }, { topics }) {
     const described = await admin.topics.describe(topics);
     return described.flatMap(({ name, partitions }) =>
       partitions === undefined

@@ -1,14 +1,14 @@
 /** All settings of a topic, a broker or a group, with their values, sources and descriptions. */
 import { Type } from "typebox";
 import { operation } from "../operation.ts";
-import { configNeeds, configResource } from "../topics/config-input.ts";
+import { configPermissions, configResource } from "../topics/config-input.ts";
 import { plainText } from "../topics/plain-text.ts";
 
 export const describeSettings = operation({
   access: "read",
   input: Type.Object(configResource),
-  needs: (resource) => configNeeds(resource, "DescribeConfigs"),
-  async answer({ admin }, resource) {
+  needs: (resource) => configPermissions(resource, "DescribeConfigs"),
+  async handle({ admin }, resource) {
     const [described] = await admin.configs.describe([resource], { documentation: true });
     if (described?.error !== undefined) throw described.error;
     return (described?.configs ?? []).map(({ synonyms, ...setting }) => ({

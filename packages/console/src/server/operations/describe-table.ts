@@ -10,7 +10,7 @@ export const describeTable = operation({
   access: "read",
   input: Type.Object({ topic: Type.String() }),
   needs: ({ topic }) => ({ topic: ["Read", topic] }),
-  async answer({ admin, tables }, { topic }) {
+  async handle({ admin, tables }, { topic }) {
     if (tables === undefined) throw new KafkaError("BAD_VALUE", "This console has no catalog of tables.");
     // The catalog may have one login for all users of the console.
     const [own] = await admin.acls.authorizedOperations([topic]);
@@ -22,7 +22,7 @@ export const describeTable = operation({
       admin.configs.describe([{ type: "topic", name: topic }], { keys: [tableNameKey] }),
     ]);
     // The catalog hears of a new table a moment later.
-    const isWanted = (configured[0]?.configs ?? []).some(({ value }) => (value ?? "") !== "");
-    return { table, isWanted };
+    const isRequested = (configured[0]?.configs ?? []).some(({ value }) => (value ?? "") !== "");
+    return { table, isRequested };
   },
 });

@@ -10,7 +10,7 @@ export const emptyTopic = operation({
   access: "write",
   input: Type.Object({ topic: Type.String() }),
   needs: ({ topic }) => ({ topic: ["Delete", topic] }),
-  async answer({ admin }, { topic }) {
+  async handle({ admin }, { topic }) {
     const [described] = await admin.topics.describe([topic]);
     if (described?.error !== undefined) throw described.error;
     const partitions = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition, offset: allThereIs }));

@@ -19,7 +19,7 @@ export const explainAccess = operation({
   access: "read",
   input: Type.Object({ principal, operation: operationName, ...resource, host: Type.Optional(Type.String()) }),
   needs: () => ({ cluster: ["Describe"] }),
-  async answer({ admin }, question): Promise<ExplainedAccess> {
+  async handle({ admin }, question): Promise<ExplainedAccess> {
     const none = { rule: null, elsewhere: [] };
     try {
       const lists = await Promise.all(

@@ -1,6 +1,6 @@
 /** Open transactions that no coordinator will end, as found by `samsa transactions find-hanging`. */
 import { Type } from "typebox";
-import { sentenceOf } from "../failure.ts";
+import { errorMessageOf } from "../failure.ts";
 import { operation } from "../operation.ts";
 
 /** Kafka's default for the longest transaction timeout. Younger transactions may still end normally. */
@@ -9,15 +9,15 @@ const openForMsMin = 900_000;
 export const findHangingTransactions = operation({
   access: "read",
   input: Type.Object({}),
-  async answer({ admin, clock }) {
+  async handle({ admin, clock }) {
     const topics = await admin.topics.list();
-    const asked = await admin.transactions.producers(
+    const requested = await admin.transactions.producers(
       topics.flatMap(({ name: topic, partitions }) =>
         partitions.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition })),
       ),
     );
     const nowMs = clock.nowMs();
-    const open = asked.flatMap(({ topic, partition, producers = [] }) =>
+    const open = requested.flatMap(({ topic, partition, producers = [] }) =>
       producers
         .filter(
           ({ transactionStartOffset, lastTimestamp }) =>
@@ -25,9 +25,9 @@ export const findHangingTransactions = operation({
         )
         .map((producer) => ({ topic, partition, ...producer })),
     );
-    const missing = new Set(asked.flatMap(({ error }) => (error === undefined ? [] : [sentenceOf(error)])));
+    const missing = new Set(requested.flatMap(({ error }) => (error === undefined ? [] : [errorMessageOf(error)])));
     const hanging = await admin.transactions.hanging(open, {
-      onMissing: (error) => void missing.add(sentenceOf(error)),
+      onMissing: (error) => void missing.add(errorMessageOf(error)),
     });
     return {
       hanging: hanging.map(({ topic, partition, producerId, transactionStartOffset, lastTimestamp }) => ({

@@ -9,7 +9,7 @@ const watches = new WeakMap<Admin, GroupWatch>();
 export const findLateGroups = operation({
   access: "read",
   input: Type.Object({}),
-  async answer({ admin, clock }): Promise<LateGroups> {
+  async handle({ admin, clock }): Promise<LateGroups> {
     const watch = watches.get(admin) ?? new GroupWatch(admin, clock);
     watches.set(admin, watch);
     return watch.look();

@@ -24,7 +24,7 @@ export const findPositions = operation({
     ]),
     isolation: isolationSchema,
   }),
-  async answer(context, { topic, partitions: given, at, isolation }): Promise<readonly Position[]> {
+  async handle(context, { topic, partitions: given, at, isolation }): Promise<readonly Position[]> {
     const partitions = given ?? (await partitionsOf(context, topic));
     const reader = new TopicReader(context, { topic, isolation });
     const bounds = await reader.bounds(partitions);

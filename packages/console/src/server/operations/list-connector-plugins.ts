@@ -7,5 +7,5 @@ export const listConnectorPlugins = operation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),
-  answer: async (context) => workerOf(context).plugins(),
+  handle: async (context) => workerOf(context).plugins(),
 });

@@ -7,5 +7,5 @@ export const listConnectors = operation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),
-  answer: async (context) => workerOf(context).list(),
+  handle: async (context) => workerOf(context).list(),
 });

@@ -1,6 +1,6 @@
 /** The open transactions, with their start times and partitions. */
 import { Type } from "typebox";
-import { sentenceOf } from "../failure.ts";
+import { errorMessageOf } from "../failure.ts";
 import { operation } from "../operation.ts";
 
 /** Each one takes a request of its own. */
@@ -10,11 +10,11 @@ const openStates = ["Ongoing", "PrepareCommit", "PrepareAbort"];
 export const listOpenTransactions = operation({
   access: "read",
   input: Type.Object({}),
-  async answer({ admin, clock }) {
+  async handle({ admin, clock }) {
     const missing: string[] = [];
     const listed = await admin.transactions.list({
       states: openStates,
-      onMissing: (error) => void missing.push(sentenceOf(error)),
+      onMissing: (error) => void missing.push(errorMessageOf(error)),
     });
     const described = await admin.transactions.describe(
       listed.slice(0, describedMax).map(({ transactionalId }) => transactionalId),

@@ -7,7 +7,7 @@ export const listReassignments = operation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),
-  async answer({ admin }) {
+  async handle({ admin }) {
     const underWay = await admin.partitions.reassignments();
     const sizes = underWay.length === 0 ? new Map() : await replicaSizes(admin, underWay);
     return underWay

@@ -8,7 +8,7 @@ export const listRules = operation({
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),
   /** Null if the cluster has no authorizer, so that everybody may do everything. */
-  async answer({ admin }): Promise<Awaited<ReturnType<Admin["acls"]["list"]>> | null> {
+  async handle({ admin }): Promise<Awaited<ReturnType<Admin["acls"]["list"]>> | null> {
     return admin.acls.list().catch((error: unknown) => {
       if (KafkaError.is(error) && error.code === "SECURITY_DISABLED") return null;
       throw error;

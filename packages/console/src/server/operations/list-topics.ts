@@ -6,7 +6,7 @@ import { isInternalTopic } from "../topics/internal-topics.ts";
 export const listTopics = operation({
   access: "read",
   input: Type.Object({}),
-  async answer({ admin }) {
+  async handle({ admin }) {
     const topics = await admin.topics.list();
     return topics.map(({ name, isInternal, partitions }) => ({
       name,

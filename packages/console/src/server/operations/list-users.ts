@@ -6,7 +6,7 @@ export const listUsers = operation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),
-  async answer({ admin }) {
+  async handle({ admin }) {
     const users = await admin.users.describe();
     return users.map(({ name, credentials = [] }) => ({ name, mechanisms: credentials.map((each) => each.mechanism) }));
   },

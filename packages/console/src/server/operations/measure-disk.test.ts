@@ -37,15 +37,15 @@ test("measuring the disk leaves no file, and is refused for a remote cluster or 
     ...elsewhere,
     inside: { segments: async () => new Map(), stored: async () => new Map(), acquired: async () => new Map() },
   };
-  assert.deepEqual(await canMeasureDisk.answer(elsewhere, {}), false);
-  assert.deepEqual(await canMeasureDisk.answer({ ...own, isReadOnly: true }, {}), false);
-  assert.deepEqual(await canMeasureDisk.answer(own, {}), true);
-  await assert.rejects(measureDisk.answer(elsewhere, {}), /Only a page that a Samsa node serves/);
-  const [times, same] = await Promise.all([measureDisk.answer(own, {}), measureDisk.answer(own, {})]);
+  assert.deepEqual(await canMeasureDisk.handle(elsewhere, {}), false);
+  assert.deepEqual(await canMeasureDisk.handle({ ...own, isReadOnly: true }, {}), false);
+  assert.deepEqual(await canMeasureDisk.handle(own, {}), true);
+  await assert.rejects(measureDisk.handle(elsewhere, {}), /Only a page that a Samsa node serves/);
+  const [times, same] = await Promise.all([measureDisk.handle(own, {}), measureDisk.handle(own, {})]);
   assert.equal(times, same);
   for (const took of Object.values(times)) assert(took > 0);
   assert.deepEqual(readdirSync(directory), []);
   response.clusterAuthorizedOperations = ~(1 << 7);
-  assert.equal(await canMeasureDisk.answer(own, {}), false);
-  await assert.rejects(measureDisk.answer(own, {}), { code: "CLUSTER_AUTHORIZATION_FAILED" });
+  assert.equal(await canMeasureDisk.handle(own, {}), false);
+  await assert.rejects(measureDisk.handle(own, {}), { code: "CLUSTER_AUTHORIZATION_FAILED" });
 });

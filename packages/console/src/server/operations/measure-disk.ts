@@ -11,7 +11,7 @@ export const measureDisk = operation({
   access: "write",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Alter"] }),
-  async answer({ inside, clock, kafka }): Promise<DiskTimes> {
+  async handle({ inside, clock, kafka }): Promise<DiskTimes> {
     if (inside === undefined)
       throw new Error("Only a page that a Samsa node serves itself can measure the disk there.");
     // The measurement loads the node's disk.

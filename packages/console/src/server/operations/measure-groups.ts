@@ -8,14 +8,14 @@ import { operation } from "../operation.ts";
 const groupsMax = 200;
 
 export interface MeasuredGroup extends GroupLag {
-  /** Null if the coordinator does not answer. */
+  /** Null if the coordinator does not respond. */
   readonly members: number | null;
 }
 
 export const measureGroups = operation({
   access: "read",
   input: Type.Object({ groups: Type.Array(Type.String(), { maxItems: groupsMax }) }),
-  async answer({ admin }, { groups }): Promise<MeasuredGroup[]> {
+  async handle({ admin }, { groups }): Promise<MeasuredGroup[]> {
     return Promise.all(
       groups.map(async (name) => {
         const [members, lag] = await Promise.all([

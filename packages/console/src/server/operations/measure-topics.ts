@@ -18,7 +18,7 @@ export interface MeasuredTopic {
 export const measureTopics = operation({
   access: "read",
   input: Type.Object({ topics: Type.Array(Type.String(), { maxItems: topicsMax }) }),
-  async answer({ admin, clock }, { topics }): Promise<MeasuredTopic[]> {
+  async handle({ admin, clock }, { topics }): Promise<MeasuredTopic[]> {
     const resources = topics.map((name) => ({ type: "topic", name }) as const);
     const [described, configured] = await Promise.all([
       admin.topics.describe(topics),

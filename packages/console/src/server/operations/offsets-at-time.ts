@@ -10,7 +10,7 @@ import { latest, listOffsets } from "../topic-log/list-offsets.ts";
 
 /** Each time takes the leaders one index lookup for each partition. */
 const timesMax = 64;
-const answerMsMax = 20_000;
+const responseMsMax = 20_000;
 
 export interface OffsetsAtTime {
   readonly time: number;
@@ -23,13 +23,13 @@ export const offsetsAtTime = operation({
     topic: Type.String(),
     times: Type.Array(Type.Integer({ minimum: 0 }), { maxItems: timesMax }),
   }),
-  async answer({ admin, kafka, clock }, { topic, times }): Promise<OffsetsAtTime[]> {
+  async handle({ admin, kafka, clock }, { topic, times }): Promise<OffsetsAtTime[]> {
     const [described] = await admin.topics.describe([topic]);
     if (described?.partitions === undefined) throw described?.error;
     const led = described.partitions.filter(({ leader }) => leader >= 0);
-    const deadline = new Deadline(clock, answerMsMax);
+    const deadline = new Deadline(clock, responseMsMax);
     const ends = await listOffsets(kafka.cluster, led, { topic, timestamp: latest }, deadline);
-    const answers: OffsetsAtTime[] = [];
+    const responses: OffsetsAtTime[] = [];
     // Sequentially, so that opening a page does not burden the brokers.
     for (const time of times) {
       const found = await listOffsets(kafka.cluster, led, { topic, timestamp: time }, deadline);
@@ -38,8 +38,8 @@ export const offsetsAtTime = operation({
         if (at === undefined || end === undefined || KafkaError.is(at) || KafkaError.is(end)) return [];
         return [{ partition, offset: at.offset < 0 ? end.offset : at.offset }];
       });
-      answers.push({ time, offsets });
+      responses.push({ time, offsets });
     }
-    return answers;
+    return responses;
   },
 });

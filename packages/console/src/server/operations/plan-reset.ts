@@ -19,7 +19,7 @@ export const planReset = operation({
       Type.Array(Type.Object({ name: Type.String(), partitions: Type.Optional(Type.Array(Type.Integer())) })),
     ),
   }),
-  async answer({ admin }, { group, goal, topics }) {
+  async handle({ admin }, { group, goal, topics }) {
     const partitions = topics && (await partitionsOf(admin, topics));
     const groups = (await isShareGroup(admin, group)) ? admin.shareGroups : admin.groups;
     const outcomes = await groups.planOffsets(group, goal, partitions && { partitions });

@@ -24,7 +24,7 @@ export const produceRecord = operation({
     headers: Type.Array(Type.Object({ name: Type.String(), value: bytesSchema })),
   }),
   needs: ({ topic }) => ({ topic: ["Write", topic] }),
-  async answer(context, { topic, partition, key, value, headers }) {
+  async handle(context, { topic, partition, key, value, headers }) {
     // Fails immediately if the topic does not exist; a producer would wait for it.
     await partitionsOf(context, topic);
     const record = {

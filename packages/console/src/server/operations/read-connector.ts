@@ -7,5 +7,5 @@ export const readConnector = operation({
   access: "write",
   input: Type.Object({ connector: Type.String({ minLength: 1 }) }),
   needs: () => ({ cluster: ["Alter"] }),
-  answer: async (context, { connector }) => workerOf(context).read(connector),
+  handle: async (context, { connector }) => workerOf(context).read(connector),
 });

@@ -10,7 +10,7 @@ const atOnceMax = 32;
 export const readGroupLags = operation({
   access: "read",
   input: Type.Object({ groups: Type.Array(Type.String(), { maxItems: groupsMax }) }),
-  async answer({ admin }, { groups }): Promise<GroupLag[]> {
+  async handle({ admin }, { groups }): Promise<GroupLag[]> {
     const lags: GroupLag[] = [];
     const waiting = groups.values();
     const readNext = async (): Promise<void> => {

@@ -10,7 +10,7 @@ export const readRecord = operation({
   input: Type.Object({ topic: Type.String(), ...positionSchema.properties }),
   /** Null if the record does not exist, or no longer exists. */
   needs: ({ topic }) => ({ topic: ["Read", topic] }),
-  async answer(context, place): Promise<ShownRecord | null> {
+  async handle(context, place): Promise<ShownRecord | null> {
     const record = await findRecord(context, place);
     if (record === undefined) return null;
     await prepareSchemas(context, [record]);

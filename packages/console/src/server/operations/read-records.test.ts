@@ -22,11 +22,11 @@ const textOf = ({ value }: ShownRecord) => (value === null ? null : Buffer.from(
 
 async function walk(topic: string, direction: "newer" | "older", limit: number): Promise<(string | null)[]> {
   const at = direction === "newer" ? "start" : "end";
-  let from: readonly Position[] = await findPositions.answer(running.context, { topic, at });
+  let from: readonly Position[] = await findPositions.handle(running.context, { topic, at });
   const values: (string | null)[] = [];
   for (;;) {
     const input = { topic, from: [...from], direction, limit };
-    const { records, next, isAtEnd } = await readRecords.answer(running.context, input);
+    const { records, next, isAtEnd } = await readRecords.handle(running.context, input);
     assert(records.length <= limit);
     if (direction === "newer") values.push(...records.map(textOf));
     else values.unshift(...records.map(textOf));
@@ -96,11 +96,11 @@ test("record pages of a compacted, transactional, truncated log match what a con
   } while (expected.length !== (await consumed("compacted", "last")).length);
   assert(expected.length > 50 && expected.length < committed, `${expected.length} records`);
   for (const walked of walks) assert.deepEqual(walked, expected);
-  const { records } = await readRecords.answer(running.context, {
+  const { records } = await readRecords.handle(running.context, {
     ...{ topic: "compacted", from: [{ partition: 0, offset: 0 }], direction: "newer", limit: 1 },
   });
   assert(Number(records[0]?.offset) >= 2500);
-  const [end] = await findPositions.answer(running.context, { topic: "compacted", at: "end" });
+  const [end] = await findPositions.handle(running.context, { topic: "compacted", at: "end" });
   const count = await countReadable(running.context, "compacted", 0, 0, end?.offset ?? 0);
   assert.deepEqual(count, { records: expected.length, isExact: true });
 });
@@ -114,7 +114,7 @@ test("record pages distinguish null, empty and binary values, and truncate long 
   await producer.send("kinds", { key: "", value: large });
   const from = [{ partition: 0, offset: 0 }];
   const input = { topic: "kinds", from, direction: "newer", limit: 10 } as const;
-  const { records } = await readRecords.answer(running.context, input);
+  const { records } = await readRecords.handle(running.context, input);
   const empty = { base64: "", size: 0 };
   const shownBytes = { base64: bytes.toString("base64"), size: 3 };
   assert.deepEqual(
@@ -136,14 +136,14 @@ test("an empty topic gives an empty page, and a missing topic fails at once", as
   assert.deepEqual(await walk("empty", "newer", 5), []);
   assert.deepEqual(await walk("empty", "older", 5), []);
   const from = [{ partition: 0, offset: 0 }];
-  const missing = readRecords.answer(running.context, { topic: "missing", from, direction: "newer", limit: 1 });
+  const missing = readRecords.handle(running.context, { topic: "missing", from, direction: "newer", limit: 1 });
   await assert.rejects(missing, { code: "UNKNOWN_TOPIC_OR_PARTITION" });
-  await assert.rejects(findPositions.answer(running.context, { topic: "missing", at: "end" }));
+  await assert.rejects(findPositions.handle(running.context, { topic: "missing", at: "end" }));
 });
 
 test("a position is found by time and by offset, within the log", async () => {
   const find = (at: { time: number } | { offset: number }) =>
-    findPositions.answer(running.context, { topic: "orders", partitions: [0], at });
+    findPositions.handle(running.context, { topic: "orders", partitions: [0], at });
   // Partition 0 has the values 0, 3, 6 …, each with the timestamp 1000 plus its value.
   assert.deepEqual(await find({ time: 1004 }), [{ partition: 0, offset: 2 }]);
   assert.deepEqual(await find({ time: 5000 }), [{ partition: 0, offset: 17 }]);
@@ -162,7 +162,7 @@ test("values with a schema are also returned as JSON, and a hanging registry del
     prepare: async (bytes: Buffer) => void known.add(bytes.toString("hex")),
     read: (bytes: Buffer) => (known.has(bytes.toString("hex")) && bytes[0] === 0 ? reading : undefined),
   };
-  const { records } = await readRecords.answer({ ...running.context, schemas }, input);
+  const { records } = await readRecords.handle({ ...running.context, schemas }, input);
   assert.deepEqual(
     [records[0]?.key, records[0]?.value],
     [
@@ -171,6 +171,6 @@ test("values with a schema are also returned as JSON, and a hanging registry del
     ],
   );
   const hanging = { ...schemas, prepare: () => new Promise(() => {}), read: () => undefined };
-  const late = await readRecords.answer({ ...running.context, schemas: hanging }, input);
+  const late = await readRecords.handle({ ...running.context, schemas: hanging }, input);
   assert.deepEqual(late.records[0]?.value, { base64: "AAAAAAEO", size: 6 });
 });

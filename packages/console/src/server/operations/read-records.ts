@@ -29,9 +29,9 @@ export const readRecords = operation({
     isolation: isolationSchema,
   }),
   needs: ({ topic }) => ({ topic: ["Read", topic] }),
-  async answer(context, { topic, from, direction, limit, isolation }): Promise<RecordPage> {
+  async handle(context, { topic, from, direction, limit, isolation }): Promise<RecordPage> {
     const reader = new TopicReader(context, { topic, isolation });
-    const sources = await sourcesOf(reader, { from, direction, wanted: limit });
+    const sources = await sourcesOf(reader, { from, direction, count: limit });
     const { records, isAtEnd } = await readPage(sources, direction, limit);
     await prepareSchemas(
       context,

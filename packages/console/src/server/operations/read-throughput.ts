@@ -21,7 +21,7 @@ export interface WrittenRecords {
 export const readThroughput = operation({
   access: "read",
   input: Type.Object({}),
-  async answer({ admin, clock }) {
+  async handle({ admin, clock }) {
     const topics = (await admin.topics.list()).filter((topic) => !isInternalTopic(topic));
     const partitions = topics.flatMap(({ name: topic, partitions: all }) =>
       all.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition })),

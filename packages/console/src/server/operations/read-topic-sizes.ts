@@ -1,13 +1,13 @@
 /** The disk usage of each topic on all brokers, including its replicas. */
 import { Type } from "typebox";
-import { sentenceOf } from "../failure.ts";
+import { errorMessageOf } from "../failure.ts";
 import { operation } from "../operation.ts";
 import { describeDisks } from "../topics/disks.ts";
 
 export const readTopicSizes = operation({
   access: "read",
   input: Type.Object({}),
-  async answer({ admin }) {
+  async handle({ admin }) {
     const bytes = new Map<string, number>();
     const brokers = await describeDisks(admin);
     const directories = brokers.flatMap((broker) => broker.directories ?? []);
@@ -15,7 +15,7 @@ export const readTopicSizes = operation({
       bytes.set(topic, (bytes.get(topic) ?? 0) + sizeInBytes);
     /** Brokers whose log directories could not be described. */
     const missing = [...brokers, ...directories].flatMap(({ error }) =>
-      error === undefined ? [] : [sentenceOf(error)],
+      error === undefined ? [] : [errorMessageOf(error)],
     );
     const answered = new Set(brokers.flatMap(({ broker, error }) => (error === undefined ? [broker] : [])));
     const absent = new Set<number>();

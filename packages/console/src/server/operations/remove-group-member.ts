@@ -7,5 +7,5 @@ export const removeGroupMember = operation({
   access: "write",
   input: Type.Object({ group: Type.String(), memberId: Type.String() }),
   needs: ({ group }) => ({ group: ["Read", group] }),
-  answer: async ({ admin }, { group, memberId }) => refusalsOf(await admin.groups.removeMembers(group, [{ memberId }])),
+  handle: async ({ admin }, { group, memberId }) => refusalsOf(await admin.groups.removeMembers(group, [{ memberId }])),
 });

@@ -8,5 +8,5 @@ export const removeRule = operation({
   access: "write",
   input: Type.Object({ rule }),
   needs: () => ({ cluster: ["Alter"] }),
-  answer: async ({ admin }, { rule: removed }) => refusalsOf(await admin.acls.delete([removed])),
+  handle: async ({ admin }, { rule: removed }) => refusalsOf(await admin.acls.delete([removed])),
 });

@@ -7,7 +7,7 @@ export const removeUser = operation({
   access: "write",
   input: Type.Object({ name: Type.String() }),
   needs: () => ({ cluster: ["Alter"] }),
-  async answer({ admin }, { name }) {
+  async handle({ admin }, { name }) {
     const [user] = await admin.users.describe([name]);
     if (user === undefined || user.error !== undefined) return refusalsOf(user === undefined ? [] : [user]);
     const outcomes = [];

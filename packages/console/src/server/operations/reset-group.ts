@@ -10,7 +10,7 @@ export const resetGroup = operation({
   access: "write",
   input: Type.Object({ group: Type.String(), offsets: offsetList }),
   needs: ({ group }) => ({ group: ["Read", group] }),
-  async answer({ admin }, { group, offsets }) {
+  async handle({ admin }, { group, offsets }) {
     const isShared = await isShareGroup(admin, group);
     const [described] = await (isShared ? admin.shareGroups : admin.groups).describe([group]);
     const members = described?.members?.length ?? 0;

@@ -14,7 +14,7 @@ export const setPassword = operation({
     password: Type.String({ minLength: 1, maxLength: textMax }),
   }),
   needs: () => ({ cluster: ["Alter"] }),
-  async answer({ admin }, { name, password }) {
+  async handle({ admin }, { name, password }) {
     const outcomes = [];
     // A request can contain only one change per user.
     for (const mechanism of mechanisms) outcomes.push(...(await admin.users.alter([{ name, mechanism, password }])));

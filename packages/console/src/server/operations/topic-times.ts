@@ -5,17 +5,17 @@ import { Type } from "typebox";
 import { operation } from "../operation.ts";
 import { type FoundOffset, listOffsets, newestTime } from "../topic-log/list-offsets.ts";
 
-const answerMsMax = 10_000;
+const responseMsMax = 10_000;
 
 export const topicTimes = operation({
   access: "read",
   input: Type.Object({ topic: Type.String() }),
   /** Undefined if no record has a timestamp. */
-  async answer({ admin, kafka, clock }, { topic }): Promise<{ oldest: number; newest: number } | undefined> {
+  async handle({ admin, kafka, clock }, { topic }): Promise<{ oldest: number; newest: number } | undefined> {
     const [described] = await admin.topics.describe([topic]);
     if (described?.partitions === undefined) throw described?.error;
     const led = described.partitions.filter(({ leader }) => leader >= 0);
-    const deadline = new Deadline(clock, answerMsMax);
+    const deadline = new Deadline(clock, responseMsMax);
     const [first, last] = await Promise.all([
       listOffsets(kafka.cluster, led, { topic, timestamp: 0 }, deadline),
       listOffsets(kafka.cluster, led, { topic, timestamp: newestTime }, deadline),

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compression } from "@samsa/protocol/records";
 import fc from "fast-check";
+import { FakePartition, FakeReader } from "../testing/fake-log.ts";
 import { logStep } from "../testing/log-steps.ts";
-import { ModelPartition, ModelReader } from "../testing/model-log.ts";
 import { countBetween } from "./count-readable.ts";
 
 test("the true lag counts only readable records, and says when the count is an upper bound", async () => {
@@ -18,11 +18,11 @@ test("the true lag counts only readable records, and says when the count is an u
       offset,
       fc.integer({ min: 1, max: 600 }),
       async (steps, start, a, b, size) => {
-        const partition = new ModelPartition(0, steps);
+        const partition = new FakePartition(0, steps);
         partition.grow(steps.length);
         partition.start = Math.min(start, partition.end);
         const [from, to] = [Math.min(a, b), Math.min(Math.max(a, b), partition.highWatermark)];
-        const { records, isExact } = await countBetween(new ModelReader([partition], size, false), 0, { from, to });
+        const { records, isExact } = await countBetween(new FakeReader([partition], size, false), 0, { from, to });
         const readable = partition.readable.filter((record) => record.offset >= from && record.offset < to).length;
         if (isExact) assert.equal(records, readable);
         else assert(records >= readable);
@@ -36,10 +36,10 @@ test("the true lag counts only readable records, and says when the count is an u
 test("beyond its read limit, the true lag estimates the rest from offsets", async () => {
   const batch = { producerId: 0, compression: compression.NONE, leavesHeader: false };
   const compacted = { ...batch, records: [0, 1, 2, 3].map((timestamp) => ({ timestamp, isCompacted: timestamp > 0 })) };
-  const partition = new ModelPartition(0, [compacted, compacted, compacted]);
+  const partition = new FakePartition(0, [compacted, compacted, compacted]);
   partition.grow(3);
   const count = (bytesMax: number) =>
-    countBetween(new ModelReader([partition], 1, false), 0, { from: 0, to: 12, bytesMax });
+    countBetween(new FakeReader([partition], 1, false), 0, { from: 0, to: 12, bytesMax });
   assert.deepEqual(await count(1), { records: 1 + 8, isExact: false });
   assert.deepEqual(await count(1000), { records: 3, isExact: true });
 });

@@ -11,7 +11,7 @@
 import { type BatchLocation, batchesOf, endOfRecords, FetchedRecords } from "@samsa/client/internals";
 import { recordBatch } from "@samsa/protocol/records";
 import type { ConsoleContext } from "../context.ts";
-import { type Reading, type RecordReader, TopicReader } from "./topic-reader.ts";
+import { type FetchResult, type RecordReader, TopicReader } from "./topic-reader.ts";
 
 export interface ReadableCount {
   readonly records: number;
@@ -21,7 +21,7 @@ export interface ReadableCount {
 
 /** Bytes that one count reads by default. */
 const countBytesMax = 8 * 1024 * 1024;
-const answerBytesMax = 1024 * 1024;
+const responseBytesMax = 1024 * 1024;
 
 export async function countReadable(
   context: ConsoleContext,
@@ -45,7 +45,7 @@ export async function countBetween(
   let position = Math.max(from, start);
   let records = 0;
   for (let bytesLeft = bytesMax; position < until && bytesLeft > 0; ) {
-    const reading = await reader.read(partition, position, Math.min(bytesLeft, answerBytesMax));
+    const reading = await reader.read(partition, position, Math.min(bytesLeft, responseBytesMax));
     // The last records of a log may all be compacted away.
     if (reading === undefined || reading.bytes.length === 0) position = until;
     else {
@@ -58,7 +58,7 @@ export async function countBetween(
   return { records: records + left, isExact: left === 0 };
 }
 
-function countIn({ bytes, aborted }: Reading, from: number, to: number): number {
+function countIn({ bytes, aborted }: FetchResult, from: number, to: number): number {
   let records = 0;
   for (const place of batchesOf(bytes, aborted)) if (place.isReadable) records += countOf(bytes, place, from, to);
   return records;

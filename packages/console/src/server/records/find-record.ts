@@ -5,7 +5,7 @@ import type { RawRecord } from "@samsa/client/internals";
 import type { ConsoleContext } from "../context.ts";
 import { TopicReader } from "./topic-reader.ts";
 
-export interface RecordPlace {
+export interface RecordLocation {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
@@ -14,7 +14,7 @@ export interface RecordPlace {
 /** Returns undefined if the record does not exist, or no longer exists. */
 export async function findRecord(
   context: ConsoleContext,
-  { topic, partition, offset }: RecordPlace,
+  { topic, partition, offset }: RecordLocation,
 ): Promise<RawRecord | undefined> {
   const reader = new TopicReader(context, { topic, isolation: "read_uncommitted" });
   const { start = 0, end = 0 } = (await reader.bounds([partition])).get(partition) ?? {};

@@ -24,7 +24,7 @@ export interface NewRecords {
 }
 
 /** Keeps the newest records of both. */
-export function joinNew(older: NewRecords, newer: NewRecords): NewRecords {
+export function mergeNewRecords(older: NewRecords, newer: NewRecords): NewRecords {
   const all = [...older.records, ...newer.records];
   const left = Math.max(0, all.length - liveRecordsMax);
   return { records: all.slice(left), skipped: older.skipped + newer.skipped + left };

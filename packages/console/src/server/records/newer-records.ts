@@ -1,7 +1,7 @@
 /** The records of a partition from a position up to the end that the log had at the start. */
 import type { RawRecord } from "@samsa/client/internals";
 import type { RecordSource } from "./record-source.ts";
-import type { Reading, RecordReader } from "./topic-reader.ts";
+import type { FetchResult, RecordReader } from "./topic-reader.ts";
 
 export interface NewerRecordsOptions {
   readonly reader: RecordReader;
@@ -23,7 +23,7 @@ export class NewerRecords implements RecordSource {
   isOver = false;
   readonly #options: NewerRecordsOptions;
   #bytes: number;
-  #reading: Reading | undefined;
+  #reading: FetchResult | undefined;
   #ready: readonly RawRecord[] = [];
   #index = 0;
 
@@ -61,7 +61,7 @@ export class NewerRecords implements RecordSource {
       this.isOver = bytes.length === 0;
     }
   }
-  #read(): Promise<Reading | undefined> {
+  #read(): Promise<FetchResult | undefined> {
     const { reader, partition, bytesMax } = this.#options;
     const bytes = this.#bytes;
     this.#bytes = Math.min(bytesMax, growth * bytes);

@@ -6,9 +6,9 @@
  */
 import { partitionOfKey, type RawRecord } from "@samsa/client/internals";
 import { OlderRecords } from "./older-records.ts";
-import { answerBytes } from "./sources-of.ts";
+import { responseBytes } from "./sources-of.ts";
+import type { TimeSlicer } from "./time-slicer.ts";
 import type { PartitionBounds, RecordReader } from "./topic-reader.ts";
-import type { Turns } from "./turns.ts";
 
 export interface FoundRecord {
   readonly partition: number;
@@ -19,7 +19,7 @@ export interface KeySearchOptions {
   readonly reader: RecordReader;
   readonly key: Buffer;
   readonly partitions: readonly number[];
-  readonly turns: Turns;
+  readonly turns: TimeSlicer;
   /** Called occasionally with the number of offsets that were searched, and of all offsets. */
   readonly progress: (searched: number, total: number) => void;
 }
@@ -35,8 +35,8 @@ export async function newestWithKey(options: KeySearchOptions): Promise<FoundRec
   let searched = 0;
   const searchOne = async (partition: number): Promise<FoundRecord | undefined> => {
     const { start, end } = bounds.get(partition) as PartitionBounds;
-    const bytesMax = answerBytes(partition === own ? 1 : partitions.length);
-    const sizes = { bytes: bytesMax, bytesMax, wanted: firstRange };
+    const bytesMax = responseBytes(partition === own ? 1 : partitions.length);
+    const sizes = { bytes: bytesMax, bytesMax, count: firstRange };
     const records = new OlderRecords({ reader, partition, before: end, start, ...sizes });
     for (let position = end; ; position = records.position) {
       const record = await nextWithKey(records, options);

@@ -15,7 +15,7 @@ export interface OlderRecordsOptions {
   /** The start of the log. */
   readonly start: number;
   /** The approximate number of records that are needed, which is the length of the first range. */
-  readonly wanted: number;
+  readonly count: number;
   /** The size of the first fetch. Further ones are larger, up to `bytesMax`. */
   readonly bytes: number;
   readonly bytesMax: number;
@@ -25,7 +25,7 @@ export interface OlderRecordsOptions {
 const growthInGaps = 8;
 const growth = 2;
 /** The factor by which a fetch is larger after a range did not fit into the previous one. */
-const answerGrowth = 4;
+const responseGrowth = 4;
 
 export class OlderRecords implements RecordSource {
   readonly partition: number;
@@ -48,7 +48,7 @@ export class OlderRecords implements RecordSource {
     this.partition = options.partition;
     this.position = options.before;
     this.#low = options.before;
-    this.#length = options.wanted;
+    this.#length = options.count;
     this.#bytes = options.bytes;
   }
 
@@ -84,7 +84,7 @@ export class OlderRecords implements RecordSource {
   #readLess(low: number, reached: number, high: number): void {
     const { bytesMax } = this.#options;
     if (this.#bytes < bytesMax) {
-      this.#bytes = Math.min(bytesMax, this.#bytes * answerGrowth);
+      this.#bytes = Math.min(bytesMax, this.#bytes * responseGrowth);
       return;
     }
     // This many offsets fit into one fetch. The next range has that length, and the same end.

@@ -5,8 +5,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compression } from "@samsa/protocol/records";
 import fc from "fast-check";
+import { FakePartition, FakeReader, type FakeRecord, type LogStep } from "../testing/fake-log.ts";
 import { logStep } from "../testing/log-steps.ts";
-import { type LogStep, ModelPartition, ModelReader, type ModelRecord } from "../testing/model-log.ts";
 import { type Direction, readPage } from "./read-page.ts";
 import { sourcesOf } from "./sources-of.ts";
 
@@ -34,10 +34,10 @@ const move: fc.Arbitrary<Move> = fc.oneof(
 );
 
 /** The specification of the merge: the next record has the lowest timestamp, then the lowest partition. */
-function merged(logs: readonly (readonly ModelRecord[])[], direction: Direction): ModelRecord[] {
+function merged(logs: readonly (readonly FakeRecord[])[], direction: Direction): FakeRecord[] {
   const sign = direction === "newer" ? 1 : -1;
   const left = logs.map((log) => (direction === "newer" ? [...log] : log.toReversed()));
-  const all: ModelRecord[] = [];
+  const all: FakeRecord[] = [];
   for (;;) {
     const heads = left.flatMap(([head]) => (head === undefined ? [] : [head]));
     const [next] = heads.toSorted((a, b) => sign * (a.timestamp - b.timestamp || a.partition - b.partition));
@@ -51,9 +51,9 @@ test("paging in both directions matches what a consumer reads, despite concurren
   const logs = fc.array(fc.array(logStep, { maxLength: 15, size: "max" }), { minLength: 1, maxLength: 4 });
   const moves = fc.array(move, { minLength: 1, maxLength: 30, size: "max" });
   const walk = async (steps: readonly LogStep[][], done: readonly Move[], bytesMax: number, isGrowing: boolean) => {
-    const partitions = steps.map((each, index) => new ModelPartition(index, each));
+    const partitions = steps.map((each, index) => new FakePartition(index, each));
     for (const each of partitions) each.grow(5);
-    const reader = new ModelReader(partitions, bytesMax, isGrowing);
+    const reader = new FakeReader(partitions, bytesMax, isGrowing);
     let from = partitions.map((each) => ({ partition: each.partition, offset: 0 }));
     for (const each of done) {
       if ("grows" in each) partitions[each.partition]?.grow(each.grows);
@@ -62,11 +62,11 @@ test("paging in both directions matches what a consumer reads, despite concurren
         if (log !== undefined) log.start = Math.min(log.end, log.start + each.deletes);
       } else {
         const { direction, limit } = each;
-        const isAhead = ({ partition: of, offset }: ModelRecord) =>
+        const isAhead = ({ partition: of, offset }: FakeRecord) =>
           offset >= (from[of]?.offset ?? 0) === (direction === "newer");
         const ahead = partitions.map(({ readable }) => readable.filter(isAhead));
         const expected = merged(ahead, direction);
-        const sources = await sourcesOf(reader, { from, direction, wanted: limit });
+        const sources = await sourcesOf(reader, { from, direction, count: limit });
         const { records: taken, isAtEnd } = await readPage(sources, direction, limit);
         const inOrder = direction === "newer" ? taken : taken.toReversed();
         assert.deepEqual(
@@ -86,9 +86,9 @@ test("paging in both directions matches what a consumer reads, despite concurren
 });
 
 test("a page returns the records before a corrupt batch, and then the error", async () => {
-  const partition = new ModelPartition(0, [plainRecords, plainRecords]);
+  const partition = new FakePartition(0, [plainRecords, plainRecords]);
   partition.grow(2);
-  const reader = new ModelReader([partition], 1, false);
+  const reader = new FakeReader([partition], 1, false);
   const damaged = {
     bounds: (partitions: readonly number[]) => reader.bounds(partitions),
     read: async (of: number, offset: number) => {
@@ -99,7 +99,7 @@ test("a page returns the records before a corrupt batch, and then the error", as
   };
   const read = async (offset: number) => {
     const from = [{ partition: 0, offset }];
-    return readPage(await sourcesOf(damaged, { from, direction: "newer", wanted: 9 }), "newer", 9);
+    return readPage(await sourcesOf(damaged, { from, direction: "newer", count: 9 }), "newer", 9);
   };
   const { records, isAtEnd } = await read(0);
   assert.deepEqual([records.length, isAtEnd], [2, false]);

@@ -39,7 +39,7 @@ export interface Page {
 
 /**
  * A page may be shorter than requested although there are more records, if the next ones are corrupt or their broker
- * does not answer. The following page rejects with the reason then.
+ * does not respond. The following page rejects with the reason then.
  */
 export async function readPage(sources: readonly RecordSource[], direction: Direction, limit: number): Promise<Page> {
   const records: MergedRecord[] = [];

@@ -3,8 +3,8 @@ import { originOf, prepareRecord, type RawRecord } from "@samsa/client/internals
 import type { ConsoleContext, SchemaReader, SchemaReading } from "../context.ts";
 
 /** A registry that does not answer must not hold up the page. */
-const patienceMs = 2000;
-/** How long nobody waits for a registry that has not answered in time. */
+const timeoutMs = 2000;
+/** How long nobody waits for a registry that has not responded in time. */
 const pauseMs = 30_000;
 
 const lateUntilMs = new WeakMap<SchemaReader, number>();
@@ -19,7 +19,7 @@ export async function prepareSchemas(
   const waiting = records.flatMap((record) => prepareRecord(types, record) ?? []);
   if (waiting.length === 0 || clock.monotonicMs() < (lateUntilMs.get(schemas) ?? 0)) return;
   await new Promise<void>((resolve) => {
-    const timer = clock.setTimer(patienceMs, () => {
+    const timer = clock.setTimer(timeoutMs, () => {
       lateUntilMs.set(schemas, clock.monotonicMs() + pauseMs);
       resolve();
     });

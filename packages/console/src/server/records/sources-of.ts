@@ -10,13 +10,13 @@ import type { RecordReader } from "./topic-reader.ts";
 const readyBytesMax = 8 * 1024 * 1024;
 /** The approximate size of a page of records. */
 const pageBytes = 256 * 1024;
-const answerBytesMax = 1024 * 1024;
-const answerBytesMin = 16 * 1024;
+const responseBytesMax = 1024 * 1024;
+const responseBytesMin = 16 * 1024;
 
 /** The size of a fetch if this many partitions are read at once. */
-export function answerBytes(partitions: number, together = readyBytesMax): number {
+export function responseBytes(partitions: number, together = readyBytesMax): number {
   const share = Math.floor(together / Math.max(1, partitions));
-  return Math.min(answerBytesMax, Math.max(answerBytesMin, share));
+  return Math.min(responseBytesMax, Math.max(responseBytesMin, share));
 }
 
 export interface SourcesOptions {
@@ -25,26 +25,26 @@ export interface SourcesOptions {
   readonly until?: readonly Position[] | undefined;
   readonly direction: Direction;
   /** The approximate number of records that are needed. One more is read, to find out whether there are more. */
-  readonly wanted: number;
+  readonly count: number;
 }
 
 /** The sources end at the current end of the log. */
 export async function sourcesOf(
   reader: RecordReader,
-  { from, until = [], direction, wanted }: SourcesOptions,
+  { from, until = [], direction, count }: SourcesOptions,
 ): Promise<RecordSource[]> {
   const offsets = new Map(from.map(({ partition, offset }) => [partition, offset]));
   const ends = new Map(until.map(({ partition, offset }) => [partition, offset]));
   const bounds = await reader.bounds([...offsets.keys()]);
-  const sizes = { bytes: answerBytes(offsets.size, pageBytes), bytesMax: answerBytes(offsets.size) };
-  const wantedOfEach = 1 + Math.ceil(wanted / offsets.size);
+  const sizes = { bytes: responseBytes(offsets.size, pageBytes), bytesMax: responseBytes(offsets.size) };
+  const countPerPartition = 1 + Math.ceil(count / offsets.size);
   return Array.from(bounds, ([partition, { start, end }]) => {
     const offset = offsets.get(partition) ?? start;
     if (direction === "older")
       return new OlderRecords({
         ...{ reader, partition, start, ...sizes },
         before: Math.min(offset, end),
-        wanted: wantedOfEach,
+        count: countPerPartition,
       });
     return new NewerRecords({
       ...{ reader, partition, ...sizes },

@@ -21,7 +21,7 @@ export interface PartitionBounds {
   readonly end: number;
 }
 
-export interface Reading extends Pick<ReadResult, "bytes" | "aborted" | "records"> {
+export interface FetchResult extends Pick<ReadResult, "bytes" | "aborted" | "records"> {
   /** The offset where reading started: later than requested if the records there were deleted. */
   readonly from: number;
 }
@@ -30,7 +30,7 @@ export interface Reading extends Pick<ReadResult, "bytes" | "aborted" | "records
 export type RecordReader = Pick<TopicReader, "bounds" | "read">;
 
 /** The timeout of a request. */
-const answerMsMax = 30_000;
+const responseMsMax = 30_000;
 
 export class TopicReader {
   readonly #context: ConsoleContext;
@@ -53,9 +53,9 @@ export class TopicReader {
   /** Also finds the first record with at least a given timestamp; the offset is -1 if there is none. */
   async offsets(partitions: readonly number[], at: "earliest" | "latest" | number): Promise<Map<number, number>> {
     const { topic, isolation = "read_committed", signal } = this.#options;
-    const asked = partitions.map((partition) => ({ topic, partition }));
-    const options = { isolation, timeoutMs: answerMsMax, ...(signal && { signal }) };
-    const found = await this.#context.admin.records.offsets(asked, at, options);
+    const requested = partitions.map((partition) => ({ topic, partition }));
+    const options = { isolation, timeoutMs: responseMsMax, ...(signal && { signal }) };
+    const found = await this.#context.admin.records.offsets(requested, at, options);
     return new Map(
       found.map(({ partition, offset, error }) => {
         if (error !== undefined) throw error;
@@ -65,7 +65,7 @@ export class TopicReader {
   }
 
   /** Returns undefined if the offset is beyond the end of the log. */
-  async read(partition: number, offset: number, bytesMax: number): Promise<Reading | undefined> {
+  async read(partition: number, offset: number, bytesMax: number): Promise<FetchResult | undefined> {
     try {
       return await this.#readAt(partition, offset, bytesMax);
     } catch (error) {
@@ -75,12 +75,12 @@ export class TopicReader {
     }
   }
 
-  async #readAt(partition: number, offset: number, bytesMax: number): Promise<Reading> {
+  async #readAt(partition: number, offset: number, bytesMax: number): Promise<FetchResult> {
     const { topic, isolation, signal } = this.#options;
-    const deadline = new Deadline(this.#context.clock, answerMsMax, signal);
+    const deadline = new Deadline(this.#context.clock, responseMsMax, signal);
     const isReadCommitted = isolation !== "read_uncommitted";
     const options = { deadline, isReadCommitted, bytesMax };
-    const answer = await readOnce(this.#context.kafka.cluster, { topic, partition, offset }, options);
-    return { ...answer, from: offset };
+    const response = await readOnce(this.#context.kafka.cluster, { topic, partition, offset }, options);
+    return { ...response, from: offset };
   }
 }

@@ -13,10 +13,10 @@ import {
   visitRecords,
 } from "@samsa/protocol/records";
 import { prepareSchemas, readableRecord } from "../records/record-schemas.ts";
-import type { Reading } from "../records/topic-reader.ts";
-import type { Turns } from "../records/turns.ts";
+import type { TimeSlicer } from "../records/time-slicer.ts";
+import type { FetchResult } from "../records/topic-reader.ts";
 import { inflateBatch } from "./inflate-batch.ts";
-import type { Query, WantedText } from "./query.ts";
+import type { Query, TextQuery } from "./query.ts";
 import type { TextPattern } from "./text-pattern.ts";
 
 export interface MatchRange {
@@ -41,10 +41,10 @@ interface Candidate {
 
 /** Calls back with each match in the range, in order. Throws KafkaError for corrupt records. */
 export async function findInBatches(
-  { bytes, aborted, from: readFrom }: Reading,
+  { bytes, aborted, from: readFrom }: FetchResult,
   { partition, from, end }: MatchRange,
   query: Query,
-  turns: Turns,
+  turns: TimeSlicer,
   found: (record: RawRecord) => void,
 ): Promise<void> {
   const take: Take = (record, readable = record) => {
@@ -69,7 +69,7 @@ async function findInBatch(
   batches: Buffer,
   { at, end }: BatchLocation,
   query: Query,
-  turns: Turns,
+  turns: TimeSlicer,
   found: Take,
 ): Promise<void> {
   const stored = batches.subarray(at + recordBatchHeaderBytes, end);
@@ -120,7 +120,7 @@ function mayNameSchema(view: RecordView): boolean {
 }
 
 /** The windows overlap, so that a text across the boundary is found. */
-async function isSomewhereIn(bytes: Buffer, pattern: TextPattern, turns: Turns): Promise<boolean> {
+async function isSomewhereIn(bytes: Buffer, pattern: TextPattern, turns: TimeSlicer): Promise<boolean> {
   for (let at = 0; at < bytes.length; at += windowBytes) {
     if (pattern.isIn(bytes, at, Math.min(bytes.length, at + windowBytes + pattern.bytesMax))) return true;
     if (turns.isOver) await turns.next();
@@ -128,7 +128,7 @@ async function isSomewhereIn(bytes: Buffer, pattern: TextPattern, turns: Turns):
   return false;
 }
 
-function isIn(view: RecordView, { pattern, parts }: WantedText): boolean {
+function isIn(view: RecordView, { pattern, parts }: TextQuery): boolean {
   const { bytes, keyStart, keyLength, valueStart, valueLength } = view;
   const has = (start: number, length: number): boolean => length >= 0 && pattern.isIn(bytes, start, start + length);
   if (parts.has("key") && has(keyStart, keyLength)) return true;
@@ -154,7 +154,7 @@ function recordOf(view: RecordView, isAppendTime: boolean): RawRecord {
   };
 }
 
-function isInRecord({ key, value, headers }: RawRecord, { pattern, parts }: WantedText): boolean {
+function isInRecord({ key, value, headers }: RawRecord, { pattern, parts }: TextQuery): boolean {
   if (parts.has("key") && key !== null && pattern.isIn(key)) return true;
   if (parts.has("value") && value !== null && pattern.isIn(value)) return true;
   if (!parts.has("headers") || headers === undefined) return false;

@@ -2,7 +2,7 @@
  * Translates conditions as people write them to CEL: `total > 100 and city = Oslo` becomes
  * `json.total > 100 && json.city == "Oslo"`. CEL itself stays as it is, so both can be mixed.
  */
-import { type Word, wordsOf } from "./filter-words.ts";
+import { type FilterToken, tokenizeFilter } from "./filter-tokens.ts";
 
 export interface Span {
   readonly start: number;
@@ -23,7 +23,7 @@ const operators: Readonly<Record<string, string>> = { and: "&&", or: "||", in: "
 const calculations: ReadonlySet<string> = new Set(["+", "-", "*", "/", "%", ".", "["]);
 
 export function translateFilter(filter: string): TranslatedFilter {
-  const words = wordsOf(filter);
+  const words = tokenizeFilter(filter);
   const pieces = new Pieces(filter);
   /** The depths of the brackets in which a `not` is open: it applies up to the next `and`, `or` or closing bracket. */
   const negations: number[] = [];
@@ -62,7 +62,7 @@ export function translateFilter(filter: string): TranslatedFilter {
   return pieces;
 }
 
-function isLiteral(word: Word | undefined): boolean {
+function isLiteral(word: FilterToken | undefined): boolean {
   return word?.kind === "text" || word?.kind === "bare" || word?.kind === "number";
 }
 
@@ -71,20 +71,20 @@ function withoutCurlyQuotes(bare: string): string {
 }
 
 /** A number that is compared by `=` or `<>` matches the same digits as a text, too: `id = 4711` finds `"4711"`. */
-function comparisonInCel(words: readonly Word[], index: number): string {
+function comparisonInCel(words: readonly FilterToken[], index: number): string {
   const isWhole = (at: number): boolean =>
     words[at]?.kind === "number" &&
     ["=", "<>"].includes(words[at - 1]?.text ?? "") &&
     !calculations.has(words[at + 1]?.text ?? "");
-  const { text: word } = words[index] as Word;
+  const { text: word } = words[index] as FilterToken;
   if (isWhole(index + 1)) return " in ";
   if (isWhole(index)) return `[${word}, "${word}"]${words[index - 1]?.text === "<>" ? " == false" : ""}`;
   return signs[word.toLowerCase().replaceAll(/\s+/gu, " ")] ?? word;
 }
 
-function nameInCel(words: readonly Word[], index: number): string {
+function nameInCel(words: readonly FilterToken[], index: number): string {
   const [before, after] = [words[index - 1]?.text, words[index + 1]?.text];
-  const { text: word, kind } = words[index] as Word;
+  const { text: word, kind } = words[index] as FilterToken;
   const member = `[${JSON.stringify(word)}]`;
   if (before === ".") return plainName.test(word) ? word : member;
   // `value.total` means the field, but `value.contains("a")` the text.

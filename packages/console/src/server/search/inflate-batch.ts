@@ -3,7 +3,7 @@
  * steps.
  */
 import { beginInflation, type Compression, compression, decompress, inflateWork } from "@samsa/protocol/records";
-import type { Turns } from "../records/turns.ts";
+import type { TimeSlicer } from "../records/time-slicer.ts";
 
 /** A batch that decompresses to more is refused, as in consumers. */
 const inflatedBytesMax = 2 ** 30;
@@ -11,7 +11,7 @@ const inflatedBytesMax = 2 ** 30;
 const smallBytesMax = 16 * 1024;
 const stepBytes = 4 * 1024 * 1024;
 
-export async function inflateBatch(codec: Compression, stored: Buffer, turns: Turns): Promise<Buffer> {
+export async function inflateBatch(codec: Compression, stored: Buffer, turns: TimeSlicer): Promise<Buffer> {
   if (codec === compression.NONE) return stored;
   if (stored.length <= smallBytesMax) return decompress(codec, stored, { bytesMax: inflatedBytesMax });
   if (codec === compression.GZIP || codec === compression.ZSTD) return inflateElsewhere(codec, stored);

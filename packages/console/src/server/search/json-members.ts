@@ -4,7 +4,7 @@
  */
 import { parseJson } from "../records/record-value.ts";
 
-export interface WantedMembers {
+export interface JsonMemberPattern {
   /** Names and texts that a record must contain somewhere. */
   readonly texts: readonly string[];
   /** Whether the JSON value has the members, at any depth. */
@@ -15,10 +15,10 @@ export interface WantedMembers {
 const textsMax = 8;
 
 /** Returns undefined if the text is neither a JSON object nor several members of one. */
-export function wantedMembers(text: string, matchCase: boolean): WantedMembers | undefined {
+export function jsonMemberPattern(text: string, matchCase: boolean): JsonMemberPattern | undefined {
   const whole = parseJson(text);
-  const wanted = isObject(whole) ? whole : parseJson(`{${text}}`);
-  if (!isObject(wanted) || Object.keys(wanted).length < (wanted === whole ? 1 : 2)) return undefined;
+  const expected = isObject(whole) ? whole : parseJson(`{${text}}`);
+  if (!isObject(expected) || Object.keys(expected).length < (expected === whole ? 1 : 2)) return undefined;
   const comparable = (value: string): string => (matchCase ? value : value.toLowerCase());
   const has = (value: unknown, part: unknown): boolean => {
     if (typeof value === "string" && typeof part === "string") return comparable(value) === comparable(part);
@@ -33,18 +33,18 @@ export function wantedMembers(text: string, matchCase: boolean): WantedMembers |
     });
   };
   return {
-    texts: textsIn(wanted).slice(0, textsMax),
-    isIn: (json) => isSomewhereIn(json, (value) => has(value, wanted)),
+    texts: textsIn(expected).slice(0, textsMax),
+    isIn: (json) => isSomewhereIn(json, (value) => has(value, expected)),
   };
 }
 
 /** Without recursion, since JSON may be nested deeper than the stack. */
-function isSomewhereIn(json: unknown, isWanted: (value: unknown) => boolean): boolean {
+function isSomewhereIn(json: unknown, isRequested: (value: unknown) => boolean): boolean {
   const left = [json];
   while (left.length > 0) {
     const value = left.pop();
     if (typeof value !== "object" || value === null) continue;
-    if (isWanted(value)) return true;
+    if (isRequested(value)) return true;
     for (const each of Object.values(value)) left.push(each);
   }
   return false;
@@ -66,7 +66,7 @@ export function isPlainInJson(text: string): boolean {
 }
 
 /** The longest first, since they are the rarest. */
-function textsIn(wanted: unknown): string[] {
+function textsIn(expected: unknown): string[] {
   const texts = new Set<string>();
   const collect = (value: unknown): void => {
     if (typeof value === "string") texts.add(value);
@@ -74,6 +74,6 @@ function textsIn(wanted: unknown): string[] {
     if (!Array.isArray(value)) for (const name of Object.keys(value)) texts.add(name);
     for (const each of Object.values(value)) collect(each);
   };
-  collect(wanted);
+  collect(expected);
   return [...texts].filter(isPlainInJson).toSorted((a, b) => b.length - a.length);
 }

@@ -4,8 +4,8 @@
  */
 import { endOfRecords, type RawRecord } from "@samsa/client/internals";
 import type { RecordSource } from "../records/record-source.ts";
-import type { Reading, RecordReader } from "../records/topic-reader.ts";
-import type { Turns } from "../records/turns.ts";
+import type { TimeSlicer } from "../records/time-slicer.ts";
+import type { FetchResult, RecordReader } from "../records/topic-reader.ts";
 import { findInBatches } from "./find-in-batches.ts";
 import type { Query } from "./query.ts";
 
@@ -18,7 +18,7 @@ export interface MatchesOptions {
   readonly query: Query;
   /** The maximum size of a fetch. */
   readonly bytesMax: number;
-  readonly turns: Turns;
+  readonly turns: TimeSlicer;
 }
 
 export class NewerMatches implements RecordSource {
@@ -27,7 +27,7 @@ export class NewerMatches implements RecordSource {
   readonly #options: MatchesOptions;
   /** `#ready` has all matches from `position` up to here. */
   #searched: number;
-  #coming: Promise<Reading | undefined> | undefined;
+  #coming: Promise<FetchResult | undefined> | undefined;
   #ready: RawRecord[] = [];
   #index = 0;
 

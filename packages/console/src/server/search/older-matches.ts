@@ -1,6 +1,6 @@
 /** The matches in a partition before a position, the newest first. */
 import type { RawRecord } from "@samsa/client/internals";
-import { type OlderReading, olderReadings } from "../records/older-readings.ts";
+import { type BackwardRead, readBackwards } from "../records/read-backwards.ts";
 import { findInBatches } from "./find-in-batches.ts";
 import type { MatchesOptions } from "./newer-matches.ts";
 
@@ -23,8 +23,8 @@ export class OlderMatches<Kept extends Match> {
   /** The approximate timestamp at that offset. */
   time = Number.POSITIVE_INFINITY;
   readonly #options: OlderMatchesOptions<Kept>;
-  readonly #readings: AsyncGenerator<OlderReading>;
-  #coming: Promise<IteratorResult<OlderReading>> | undefined;
+  readonly #readings: AsyncGenerator<BackwardRead>;
+  #coming: Promise<IteratorResult<BackwardRead>> | undefined;
   /** The matches in the current range, in log order. */
   #found: Kept[] = [];
   /** Whether `#found` has all of them. */
@@ -36,7 +36,7 @@ export class OlderMatches<Kept extends Match> {
     this.#options = options;
     this.partition = options.partition;
     this.searched = options.end;
-    this.#readings = olderReadings(options);
+    this.#readings = readBackwards(options);
   }
 
   get head(): Kept | undefined {

@@ -3,7 +3,7 @@ import type { RawRecord } from "@samsa/client/internals";
 import { type Static, Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
 import { jsonOf } from "../records/record-value.ts";
-import { wantedMembers } from "./json-members.ts";
+import { jsonMemberPattern } from "./json-members.ts";
 import { recordFilter } from "./record-filter.ts";
 import { type TextPattern, textPattern } from "./text-pattern.ts";
 
@@ -24,14 +24,14 @@ export type QueryInput = Static<typeof queryInput>;
 
 export interface Query {
   /** All of them must occur. */
-  readonly texts: readonly WantedText[];
+  readonly texts: readonly TextQuery[];
   /** Finds the schemas of records, which are then searched as JSON. */
   readonly context: Pick<ConsoleContext, "schemas" | "clock"> | undefined;
   /** A further condition for records with all texts, in the form in which they are read. */
   readonly matches: ((partition: number, record: RawRecord) => boolean) | undefined;
 }
 
-export interface WantedText {
+export interface TextQuery {
   readonly pattern: TextPattern;
   readonly parts: ReadonlySet<RecordPart>;
 }
@@ -47,12 +47,12 @@ export function queryOf(
   { text, in: parts = [...allParts], filter, matchCase = false }: QueryInput,
   context?: Query["context"],
 ): Query {
-  const wanted = (texts: readonly string[], inParts: readonly RecordPart[], isExact: boolean): WantedText[] =>
+  const expected = (texts: readonly string[], inParts: readonly RecordPart[], isExact: boolean): TextQuery[] =>
     texts.map((each) => ({ pattern: textPattern(each, { matchCase: isExact }), parts: new Set(inParts) }));
   const condition = filter === undefined ? undefined : recordFilter(filter);
-  const ofFilter = wanted(condition?.texts ?? [], allParts, true);
-  const members = text === undefined ? undefined : wantedMembers(text, matchCase);
-  const ofText = wanted(members?.texts ?? (text === undefined ? [] : [text]), parts, matchCase);
+  const ofFilter = expected(condition?.texts ?? [], allParts, true);
+  const members = text === undefined ? undefined : jsonMemberPattern(text, matchCase);
+  const ofText = expected(members?.texts ?? (text === undefined ? [] : [text]), parts, matchCase);
   const hasMembers = (record: RawRecord): boolean =>
     members === undefined || partsOf(record, parts).some((bytes) => members.isIn(jsonOf(bytes)));
   return {

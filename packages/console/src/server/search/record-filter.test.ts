@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mistakeIn, recordFilter } from "./record-filter.ts";
+import { filterErrorIn, recordFilter } from "./record-filter.ts";
 
 const record = (key: string | null, value: string | null) => ({
   ...{ offset: 5, timestamp: 7, timestampType: "create" as const, leaderEpoch: 0, headers: undefined },
@@ -76,11 +76,11 @@ test("a filter's syntax error has its position in the typed text", () => {
     ['value.matches("(a+)+$")', 'value.matches("(a+)+$")', /matches is not allowed/],
     ["a.exists(x, a.exists(y, x == y))", "a.exists(y, x == y)", /within another/],
   ] as const) {
-    const mistake = mistakeIn(filter);
-    assert(mistake !== undefined, filter);
-    assert.match(mistake.message, reason);
-    assert.equal(filter.slice(mistake.start, mistake.end), place, filter);
+    const validationError = filterErrorIn(filter);
+    assert(validationError !== undefined, filter);
+    assert.match(validationError.message, reason);
+    assert.equal(filter.slice(validationError.start, validationError.end), place, filter);
     assert.throws(() => recordFilter(filter), { code: "BAD_VALUE" });
   }
-  assert.equal(mistakeIn("total > 100"), undefined);
+  assert.equal(filterErrorIn("total > 100"), undefined);
 });

@@ -8,7 +8,7 @@ import { type ASTNode, Environment, type ParseError, type ParseResult } from "@m
 import { KafkaError } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import { jsonOf, textOf } from "../records/record-value.ts";
-import { loops } from "./filter-words.ts";
+import { celLoopMacros } from "./filter-tokens.ts";
 import { type Span, translateFilter } from "./friendly-filter.ts";
 import { isPlainInJson } from "./json-members.ts";
 
@@ -18,7 +18,7 @@ export interface RecordFilter {
   readonly texts: readonly string[];
 }
 
-export interface FilterMistake extends Span {
+export interface FilterError extends Span {
   readonly message: string;
 }
 
@@ -51,25 +51,25 @@ export function recordFilter(filter: string): RecordFilter {
 }
 
 /** Returns what is wrong with the filter, and where. */
-export function mistakeIn(filter: string): FilterMistake | undefined {
+export function filterErrorIn(filter: string): FilterError | undefined {
   const parsed = parse(filter);
   return "message" in parsed ? parsed : undefined;
 }
 
-function parse(filter: string): ParseResult | FilterMistake {
+function parse(filter: string): ParseResult | FilterError {
   const translated = translateFilter(filter);
   const { cel } = translated;
-  const mistake = (message: string, place: Span): FilterMistake => ({ message, ...translated.placeOf(place) });
+  const validationError = (message: string, place: Span): FilterError => ({ message, ...translated.placeOf(place) });
   try {
     const parsed = environment.parse(cel);
     const { valid, type, error } = parsed.check();
     if (!valid) throw error;
-    if (type !== "bool" && type !== "dyn") return mistake(`it gives ${type}, not true or false.`, parsed.ast);
+    if (type !== "bool" && type !== "dyn") return validationError(`it gives ${type}, not true or false.`, parsed.ast);
     const loop = refusedIn(parsed.ast, 0);
-    return loop === undefined ? parsed : mistake(loop.message, loop.node);
+    return loop === undefined ? parsed : validationError(loop.message, loop.node);
   } catch (error) {
     const { range = { start: 0, end: cel.length } } = error as ParseError;
-    return mistake(reasonOf(error as ParseError, cel.slice(range.start, range.end)), range);
+    return validationError(reasonOf(error as ParseError, cel.slice(range.start, range.end)), range);
   }
 }
 
@@ -94,7 +94,7 @@ function refusedIn(node: ASTNode, loopsAround: number): Refused | undefined {
   const { op, args } = node;
   const name = (op === "rcall" || op === "call") && Array.isArray(args) ? String(args[0]) : "";
   if (refused.has(name)) return { message: `${name} is not allowed here.`, node };
-  const depth = loopsAround + (loops.has(name) ? 1 : 0);
+  const depth = loopsAround + (celLoopMacros.has(name) ? 1 : 0);
   if (depth > 1) return { message: `${name} is not allowed within another one.`, node };
   for (const inner of nodesIn(args)) {
     const found = refusedIn(inner, depth);

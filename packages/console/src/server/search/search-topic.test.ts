@@ -4,21 +4,21 @@ import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import fc from "fast-check";
 import { shownRecord } from "../records/shown-record.ts";
-import { Turns } from "../records/turns.ts";
+import { TimeSlicer } from "../records/time-slicer.ts";
+import { FakePartition, FakeReader } from "../testing/fake-log.ts";
 import { logStep } from "../testing/log-steps.ts";
-import { ModelPartition, ModelReader } from "../testing/model-log.ts";
 import { queryOf } from "./query.ts";
 import { newestMatches } from "./search-topic.ts";
 
 test("pages of search matches contain every record once, newest first in each partition", async () => {
-  const turns = new Turns(createRealWorld({ logger: silentLogger }).clock);
+  const turns = new TimeSlicer(createRealWorld({ logger: silentLogger }).clock);
   const logs = fc.array(fc.array(logStep, { maxLength: 15, size: "max" }), { minLength: 1, maxLength: 4 });
   const sizes = { pages: fc.integer({ min: 1, max: 12 }), bytes: fc.integer({ min: 1, max: 600 }) };
   await fc.assert(
     fc.asyncProperty(logs, sizes.pages, sizes.bytes, fc.nat(20), async (steps, countMax, bytesMax, start) => {
-      const partitions = steps.map((each, index) => new ModelPartition(index, each));
+      const partitions = steps.map((each, index) => new FakePartition(index, each));
       for (const each of partitions) each.grow(15);
-      const reader = new ModelReader(partitions, bytesMax, false);
+      const reader = new FakeReader(partitions, bytesMax, false);
       const from = partitions.map(({ partition }) => ({ partition, offset: start }));
       const found = partitions.map((): number[] => []);
       let until = partitions.map(({ partition, end }) => ({ partition, offset: end }));

@@ -1,7 +1,7 @@
 /** Searches a range of a topic, the newest records first. */
 
 import type { Position } from "../records/shown-record.ts";
-import { answerBytes } from "../records/sources-of.ts";
+import { responseBytes } from "../records/sources-of.ts";
 import type { RecordReader } from "../records/topic-reader.ts";
 import { NewestMatches } from "./newest-matches.ts";
 import { type Match, OlderMatches, type OlderMatchesOptions } from "./older-matches.ts";
@@ -20,7 +20,7 @@ export async function newestMatches<Kept extends Match>(
   const starts = new Map(from.map(({ partition, offset }) => [partition, offset]));
   const ends = new Map(until.map(({ partition, offset }) => [partition, offset]));
   const bounds = await reader.bounds([...starts.keys()]);
-  const bytesMax = answerBytes(bounds.size);
+  const bytesMax = responseBytes(bounds.size);
   return new NewestMatches(
     Array.from(bounds, ([partition, { start, end }]) => {
       const range = {

@@ -41,11 +41,11 @@ test("any text is found in its raw and its JSON-encoded bytes, but not if a part
   const unit = fc.constantFrom(...'aBkéÉßŉİıK\\"/\n\t\0\u2028😀{}$.*[日');
   const text = fc.string({ unit, minLength: 1, maxLength: 12 });
   fc.assert(
-    fc.property(text, text, fc.boolean(), (wanted, before, matchCase) => {
-      assert(isFound(wanted, `${before}${wanted}!`, matchCase));
-      assert(isFound(wanted, JSON.stringify({ before, wanted }), matchCase));
-      const pattern = textPattern(wanted, { matchCase });
-      assert(pattern.bytesMax >= Buffer.byteLength(JSON.stringify(wanted)) - 2);
+    fc.property(text, text, fc.boolean(), (expected, before, matchCase) => {
+      assert(isFound(expected, `${before}${expected}!`, matchCase));
+      assert(isFound(expected, JSON.stringify({ before, wanted: expected }), matchCase));
+      const pattern = textPattern(expected, { matchCase });
+      assert(pattern.bytesMax >= Buffer.byteLength(JSON.stringify(expected)) - 2);
     }),
   );
 });

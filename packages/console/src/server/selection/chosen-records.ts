@@ -4,9 +4,9 @@ import type { ConsoleContext } from "../context.ts";
 import { isolationSchema } from "../operations/read-records.ts";
 import type { RecordSource } from "../records/record-source.ts";
 import { positionSchema } from "../records/shown-record.ts";
-import { answerBytes, sourcesOf } from "../records/sources-of.ts";
+import { responseBytes, sourcesOf } from "../records/sources-of.ts";
+import { TimeSlicer } from "../records/time-slicer.ts";
 import { TopicReader } from "../records/topic-reader.ts";
-import { Turns } from "../records/turns.ts";
 import { NewerMatches } from "../search/newer-matches.ts";
 import { isQuery, queryOf, querySchema } from "../search/query.ts";
 import { newestMatches } from "../search/search-topic.ts";
@@ -41,8 +41,8 @@ export async function chosenRecords(
   signal: AbortSignal,
 ): Promise<ChosenRecords> {
   const reader = new TopicReader(context, { topic, isolation, signal });
-  const turns = new Turns(context.clock);
-  const wanted = queryOf(query, context);
+  const turns = new TimeSlicer(context.clock);
+  const requested = queryOf(query, context);
   const starts = new Map(from.map(({ partition, offset }) => [partition, offset]));
   const ends = new Map(until.map(({ partition, offset }) => [partition, offset]));
   const ranges = Array.from(await reader.bounds([...starts.keys()]), ([partition, { start, end }]) => ({
@@ -53,22 +53,22 @@ export async function chosenRecords(
   if (newest !== undefined) {
     const range = { from, until: ranges.map(({ partition, end }) => ({ partition, offset: end })) };
     const keep = (_: number, { offset, timestamp }: { offset: number; timestamp: number }) => ({ offset, timestamp });
-    const matches = await newestMatches(reader, range, { query: wanted, countMax: newest, turns, keep });
+    const matches = await newestMatches(reader, range, { query: requested, countMax: newest, turns, keep });
     for (let count = 0; count < newest && !matches.isOver; count += matches.take(newest - count).length)
       await matches.search();
     const positions = new Map(matches.positions.map(({ partition, offset }) => [partition, offset]));
     for (const each of ranges) each.from = positions.get(each.partition) ?? each.from;
   }
   const total = ranges.reduce((sum, each) => sum + Math.max(0, each.end - each.from), 0);
-  const bytesMax = answerBytes(ranges.length);
+  const bytesMax = responseBytes(ranges.length);
   if (isQuery(query))
     return {
       total,
-      sources: ranges.map((range) => new NewerMatches({ ...range, reader, query: wanted, bytesMax, turns })),
+      sources: ranges.map((range) => new NewerMatches({ ...range, reader, query: requested, bytesMax, turns })),
     };
   const [begin, end] = [
     ranges.map((range) => ({ partition: range.partition, offset: range.from })),
     ranges.map((range) => ({ partition: range.partition, offset: range.end })),
   ];
-  return { total, sources: await sourcesOf(reader, { from: begin, until: end, direction: "newer", wanted: total }) };
+  return { total, sources: await sourcesOf(reader, { from: begin, until: end, direction: "newer", count: total }) };
 }

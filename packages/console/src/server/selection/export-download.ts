@@ -9,7 +9,7 @@ import { Value } from "typebox/value";
 import { failureOf, statusOf } from "../failure.ts";
 import { nextSource } from "../records/read-page.ts";
 import type { RecordSource } from "../records/record-source.ts";
-import { Turns } from "../records/turns.ts";
+import { TimeSlicer } from "../records/time-slicer.ts";
 import type { ContextOf } from "../sign-in/access.ts";
 import { chosenRecords, selectionSchema } from "./chosen-records.ts";
 import { contentTypes, type ExportFormat, firstLine, lineOf } from "./export-format.ts";
@@ -39,7 +39,7 @@ export function serveExports(server: FastifyInstance, contextOf: ContextOf): voi
       return reply
         .header("content-disposition", `attachment; filename="${name}.${format}"`)
         .type(`${contentTypes[format]}; charset=utf-8`)
-        .send(Readable.from(piecesOf(format, sources, limit, new Turns(context.clock)), { objectMode: false }));
+        .send(Readable.from(piecesOf(format, sources, limit, new TimeSlicer(context.clock)), { objectMode: false }));
     } catch (error) {
       return reply.code(statusOf(error)).type("text/plain").send(failureOf(error).message);
     }
@@ -59,7 +59,7 @@ async function* piecesOf(
   format: ExportFormat,
   sources: readonly RecordSource[],
   limit: number,
-  turns: Turns,
+  turns: TimeSlicer,
 ): AsyncGenerator<string> {
   let piece = firstLine(format);
   for (let count = 0; count < limit; count++) {

@@ -1,6 +1,6 @@
 /** Writes copies of records to a topic, in order. */
 import { KafkaError, type Producer } from "@samsa/client";
-import { sentenceOf } from "../failure.ts";
+import { errorMessageOf } from "../failure.ts";
 import type { MergedRecord } from "../records/read-page.ts";
 
 export interface CopyOptions {
@@ -38,7 +38,7 @@ export async function writeCopies(
     const code = KafkaError.is(result.reason) ? result.reason.code : "UNKNOWN_SERVER_ERROR";
     throw new KafkaError(
       code,
-      `${where}: ${sentenceOf(result.reason).replace(/\.$/, "")}. ${before + written} records were written.`,
+      `${where}: ${errorMessageOf(result.reason).replace(/\.$/, "")}. ${before + written} records were written.`,
     );
   }
   return written;

@@ -7,7 +7,7 @@ import type { Session, Sessions } from "./sessions.ts";
 export type SessionOf = (request: FastifyRequest) => Session;
 export type ContextOf = (request: FastifyRequest) => ConsoleContext;
 
-export function everybodysSession(context: ConsoleContext): SessionOf {
+export function sharedSession(context: ConsoleContext): SessionOf {
   const session: Session = { context, ended: new AbortController().signal };
   return () => session;
 }

@@ -15,8 +15,8 @@ async function signedIn() {
     const person = { name: "anna", kafka: new Kafka({ brokers: "127.0.0.1:1" }), ended: login.signal };
     return { person, [Symbol.dispose]: () => void visits.open-- };
   };
-  const surroundings = { clock, bootstrapServers: "", inside: undefined, isReadOnly: false };
-  const sessions = new Sessions({ enter }, surroundings);
+  const sharedContext = { clock, bootstrapServers: "", inside: undefined, isReadOnly: false };
+  const sessions = new Sessions({ enter }, sharedContext);
   const secret = await sessions.signIn({ name: "anna", password: "secret" }, "127.0.0.1");
   const pass = (minutes: number) => simulation.run({ forMs: minutes * 60_000, eventsMax: 10_000 });
   return { sessions, secret, pass, login, visits };

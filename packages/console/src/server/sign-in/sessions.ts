@@ -5,14 +5,14 @@
  */
 import { randomBytes } from "node:crypto";
 import type { Kafka } from "@samsa/client";
-import type { ConsoleContext, Surroundings } from "../context.ts";
+import type { ConsoleContext, SharedContext } from "../context.ts";
 
 /** Beyond this number, the oldest session ends. */
 const sessionsMax = 1000;
 const idleMsMax = 30 * 60_000;
 const sessionMsMax = 12 * 60 * 60_000;
 const checkMs = 60_000;
-/** How long the responses of other brokers wait for one that does not answer. */
+/** How long the responses of other brokers wait for one that does not respond. */
 const brokerTimeoutMs = 2000;
 
 export interface Credentials {
@@ -21,7 +21,7 @@ export interface Credentials {
 }
 
 /** An authenticated user of the cluster. */
-interface Visit extends Disposable {
+interface UserConnection extends Disposable {
   readonly person: {
     readonly name: string;
     /** A client with the user's credentials. */
@@ -32,9 +32,9 @@ interface Visit extends Disposable {
 }
 
 /** Authenticates users. */
-export interface People {
+export interface Authenticator {
   /** Rejects with a message for the user if the login is refused. `address` is the user's IP address. */
-  enter(credentials: Credentials, address: string): Promise<Visit>;
+  enter(credentials: Credentials, address: string): Promise<UserConnection>;
 }
 
 export interface Session {
@@ -43,45 +43,45 @@ export interface Session {
 }
 
 interface OpenSession extends Session {
-  readonly visit: Visit;
+  readonly visit: UserConnection;
   readonly ending: AbortController;
   readonly sinceMs: number;
   usedMs: number;
 }
 
 export class Sessions {
-  readonly #people: People;
-  readonly #surroundings: Surroundings;
+  readonly #authenticator: Authenticator;
+  readonly #sharedContext: SharedContext;
   /** By secret, in order of creation. */
   readonly #sessions = new Map<string, OpenSession>();
 
-  constructor(people: People, surroundings: Surroundings) {
-    this.#people = people;
-    this.#surroundings = surroundings;
+  constructor(authenticator: Authenticator, sharedContext: SharedContext) {
+    this.#authenticator = authenticator;
+    this.#sharedContext = sharedContext;
   }
 
   /** The name of the cluster, if the page shows several. */
   get cluster(): string | undefined {
-    return this.#surroundings.clusters?.here;
+    return this.#sharedContext.clusters?.here;
   }
 
   /** Returns the session's secret. */
   async signIn(credentials: Credentials, address: string): Promise<string> {
-    const visit = await this.#people.enter(credentials, address);
+    const visit = await this.#authenticator.enter(credentials, address);
     const { kafka, name: userName, ended } = visit.person;
     const [oldest] = this.#sessions.keys();
     if (oldest !== undefined && this.#sessions.size >= sessionsMax) this.end(oldest);
     const secret = randomBytes(32).toString("base64url");
-    const { clock, schemasFor, connectFor, tablesFor } = this.#surroundings;
+    const { clock, schemasFor, connectFor, tablesFor } = this.#sharedContext;
     const user = { ...credentials, address };
-    const schemas = schemasFor?.(user) ?? this.#surroundings.schemas;
+    const schemas = schemasFor?.(user) ?? this.#sharedContext.schemas;
     const connect = connectFor?.(user, kafka);
     const tables = tablesFor?.(user);
     const nowMs = clock.monotonicMs();
     const ending = new AbortController();
     const session: OpenSession = {
       context: {
-        ...this.#surroundings,
+        ...this.#sharedContext,
         schemas,
         connect,
         tables,
@@ -104,7 +104,7 @@ export class Sessions {
   /** Returns undefined if there is no such session, or if it has ended. */
   of(secret: string): Session | undefined {
     const session = this.#sessions.get(secret);
-    if (session !== undefined) session.usedMs = this.#surroundings.clock.monotonicMs();
+    if (session !== undefined) session.usedMs = this.#sharedContext.clock.monotonicMs();
     return session;
   }
 
@@ -116,7 +116,7 @@ export class Sessions {
   }
 
   #checkLater(secret: string): void {
-    const { clock } = this.#surroundings;
+    const { clock } = this.#sharedContext;
     clock.setTimer(
       checkMs,
       () => {

@@ -6,17 +6,17 @@ const loopback = new BlockList();
 loopback.addSubnet("127.0.0.0", 8, "ipv4");
 loopback.addAddress("::1", "ipv6");
 
-const cure =
+const hint =
   "this page is not served over HTTPS and others could read the password. Give the node a certificate (ssl.keystore.location), or open the page on the machine that serves it.";
 
 /** Returns undefined if a login is allowed. */
 export function signInRefusal(request: FastifyRequest): string | undefined {
-  return isPrivate(request) ? undefined : `Signing in is disabled, because ${cure}`;
+  return isPrivate(request) ? undefined : `Signing in is disabled, because ${hint}`;
 }
 
 /** Returns undefined if the request may contain a password. */
 export function secretsRefusal(request: FastifyRequest): string | undefined {
-  return isPrivate(request) ? undefined : `Setting passwords is disabled, because ${cure}`;
+  return isPrivate(request) ? undefined : `Setting passwords is disabled, because ${hint}`;
 }
 
 function isPrivate({ protocol, socket }: FastifyRequest): boolean {

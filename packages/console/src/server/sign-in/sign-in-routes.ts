@@ -13,7 +13,7 @@ const credentials = Type.Object({
   password: Type.String({ maxLength: 1000 }),
 });
 
-export interface Visitor {
+export interface CurrentUser {
   /** False if all users share one login. */
   readonly signsIn: boolean;
   readonly name: string | null;
@@ -24,7 +24,7 @@ export interface Visitor {
 }
 
 /** Null if the login succeeded. */
-export interface SignInAnswer {
+export interface SignInResponse {
   readonly refusal: string | null;
 }
 
@@ -33,14 +33,14 @@ export function serveSignIn(
   sessions: Sessions | undefined,
   clusters: Clusters | null = null,
 ): void {
-  server.post("/api/visitor", async (request): Promise<{ readonly result: Visitor }> => {
+  server.post("/api/visitor", async (request): Promise<{ readonly result: CurrentUser }> => {
     const refusal = signInRefusal(request) ?? null;
     const name =
       refusal === null ? (sessions?.of(secretOf(request, sessions.cluster))?.context.userName ?? null) : null;
     return { result: { signsIn: sessions !== undefined, name, refusal, clusters } };
   });
   if (sessions === undefined) return;
-  server.post("/api/signIn", async (request, reply): Promise<{ readonly result: SignInAnswer }> => {
+  server.post("/api/signIn", async (request, reply): Promise<{ readonly result: SignInResponse }> => {
     const refusal = signInRefusal(request);
     if (refusal !== undefined) return { result: { refusal } };
     const { body } = request;

@@ -7,7 +7,7 @@ import { startNode } from "samsa";
 const users = { admin: "admin-secret", anna: "anna-secret", ben: "ben-secret" };
 
 /** A browser that only keeps the cookie. */
-class Visitor {
+class CurrentUser {
   readonly #address: string;
   cookie = "";
 
@@ -47,7 +47,7 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
     },
   });
   const address = node.consoleAddress ?? assert.fail("there is a page");
-  const [admin, anna, ben] = [new Visitor(address), new Visitor(address), new Visitor(address)];
+  const [admin, anna, ben] = [new CurrentUser(address), new CurrentUser(address), new CurrentUser(address)];
 
   await context.test("nothing is visible before signing in", async () => {
     assert.equal((await anna.ask("listTopics")).error.code, "NOT_SIGNED_IN");
@@ -64,14 +64,14 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
   });
 
   await context.test("each user sees only the topics they are authorized for", async () => {
-    for (const [visitor, name] of [
+    for (const [user, name] of [
       [admin, "admin"],
       [anna, "anna"],
       [ben, "ben"],
     ] as const)
-      assert.equal((await visitor.signIn(name, users[name])).result.refusal, null);
-    const namesFor = async (visitor: Visitor) => {
-      const { result } = await visitor.ask("listTopics");
+      assert.equal((await user.signIn(name, users[name])).result.refusal, null);
+    const namesFor = async (user: CurrentUser) => {
+      const { result } = await user.ask("listTopics");
       return (result as { name: string }[]).map(({ name }) => name).filter((name) => !name.startsWith("_"));
     };
     assert.deepEqual(await namesFor(admin), ["orders", "secrets"]);

@@ -24,11 +24,11 @@ export async function leaveTransactionOpen(port: number, topic: string, timestam
   });
   try {
     const connection = await connections.to({ host: "127.0.0.1", port });
-    const answer = await connection.call(api, () => ({
+    const response = await connection.call(api, () => ({
       ...{ transactionalId: "forgotten", acks: -1, timeoutMs },
       topicData: [{ name: topic, partitionData: [{ index: 0, records }] }],
     }));
-    const code = answer.responses[0]?.partitionResponses[0]?.errorCode;
+    const code = response.responses[0]?.partitionResponses[0]?.errorCode;
     if (code !== 0) throw new Error(`the broker refuses the records: ${code}`);
   } finally {
     await connections.close();

@@ -1,7 +1,7 @@
 /** For tests with random logs: the events of a partition. */
 import { compression } from "@samsa/protocol/records";
 import fc from "fast-check";
-import type { LogStep } from "./model-log.ts";
+import type { LogStep } from "./fake-log.ts";
 
 const records = fc.array(
   // Few distinct timestamps, so that many are equal or decrease.

@@ -16,7 +16,7 @@ const severalGroupsVersion = 8;
 /** Groups that are requested from an old broker in one step, each in a request of its own. */
 const singleRequestsMax = 20;
 
-export interface WantedOffsets {
+export interface OffsetSelection {
   readonly topic: string;
   readonly partitions: readonly number[];
 }
@@ -30,25 +30,26 @@ export interface GroupOffset {
 /** The committed offsets by partition, for each topic. */
 export type GroupOffsets = ReadonlyMap<string, ReadonlyMap<number, GroupOffset>>;
 
-interface AnsweredTopic {
+interface TopicResponse {
   readonly name: string;
   readonly partitions: readonly { readonly partitionIndex: number; readonly committedOffset: bigint | number }[];
 }
 
-/** Omits groups that the broker no longer coordinates. Without `wanted`, it returns all offsets. */
+/** Omits groups that the broker no longer coordinates. Without `requested`, it returns all offsets. */
 export async function committedOffsets(
   cluster: Cluster,
   broker: number,
   groupIds: readonly string[],
   deadline: Deadline,
-  wanted?: WantedOffsets,
+  requested?: OffsetSelection,
 ): Promise<ReadonlyMap<string, GroupOffsets>> {
-  const topics = wanted === undefined ? null : [{ name: wanted.topic, partitionIndexes: [...wanted.partitions] }];
+  const topics =
+    requested === undefined ? null : [{ name: requested.topic, partitionIndexes: [...requested.partitions] }];
   try {
     const groups = groupIds.map((groupId) => ({ groupId, topics }));
     const several = { ...api, lowestVersion: severalGroupsVersion };
-    const answer = await cluster.send({ broker }, several, () => ({ groups }), { deadline });
-    const answered = answer.groups.filter(({ errorCode }) => errorCode === 0);
+    const response = await cluster.send({ broker }, several, () => ({ groups }), { deadline });
+    const answered = response.groups.filter(({ errorCode }) => errorCode === 0);
     return new Map(answered.map((group) => [group.groupId, offsetsOf(group.topics)]));
   } catch (error) {
     if (!KafkaError.is(error) || error.code !== "UNSUPPORTED_VERSION") throw error;
@@ -56,8 +57,8 @@ export async function committedOffsets(
   const found = new Map<string, GroupOffsets>();
   await Promise.all(
     groupIds.slice(0, singleRequestsMax).map(async (groupId) => {
-      const answer = await cluster.send({ broker }, api, () => ({ groupId, topics }), { deadline });
-      if (answer.errorCode === 0) found.set(groupId, offsetsOf(answer.topics));
+      const response = await cluster.send({ broker }, api, () => ({ groupId, topics }), { deadline });
+      if (response.errorCode === 0) found.set(groupId, offsetsOf(response.topics));
     }),
   );
   return found;
@@ -71,9 +72,9 @@ export async function shareGroupOffsets(
   deadline: Deadline,
 ): Promise<ReadonlyMap<string, GroupOffsets>> {
   const groups = groupIds.map((groupId) => ({ groupId, topics: null }));
-  const answer = await cluster.send({ broker }, shareApi, () => ({ groups }), { deadline });
+  const response = await cluster.send({ broker }, shareApi, () => ({ groups }), { deadline });
   return new Map(
-    answer.groups
+    response.groups
       .filter(({ errorCode }) => errorCode === 0)
       .map(({ groupId, topics }) => [
         groupId,
@@ -94,7 +95,7 @@ export async function shareGroupOffsets(
   );
 }
 
-function offsetsOf(topics: readonly AnsweredTopic[]): GroupOffsets {
+function offsetsOf(topics: readonly TopicResponse[]): GroupOffsets {
   const found = new Map<string, ReadonlyMap<number, GroupOffset>>();
   for (const { name, partitions } of topics) {
     const committed = partitions.filter(({ committedOffset }) => committedOffset >= 0);

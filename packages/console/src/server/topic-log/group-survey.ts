@@ -7,7 +7,7 @@ import { KafkaError } from "@samsa/client";
 import { type Cluster, Deadline } from "@samsa/client/internals";
 import { listGroupsRequest } from "@samsa/protocol/messages/list-groups-request";
 import { listGroupsResponse } from "@samsa/protocol/messages/list-groups-response";
-import { committedOffsets, type GroupOffsets, shareGroupOffsets, type WantedOffsets } from "./committed-offsets.ts";
+import { committedOffsets, type GroupOffsets, type OffsetSelection, shareGroupOffsets } from "./committed-offsets.ts";
 
 const listApi = { request: listGroupsRequest, response: listGroupsResponse };
 /** The interval at which groups are listed, so new ones are found within this time. */
@@ -28,7 +28,7 @@ export interface SurveyedGroup {
   readonly isShared: boolean;
   /** The topics with committed offsets. Undefined until the group was checked. */
   readonly topics: ReadonlySet<string> | undefined;
-  readonly askedMs: number;
+  readonly requestedMs: number;
 }
 
 export class GroupSurvey {
@@ -94,8 +94,8 @@ export class GroupSurvey {
         try {
           const { groups } = await this.#cluster.send({ broker }, listApi, () => ({}), { deadline });
           return groups.map(({ groupId, groupState: state, groupType }) => {
-            const { topics, askedMs = Number.NEGATIVE_INFINITY } = before.get(groupId) ?? {};
-            return { groupId, broker, state, isShared: groupType.toLowerCase() === "share", topics, askedMs };
+            const { topics, requestedMs = Number.NEGATIVE_INFINITY } = before.get(groupId) ?? {};
+            return { groupId, broker, state, isShared: groupType.toLowerCase() === "share", topics, requestedMs };
           });
         } catch (error) {
           if (!KafkaError.is(error)) throw error;
@@ -111,7 +111,7 @@ export class GroupSurvey {
     // Groups with members come first, since they are the most relevant.
     const isIdle = ({ state }: SurveyedGroup): number => (state === "Empty" || state === "Dead" ? 1 : 0);
     const due = groups
-      .filter(({ askedMs }) => askedMs <= dueMs)
+      .filter(({ requestedMs }) => requestedMs <= dueMs)
       .toSorted((a, b) => isIdle(a) - isIdle(b))
       .slice(0, groupsOfStepMax);
     if (due.length === 0) return;
@@ -120,7 +120,7 @@ export class GroupSurvey {
       for (const [groupId, offsets] of found) {
         const group = this.#groups.get(groupId);
         const topics = new Set(offsets.keys());
-        if (group !== undefined) this.#groups.set(groupId, { ...group, topics, askedMs: this.#nowMs });
+        if (group !== undefined) this.#groups.set(groupId, { ...group, topics, requestedMs: this.#nowMs });
       }
     } catch (error) {
       // The next step tries again.
@@ -135,13 +135,13 @@ export async function offsetsOfGroups(
   broker: number,
   groups: readonly SurveyedGroup[],
   deadline: Deadline,
-  wanted?: WantedOffsets,
+  requested?: OffsetSelection,
 ): Promise<ReadonlyMap<string, GroupOffsets>> {
-  const idsOf = (isWanted: boolean) =>
-    groups.filter(({ isShared }) => isShared === isWanted).map(({ groupId }) => groupId);
+  const idsOf = (isRequested: boolean) =>
+    groups.filter(({ isShared }) => isShared === isRequested).map(({ groupId }) => groupId);
   const [others, shared] = [idsOf(false), idsOf(true)];
   const found = await Promise.all([
-    others.length === 0 ? noOffsets : committedOffsets(cluster, broker, others, deadline, wanted),
+    others.length === 0 ? noOffsets : committedOffsets(cluster, broker, others, deadline, requested),
     shared.length === 0 ? noOffsets : shareGroupOffsets(cluster, broker, shared, deadline),
   ]);
   return new Map(found.flatMap((offsets) => [...offsets]));

@@ -56,12 +56,16 @@ export async function listOffsets(
   const byLeader = Map.groupBy(partitions, ({ leader }) => leader);
   await Promise.all(
     Array.from(byLeader, async ([broker, led]) => {
-      const wanted = led.map(({ partition }) => ({ partitionIndex: partition, currentLeaderEpoch: -1, timestamp }));
-      const message = { replicaId: replicaIds[as], isolationLevel: 0, topics: [{ name: topic, partitions: wanted }] };
+      const requested = led.map(({ partition }) => ({ partitionIndex: partition, currentLeaderEpoch: -1, timestamp }));
+      const message = {
+        replicaId: replicaIds[as],
+        isolationLevel: 0,
+        topics: [{ name: topic, partitions: requested }],
+      };
       try {
         const lowestVersion = timestamp <= earliestLocal ? tieredVersion : api.lowestVersion;
-        const answer = await cluster.send({ broker }, { ...api, lowestVersion }, () => message, { deadline });
-        for (const each of answer.topics[0]?.partitions ?? []) {
+        const response = await cluster.send({ broker }, { ...api, lowestVersion }, () => message, { deadline });
+        for (const each of response.topics[0]?.partitions ?? []) {
           const { partitionIndex, errorCode, offset } = each;
           const what = `the offset of ${topic}-${partitionIndex}`;
           const result = { offset: Number(offset), timestamp: Number(each.timestamp) };

@@ -1,7 +1,7 @@
 /** The current start and end offsets of each partition of a topic. */
 import { KafkaError } from "@samsa/client";
 import type { Cluster, Deadline } from "@samsa/client/internals";
-import { sentenceOf } from "../failure.ts";
+import { errorMessageOf } from "../failure.ts";
 import { earliest, type FoundOffset, type LedPartition, latest, listOffsets } from "./list-offsets.ts";
 
 export interface PartitionEnds {
@@ -36,7 +36,12 @@ export async function partitionEnds(
     const [start, highWatermark, end] = [starts, watermarks, ends].map((each) => offsetOf(each.get(partition)));
     const error = [start, highWatermark].find((each) => typeof each !== "number");
     if (typeof start !== "number" || typeof highWatermark !== "number")
-      return { partition, leader, ...unknown, trouble: error instanceof KafkaError ? sentenceOf(error) : "No response." };
+      return {
+        partition,
+        leader,
+        ...unknown,
+        trouble: error instanceof KafkaError ? errorMessageOf(error) : "No response.",
+      };
     return {
       partition,
       leader,

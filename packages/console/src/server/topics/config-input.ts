@@ -1,6 +1,6 @@
 /** The resource whose settings are described or changed. */
 import { Type } from "typebox";
-import type { Needs } from "../failure.ts";
+import type { RequiredPermissions } from "../failure.ts";
 
 export const configResource = {
   type: Type.Union([Type.Literal("topic"), Type.Literal("broker"), Type.Literal("group")]),
@@ -9,9 +9,9 @@ export const configResource = {
 };
 
 /** Broker settings need permissions for the cluster. */
-export function configNeeds(
+export function configPermissions(
   { type, name }: { readonly type: "topic" | "broker" | "group"; readonly name: string },
   operation: "AlterConfigs" | "DescribeConfigs",
-): Needs {
+): RequiredPermissions {
   return type === "broker" ? { cluster: [operation] } : { [type]: [operation, name] };
 }

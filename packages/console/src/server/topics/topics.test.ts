@@ -34,40 +34,40 @@ after(() => running?.[Symbol.asyncDispose]());
 
 test("a topic's activity is measured from the timestamps of its records", async () => {
   const { context } = running;
-  const [orders, gone] = await measureTopics.answer(context, { topics: ["orders", "gone"] });
+  const [orders, gone] = await measureTopics.handle(context, { topics: ["orders", "gone"] });
   assert.equal(orders?.recordsOfLastMinute, 5);
   assert.equal(orders?.retention["cleanup.policy"], "delete");
   assert.equal(gone?.recordsOfLastMinute, null);
-  const { written } = await readThroughput.answer(context, {});
+  const { written } = await readThroughput.handle(context, {});
   const old = written.filter(({ records }) => records >= 20);
   assert.equal(old.length, 1);
-  const { topics, missing } = await readTopicSizes.answer(context, {});
+  const { topics, missing } = await readTopicSizes.handle(context, {});
   assert((topics.find(({ name }) => name === "orders")?.bytes ?? 0) > 2500);
   assert.deepEqual(missing, []);
 });
 
 test("a topic is created, altered, emptied and deleted, and a refusal includes the reason", async () => {
   const { context } = running;
-  const { health, brokers } = await describeCluster.answer(context, {});
+  const { health, brokers } = await describeCluster.handle(context, {});
   assert.deepEqual([health.state, brokers.length, brokers[0]?.isServing], ["good", 1, true]);
   const topic = "paid";
-  assert.deepEqual(await createTopic.answer(context, { name: topic, partitions: 1, configs: {} }), []);
-  assert.match((await createTopic.answer(context, { name: topic, configs: {} }))[0]?.message ?? "", /ALREADY_EXISTS/);
-  assert.deepEqual(await addPartitions.answer(context, { topic, partitions: 3 }), []);
-  const { changes } = await describeCluster.answer(context, {});
+  assert.deepEqual(await createTopic.handle(context, { name: topic, partitions: 1, configs: {} }), []);
+  assert.match((await createTopic.handle(context, { name: topic, configs: {} }))[0]?.message ?? "", /ALREADY_EXISTS/);
+  assert.deepEqual(await addPartitions.handle(context, { topic, partitions: 3 }), []);
+  const { changes } = await describeCluster.handle(context, {});
   assert.deepEqual(
     changes.map(({ sentence }) => sentence),
     ["Topic paid was created."],
   );
   const change = { type: "topic", name: topic, setting: "retention.ms" } as const;
-  assert.deepEqual(await changeSetting.answer(context, { ...change, value: "1000" }), []);
-  const settings = await describeSettings.answer(context, { type: "topic", name: topic });
+  assert.deepEqual(await changeSetting.handle(context, { ...change, value: "1000" }), []);
+  const settings = await describeSettings.handle(context, { type: "topic", name: topic });
   const retention = settings.find(({ name }) => name === "retention.ms");
   assert.deepEqual([retention?.value, retention?.source], ["1000", "DYNAMIC_TOPIC_CONFIG"]);
-  assert.match((await changeSetting.answer(context, { ...change, value: "soon" }))[0]?.message ?? "", /retention\.ms/);
-  assert.deepEqual(await emptyTopic.answer(context, { topic: "orders" }), []);
+  assert.match((await changeSetting.handle(context, { ...change, value: "soon" }))[0]?.message ?? "", /retention\.ms/);
+  assert.deepEqual(await emptyTopic.handle(context, { topic: "orders" }), []);
   const lag = { topic: "orders", partition: 0, from: 0, to: 13 };
-  const [counted] = await countLag.answer(context, { partitions: [lag] });
+  const [counted] = await countLag.handle(context, { partitions: [lag] });
   assert.deepEqual(counted, { name: "orders-0", withoutRecord: 13, isExact: true });
-  assert.deepEqual(await deleteTopic.answer(context, { topic }), []);
+  assert.deepEqual(await deleteTopic.handle(context, { topic }), []);
 });

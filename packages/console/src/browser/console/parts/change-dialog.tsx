@@ -2,7 +2,7 @@
 import { type ReactNode, useState } from "react";
 import { ClusterCommand, useConsole } from "./cluster-command.tsx";
 import { Dialog } from "./dialog.tsx";
-import { type Refusal, Trouble } from "./notices.tsx";
+import { type Refusal, ErrorNotice } from "./notices.tsx";
 
 interface ChangeDialogProps {
   readonly title: string;
@@ -43,7 +43,7 @@ export function ChangeDialog(props: ChangeDialogProps) {
         {children}
         <ClusterCommand words={command} />
         {refusals.map((refusal) => (
-          <Trouble key={refusal.message} error={refusal} />
+          <ErrorNotice key={refusal.message} error={refusal} />
         ))}
         <div className="actions">
           <button type="submit" className={isDangerous ? "button danger" : "button main"} disabled={!isReady || isBusy}>

@@ -1,13 +1,13 @@
 /** A command for the cluster that the page shows, and the description of the console. */
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
-import { type Answer, ask } from "../api.ts";
+import { type ApiResult, callApi } from "../api.ts";
 import { Command } from "./command.tsx";
 
-const usualAddress = "localhost:9092";
-const usualConnectAddress = /^http:\/\/(localhost|127\.0\.0\.1):8083$/;
+const defaultAddress = "localhost:9092";
+const defaultConnectAddress = /^http:\/\/(localhost|127\.0\.0\.1):8083$/;
 
-export function useConsole(): UseQueryResult<Answer<"describeConsole">> {
-  return useQuery({ queryKey: ["console"], queryFn: () => ask("describeConsole", {}) });
+export function useConsole(): UseQueryResult<ApiResult<"describeConsole">> {
+  return useQuery({ queryKey: ["console"], queryFn: () => callApi("describeConsole", {}) });
 }
 
 interface ClusterCommandProps {
@@ -21,12 +21,12 @@ interface ClusterCommandProps {
  */
 export function ClusterCommand({ words, input }: ClusterCommandProps) {
   const { data: shown } = useConsole();
-  const { bootstrapServers: address = usualAddress, userName = null, loginFile = null, connectAddress } = shown ?? {};
+  const { bootstrapServers: address = defaultAddress, userName = null, loginFile = null, connectAddress } = shown ?? {};
   if (words[0] === "connect") {
-    const worker = connectAddress && !usualConnectAddress.test(connectAddress) ? ["--url", connectAddress] : [];
+    const worker = connectAddress && !defaultConnectAddress.test(connectAddress) ? ["--url", connectAddress] : [];
     return <Command words={[...words, ...worker, ...(userName === null ? [] : ["--user", userName])]} />;
   }
-  const place = address === usualAddress ? [] : ["--bootstrap-server", address];
+  const place = address === defaultAddress ? [] : ["--bootstrap-server", address];
   const file = loginFile ?? (userName === null ? null : "client.properties");
   const login = file === null ? [] : ["--command-config", file];
   return <Command words={[...words, ...place, ...login]} {...(input !== undefined && { input })} />;

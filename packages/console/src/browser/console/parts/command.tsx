@@ -1,6 +1,6 @@
 /** The command that does the same as the page, with a button that copies it. */
 import { useState } from "react";
-import { shellWord } from "./shell-word.ts";
+import { shellQuote } from "./shell-quote.ts";
 
 const shownMs = 2000;
 
@@ -12,8 +12,8 @@ interface CommandProps {
 
 export function Command({ words, input }: CommandProps) {
   const [isCopied, setCopied] = useState(false);
-  const command = ["samsa", ...words.map(shellWord)].join(" ");
-  const text = input === undefined ? command : `printf '%s\\n' ${shellWord(input)} | ${command}`;
+  const command = ["samsa", ...words.map(shellQuote)].join(" ");
+  const text = input === undefined ? command : `printf '%s\\n' ${shellQuote(input)} | ${command}`;
   const copy = async (): Promise<void> => {
     await navigator.clipboard.writeText(text);
     setCopied(true);

@@ -14,9 +14,9 @@ interface Details<Detail> {
   readonly onShown: (rows: readonly Named[]) => void;
 }
 
-/** `ask` must be a stable function. Rows that are missing in its result are requested again later. */
+/** `callApi` must be a stable function. Rows that are missing in its result are requested again later. */
 export function useDetails<Detail extends Named>(
-  ask: (names: string[], signal: AbortSignal) => Promise<readonly Detail[]>,
+  callApi: (names: string[], signal: AbortSignal) => Promise<readonly Detail[]>,
 ): Details<Detail> {
   const [details, setDetails] = useState<ReadonlyMap<string, Detail>>(new Map());
   // A ref, because scrolling changes it many times a second and should not render anything.
@@ -26,22 +26,22 @@ export function useDetails<Detail extends Named>(
   }, []);
   useEffect(() => {
     const ending = new AbortController();
-    const askedAtMs = new Map<string, number>();
+    const requestedAtMs = new Map<string, number>();
     const look = async (): Promise<void> => {
       const nowMs = performance.now();
       const names = shown.current.map(({ name }) => name);
-      const old = names.filter((name) => nowMs - (askedAtMs.get(name) ?? -freshMs) >= freshMs);
+      const old = names.filter((name) => nowMs - (requestedAtMs.get(name) ?? -freshMs) >= freshMs);
       if (old.length === 0 || document.hidden) return;
-      const answers = await ask(old, ending.signal).catch((): Detail[] => []);
-      for (const name of old) askedAtMs.set(name, performance.now());
+      const responses = await callApi(old, ending.signal).catch((): Detail[] => []);
+      for (const name of old) requestedAtMs.set(name, performance.now());
       if (!ending.signal.aborted)
-        setDetails((before) => new Map([...before, ...answers.map((detail) => [detail.name, detail] as const)]));
+        setDetails((before) => new Map([...before, ...responses.map((detail) => [detail.name, detail] as const)]));
     };
     const again = (): void => {
       if (!ending.signal.aborted) void look().finally(() => setTimeout(again, pauseMs));
     };
     again();
     return () => ending.abort();
-  }, [ask]);
+  }, [callApi]);
   return { details, onShown };
 }

@@ -3,9 +3,9 @@
  * the first match.
  */
 import { useRef } from "react";
-import { countInWords } from "../../look/words.ts";
+import { formatCount } from "../../look/format.ts";
 import type { ListView } from "./list-view.ts";
-import { useSlash } from "./use-slash.ts";
+import { useSlashShortcut } from "./use-slash.ts";
 
 interface FindProps {
   /** What is listed, such as "groups". */
@@ -17,7 +17,7 @@ interface FindProps {
 
 export function Find({ what, view, found, all }: FindProps) {
   const input = useRef<HTMLInputElement>(null);
-  useSlash(input);
+  useSlashShortcut(input);
   const focusFirstMatch = (): void =>
     input.current?.closest("section, main")?.querySelector<HTMLElement>(".long-table .rows :is(a, button)")?.focus();
   return (
@@ -38,7 +38,7 @@ export function Find({ what, view, found, all }: FindProps) {
         }}
       />
       <span className="quiet" role="status">
-        {view.find === "" ? countInWords(all) : `${countInWords(found)} of ${countInWords(all)}`} {what}
+        {view.find === "" ? formatCount(all) : `${formatCount(found)} of ${formatCount(all)}`} {what}
       </span>
     </search>
   );

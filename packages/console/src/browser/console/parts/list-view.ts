@@ -15,10 +15,11 @@ export interface ListView {
 }
 
 /** `amounts` are the columns that sort in descending order first. */
-export function useListView(usual: Sort, amounts: readonly string[]): ListView {
+export function useListView(defaultValue: Sort, amounts: readonly string[]): ListView {
   const [search, change] = useSearchParams();
-  const by = search.get("sort") ?? usual.by;
-  const isFirstDown = (name: string): boolean => (name === usual.by ? usual.isDown : amounts.includes(name));
+  const by = search.get("sort") ?? defaultValue.by;
+  const isFirstDown = (name: string): boolean =>
+    name === defaultValue.by ? defaultValue.isDown : amounts.includes(name);
   const isDown = search.has("turned") ? !isFirstDown(by) : isFirstDown(by);
   return {
     find: search.get("find") ?? "",

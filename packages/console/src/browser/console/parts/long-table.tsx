@@ -26,16 +26,16 @@ interface LongTableProps<Row> {
   readonly onShown?: (rows: readonly Row[]) => void;
 }
 
-const usualRowHeight = 41;
+const defaultRowHeight = 41;
 const rowsBeyondScreen = 8;
 
 export function LongTable<Row>({ label, rows, columns, keyOf, sort, sortBy, onShown }: LongTableProps<Row>) {
   const body = useRef<HTMLDivElement>(null);
   const [top, setTop] = useState(0);
-  const wanted = useRef<number | undefined>(undefined);
+  const requested = useRef<number | undefined>(undefined);
   const virtual = useWindowVirtualizer({
     count: rows.length,
-    estimateSize: () => usualRowHeight,
+    estimateSize: () => defaultRowHeight,
     overscan: rowsBeyondScreen,
     scrollMargin: top,
     getItemKey: (index) => keyOf(rows[index] as Row),
@@ -51,22 +51,22 @@ export function LongTable<Row>({ label, rows, columns, keyOf, sort, sortBy, onSh
   }, []);
   const [first, last] = [items[0]?.index ?? 0, items.at(-1)?.index ?? -1];
   useEffect(() => onShown?.(rows.slice(first, last + 1)), [rows, first, last, onShown]);
-  const focusWanted = (): void => {
-    const row = body.current?.querySelector(`[data-index="${wanted.current}"]`);
-    if (wanted.current === undefined || !row) return;
-    wanted.current = undefined;
+  const focusRequested = (): void => {
+    const row = body.current?.querySelector(`[data-index="${requested.current}"]`);
+    if (requested.current === undefined || !row) return;
+    requested.current = undefined;
     row.querySelector<HTMLElement>("a, button")?.focus({ preventScroll: true });
   };
   // A distant row exists only after the page has scrolled to it.
-  useEffect(focusWanted);
+  useEffect(focusRequested);
   const go = (event: KeyboardEvent): void => {
     const index = Number((event.target as HTMLElement).closest<HTMLElement>("[data-index]")?.dataset.index);
     const next = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: rows.length - 1 }[event.key];
     if (next === undefined || !(next >= 0 && next < rows.length)) return;
     event.preventDefault();
-    wanted.current = next;
+    requested.current = next;
     virtual.scrollToIndex(next, { align: "auto" });
-    focusWanted();
+    focusRequested();
   };
   const tracks = { "--columns": columns.map(({ width }) => width).join(" ") } as CSSProperties;
   return (

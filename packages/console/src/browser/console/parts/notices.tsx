@@ -35,14 +35,14 @@ export interface Refusal {
   readonly cure?: readonly string[] | undefined;
 }
 
-export function Trouble({ error: { message, cure } }: { readonly error: Refusal }) {
+export function ErrorNotice({ error: { message, cure: hint } }: { readonly error: Refusal }) {
   return (
     <div className="notice trouble" role="alert">
       <p>{message}</p>
-      {cure !== undefined && (
+      {hint !== undefined && (
         <>
           <p>A cluster administrator can allow it:</p>
-          <ClusterCommand words={cure} />
+          <ClusterCommand words={hint} />
         </>
       )}
     </div>

@@ -2,17 +2,17 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { settingValueOf } from "../../look/amounts.ts";
-import { type Answer, ask, type Input } from "../api.ts";
+import { type ApiResult, callApi, type ApiInput } from "../api.ts";
 import { ChangeDialog, useMayChange } from "./change-dialog.tsx";
 import { Find } from "./find.tsx";
 import { Labelled } from "./labelled.tsx";
 import { matcherOf, sortedBy, useListView } from "./list-view.ts";
 import { type Column, LongTable } from "./long-table.tsx";
-import { Trouble, Waiting } from "./notices.tsx";
-import { isOwn, settingCommand, sourceInWords, valueInWords } from "./settings.ts";
+import { ErrorNotice, Waiting } from "./notices.tsx";
+import { isOverridden, settingCommand, formatConfigSource, formatConfigValue } from "./settings.ts";
 
-type Resource = Input<"describeSettings">;
-type Setting = Answer<"describeSettings">[number];
+type Resource = ApiInput<"describeSettings">;
+type Setting = ApiResult<"describeSettings">[number];
 
 const refreshMs = 5000;
 const ownFirst = { by: "own", isDown: true };
@@ -28,7 +28,7 @@ export function SettingsTable({ resource, isStill = false }: SettingsTableProps)
   const { type, name } = resource;
   const { data, error, refetch } = useQuery({
     queryKey: ["settings", type, name],
-    queryFn: () => ask("describeSettings", { type, name }),
+    queryFn: () => callApi("describeSettings", { type, name }),
     // Right after a change, a broker may still return the old value.
     refetchInterval: isStill ? false : refreshMs,
   });
@@ -46,7 +46,7 @@ export function SettingsTable({ resource, isStill = false }: SettingsTableProps)
     () => columnsWith({ type, name }, mayChange ? setChanged : undefined),
     [type, name, mayChange],
   );
-  if (error !== null) return <Trouble error={error} />;
+  if (error !== null) return <ErrorNotice error={error} />;
   if (data === undefined) return <Waiting what="the settings" />;
   return (
     <>
@@ -76,7 +76,7 @@ export function SettingsTable({ resource, isStill = false }: SettingsTableProps)
 
 /** Sorts values that are set on this resource first, then those set elsewhere, then the defaults. */
 function weightOf(setting: Setting, resource: Resource): number {
-  if (isOwn(setting, resource)) return 2;
+  if (isOverridden(setting, resource)) return 2;
   return setting.source === "DEFAULT_CONFIG" ? 0 : 1;
 }
 
@@ -105,7 +105,7 @@ function columnsWith(resource: Resource, change: ((setting: Setting) => void) | 
       cell: (setting) => (
         <>
           <code>{setting.isSensitive ? "hidden" : (setting.value ?? "not set")}</code>
-          <p className="quiet small">{valueInWords(setting)}</p>
+          <p className="quiet small">{formatConfigValue(setting)}</p>
         </>
       ),
     },
@@ -114,7 +114,7 @@ function columnsWith(resource: Resource, change: ((setting: Setting) => void) | 
       width: "minmax(0, 1fr)",
       sortName: "own",
       cell: (setting) => (
-        <span className={isOwn(setting, resource) ? "mark good" : "quiet"}>{sourceInWords(setting.source)}</span>
+        <span className={isOverridden(setting, resource) ? "mark good" : "quiet"}>{formatConfigSource(setting.source)}</span>
       ),
     },
     {
@@ -136,15 +136,15 @@ function ChangeSetting({ resource, setting, done, close }: ChangeSettingProps) {
   const [value, setValue] = useState(setting.value ?? "");
   const [isInherited, setInherited] = useState(false);
   // "14d" and "1 GB" are for people; the brokers only know numbers.
-  const wanted = isInherited ? null : settingValueOf(setting.name, value);
-  const input = { ...resource, setting: setting.name, value: wanted };
+  const requested = isInherited ? null : settingValueOf(setting.name, value);
+  const input = { ...resource, setting: setting.name, value: requested };
   return (
     <ChangeDialog
       title={setting.name}
       command={settingCommand(input)}
       action="Change the setting"
-      isReady={isInherited || wanted !== setting.value}
-      change={() => ask("changeSetting", input)}
+      isReady={isInherited || requested !== setting.value}
+      change={() => callApi("changeSetting", input)}
       done={done}
       close={close}
     >
@@ -159,12 +159,12 @@ function ChangeSetting({ resource, setting, done, close }: ChangeSettingProps) {
           onChange={({ target }) => setValue(target.value)}
         />
       </Labelled>
-      {wanted !== null && wanted !== value && (
+      {requested !== null && requested !== value && (
         <p className="quiet">
-          That is <code>{wanted}</code>: {valueInWords({ ...setting, value: wanted })}.
+          That is <code>{requested}</code>: {formatConfigValue({ ...setting, value: requested })}.
         </p>
       )}
-      {isOwn(setting, resource) && (
+      {isOverridden(setting, resource) && (
         <label>
           <input type="checkbox" checked={isInherited} onChange={({ target }) => setInherited(target.checked)} /> Remove the override: then {setting.inherited === null ? "the default" : <code>{setting.inherited}</code>} applies
         </label>

@@ -1,10 +1,10 @@
 /** Values of settings in words, and the command for a change. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { settingCommand, valueInWords } from "./settings.ts";
+import { formatConfigValue, settingCommand } from "./settings.ts";
 
 test("large config values are displayed with readable units", () => {
-  const of = (name: string, value: string | null) => valueInWords({ name, value, source: "DEFAULT_CONFIG" });
+  const of = (name: string, value: string | null) => formatConfigValue({ name, value, source: "DEFAULT_CONFIG" });
   assert.equal(of("retention.ms", "604800000"), "7 days");
   assert.equal(of("retention.ms", "-1"), "no limit");
   assert.equal(of("segment.bytes", "1073741824"), "1 GB");

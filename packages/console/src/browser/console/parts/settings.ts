@@ -1,8 +1,8 @@
 /** Descriptions of settings: the source of a value, the value in words, and the command that changes it. */
-import { bytesInWords, durationInWords } from "../../look/words.ts";
-import type { Answer, Input } from "../api.ts";
+import { formatBytes, formatDuration } from "../../look/format.ts";
+import type { ApiInput, ApiResult } from "../api.ts";
 
-type Setting = Pick<Answer<"describeSettings">[number], "name" | "value" | "source">;
+type Setting = Pick<ApiResult<"describeSettings">[number], "name" | "value" | "source">;
 
 const sources: Readonly<Record<Setting["source"], string>> = {
   DEFAULT_CONFIG: "the default",
@@ -16,24 +16,27 @@ const sources: Readonly<Record<Setting["source"], string>> = {
   UNKNOWN: "",
 };
 
-export const sourceInWords = (source: Setting["source"]): string => sources[source];
+export const formatConfigSource = (source: Setting["source"]): string => sources[source];
 
 /** Whether the value is set on this resource itself, and so can be reset. */
-export function isOwn({ source }: Pick<Setting, "source">, { type, name }: Input<"describeSettings">): boolean {
+export function isOverridden(
+  { source }: Pick<Setting, "source">,
+  { type, name }: ApiInput<"describeSettings">,
+): boolean {
   if (type === "broker") return source === (name === "" ? "DYNAMIC_DEFAULT_BROKER_CONFIG" : "DYNAMIC_BROKER_CONFIG");
   return source === (type === "topic" ? "DYNAMIC_TOPIC_CONFIG" : "DYNAMIC_GROUP_CONFIG");
 }
 
 /** For example `7 days` for 604800000; "" if that adds nothing. */
-export function valueInWords({ name, value }: Setting): string {
+export function formatConfigValue({ name, value }: Setting): string {
   if (value === null || !/^-?\d+$/.test(value)) return "";
   const amount = Number(value);
   if (amount > Number.MAX_SAFE_INTEGER || (amount === -1 && /\.(ms|bytes)$/.test(name))) return "no limit";
-  if (name.endsWith(".ms") && amount >= 1000) return durationInWords(amount);
-  return name.endsWith(".bytes") && amount >= 1024 ? bytesInWords(amount) : "";
+  if (name.endsWith(".ms") && amount >= 1000) return formatDuration(amount);
+  return name.endsWith(".bytes") && amount >= 1024 ? formatBytes(amount) : "";
 }
 
-export function settingCommand({ type, name, setting, value }: Input<"changeSetting">): string[] {
+export function settingCommand({ type, name, setting, value }: ApiInput<"changeSetting">): string[] {
   const whose = type === "broker" && name === "" ? ["--broker-defaults"] : [`--${type}`, name];
   // Brackets keep the command from splitting a value at its commas.
   const text = value?.includes(",") ? `[${value}]` : value;

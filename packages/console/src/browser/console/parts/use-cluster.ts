@@ -1,9 +1,9 @@
 /** The description of the cluster that several views share, reloaded every few seconds. */
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
-import { type Answer, ask } from "../api.ts";
+import { type ApiResult, callApi } from "../api.ts";
 
 const refreshMs = 5000;
 
-export function useCluster(): UseQueryResult<Answer<"describeCluster">> {
-  return useQuery({ queryKey: ["cluster"], queryFn: () => ask("describeCluster", {}), refetchInterval: refreshMs });
+export function useCluster(): UseQueryResult<ApiResult<"describeCluster">> {
+  return useQuery({ queryKey: ["cluster"], queryFn: () => callApi("describeCluster", {}), refetchInterval: refreshMs });
 }

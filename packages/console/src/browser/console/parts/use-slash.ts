@@ -1,7 +1,7 @@
 /** The `/` key focuses the search field of a view, except while the user is typing. */
 import { type RefObject, useEffect } from "react";
 
-export function useSlash(input: RefObject<HTMLInputElement | null>): void {
+export function useSlashShortcut(input: RefObject<HTMLInputElement | null>): void {
   useEffect(() => {
     const listen = (event: KeyboardEvent): void => {
       const { target } = event;

@@ -1,18 +1,18 @@
 /** The login page, for users of the cluster. */
 import { useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, useRef, useState } from "react";
-import type { Visitor } from "../../../server/sign-in/sign-in-routes.ts";
+import type { CurrentUser } from "../../../server/sign-in/sign-in-routes.ts";
 import { signIn } from "../api.ts";
 import { ClusterChoice } from "../parts/cluster-choice.tsx";
 import { Heading } from "../parts/heading.tsx";
 import { Labelled } from "../parts/labelled.tsx";
-import { Trouble } from "../parts/notices.tsx";
+import { ErrorNotice } from "../parts/notices.tsx";
 import { root } from "../root.ts";
 import "../app.css";
 import "../parts/parts.css";
 import "./sign-in.css";
 
-export function SignInPage({ refusal, clusters }: Pick<Visitor, "refusal" | "clusters">) {
+export function SignInPage({ refusal, clusters }: Pick<CurrentUser, "refusal" | "clusters">) {
   return (
     <>
       <header className="top">
@@ -27,7 +27,7 @@ export function SignInPage({ refusal, clusters }: Pick<Visitor, "refusal" | "clu
           title="Sign in"
           about="Use your user name and password for the cluster. Your permissions determine what you see."
         />
-        {refusal === null ? <SignInForm /> : <Trouble error={{ message: refusal }} />}
+        {refusal === null ? <SignInForm /> : <ErrorNotice error={{ message: refusal }} />}
       </main>
     </>
   );
@@ -69,7 +69,7 @@ function SignInForm() {
           required
         />
       </Labelled>
-      {refusal !== null && <Trouble error={{ message: refusal }} />}
+      {refusal !== null && <ErrorNotice error={{ message: refusal }} />}
       <button type="submit" className="button main" disabled={isBusy}>
         {isBusy ? "Signing in …" : "Sign in"}
       </button>

@@ -3,7 +3,7 @@
  * applies twice.
  */
 import "./copy.css";
-import type { CopyState, Knowledge } from "../../../engine/chapters/copy.ts";
+import type { CopyState, ReplicatedState } from "../../../engine/chapters/copy.ts";
 import { HostMap } from "../drawing/host-map.ts";
 import { LogStrip } from "../drawing/log-strip.ts";
 import { button, element, setText } from "../element.ts";
@@ -48,7 +48,7 @@ function map(figure: Figure<CopyState>): HTMLElement {
   return hosts.element;
 }
 
-const shownValue = (known: Knowledge | undefined): string => `V = ${known?.value ?? "?"}`;
+const shownValue = (known: ReplicatedState | undefined): string => `V = ${known?.value ?? "?"}`;
 
 /** `known` entries were not copied, but their effect is part of the copied V. */
 type Part = "known" | "missing" | "double" | "command";

@@ -4,7 +4,7 @@ import { element } from "../element.ts";
 import { isMotionOff } from "../motion.ts";
 import { beetle, shape } from "./beetle.ts";
 
-export interface Place {
+export interface HostPosition {
   readonly name: string;
   /** In percent of the map's width and height. */
   readonly x: number;
@@ -17,7 +17,7 @@ export interface Place {
 
 export interface HostMapOptions {
   /** By the names of the hosts in the engine. */
-  readonly places: Readonly<Record<string, Place>>;
+  readonly places: Readonly<Record<string, HostPosition>>;
   readonly ways: readonly (readonly [from: string, to: string])[];
   /** Labels for messages without records, by Kafka's name of the request. */
   readonly words?: Readonly<Record<string, string>>;
@@ -25,7 +25,7 @@ export interface HostMapOptions {
 
 export class HostMap {
   readonly element = element("div", { className: "hosts" });
-  readonly #places: Readonly<Record<string, Place>>;
+  readonly #places: Readonly<Record<string, HostPosition>>;
   readonly #words: Readonly<Record<string, string>>;
   readonly #hosts = new Map<string, HTMLElement>();
   readonly #cuts = new Set<string>();
@@ -112,9 +112,9 @@ function drawWays(places: HostMapOptions["places"], ways: HostMapOptions["ways"]
   return drawing;
 }
 
-const gateOf = ({ x, gate = x }: Place): number => gate;
+const gateOf = ({ x, gate = x }: HostPosition): number => gate;
 
-function put(made: HTMLElement, { x, y }: Pick<Place, "x" | "y">): void {
+function put(made: HTMLElement, { x, y }: Pick<HostPosition, "x" | "y">): void {
   made.style.left = `${x}%`;
   made.style.top = `${y}%`;
 }

@@ -2,12 +2,12 @@
  * The recorded frames of a run, and the position of the figure in them. Before the last frame it replays the recording;
  * only at the end does the run continue.
  */
-import type { Answer, Frame, ReaderAction } from "../../../engine/index.ts";
+import type { EngineResponse, Frame, ReaderAction } from "../../../engine/index.ts";
 
 /** The oldest moments are dropped beyond this many. */
 const framesKeptMax = 4000;
 
-export class Course {
+export class RunRecording {
   frames: readonly Frame[] = [];
   actions: readonly ReaderAction[] = [];
   /** The virtual time that is shown, between the first frame and `endMs`. */
@@ -47,15 +47,15 @@ export class Course {
     return this.actions.slice(0, this.frame?.actions ?? 0);
   }
 
-  begin(answer: Answer): void {
+  begin(response: EngineResponse): void {
     this.frames = [];
     this.index = 0;
     this.#read = 0;
-    this.goOn(answer);
+    this.goOn(response);
   }
 
   /** Appends the new frames, and shows the last one. */
-  goOn({ frames, nowMs, actions, isQuiet, isOver, traceHash }: Answer): void {
+  goOn({ frames, nowMs, actions, isQuiet, isOver, traceHash }: EngineResponse): void {
     this.frames = [...this.frames, ...frames].slice(-framesKeptMax);
     Object.assign(this, { actions, isQuiet, isOver, traceHash, endMs: nowMs, nowMs });
     this.index = Math.max(0, this.frames.length - 1);

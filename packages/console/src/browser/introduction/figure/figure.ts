@@ -14,7 +14,7 @@ import type { Figure } from "./kind.ts";
 import { Player } from "./player.ts";
 import { PlayerBar } from "./player-bar.ts";
 import { TaskList } from "./task-list.ts";
-import { WhatRan } from "./what-ran.ts";
+import { CodeReference } from "./what-ran.ts";
 
 /** On narrow screens the scene and its caption are sticky, unless they take more than this share of the height. */
 const stayingHeightMax = 0.8;
@@ -79,7 +79,7 @@ export class FigureElement extends HTMLElement implements Figure<never> {
     const bar = new PlayerBar(player, () => void player.begin(player.seed, []).then(() => this.#remember()));
     const tasks = new TaskList(kind.tasks(this), () => this.#conclude());
     const caption = new Caption(player);
-    const ran = new WhatRan();
+    const ran = new CodeReference();
     this.#shows.push(
       (frame) => caption.show(frame, player.course.isPaused),
       (frame) => ran.show(frame),

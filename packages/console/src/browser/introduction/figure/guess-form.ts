@@ -14,9 +14,9 @@ export class GuessForm {
   /** Calls `chosen` when the user has answered. */
   constructor({ question, answers }: Guess, chosen: () => void) {
     this.#answers = answers;
-    this.#choices = [...Object.values(answers), unknown].map((answer) => {
-      const choice = button(answer, () => {
-        this.#choose(answer);
+    this.#choices = [...Object.values(answers), unknown].map((response) => {
+      const choice = button(response, () => {
+        this.#choose(response);
         chosen();
       });
       choice.ariaPressed = "false";
@@ -26,22 +26,22 @@ export class GuessForm {
     this.element = element("div", { className: "guess" }, element("p", {}, question), choices, this.#verdict);
   }
 
-  #choose(answer: string): void {
-    this.#chosen = answer;
-    for (const choice of this.#choices) choice.ariaPressed = String(choice.textContent === answer);
+  #choose(response: string): void {
+    this.#chosen = response;
+    for (const choice of this.#choices) choice.ariaPressed = String(choice.textContent === response);
   }
 
   /** `outcome` is undefined while it has not happened. */
   show(outcome: string | undefined): void {
-    const answer = outcome === undefined ? undefined : this.#answers[outcome];
-    this.#verdict.hidden = answer === undefined;
-    for (const choice of this.#choices) choice.disabled = answer !== undefined;
-    if (answer === undefined) return;
-    this.#verdict.classList.toggle("right", this.#chosen === answer);
-    setText(this.#verdict, verdictOn(answer, this.#chosen));
+    const response = outcome === undefined ? undefined : this.#answers[outcome];
+    this.#verdict.hidden = response === undefined;
+    for (const choice of this.#choices) choice.disabled = response !== undefined;
+    if (response === undefined) return;
+    this.#verdict.classList.toggle("right", this.#chosen === response);
+    setText(this.#verdict, verdictOn(response, this.#chosen));
   }
 }
 
-function verdictOn(answer: string, chosen: string | undefined): string {
-  return chosen === answer ? "You guessed right." : `The answer: ${answer}`;
+function verdictOn(response: string, chosen: string | undefined): string {
+  return chosen === response ? "You guessed right." : `The answer: ${response}`;
 }

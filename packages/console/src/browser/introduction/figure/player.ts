@@ -4,7 +4,7 @@
  */
 import type { ReaderAction } from "../../../engine/index.ts";
 import { EngineClient } from "../engine-client.ts";
-import { Course } from "./course.ts";
+import { RunRecording } from "./course.ts";
 
 /** Limits the step after the tab was in the background, or on a slow machine. */
 const passedMsMax = 100;
@@ -29,7 +29,7 @@ export interface PlayerOptions {
 }
 
 export class Player {
-  readonly course = new Course();
+  readonly course = new RunRecording();
   seed = 1;
   speed = 1;
   isPlaying = true;

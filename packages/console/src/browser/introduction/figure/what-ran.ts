@@ -2,7 +2,7 @@
 import type { Frame } from "../../../engine/index.ts";
 import { element } from "../element.ts";
 
-export class WhatRan {
+export class CodeReference {
   readonly element = element("dl", { className: "ran" });
   #shown = -1;
 

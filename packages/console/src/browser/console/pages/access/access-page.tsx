@@ -1,19 +1,19 @@
 /** Users and permissions: who may do what, the users with a SCRAM password, and all ACLs. */
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { useMayChange } from "../../parts/change-dialog.tsx";
 import { Heading } from "../../parts/heading.tsx";
-import { Trouble } from "../../parts/notices.tsx";
+import { ErrorNotice } from "../../parts/notices.tsx";
 import "./access.css";
 import { AddRules } from "./add-rules.tsx";
 import { emptyForm, type RuleForm } from "./new-rules.ts";
-import { Question } from "./question.tsx";
+import { PermissionCheck } from "./permission-check.tsx";
 import { Rules } from "./rules.tsx";
 import { Users } from "./users.tsx";
 
 export function AccessPage() {
-  const rules = useQuery({ queryKey: ["rules"], queryFn: () => ask("listRules", {}) });
+  const rules = useQuery({ queryKey: ["rules"], queryFn: () => callApi("listRules", {}) });
   const [added, setAdded] = useState<RuleForm>();
   const mayChange = useMayChange();
   return (
@@ -27,10 +27,10 @@ export function AccessPage() {
       </Heading>
       {rules.error !== null ? (
         // Users and questions take the same permission.
-        <Trouble error={rules.error} />
+        <ErrorNotice error={rules.error} />
       ) : (
         <>
-          <Question allow={mayChange ? setAdded : undefined} />
+          <PermissionCheck allow={mayChange ? setAdded : undefined} />
           <Users rules={rules.data ?? []} />
           <Rules rules={rules.data} />
         </>

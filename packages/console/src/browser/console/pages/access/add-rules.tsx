@@ -1,11 +1,11 @@
 /** The form for new ACLs. */
 import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { ChangeDialog } from "../../parts/change-dialog.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
 import { newRules, type RuleForm, tasks } from "./new-rules.ts";
-import { operationArgument, operations, resourceTypes, ruleInWords } from "./rule-words.ts";
+import { operationArgument, operations, resourceTypes, formatRule } from "./rule-words.ts";
 
 interface AddRulesProps {
   readonly form: RuleForm;
@@ -38,7 +38,7 @@ export function AddRules({ form: first, close }: AddRulesProps) {
       command={command}
       action={rules.length === 1 ? "Add the ACL" : `Add ${rules.length} ACLs`}
       isReady={problem === undefined}
-      change={() => ask("addRules", { rules: [...rules] })}
+      change={() => callApi("addRules", { rules: [...rules] })}
       done={() => {
         void queries.invalidateQueries({ queryKey: ["rules"] });
         void queries.invalidateQueries({ queryKey: ["access"] });
@@ -93,7 +93,7 @@ export function AddRules({ form: first, close }: AddRulesProps) {
       {problem === undefined ? (
         <ul className="rules-added">
           {rules.map((rule) => (
-            <li key={ruleInWords(rule)}>{ruleInWords(rule)}</li>
+            <li key={formatRule(rule)}>{formatRule(rule)}</li>
           ))}
         </ul>
       ) : (

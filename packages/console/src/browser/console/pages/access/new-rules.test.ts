@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { emptyForm, newRules } from "./new-rules.ts";
-import { ruleCommand, ruleInWords } from "./rule-words.ts";
+import { formatRule, ruleCommand } from "./rule-words.ts";
 
 const alice = { ...emptyForm, user: "alice", name: "orders" };
-const inWords = (form: typeof emptyForm) => newRules(form).rules.map(ruleInWords);
+const inWords = (form: typeof emptyForm) => newRules(form).rules.map(formatRule);
 
 test("the consume and produce presets create the same ACLs as their command", () => {
   assert.deepEqual(inWords(alice), [
@@ -33,7 +33,7 @@ test("a single ACL can deny, and can apply to the cluster or to a prefix", () =>
   const { rules } = newRules({ ...other, resourceType: "CLUSTER", operation: "DESCRIBE_CONFIGS", name: "" });
   const [rule] = rules;
   assert(rule !== undefined);
-  assert.equal(ruleInWords(rule), "alice may describe the configs of the cluster");
+  assert.equal(formatRule(rule), "alice may describe the configs of the cluster");
   assert.equal(
     ruleCommand("remove", rule).join(" "),
     "acls remove --allow User:alice --operation DescribeConfigs --cluster",

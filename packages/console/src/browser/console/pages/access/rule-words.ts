@@ -1,8 +1,8 @@
 /** ACLs in words, and as arguments of `samsa acls`. */
-import type { Input } from "../../api.ts";
+import type { ApiInput } from "../../api.ts";
 
-export type Rule = Input<"removeRule">["rule"];
-export type Operation = Input<"explainAccess">["operation"];
+export type Rule = ApiInput<"removeRule">["rule"];
+export type Operation = ApiInput<"explainAccess">["operation"];
 export type ResourceType = Rule["resourceType"];
 
 /** Completes "alice may … topic orders". */
@@ -58,7 +58,7 @@ export const userOf = (principal: string): string => {
 type Named = Pick<Rule, "resourceType" | "resourceName"> & Partial<Pick<Rule, "patternType">>;
 
 /** For example `topic orders`, `every topic`, or `topics that begin with order`. */
-export function resourceInWords({ resourceType, resourceName, patternType }: Named): string {
+export function formatResource({ resourceType, resourceName, patternType }: Named): string {
   const type = resourceTypes[resourceType];
   if (resourceType === "CLUSTER") return type;
   if (patternType === "PREFIXED") return `every ${type} that begins with ${resourceName}`;
@@ -66,23 +66,23 @@ export function resourceInWords({ resourceType, resourceName, patternType }: Nam
 }
 
 /** For example `alice may read topic orders`. */
-export function ruleInWords(rule: Rule): string {
+export function formatRule(rule: Rule): string {
   const { principal, permissionType, operation, host } = rule;
   const may = permissionType === "ALLOW" ? "may" : "may not";
   const from = host === "*" ? "" : ` from ${host}`;
-  return `${userOf(principal)} ${may} ${verbs[operation]} ${resourceInWords(rule)}${from}`;
+  return `${userOf(principal)} ${may} ${verbs[operation]} ${formatResource(rule)}${from}`;
 }
 
 /** For example `read topic orders`. */
-export const actionInWords = (operation: Operation, resource: Named): string =>
-  `${verbs[operation]} ${resourceInWords(resource)}`;
+export const formatAction = (operation: Operation, resource: Named): string =>
+  `${verbs[operation]} ${formatResource(resource)}`;
 
 /** The fields of an ACL, for example `Allow Read on topic orders to User:alice from any host`. */
-export function aclInWords(rule: Rule): string {
+export function formatAcl(rule: Rule): string {
   const { principal, permissionType, operation, host } = rule;
   const permission = permissionType === "ALLOW" ? "Allow" : "Deny";
   const from = host === "*" ? "any host" : host;
-  return `${permission} ${operationArgument(operation)} on ${resourceInWords(rule)} to ${principal} from ${from}`;
+  return `${permission} ${operationArgument(operation)} on ${formatResource(rule)} to ${principal} from ${from}`;
 }
 
 export function resourceArguments({ resourceType, resourceName }: Named): string[] {

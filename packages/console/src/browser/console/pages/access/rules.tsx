@@ -1,19 +1,19 @@
 /** All ACLs of the cluster. */
 import { useQueryClient } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
-import { type Answer, ask } from "../../api.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
 import { Find } from "../../parts/find.tsx";
 import { matcherOf, sortedBy, useListView } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
 import { Waiting } from "../../parts/notices.tsx";
 import {
-  aclInWords,
+  formatAcl,
   operationArgument,
   type Rule,
-  resourceInWords,
+  formatResource,
   ruleCommand,
-  ruleInWords,
+  formatRule,
   userOf,
 } from "./rule-words.ts";
 
@@ -21,15 +21,15 @@ const byUser = { by: "user", isDown: false };
 const noRules: readonly Rule[] = [];
 
 /** `data` is null without an authorizer, and undefined until it is read. */
-export function Rules({ rules: data }: { readonly rules: Answer<"listRules"> | undefined }) {
+export function Rules({ rules: data }: { readonly rules: ApiResult<"listRules"> | undefined }) {
   const view = useListView(byUser, []);
   const mayChange = useMayChange();
   const [removed, setRemoved] = useState<Rule>();
   const rules = data ?? noRules;
   const rows = useMemo(() => {
     const matches = matcherOf(view.find);
-    const values = { user: ({ principal }: Rule) => userOf(principal), on: resourceInWords };
-    const found = rules.filter((rule) => matches(`${rule.principal} ${ruleInWords(rule)}`));
+    const values = { user: ({ principal }: Rule) => userOf(principal), on: formatResource };
+    const found = rules.filter((rule) => matches(`${rule.principal} ${formatRule(rule)}`));
     return sortedBy(found, values[view.sort.by as keyof typeof values] ?? values.user, view.sort.isDown);
   }, [rules, view.find, view.sort.by, view.sort.isDown]);
   const columns = useMemo(() => columnsWith(mayChange ? setRemoved : undefined), [mayChange]);
@@ -78,7 +78,7 @@ function columnsWith(remove: ((rule: Rule) => void) | undefined): readonly Colum
         </>
       ),
     },
-    { title: "Resource", width: "minmax(0, 2fr)", sortName: "on", cell: resourceInWords },
+    { title: "Resource", width: "minmax(0, 2fr)", sortName: "on", cell: formatResource },
     { title: "Host", width: "minmax(0, 1fr)", cell: ({ host }) => (host === "*" ? "any" : host) },
     ...(remove === undefined
       ? []
@@ -90,7 +90,7 @@ function columnsWith(remove: ((rule: Rule) => void) | undefined): readonly Colum
               <button
                 type="button"
                 className="button small"
-                aria-label={`Remove the ACL: ${ruleInWords(rule)}`}
+                aria-label={`Remove the ACL: ${formatRule(rule)}`}
                 onClick={() => remove(rule)}
               >
                 Remove
@@ -110,7 +110,7 @@ function RemoveRule({ rule, close }: { readonly rule: Rule; readonly close: () =
       command={[...ruleCommand("remove", rule), "--force"]}
       action="Remove the ACL"
       isDangerous
-      change={() => ask("removeRule", { rule })}
+      change={() => callApi("removeRule", { rule })}
       done={() => {
         void queries.invalidateQueries({ queryKey: ["rules"] });
         void queries.invalidateQueries({ queryKey: ["access"] });
@@ -118,7 +118,7 @@ function RemoveRule({ rule, close }: { readonly rule: Rule; readonly close: () =
       }}
       close={close}
     >
-      <p className="rule">{aclInWords(rule)}</p>
+      <p className="rule">{formatAcl(rule)}</p>
       <p>
         {isAllowing
           ? "Applications that need it will be denied, unless another ACL allows the operation."

@@ -1,20 +1,20 @@
 /** The users with a SCRAM password: they are added, get another password, and are removed. */
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useRef, useState } from "react";
-import { countInWords } from "../../../look/words.ts";
-import { type Answer, ask } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { Trouble, Waiting } from "../../parts/notices.tsx";
-import { type Rule, ruleInWords } from "./rule-words.ts";
+import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { type Rule, formatRule } from "./rule-words.ts";
 
-type User = Answer<"listUsers">[number];
+type User = ApiResult<"listUsers">[number];
 type Change = { readonly kind: "add" | "password" | "remove"; readonly name: string };
 
 export function Users({ rules }: { readonly rules: readonly Rule[] }) {
-  const { data, error } = useQuery({ queryKey: ["users"], queryFn: () => ask("listUsers", {}) });
+  const { data, error } = useQuery({ queryKey: ["users"], queryFn: () => callApi("listUsers", {}) });
   const queries = useQueryClient();
   const mayChange = useMayChange();
   const [change, setChange] = useState<Change>();
@@ -27,7 +27,7 @@ export function Users({ rules }: { readonly rules: readonly Rule[] }) {
   const columns: readonly Column<User>[] = [
     { title: "User", width: "minmax(0, 2fr)", cell: ({ name }) => name },
     { title: "SCRAM mechanisms", width: "minmax(0, 2fr)", cell: ({ mechanisms }) => mechanisms.join(", ") },
-    { title: "ACLs", width: "5rem", isAmount: true, cell: ({ name }) => countInWords(rulesOf(name).length) },
+    { title: "ACLs", width: "5rem", isAmount: true, cell: ({ name }) => formatCount(rulesOf(name).length) },
     ...(mayChange
       ? [
           {
@@ -69,7 +69,7 @@ export function Users({ rules }: { readonly rules: readonly Rule[] }) {
           </button>
         )}
       </div>
-      {error !== null && <Trouble error={error} />}
+      {error !== null && <ErrorNotice error={error} />}
       {data === undefined && error === null && <Waiting what="the users" />}
       {data !== undefined && data.length > 0 && (
         <LongTable label="Users" rows={data} columns={columns} keyOf={({ name }) => name} />
@@ -108,7 +108,7 @@ function SetPassword({ name: known, done, close }: UserDialogProps) {
       command={["users", "add", name.trim() || "NAME"]}
       action={known === "" ? "Add the user" : "Set the password"}
       isReady={name.trim() !== "" && hasPassword}
-      change={() => ask("setPassword", { name: name.trim(), password: field.current?.value ?? "" })}
+      change={() => callApi("setPassword", { name: name.trim(), password: field.current?.value ?? "" })}
       done={done}
       close={close}
     >
@@ -151,7 +151,7 @@ function RemoveUser({ name, rules, done, close }: UserDialogProps & { readonly r
       command={["users", "remove", name]}
       action="Remove the user"
       isDangerous
-      change={() => ask("removeUser", { name })}
+      change={() => callApi("removeUser", { name })}
       done={done}
       close={close}
     >
@@ -160,14 +160,14 @@ function RemoveUser({ name, rules, done, close }: UserDialogProps & { readonly r
       {rules.length > 0 && (
         <>
           <p>
-            {rules.length === 1 ? "An ACL stays" : `${countInWords(rules.length)} ACLs stay`}, and would apply to a new
+            {rules.length === 1 ? "An ACL stays" : `${formatCount(rules.length)} ACLs stay`}, and would apply to a new
             user of this name:
           </p>
           <ul className="rules-added">
             {rules.slice(0, rulesShownMax).map((rule) => (
-              <li key={ruleInWords(rule)}>{ruleInWords(rule)}</li>
+              <li key={formatRule(rule)}>{formatRule(rule)}</li>
             ))}
-            {rules.length > rulesShownMax && <li>… and {countInWords(rules.length - rulesShownMax)} more</li>}
+            {rules.length > rulesShownMax && <li>… and {formatCount(rules.length - rulesShownMax)} more</li>}
           </ul>
         </>
       )}

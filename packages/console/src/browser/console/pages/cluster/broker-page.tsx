@@ -1,7 +1,7 @@
 /** One broker: its load, its disks, and its settings. */
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { Heading } from "../../parts/heading.tsx";
 import { SettingsTable } from "../../parts/settings-table.tsx";
 import { BrokersTable } from "./brokers-table.tsx";
@@ -9,7 +9,7 @@ import "./cluster.css";
 import { Directories } from "./directories.tsx";
 
 export function BrokerPage({ id }: { readonly id: string }) {
-  const { data } = useQuery({ queryKey: ["cluster"], queryFn: () => ask("describeCluster", {}) });
+  const { data } = useQuery({ queryKey: ["cluster"], queryFn: () => callApi("describeCluster", {}) });
   const broker = data?.brokers.find((each) => String(each.id) === id);
   return (
     <>

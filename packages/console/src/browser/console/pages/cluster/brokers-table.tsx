@@ -1,10 +1,10 @@
 /** The brokers, with the load of each. */
 import { Link } from "wouter";
-import { countInWords } from "../../../look/words.ts";
-import type { Answer } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import type { ApiResult } from "../../api.ts";
 import { ScrolledTable } from "./section.tsx";
 
-export function BrokersTable({ brokers }: { readonly brokers: Answer<"describeCluster">["brokers"] }) {
+export function BrokersTable({ brokers }: { readonly brokers: ApiResult<"describeCluster">["brokers"] }) {
   return (
     <ScrolledTable label="Brokers">
       <thead>
@@ -27,9 +27,9 @@ export function BrokersTable({ brokers }: { readonly brokers: Answer<"describeCl
             <td>
               {address ?? "–"} {rack !== null && <span className="quiet">in {rack}</span>}
             </td>
-            <td className="amount">{countInWords(leads)}</td>
-            <td className="amount">{countInWords(replicas)}</td>
-            <td className="amount">{countInWords(notInSync)}</td>
+            <td className="amount">{formatCount(leads)}</td>
+            <td className="amount">{formatCount(replicas)}</td>
+            <td className="amount">{formatCount(notInSync)}</td>
           </tr>
         ))}
       </tbody>

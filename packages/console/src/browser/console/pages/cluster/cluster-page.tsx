@@ -1,6 +1,6 @@
 /** The whole cluster: brokers and controllers, the replicas of each partition, and what is in progress. */
 import { Heading } from "../../parts/heading.tsx";
-import { Trouble, Waiting } from "../../parts/notices.tsx";
+import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { useCluster } from "../../parts/use-cluster.ts";
 import { BrokersTable } from "./brokers-table.tsx";
 import "./cluster.css";
@@ -19,7 +19,7 @@ export function ClusterPage() {
           Replica map
         </a>
       </Heading>
-      {error !== null && <Trouble error={error} />}
+      {error !== null && <ErrorNotice error={error} />}
       {data === undefined && error === null && <Waiting what="the cluster" />}
       {data !== undefined && (
         <>

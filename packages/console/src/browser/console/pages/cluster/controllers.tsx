@@ -1,10 +1,10 @@
 /** The controllers: the leader, and the lag of the other controllers and the brokers in the metadata log. */
 import { useQuery } from "@tanstack/react-query";
-import { countInWords, durationInWords } from "../../../look/words.ts";
-import { type Answer, ask } from "../../api.ts";
+import { formatCount, formatDuration } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { ScrolledTable, Section } from "./section.tsx";
 
-type Replica = Answer<"describeQuorum">["replicas"][number];
+type Replica = ApiResult<"describeQuorum">["replicas"][number];
 
 const refreshMs = 2000;
 /** Lagging for longer than this is a problem, not a short delay. */
@@ -13,13 +13,13 @@ const lateMs = 10_000;
 const roles = { leader: "Leader", follower: "Voter", observer: "Observer" } as const;
 
 export function Controllers() {
-  const answer = useQuery({
+  const response = useQuery({
     queryKey: ["quorum"],
-    queryFn: () => ask("describeQuorum", {}),
+    queryFn: () => callApi("describeQuorum", {}),
     refetchInterval: refreshMs,
   });
   return (
-    <Section title="Controllers" what="the controllers" answer={answer}>
+    <Section title="Controllers" what="the controllers" response={response}>
       {({ leaderId, leaderEpoch, replicas }) => (
         <>
           <p className="sentence">
@@ -27,7 +27,7 @@ export function Controllers() {
               "There is no active controller. Cluster metadata cannot be changed until one is elected."
             ) : (
               <>
-                Controller {leaderId} is the active controller, in epoch {countInWords(leaderEpoch)}. Its metadata log stores topics, brokers and configurations{replicas.length > 1 && ", and the other nodes replicate it"}.
+                Controller {leaderId} is the active controller, in epoch {formatCount(leaderEpoch)}. Its metadata log stores topics, brokers and configurations{replicas.length > 1 && ", and the other nodes replicate it"}.
               </>
             )}
           </p>
@@ -46,8 +46,8 @@ export function Controllers() {
                 <tr key={`${replica.id} ${replica.directoryId}`}>
                   <th scope="row">{replica.id}</th>
                   <td>{roles[replica.role]}</td>
-                  <td className="amount">{countInWords(replica.logEndOffset)}</td>
-                  <td className="amount">{countInWords(replica.lag)}</td>
+                  <td className="amount">{formatCount(replica.logEndOffset)}</td>
+                  <td className="amount">{formatCount(replica.lag)}</td>
                   <td>
                     <State replica={replica} />
                   </td>
@@ -66,7 +66,7 @@ function State({ replica: { role, behindForMs } }: { readonly replica: Replica }
     return <span className="mark good">Up to date</span>;
   return (
     <span className="mark bad">
-      {behindForMs === null ? "Never caught up" : `Behind for ${durationInWords(behindForMs)}`}
+      {behindForMs === null ? "Never caught up" : `Behind for ${formatDuration(behindForMs)}`}
     </span>
   );
 }

@@ -1,12 +1,12 @@
 /** The log directories of the brokers, and the disk usage of their volumes. */
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
-import { bytesInWords, countInWords } from "../../../look/words.ts";
-import { type Answer, ask } from "../../api.ts";
-import { Trouble } from "../../parts/notices.tsx";
+import { formatBytes, formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
+import { ErrorNotice } from "../../parts/notices.tsx";
 import { ScrolledTable, Section } from "./section.tsx";
 
-type Directory = Answer<"describeDirectories">["directories"][number];
+type Directory = ApiResult<"describeDirectories">["directories"][number];
 
 const refreshMs = 15_000;
 /** The share from which a volume is marked as nearly full. */
@@ -20,17 +20,17 @@ interface DirectoriesProps {
 }
 
 export function Directories({ broker, absent = [] }: DirectoriesProps) {
-  const answer = useQuery({
+  const response = useQuery({
     queryKey: ["directories"],
-    queryFn: () => ask("describeDirectories", {}),
+    queryFn: () => callApi("describeDirectories", {}),
     refetchInterval: refreshMs,
   });
   return (
-    <Section title="Disks" what="the directories" answer={answer}>
+    <Section title="Disks" what="the directories" response={response}>
       {({ directories, missing }) => (
         <>
           {missing.map((message) => (
-            <Trouble key={message} error={{ message }} />
+            <ErrorNotice key={message} error={{ message }} />
           ))}
           <ScrolledTable label="Log directories">
             <thead>
@@ -52,9 +52,9 @@ export function Directories({ broker, absent = [] }: DirectoriesProps) {
                       <code>{directory.path}</code>{" "}
                       {directory.isCordoned && <span className="mark warn">Cordoned: gets no new replicas</span>}
                     </td>
-                    <td className="amount">{countInWords(directory.replicas)}</td>
-                    <td className="amount" title={`${countInWords(directory.replicaBytes)} bytes`}>
-                      {bytesInWords(directory.replicaBytes)}
+                    <td className="amount">{formatCount(directory.replicas)}</td>
+                    <td className="amount" title={`${formatCount(directory.replicaBytes)} bytes`}>
+                      {formatBytes(directory.replicaBytes)}
                     </td>
                     <td>
                       <Volume volume={directory.volume} />
@@ -83,14 +83,14 @@ function Volume({ volume }: Pick<Directory, "volume">) {
   const part = totalBytes === 0 ? 1 : 1 - usableBytes / totalBytes;
   return (
     <span className="unbroken">
-      <Portion part={part} isWarning={part >= nearlyFull} />
-      {Math.round(part * 100)} % full, {bytesInWords(usableBytes)} of {bytesInWords(totalBytes)} free
+      <UsageBar part={part} isWarning={part >= nearlyFull} />
+      {Math.round(part * 100)} % full, {formatBytes(usableBytes)} of {formatBytes(totalBytes)} free
     </span>
   );
 }
 
 /** A bar for a share that the text beside it also states. */
-export function Portion({ part, isWarning = false }: { readonly part: number; readonly isWarning?: boolean }) {
+export function UsageBar({ part, isWarning = false }: { readonly part: number; readonly isWarning?: boolean }) {
   return (
     <span className="portion" aria-hidden="true">
       <span className={isWarning ? "warning" : undefined} style={{ inlineSize: `${Math.min(1, part) * 100}%` }} />

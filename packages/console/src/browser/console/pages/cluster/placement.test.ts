@@ -1,7 +1,7 @@
 /** The replicas in the picture: their states, and which are shown if there are too many. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inTroubleFirst, replicasOn } from "./placement.ts";
+import { replicasOn, unhealthyFirst } from "./placement.ts";
 
 const partitions = [
   { partition: 0, leader: 1, replicas: [1, 2], inSyncReplicas: [1, 2] },
@@ -22,7 +22,7 @@ test("topics with leaderless partitions are sorted first, and internal topics la
     ...{ name, notInSync, withoutLeader },
     isInternal: name.startsWith("_"),
   });
-  const sorted = inTroubleFirst([
+  const sorted = unhealthyFirst([
     topic("_own", 0),
     topic("_late", 9),
     topic("b", 0),

@@ -6,9 +6,9 @@ export interface Placement {
   readonly inSyncReplicas: readonly number[];
 }
 
-export type ReplicaState = keyof typeof stateWords;
+export type ReplicaState = keyof typeof stateLabels;
 
-export const stateWords = {
+export const stateLabels = {
   leads: "is the leader here",
   follows: "is in sync here",
   behind: "is not in sync here",
@@ -45,7 +45,7 @@ interface ListedTopic {
 }
 
 /** Among topics with the same state, internal ones come last. */
-export function inTroubleFirst<Topic extends ListedTopic>(topics: readonly Topic[]): Topic[] {
+export function unhealthyFirst<Topic extends ListedTopic>(topics: readonly Topic[]): Topic[] {
   return topics.toSorted(
     (a, b) =>
       Number(b.withoutLeader > 0) - Number(a.withoutLeader > 0) ||

@@ -1,24 +1,24 @@
 /** Ongoing reassignments of partitions, with the progress of each. */
 import { useQuery } from "@tanstack/react-query";
-import { bytesInWords, countInWords } from "../../../look/words.ts";
-import { type Answer, ask } from "../../api.ts";
-import { Portion } from "./directories.tsx";
+import { formatBytes, formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
+import { UsageBar } from "./directories.tsx";
 import { ScrolledTable, Section } from "./section.tsx";
 
-type Reassignment = Answer<"listReassignments">[number];
+type Reassignment = ApiResult<"listReassignments">[number];
 
 const refreshMs = 2000;
 /** Rows that are shown; the others are only counted. */
 const shownMax = 50;
 
 export function Reassignments() {
-  const answer = useQuery({
+  const response = useQuery({
     queryKey: ["reassignments"],
-    queryFn: () => ask("listReassignments", {}),
+    queryFn: () => callApi("listReassignments", {}),
     refetchInterval: refreshMs,
   });
   return (
-    <Section title="Reassignments" what="the reassignments" answer={answer}>
+    <Section title="Reassignments" what="the reassignments" response={response}>
       {(underWay) =>
         underWay.length === 0 ? (
           <p className="quiet">No reassignments are in progress.</p>
@@ -35,8 +35,8 @@ function UnderWay({ underWay }: { readonly underWay: readonly Reassignment[] }) 
   return (
     <>
       <p className="sentence">
-        {underWay.length === 1 ? "1 partition is being reassigned" : `${countInWords(underWay.length)} partitions are being reassigned`}:{" "}
-        {bytesInWords(total("copiedBytes"))} of {bytesInWords(total("bytes"))} are copied.
+        {underWay.length === 1 ? "1 partition is being reassigned" : `${formatCount(underWay.length)} partitions are being reassigned`}:{" "}
+        {formatBytes(total("copiedBytes"))} of {formatBytes(total("bytes"))} are copied.
       </p>
       <ScrolledTable label="Reassignments in progress">
         <thead>
@@ -63,7 +63,7 @@ function UnderWay({ underWay }: { readonly underWay: readonly Reassignment[] }) 
         </tbody>
       </ScrolledTable>
       {underWay.length > shownMax && (
-        <p className="quiet">… and {countInWords(underWay.length - shownMax)} more partitions.</p>
+        <p className="quiet">… and {formatCount(underWay.length - shownMax)} more partitions.</p>
       )}
     </>
   );
@@ -73,8 +73,8 @@ function Copied({ reassignment: { bytes, copiedBytes } }: { readonly reassignmen
   if (bytes === 0) return <span className="quiet">Nothing to copy</span>;
   return (
     <span className="unbroken">
-      <Portion part={copiedBytes / bytes} />
-      {Math.floor((copiedBytes / bytes) * 100)} %, {bytesInWords(copiedBytes)} of {bytesInWords(bytes)}
+      <UsageBar part={copiedBytes / bytes} />
+      {Math.floor((copiedBytes / bytes) * 100)} %, {formatBytes(copiedBytes)} of {formatBytes(bytes)}
     </span>
   );
 }

@@ -6,49 +6,49 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { Link } from "wouter";
-import { countInWords } from "../../../look/words.ts";
-import { type Answer, ask } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { useDetails } from "../../parts/details.ts";
 import { Find } from "../../parts/find.tsx";
 import { matcherOf, useListView } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
-import { inTroubleFirst, type Placement, replicasOn, stateWords } from "./placement.ts";
+import { unhealthyFirst, type Placement, replicasOn, stateLabels } from "./placement.ts";
 import { Section } from "./section.tsx";
 
-type Listed = Answer<"listTopics">[number];
-type Broker = Answer<"describeCluster">["brokers"][number];
+type Listed = ApiResult<"listTopics">[number];
+type Broker = ApiResult<"describeCluster">["brokers"][number];
 
 const refreshMs = 5000;
 /** The number of columns that fit on a screen. */
 const brokersAtOnce = 8;
 /** More boxes than this are unreadable. */
 const boxesMax = 100;
-const usualSort = { by: "trouble", isDown: true };
+const defaultSort = { by: "trouble", isDown: true };
 const noTopics: readonly Listed[] = [];
 const nameOf = ({ name }: Listed): string => name;
-const describe = (topics: string[], signal: AbortSignal) => ask("describeReplicas", { topics }, signal);
+const describe = (topics: string[], signal: AbortSignal) => callApi("describeReplicas", { topics }, signal);
 
 export function Replicas({ brokers }: { readonly brokers: readonly Broker[] }) {
-  const answer = useQuery({
+  const response = useQuery({
     queryKey: ["topics"],
-    queryFn: () => ask("listTopics", {}),
+    queryFn: () => callApi("listTopics", {}),
     refetchInterval: refreshMs,
   });
-  const view = useListView(usualSort, []);
+  const view = useListView(defaultSort, []);
   const { details, onShown } = useDetails(describe);
   const [search, changeSearch] = useSearchParams();
   const from = Math.max(0, Math.min(brokers.length - 1, Number(search.get("from")) || 0));
   const shown = useMemo(() => brokers.slice(from, from + brokersAtOnce), [brokers, from]);
-  const topics = answer.data ?? noTopics;
+  const topics = response.data ?? noTopics;
   const rows = useMemo(() => {
     const matches = matcherOf(view.find);
-    return inTroubleFirst(topics.filter(({ name }) => matches(name)));
+    return unhealthyFirst(topics.filter(({ name }) => matches(name)));
   }, [topics, view.find]);
   const columns = useMemo(() => columnsWith(shown, details), [shown, details]);
   const goTo = (first: string): void => changeSearch((next) => next.set("from", first));
   return (
-    <Section title="Replicas" what="the topics" answer={answer}>
+    <Section title="Replicas" what="the topics" response={response}>
       {({ length }) =>
         length === 0 ? (
           <p className="quiet">There are no topics yet.</p>
@@ -121,12 +121,12 @@ function Boxes({ broker, partitions }: { readonly broker: number; readonly parti
   return (
     <ul className="replicas">
       {replicas.shown.map(({ partition, state }) => (
-        <li key={partition} className={`replica ${state}`} title={`Partition ${partition} ${stateWords[state]}`}>
+        <li key={partition} className={`replica ${state}`} title={`Partition ${partition} ${stateLabels[state]}`}>
           {partition}
-          <span className="hidden-text"> {stateWords[state]}</span>
+          <span className="hidden-text"> {stateLabels[state]}</span>
         </li>
       ))}
-      {replicas.more > 0 && <li className="quiet">and {countInWords(replicas.more)} more</li>}
+      {replicas.more > 0 && <li className="quiet">and {formatCount(replicas.more)} more</li>}
     </ul>
   );
 }

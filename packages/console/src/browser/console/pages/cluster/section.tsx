@@ -1,21 +1,21 @@
 /** A section of the page with its own request, so an error in one does not hide the others. */
 import { type ReactNode, useEffect, useRef } from "react";
-import { Trouble, Waiting } from "../../parts/notices.tsx";
+import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
 
 interface SectionProps<Data> {
   readonly title: string;
   /** What the section loads, such as "the controllers". */
   readonly what: string;
-  readonly answer: { readonly data: Data | undefined; readonly error: Error | null; readonly dataUpdatedAt: number };
+  readonly response: { readonly data: Data | undefined; readonly error: Error | null; readonly dataUpdatedAt: number };
   readonly children: (data: Data) => ReactNode;
 }
 
-export function Section<Data>({ title, what, answer, children }: SectionProps<Data>) {
-  const { data, error, dataUpdatedAt } = answer;
+export function Section<Data>({ title, what, response, children }: SectionProps<Data>) {
+  const { data, error, dataUpdatedAt } = response;
   return (
     <section id={title.toLowerCase().replaceAll(" ", "-")} aria-label={title}>
       <h2 className="section">{title}</h2>
-      {data === undefined && (error === null ? <Waiting what={what} /> : <Trouble error={error} />)}
+      {data === undefined && (error === null ? <Waiting what={what} /> : <ErrorNotice error={error} />)}
       {data !== undefined && error !== null && (
         <p className="notice warning" role="status">
           Last updated at {new Date(dataUpdatedAt).toLocaleTimeString("en-GB")}. {error.message}

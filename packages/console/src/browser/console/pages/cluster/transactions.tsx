@@ -1,14 +1,14 @@
 /** Open transactions, and hanging ones, which stay open until somebody aborts them. */
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
-import { countInWords, durationInWords } from "../../../look/words.ts";
-import { type Answer, ask } from "../../api.ts";
+import { formatCount, formatDuration } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
-import { Trouble } from "../../parts/notices.tsx";
+import { ErrorNotice } from "../../parts/notices.tsx";
 import { ScrolledTable, Section } from "./section.tsx";
 
-type Open = Answer<"listOpenTransactions">["transactions"][number];
-type Hanging = Answer<"findHangingTransactions">["hanging"][number];
+type Open = ApiResult<"listOpenTransactions">["transactions"][number];
+type Hanging = ApiResult<"findHangingTransactions">["hanging"][number];
 
 const refreshMs = 5000;
 /** Rare, because each refresh asks every leader about all its partitions. */
@@ -16,25 +16,25 @@ const hangingRefreshMs = 60_000;
 /** More names than this are unreadable. */
 const partitionsMax = 12;
 
-const timeInWords = (ms: number): string => new Date(ms).toLocaleString("en-GB");
+const formatTime = (ms: number): string => new Date(ms).toLocaleString("en-GB");
 
 export function Transactions() {
-  const answer = useQuery({
+  const response = useQuery({
     queryKey: ["transactions"],
-    queryFn: () => ask("listOpenTransactions", {}),
+    queryFn: () => callApi("listOpenTransactions", {}),
     refetchInterval: refreshMs,
   });
   return (
-    <Section title="Open transactions" what="the transactions" answer={answer}>
+    <Section title="Open transactions" what="the transactions" response={response}>
       {({ open, transactions, missing }) => (
         <>
           {missing.map((message) => (
-            <Trouble key={message} error={{ message: `Some transactions may be missing: ${message}` }} />
+            <ErrorNotice key={message} error={{ message: `Some transactions may be missing: ${message}` }} />
           ))}
           {transactions.length === 0 && <p className="quiet">No transaction is open.</p>}
           {transactions.length > 0 && <OpenOnes transactions={transactions} />}
           {open > transactions.length && transactions.length > 0 && (
-            <p className="quiet">{countInWords(open)} are open in total.</p>
+            <p className="quiet">{formatCount(open)} are open in total.</p>
           )}
           <HangingOnes />
         </>
@@ -60,12 +60,12 @@ function OpenOnes({ transactions }: { readonly transactions: readonly Open[] }) 
         {transactions.map(({ transactionalId, openForMs, startTimestamp, state, partitions, producerId }) => (
           <tr key={transactionalId}>
             <th scope="row">{transactionalId}</th>
-            <td>{durationInWords(openForMs)}</td>
-            <td>{timeInWords(startTimestamp)}</td>
+            <td>{formatDuration(openForMs)}</td>
+            <td>{formatTime(startTimestamp)}</td>
             <td>
               <span className="mark">{state}</span>
             </td>
-            <td>{partitionsInWords(partitions)}</td>
+            <td>{formatPartitions(partitions)}</td>
             <td className="amount">{producerId}</td>
           </tr>
         ))}
@@ -74,17 +74,17 @@ function OpenOnes({ transactions }: { readonly transactions: readonly Open[] }) 
   );
 }
 
-function partitionsInWords(partitions: Open["partitions"]): string {
+function formatPartitions(partitions: Open["partitions"]): string {
   if (partitions.length === 0) return "none yet";
   const names = partitions.slice(0, partitionsMax).map(({ topic, partition }) => `${topic} ${partition}`);
   const more = partitions.length - names.length;
-  return `${names.join(", ")}${more === 0 ? "" : ` and ${countInWords(more)} more`}`;
+  return `${names.join(", ")}${more === 0 ? "" : ` and ${formatCount(more)} more`}`;
 }
 
 function HangingOnes() {
   const { data, refetch } = useQuery({
     queryKey: ["hanging"],
-    queryFn: () => ask("findHangingTransactions", {}),
+    queryFn: () => callApi("findHangingTransactions", {}),
     refetchInterval: hangingRefreshMs,
   });
   const [ending, setEnding] = useState<Hanging>();
@@ -93,7 +93,7 @@ function HangingOnes() {
   return (
     <>
       <p className="notice warning hanging" role="status">
-        {data.hanging.length === 1 ? "1 hanging transaction" : `${countInWords(data.hanging.length)} hanging transactions`}:
+        {data.hanging.length === 1 ? "1 hanging transaction" : `${formatCount(data.hanging.length)} hanging transactions`}:
         no coordinator will end it, and read_committed consumers cannot read past it.
       </p>
       <ScrolledTable label="Hanging transactions">
@@ -112,9 +112,9 @@ function HangingOnes() {
               <th scope="row">
                 {each.topic} {each.partition}
               </th>
-              <td className="amount">{countInWords(each.startOffset)}</td>
+              <td className="amount">{formatCount(each.startOffset)}</td>
               <td>
-                {durationInWords(each.silentForMs)} ago, {timeInWords(each.lastTimestamp)}
+                {formatDuration(each.silentForMs)} ago, {formatTime(each.lastTimestamp)}
               </td>
               <td className="amount">{each.producerId}</td>
               {mayChange && (
@@ -149,7 +149,7 @@ function EndTransaction({ hanging: { topic, partition, startOffset }, done, clos
       command={["transactions", "abort", ...place]}
       action="Abort the transaction"
       isDangerous
-      change={() => ask("abortTransaction", { topic, partition, startOffset })}
+      change={() => callApi("abortTransaction", { topic, partition, startOffset })}
       done={() => {
         done();
         close();
@@ -157,7 +157,7 @@ function EndTransaction({ hanging: { topic, partition, startOffset }, done, clos
       close={close}
     >
       <p>
-        The records that it has written from offset {countInWords(startOffset)} on are aborted: read_committed consumers skip them and continue. This cannot be undone.
+        The records that it has written from offset {formatCount(startOffset)} on are aborted: read_committed consumers skip them and continue. This cannot be undone.
       </p>
     </ChangeDialog>
   );

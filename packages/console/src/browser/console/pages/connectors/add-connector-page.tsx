@@ -1,22 +1,22 @@
 /** The page that creates a connector. */
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
-import { type Answer, ask } from "../../api.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { Heading } from "../../parts/heading.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
-import { Trouble } from "../../parts/notices.tsx";
+import { ErrorNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { ConnectorForm } from "./connector-form.tsx";
 import "./connectors.css";
 
-type Plugin = Answer<"listConnectorPlugins">[number];
+type Plugin = ApiResult<"listConnectorPlugins">[number];
 
 export function AddConnectorPage() {
   const [search, changeSearch] = useSearchParams();
   const plugin = search.get("connector") ?? "";
   const { data: plugins, error } = useQuery({
     queryKey: ["connector-plugins"],
-    queryFn: () => ask("listConnectorPlugins", {}),
+    queryFn: () => callApi("listConnectorPlugins", {}),
   });
   return (
     <>
@@ -25,7 +25,7 @@ export function AddConnectorPage() {
           Back to the connectors
         </Link>
       </Heading>
-      {error !== null && <Trouble error={error} />}
+      {error !== null && <ErrorNotice error={error} />}
       {plugins !== undefined && (
         <Labelled title="Connector">
           <select

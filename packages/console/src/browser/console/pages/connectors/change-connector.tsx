@@ -1,9 +1,9 @@
 /** The dialogs that stop, resume, restart or delete a connector. */
 import type { ReactNode } from "react";
-import { ask, type Input } from "../../api.ts";
+import { callApi, type ApiInput } from "../../api.ts";
 import { ChangeDialog } from "../../parts/change-dialog.tsx";
 
-export type Action = Input<"changeConnector">["action"];
+export type Action = ApiInput<"changeConnector">["action"];
 
 interface Words {
   /** The label of the buttons. */
@@ -39,7 +39,7 @@ export function ChangeConnector({ connector, action, done, close }: ChangeConnec
       command={["connect", action, connector]}
       action={`${name} the connector`}
       isDangerous={action === "remove"}
-      change={() => ask("changeConnector", { connector, action })}
+      change={() => callApi("changeConnector", { connector, action })}
       done={done}
       close={close}
     >

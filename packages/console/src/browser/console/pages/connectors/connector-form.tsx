@@ -2,12 +2,12 @@
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { useLocation } from "wouter";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { ClusterCommand } from "../../parts/cluster-command.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
-import { type Refusal, Trouble, Waiting } from "../../parts/notices.tsx";
+import { type Refusal, ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import "./connectors.css";
-import { type Edited, formOf, wantedConnector } from "./connector-input.ts";
+import { type ConnectorConfig, formOf, connectorRequest } from "./connector-input.ts";
 import { type Setting, SettingField } from "./setting-field.tsx";
 
 /** They have fields of their own. */
@@ -16,16 +16,16 @@ const ofForm: ReadonlySet<string> = new Set(["name", "connector.class"]);
 interface ConnectorFormProps {
   readonly plugin: string;
   /** Undefined for a new connector. */
-  readonly edited?: Edited;
+  readonly edited?: ConnectorConfig;
 }
 
 export function ConnectorForm({ plugin, edited }: ConnectorFormProps) {
   const { data, error } = useQuery({
     queryKey: ["connector-settings", plugin],
-    queryFn: () => ask("checkConnector", { connector: "", plugin, settings: {}, passwords: {} }),
+    queryFn: () => callApi("checkConnector", { connector: "", plugin, settings: {}, passwords: {} }),
     staleTime: Number.POSITIVE_INFINITY,
   });
-  if (error !== null) return <Trouble error={error} />;
+  if (error !== null) return <ErrorNotice error={error} />;
   if (data === undefined) return <Waiting what="its settings" />;
   const settings = data.settings.filter(({ name }) => !ofForm.has(name));
   return <Fields plugin={plugin} settings={settings} edited={edited} />;
@@ -34,7 +34,7 @@ export function ConnectorForm({ plugin, edited }: ConnectorFormProps) {
 interface FieldsProps {
   readonly plugin: string;
   readonly settings: readonly Setting[];
-  readonly edited: Edited | undefined;
+  readonly edited: ConnectorConfig | undefined;
 }
 
 function Fields({ plugin, settings, edited }: FieldsProps) {
@@ -47,7 +47,7 @@ function Fields({ plugin, settings, edited }: FieldsProps) {
   const [isBusy, setBusy] = useState(false);
   const [, go] = useLocation();
   const queries = useQueryClient();
-  const { input, command, problem } = wantedConnector({ name, plugin, values, others, kept: edited?.kept }, settings);
+  const { input, command, problem } = connectorRequest({ name, plugin, values, others, kept: edited?.kept }, settings);
   const mistakes = useMemo(() => new Map(checked.map((setting) => [setting.name, setting.mistakes])), [checked]);
   const isFirst = ({ name, isRequired, isImportant, value }: Setting): boolean =>
     isRequired || (isImportant && value === "") || start.values[name] !== undefined;
@@ -55,11 +55,11 @@ function Fields({ plugin, settings, edited }: FieldsProps) {
   const withField = new Set(settings.map((setting) => setting.name));
   const without = checked.filter((setting) => !withField.has(setting.name));
   const save = async (): Promise<void> => {
-    const found = await ask("checkConnector", input);
+    const found = await callApi("checkConnector", input);
     setChecked(found.settings);
     if (found.settings.some((setting) => setting.mistakes.length > 0)) return;
     const { kept, ...given } = input;
-    const refused = await (kept === undefined ? ask("addConnector", given) : ask("editConnector", { ...given, kept }));
+    const refused = await (kept === undefined ? callApi("addConnector", given) : callApi("editConnector", { ...given, kept }));
     setRefusals(refused);
     if (refused.length > 0) return;
     await queries.invalidateQueries({ queryKey: ["connectors"] });
@@ -127,12 +127,12 @@ function Fields({ plugin, settings, edited }: FieldsProps) {
       </details>
       <ClusterCommand words={command} />
       {without.flatMap((setting) =>
-        setting.mistakes.map((mistake) => (
-          <Trouble key={`${setting.name} ${mistake}`} error={{ message: `${setting.name}: ${mistake}` }} />
+        setting.mistakes.map((validationError) => (
+          <ErrorNotice key={`${setting.name} ${validationError}`} error={{ message: `${setting.name}: ${validationError}` }} />
         )),
       )}
       {refusals.map((refusal) => (
-        <Trouble key={refusal.message} error={refusal} />
+        <ErrorNotice key={refusal.message} error={refusal} />
       ))}
       {problem !== undefined && <p className="notice warning">{problem}</p>}
       <div className="actions">

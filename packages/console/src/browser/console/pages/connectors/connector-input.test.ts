@@ -1,7 +1,7 @@
 /** What the form of a connector sends, and the command that it shows. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formOf, wantedConnector } from "./connector-input.ts";
+import { connectorRequest, formOf } from "./connector-input.ts";
 import type { Setting } from "./setting-field.tsx";
 
 const known = [{ name: "url", type: "PASSWORD" }] as unknown as readonly Setting[];
@@ -9,7 +9,7 @@ const form = { name: " shop ", plugin: "redis", values: { topics: "orders", "key
 
 test("the connector form sends only filled settings, and its command omits passwords", () => {
   const values = { ...form.values, url: "redis://:secret@db" };
-  const { input, command, problem } = wantedConnector({ ...form, values, others: "transforms = a\n\n" }, known);
+  const { input, command, problem } = connectorRequest({ ...form, values, others: "transforms = a\n\n" }, known);
   const settings = { topics: "orders", transforms: "a" };
   assert.deepEqual(input, { connector: "shop", plugin: "redis", settings, passwords: { url: "redis://:secret@db" } });
   assert.deepEqual(command, ["connect", "add", "shop", "redis", "topics=orders", "url=PASSWORD", "transforms=a"]);
@@ -19,7 +19,7 @@ test("the connector form sends only filled settings, and its command omits passw
 test("the connector form shows a reference to a secret, and rejects a line without a setting name", () => {
   // biome-ignore lint/suspicious/noTemplateCurlyInString: that is how secrets are written
   const url = "${env:URL}";
-  const { command, problem } = wantedConnector({ ...form, values: { url }, others: "oops" }, known);
+  const { command, problem } = connectorRequest({ ...form, values: { url }, others: "oops" }, known);
   assert.equal(command[4], `url=${url}`);
   assert.match(problem ?? "", /“oops” is not a setting/);
 });
@@ -30,9 +30,9 @@ test("connector settings survive a round trip through the form, and passwords ar
   const fields = [...known, { name: "key.prefix", type: "STRING" }] as unknown as readonly Setting[];
   const start = formOf(edited, fields);
   assert.deepEqual(start, { name: "shop", values: { "key.prefix": "a" }, others: "transforms.route.regex=a=b" });
-  const { input, command } = wantedConnector({ ...start, plugin: "redis", kept: edited.kept }, fields);
+  const { input, command } = connectorRequest({ ...start, plugin: "redis", kept: edited.kept }, fields);
   assert.deepEqual(input, { ...edited, passwords: {} });
   assert.equal(command.at(-1), "url=PASSWORD");
   const typed = { ...start, plugin: "redis", values: { url: "redis://db" }, kept: edited.kept };
-  assert.deepEqual(wantedConnector(typed, fields).input.kept, []);
+  assert.deepEqual(connectorRequest(typed, fields).input.kept, []);
 });

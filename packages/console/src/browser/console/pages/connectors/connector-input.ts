@@ -1,5 +1,5 @@
 /** Converts the form of a connector to input for the server and to arguments of `samsa connect add`, and settings to a form. */
-import type { Answer, Input } from "../../api.ts";
+import type { ApiInput, ApiResult } from "../../api.ts";
 import type { Setting } from "./setting-field.tsx";
 
 interface Form {
@@ -12,17 +12,17 @@ interface Form {
   readonly kept?: readonly string[] | undefined;
 }
 
-export type Edited = Answer<"readConnector">;
+export type ConnectorConfig = ApiResult<"readConnector">;
 
-interface WantedConnector {
-  readonly input: Input<"checkConnector">;
+interface ConnectorRequest {
+  readonly input: ApiInput<"checkConnector">;
   readonly command: readonly string[];
   /** What is invalid, as a sentence. */
   readonly problem: string | undefined;
 }
 
 /** The form with the settings of a connector; an empty one if there is none. */
-export function formOf(edited: Edited | undefined, known: readonly Setting[]): Omit<Form, "plugin" | "kept"> {
+export function formOf(edited: ConnectorConfig | undefined, known: readonly Setting[]): Omit<Form, "plugin" | "kept"> {
   const { connector: name = "", settings = {} } = edited ?? {};
   const fields = new Set(known.map((setting) => setting.name));
   const given = Object.entries(settings);
@@ -33,10 +33,10 @@ export function formOf(edited: Edited | undefined, known: readonly Setting[]): O
   };
 }
 
-export function wantedConnector(
+export function connectorRequest(
   { name, plugin, values, others, kept }: Form,
   known: readonly Setting[],
-): WantedConnector {
+): ConnectorRequest {
   const isPassword = new Set(known.filter(({ type }) => type === "PASSWORD").map((setting) => setting.name));
   const lines = others.split("\n").filter((line) => line.trim() !== "");
   const written = lines.map((line): readonly [string, string] => {

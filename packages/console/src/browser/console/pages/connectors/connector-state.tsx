@@ -1,5 +1,5 @@
 /** The state of a connector, and if it does not run, the reason and what helps. */
-import { type Connector, messagesIn } from "./connector-words.ts";
+import { type Connector, errorMessagesIn } from "./connector-words.ts";
 
 interface Look {
   readonly name: string;
@@ -28,7 +28,7 @@ export function ConnectorState({ connector: { state, reasons } }: { readonly con
       <span className={style}>{name}</span>
       {reasons.map((reason) => (
         <p key={reason} className="reason">
-          {messagesIn(reason)}
+          {errorMessagesIn(reason)}
         </p>
       ))}
       {reasons.length > 0 && next !== undefined && <p className="quiet small">{next}</p>}

@@ -1,8 +1,8 @@
 /** What the page says about connectors. */
-import { bytesInWords, countInWords, durationInWords } from "../../../look/words.ts";
-import type { Answer } from "../../api.ts";
+import { formatBytes, formatCount, formatDuration } from "../../../look/format.ts";
+import type { ApiResult } from "../../api.ts";
 
-export type Connector = Answer<"listConnectors">[number];
+export type Connector = ApiResult<"listConnectors">[number];
 
 export const isIdle = ({ state }: Connector): boolean => state === "STOPPED" || state === "PAUSED";
 
@@ -10,13 +10,13 @@ export const isIdle = ({ state }: Connector): boolean => state === "STOPPED" || 
 const stackFrame = /^\s+(at [\w$.<>/@]+\(|\.\.\. \d+ (more|common))/;
 
 /** The messages in the trace of a failed connector, without the frames of its stack. */
-export function messagesIn(trace: string): string {
+export function errorMessagesIn(trace: string): string {
   const lines = trace.split("\n").filter((line) => !stackFrame.test(line));
   return lines.join("\n").trim();
 }
 
 /** How far a connector is behind, such as `1,204 records, 3 minutes`. */
-export function lagInWords({ progress }: Connector): string {
+export function formatLag({ progress }: Connector): string {
   if (progress === null) return "";
   const { behindRecords, behindBytes, waitingMs } = progress;
   if (behindRecords === null && behindBytes === null) return "unknown";
@@ -24,7 +24,7 @@ export function lagInWords({ progress }: Connector): string {
   if (isNothing) return "nothing";
   const amount =
     behindRecords === null
-      ? behindBytes !== null && bytesInWords(behindBytes)
-      : `${countInWords(behindRecords)} record${behindRecords === 1 ? "" : "s"}`;
-  return [amount, waitingMs !== null && durationInWords(waitingMs)].filter(Boolean).join(", ");
+      ? behindBytes !== null && formatBytes(behindBytes)
+      : `${formatCount(behindRecords)} record${behindRecords === 1 ? "" : "s"}`;
+  return [amount, waitingMs !== null && formatDuration(waitingMs)].filter(Boolean).join(", ");
 }

@@ -1,17 +1,17 @@
 /** The connectors of the Connect worker: what they do, how far they are behind, and why some of them do not run. */
 import { useMemo, useState } from "react";
 import { Link } from "wouter";
-import { countInWords } from "../../../look/words.ts";
+import { formatCount } from "../../../look/format.ts";
 import { useMayChange } from "../../parts/change-dialog.tsx";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import { Find } from "../../parts/find.tsx";
 import { Heading } from "../../parts/heading.tsx";
 import { matcherOf, sortedBy, useListView } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { Empty, Trouble, Waiting } from "../../parts/notices.tsx";
+import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { type Action, actions, ChangeConnector } from "./change-connector.tsx";
 import { ConnectorState, severityOf } from "./connector-state.tsx";
-import { type Connector, isIdle, lagInWords } from "./connector-words.ts";
+import { type Connector, isIdle, formatLag } from "./connector-words.ts";
 import { useConnectors } from "./use-connectors.ts";
 import "./connectors.css";
 
@@ -71,7 +71,7 @@ function Connectors() {
   const close = (): void => setChange(undefined);
   return (
     <>
-      {error !== null && <Trouble error={error} />}
+      {error !== null && <ErrorNotice error={error} />}
       {data === undefined && error === null && <Waiting what="the connectors" />}
       {data?.length === 0 && (
         <Empty title="There is no connector yet">
@@ -119,15 +119,15 @@ function columnsWith(
       cell: (connector) => <ConnectorState connector={connector} />,
     },
     { title: "Type", width: "4rem", sortName: "type", cell: ({ type }) => type },
-    { title: "Tasks", width: "3.5rem", isAmount: true, cell: ({ tasks }) => countInWords(tasks) },
+    { title: "Tasks", width: "3.5rem", isAmount: true, cell: ({ tasks }) => formatCount(tasks) },
     {
       title: "Records",
       width: "6rem",
       isAmount: true,
       sortName: "records",
-      cell: ({ progress }) => progress !== null && countInWords(progress.records),
+      cell: ({ progress }) => progress !== null && formatCount(progress.records),
     },
-    { title: "Behind", width: "minmax(0, 1.5fr)", sortName: "behind", cell: lagInWords },
+    { title: "Behind", width: "minmax(0, 1.5fr)", sortName: "behind", cell: formatLag },
     ...(hasSeveralWorkers ? [workers] : []),
     ...(change === undefined ? [] : [changes(change)]),
   ];
@@ -139,7 +139,7 @@ const workers: Column<Connector> = {
   cell: ({ workers: own }) =>
     own.map(({ worker, tasks }) => (
       <p key={worker} className="worker">
-        {worker} <span className="quiet">{tasks > 1 && `${countInWords(tasks)} tasks`}</span>
+        {worker} <span className="quiet">{tasks > 1 && `${formatCount(tasks)} tasks`}</span>
       </p>
     )),
 };

@@ -1,15 +1,15 @@
 /** The page that changes the settings of a connector. */
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { Heading } from "../../parts/heading.tsx";
-import { Trouble, Waiting } from "../../parts/notices.tsx";
+import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { ConnectorForm } from "./connector-form.tsx";
 
 export function EditConnectorPage({ connector }: { readonly connector: string }) {
   const { data, error } = useQuery({
     queryKey: ["connector", connector],
-    queryFn: () => ask("readConnector", { connector }),
+    queryFn: () => callApi("readConnector", { connector }),
     // What is typed must not be replaced.
     refetchOnWindowFocus: false,
     gcTime: 0,
@@ -24,7 +24,7 @@ export function EditConnectorPage({ connector }: { readonly connector: string })
           Back to the connectors
         </Link>
       </Heading>
-      {error !== null && <Trouble error={error} />}
+      {error !== null && <ErrorNotice error={error} />}
       {data === undefined && error === null && <Waiting what="its settings" />}
       {data !== undefined && <ConnectorForm plugin={data.plugin} edited={data} />}
     </>

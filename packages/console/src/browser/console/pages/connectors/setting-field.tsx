@@ -1,8 +1,8 @@
 /** The field for a setting of a connector, with its description and its mistakes. */
 import { useId } from "react";
-import type { Answer } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
 
-export type Setting = Answer<"checkConnector">["settings"][number];
+export type Setting = ApiResult<"checkConnector">["settings"][number];
 
 const passwordHint =
   // biome-ignore lint/suspicious/noTemplateCurlyInString: that is how secrets are written
@@ -52,9 +52,9 @@ export function SettingField({ setting, value, isKept, mistakes, change }: Setti
         {documentation}
       </p>
       {type === "PASSWORD" && <p className="quiet small">{passwordHint}</p>}
-      {mistakes.map((mistake) => (
-        <p key={mistake} className="mistake" role="alert">
-          {mistake}
+      {mistakes.map((validationError) => (
+        <p key={validationError} className="mistake" role="alert">
+          {validationError}
         </p>
       ))}
     </div>

@@ -1,6 +1,6 @@
 /** The connectors of the Connect worker, reloaded every few seconds. */
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import type { Connector } from "./connector-words.ts";
 
@@ -11,7 +11,7 @@ export function useConnectors(): UseQueryResult<readonly Connector[]> {
   const { data: shown } = useConsole();
   return useQuery({
     queryKey: ["connectors", shown?.connectAddress],
-    queryFn: async () => (shown?.connectAddress === null ? [] : ask("listConnectors", {})),
+    queryFn: async () => (shown?.connectAddress === null ? [] : callApi("listConnectors", {})),
     enabled: shown !== undefined,
     refetchInterval: refreshMs,
   });

@@ -1,10 +1,10 @@
 /** The lag of every group, for a list that is sorted by it. It is loaded some hundred groups at a time. */
 import { useEffect, useState } from "react";
-import { type Answer, ask } from "../../api.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 
 const groupsPerQuestion = 500;
 
-type Lag = Answer<"readGroupLags">[number];
+type Lag = ApiResult<"readGroupLags">[number];
 
 interface AllLags {
   readonly lags: ReadonlyMap<string, Lag>;
@@ -21,7 +21,7 @@ export function useAllLags(groups: readonly { readonly name: string }[]): AllLag
       const lags = new Map<string, Lag>();
       for (let from = 0; from < groups.length; from += groupsPerQuestion) {
         const names = groups.slice(from, from + groupsPerQuestion).map(({ name }) => name);
-        for (const lag of await ask("readGroupLags", { groups: names }, ending.signal)) lags.set(lag.name, lag);
+        for (const lag of await callApi("readGroupLags", { groups: names }, ending.signal)) lags.set(lag.name, lag);
         if (ending.signal.aborted) return;
         setAll({ lags: new Map(lags), isWhole: lags.size === groups.length });
       }

@@ -3,7 +3,7 @@
  * committed offsets but without a member have a row of their own.
  */
 import { useState } from "react";
-import { countInWords } from "../../../look/words.ts";
+import { formatCount } from "../../../look/format.ts";
 import { useMayChange } from "../../parts/change-dialog.tsx";
 import { RemoveMember } from "./group-changes.tsx";
 import { type GroupProgress, records } from "./group-words.tsx";
@@ -15,12 +15,12 @@ type Member = Group["members"][number];
 const boxesMax = 120;
 const membersMax = 100;
 
-interface Place {
+interface LogPosition {
   readonly topic: string;
   readonly partition: number;
 }
 
-const nameOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
+const nameOf = ({ topic, partition }: LogPosition): string => `${topic}-${partition}`;
 
 export function Assignment({ name, state }: { readonly name: string; readonly state: GroupProgress }) {
   const [leaving, setLeaving] = useState<Member>();
@@ -53,7 +53,7 @@ export function Assignment({ name, state }: { readonly name: string; readonly st
             <Boxes places={member.partitions} lags={lags} most={most} />
           </li>
         ))}
-        {members.length > membersMax && <li>… and {countInWords(members.length - membersMax)} more members.</li>}
+        {members.length > membersMax && <li>… and {formatCount(members.length - membersMax)} more members.</li>}
         {(idle.length > 0 || members.length === 0) && (
           <li>
             <div className="member">
@@ -80,7 +80,7 @@ function Copies({ member: { tasks } }: { readonly member: Member }) {
 }
 
 interface BoxesProps {
-  readonly places: readonly Place[];
+  readonly places: readonly LogPosition[];
   readonly lags: ReadonlyMap<string, number | null>;
   readonly most: number;
 }
@@ -106,7 +106,7 @@ function Boxes({ places, lags, most }: BoxesProps) {
           </ul>
         </div>
       ))}
-      {places.length > boxesMax && <p className="quiet">… and {countInWords(places.length - boxesMax)} more.</p>}
+      {places.length > boxesMax && <p className="quiet">… and {formatCount(places.length - boxesMax)} more.</p>}
     </div>
   );
 }

@@ -1,7 +1,7 @@
 /** The dialogs that confirm deleting a group, deleting its offsets for a topic, and removing a member. */
 import { useState } from "react";
-import { countInWords } from "../../../look/words.ts";
-import { ask } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import { callApi } from "../../api.ts";
 import { ChangeDialog } from "../../parts/change-dialog.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
 import { type GroupProgress, groupCommand, records } from "./group-words.tsx";
@@ -26,13 +26,13 @@ export function DeleteGroup({ name, state, done, close }: GroupDialogProps & { r
       action="Delete the group"
       isDangerous
       isReady={members === 0}
-      change={() => ask("deleteGroup", { group: name })}
+      change={() => callApi("deleteGroup", { group: name })}
       done={done}
       close={close}
     >
       {members > 0 && (
         <p className="notice warning">
-          {countInWords(members)} {members === 1 ? "member is" : "members are"} active in this group, so it cannot be
+          {formatCount(members)} {members === 1 ? "member is" : "members are"} active in this group, so it cannot be
           deleted. Stop its applications first.
         </p>
       )}
@@ -49,7 +49,7 @@ function DeletedOffsets({ partitions }: Pick<GroupProgress, "partitions">) {
   if (known.length === 0) return <p>The group has no offsets.</p>;
   return (
     <p>
-      This deletes the group's offsets for {namesInWords(topics)}.{" "}
+      This deletes the group's offsets for {formatNames(topics)}.{" "}
       {unread === 0
         ? "It has no lag there."
         : `${records(unread)} there ${unread === 1 ? "is" : "are"} unread.`}{" "}
@@ -60,9 +60,9 @@ function DeletedOffsets({ partitions }: Pick<GroupProgress, "partitions">) {
 
 const namesMax = 5;
 
-function namesInWords(names: readonly string[]): string {
+function formatNames(names: readonly string[]): string {
   const more = names.length - namesMax;
-  return `${names.slice(0, namesMax).join(", ")}${more > 0 ? ` and ${countInWords(more)} more topics` : ""}`;
+  return `${names.slice(0, namesMax).join(", ")}${more > 0 ? ` and ${formatCount(more)} more topics` : ""}`;
 }
 
 export function DeleteOffsets({
@@ -82,7 +82,7 @@ export function DeleteOffsets({
       action="Delete the offsets"
       isDangerous
       isReady={places.length > 0}
-      change={() => ask("deleteGroupOffsets", { group: name, partitions: places })}
+      change={() => callApi("deleteGroupOffsets", { group: name, partitions: places })}
       done={close}
       close={close}
     >
@@ -110,7 +110,7 @@ export function RemoveMember({ name, member, close }: DialogProps & { readonly m
       title={`Remove ${member.instanceId ?? member.clientId} from the group?`}
       command={["groups", "remove-member", name, "--member", memberId]}
       action="Remove the member"
-      change={() => ask("removeGroupMember", { group: name, memberId })}
+      change={() => callApi("removeGroupMember", { group: name, memberId })}
       done={close}
       close={close}
     >

@@ -1,13 +1,13 @@
 /** One group: its members, their partitions, and the lag, with the largest first. */
 import { useMemo, useState } from "react";
 import { Link, useLocation } from "wouter";
-import { countInWords, durationInWords } from "../../../look/words.ts";
+import { formatCount, formatDuration } from "../../../look/format.ts";
 import { useFeed } from "../../live.ts";
 import { useMayChange } from "../../parts/change-dialog.tsx";
 import { Heading } from "../../parts/heading.tsx";
 import { sortedBy, useListView } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { Empty, Trouble, Waiting } from "../../parts/notices.tsx";
+import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { Assignment } from "./assignment.tsx";
 import { DeleteGroup, DeleteOffsets } from "./group-changes.tsx";
 import {
@@ -15,10 +15,10 @@ import {
   groupCommand,
   groupPath,
   nameInAddress,
-  outlookInWords,
+  formatForecast,
   records,
   StateMark,
-  trendInWords,
+  formatTrend,
 } from "./group-words.tsx";
 import { SharedRecords } from "./shared-records.tsx";
 import { type CountedLag, partitionName, useTrueLags } from "./true-lags.ts";
@@ -38,8 +38,8 @@ export function GroupPage() {
       <Heading title={name} about={state?.group && <About group={state.group} />}>
         <Actions name={name} state={state} />
       </Heading>
-      {error !== undefined && <Trouble error={error} />}
-      {state?.trouble && <Trouble error={{ message: `${state.trouble} Retrying …` }} />}
+      {error !== undefined && <ErrorNotice error={error} />}
+      {state?.trouble && <ErrorNotice error={{ message: `${state.trouble} Retrying …` }} />}
       {state === undefined && error === undefined && <Waiting what="the group" />}
       {state?.group && <Progress name={name} state={state} />}
     </>
@@ -50,7 +50,7 @@ function About({ group }: { readonly group: NonNullable<GroupProgress["group"]> 
   const { type, state, members, assignor, coordinator } = group;
   return (
     <>
-      <StateMark state={state} /> A {type} group with {members.length === 0 ? "no" : countInWords(members.length)}{" "}
+      <StateMark state={state} /> A {type} group with {members.length === 0 ? "no" : formatCount(members.length)}{" "}
       member
       {members.length === 1 ? "" : "s"}
       {assignor !== "" && `, assignor ${assignor}`}, coordinated by broker {coordinator.id}.
@@ -113,7 +113,7 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
   return (
     <>
       {troubles.map((message) => (
-        <Trouble key={message} error={{ message }} />
+        <ErrorNotice key={message} error={{ message }} />
       ))}
       <dl className="figures">
         <div>
@@ -122,15 +122,15 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
         </div>
         <div>
           <dt>Trend</dt>
-          <dd>{rates === null ? <span className="quiet">measuring …</span> : trendInWords(rates)}</dd>
+          <dd>{rates === null ? <span className="quiet">measuring …</span> : formatTrend(rates)}</dd>
         </div>
         <div>
           <dt>Age of the oldest unconsumed record</dt>
-          <dd>{waitingMs === 0 ? "none" : durationInWords(waitingMs)}</dd>
+          <dd>{waitingMs === 0 ? "none" : formatDuration(waitingMs)}</dd>
         </div>
         <div>
           <dt>Outlook</dt>
-          <dd>{outlook === null ? <span className="quiet">measuring …</span> : outlookInWords(outlook)}</dd>
+          <dd>{outlook === null ? <span className="quiet">measuring …</span> : formatForecast(outlook)}</dd>
         </div>
       </dl>
       {isShared && <SharedRecords partitions={partitions} />}
@@ -161,7 +161,7 @@ function columnsOf(
   trueLags: ReadonlyMap<string, CountedLag> | undefined,
 ): readonly Column<Partition>[] {
   const most = Math.max(1, ...partitions.map(({ lag }) => lag ?? 0));
-  const amount = (value: number | null) => (value === null ? "–" : countInWords(value));
+  const amount = (value: number | null) => (value === null ? "–" : formatCount(value));
   return [
     {
       title: "Partition",
@@ -195,11 +195,11 @@ function columnsOf(
       width: "6rem",
       isAmount: true,
       sortName: "waiting",
-      cell: ({ waitingMs }) => (waitingMs === null ? "–" : waitingMs === 0 ? "" : durationInWords(waitingMs)),
+      cell: ({ waitingMs }) => (waitingMs === null ? "–" : waitingMs === 0 ? "" : formatDuration(waitingMs)),
     },
     { title: "Offset", width: "5rem", isAmount: true, cell: ({ offset }) => amount(offset) },
     { title: "End", width: "5rem", isAmount: true, cell: ({ endOffset }) => amount(endOffset) },
-    { title: "Outlook", width: "minmax(6rem, 1.5fr)", cell: ({ outlook }) => outlookInWords(outlook) },
+    { title: "Outlook", width: "minmax(6rem, 1.5fr)", cell: ({ outlook }) => formatForecast(outlook) },
   ];
 }
 
@@ -207,7 +207,7 @@ const sharedColumns: readonly Column<Partition>[] = (["acquired", "redelivered",
   title: { acquired: "Acquired", redelivered: "Redelivered", archived: "Archived" }[kind],
   width: "5.5rem",
   isAmount: true,
-  cell: ({ shared }) => (shared === null || shared[kind] === null ? "–" : countInWords(shared[kind])),
+  cell: ({ shared }) => (shared === null || shared[kind] === null ? "–" : formatCount(shared[kind])),
 }));
 
 /** Kafka's lag counts offsets, and not every offset has a readable record. */
@@ -215,6 +215,6 @@ function ReadableRecords({ lag, counted }: { readonly lag: number | null; readon
   if (lag === null) return "–";
   if (lag === 0) return "0";
   if (counted === undefined) return "";
-  const words = countInWords(Math.max(0, lag - counted.withoutRecord));
+  const words = formatCount(Math.max(0, lag - counted.withoutRecord));
   return counted.isExact ? words : <span title="At most, because not all of them were counted.">≤ {words}</span>;
 }

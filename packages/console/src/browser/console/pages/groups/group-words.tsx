@@ -1,10 +1,10 @@
 /** Names, links and descriptions of groups. */
-import { countInWords, durationInWords } from "../../../look/words.ts";
+import { formatCount, formatDuration } from "../../../look/format.ts";
 import type { FeedState } from "../../api.ts";
 import { segments } from "../../root.ts";
 
 export type GroupProgress = FeedState<"groupProgress">;
-export type Outlook = NonNullable<GroupProgress["outlook"]>;
+export type LagForecast = NonNullable<GroupProgress["outlook"]>;
 
 /** Browsers resolve "." and ".." as path segments, so these names get a colon in front. No encoded name has a colon. */
 export const groupPath = (name: string): string =>
@@ -32,11 +32,11 @@ export function StateMark({ state }: { readonly state: string }) {
 }
 
 /** The estimated time until the lag is gone, as a sentence without its subject. */
-export function outlookInWords(outlook: Outlook | null): string {
+export function formatForecast(outlook: LagForecast | null): string {
   if (outlook === null) return "";
-  if (outlook.kind === "catches-up") return `catches up in ${durationInWords(outlook.inMs)}`;
+  if (outlook.kind === "catches-up") return `catches up in ${formatDuration(outlook.inMs)}`;
   if (outlook.kind === "stands-still")
-    return `has not advanced for ${durationInWords(Math.round(outlook.forMs / 1000) * 1000)}`;
+    return `has not advanced for ${formatDuration(Math.round(outlook.forMs / 1000) * 1000)}`;
   return {
     "caught-up": "caught up",
     "keeps-up": "keeps up",
@@ -46,12 +46,12 @@ export function outlookInWords(outlook: Outlook | null): string {
 }
 
 /** How the lag changes, such as `falls by 770 a minute`. */
-export function trendInWords({ readPerSecond, writtenPerSecond }: NonNullable<GroupProgress["rates"]>): string {
+export function formatTrend({ readPerSecond, writtenPerSecond }: NonNullable<GroupProgress["rates"]>): string {
   const perMinute = Math.round((writtenPerSecond - readPerSecond) * 60);
   if (perMinute === 0) return "stays the same";
-  return `${perMinute < 0 ? "falls" : "rises"} by ${countInWords(Math.abs(perMinute))} a minute`;
+  return `${perMinute < 0 ? "falls" : "rises"} by ${formatCount(Math.abs(perMinute))} a minute`;
 }
 
 export function records(count: number): string {
-  return `${countInWords(count)} record${count === 1 ? "" : "s"}`;
+  return `${formatCount(count)} record${count === 1 ? "" : "s"}`;
 }

@@ -2,29 +2,29 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { Link } from "wouter";
-import { countInWords } from "../../../look/words.ts";
-import { type Answer, ask } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { useDetails } from "../../parts/details.ts";
 import { Find } from "../../parts/find.tsx";
 import { Heading } from "../../parts/heading.tsx";
 import { matcherOf, sortedBy, useListView } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { Empty, Trouble, Waiting } from "../../parts/notices.tsx";
+import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { groupPath, StateMark } from "./group-words.tsx";
 import "./groups.css";
 import { useAllLags } from "./all-lags.ts";
 
-type Listed = Answer<"listGroups">["groups"][number];
-type Measured = Answer<"measureGroups">[number];
+type Listed = ApiResult<"listGroups">["groups"][number];
+type Measured = ApiResult<"measureGroups">[number];
 
 const refreshMs = 15_000;
 const byName = { by: "name", isDown: false };
-const measure = (groups: string[], signal: AbortSignal) => ask("measureGroups", { groups }, signal);
+const measure = (groups: string[], signal: AbortSignal) => callApi("measureGroups", { groups }, signal);
 
 export function GroupsPage() {
   const { data, error } = useQuery({
     queryKey: ["groups"],
-    queryFn: () => ask("listGroups", {}),
+    queryFn: () => callApi("listGroups", {}),
     refetchInterval: refreshMs,
   });
   const view = useListView(byName, ["lag"]);
@@ -43,10 +43,10 @@ export function GroupsPage() {
   return (
     <>
       <Heading title="Groups" about="The groups of this cluster and their lag." />
-      {error !== null && <Trouble error={error} />}
+      {error !== null && <ErrorNotice error={error} />}
       {data === undefined && error === null && <Waiting what="the groups" />}
       {data?.missing.map((message) => (
-        <Trouble key={message} error={{ message: `Some groups may be missing: ${message}` }} />
+        <ErrorNotice key={message} error={{ message: `Some groups may be missing: ${message}` }} />
       ))}
       {data?.groups.length === 0 && data.missing.length === 0 && <NoGroups />}
       {groups.length > 0 && (
@@ -54,7 +54,7 @@ export function GroupsPage() {
           <Find what="groups" view={view} found={found.length} all={groups.length} />
           {view.sort.by === "lag" && !isWhole && (
             <p className="quiet" role="status">
-              Loading the lag of {countInWords(lags.size)} of {countInWords(groups.length)} groups …
+              Loading the lag of {formatCount(lags.size)} of {formatCount(groups.length)} groups …
             </p>
           )}
           <LongTable
@@ -79,7 +79,7 @@ const typeOf = ({ type }: Listed): string => type;
 
 function columnsWith(measured: ReadonlyMap<string, Measured>): Column<Listed>[] {
   const amount = (value: number | null | undefined) =>
-    value === undefined ? "" : value === null ? "?" : countInWords(value);
+    value === undefined ? "" : value === null ? "?" : formatCount(value);
   return [
     {
       title: "Group",
@@ -111,7 +111,7 @@ function Worst({ measured }: { readonly measured: Measured | undefined }) {
   const { topic, partition, lag } = measured.worst;
   return (
     <>
-      {topic} {partition} <span className="quiet">({countInWords(lag)})</span>
+      {topic} {partition} <span className="quiet">({formatCount(lag)})</span>
     </>
   );
 }

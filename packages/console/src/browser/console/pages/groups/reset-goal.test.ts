@@ -1,13 +1,13 @@
 /** Every kind of offset reset, as input for the server and as a command. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Way, wantedReset } from "./reset-goal.ts";
+import { parseResetRequest, type ResetMode } from "./reset-goal.ts";
 
 const nowMs = Date.parse("2026-12-31T12:00:00Z");
-const of = (way: Way, value = "", places = "") => wantedReset("billing", { way, value, places }, nowMs);
+const of = (way: ResetMode, value = "", places = "") => parseResetRequest("billing", { way, value, places }, nowMs);
 
 test("each kind of offset reset gives the right target and command", () => {
-  const expected: [Way, string, unknown, string][] = [
+  const expected: [ResetMode, string, unknown, string][] = [
     ["earliest", "", { to: "earliest" }, "--to-earliest"],
     ["latest", "", { to: "latest" }, "--to-latest"],
     ["current", "", { to: "current" }, "--to-current"],
@@ -19,36 +19,36 @@ test("each kind of offset reset gives the right target and command", () => {
     ["duration", "7d", { time: nowMs - 604_800_000 }, "--by-duration P7D"],
   ];
   for (const [way, value, goal, words] of expected) {
-    const wanted = of(way, value);
-    assert(typeof wanted !== "string", `${wanted}`);
-    assert.deepEqual(wanted.goal, goal);
-    assert.equal(wanted.command.join(" "), `groups reset-offsets billing --all-topics ${words} --execute`);
+    const requested = of(way, value);
+    assert(typeof requested !== "string", `${requested}`);
+    assert.deepEqual(requested.goal, goal);
+    assert.equal(requested.command.join(" "), `groups reset-offsets billing --all-topics ${words} --execute`);
   }
 });
 
 test("an offset reset selects topics and partitions with the syntax of the command", () => {
-  const wanted = of("earliest", "", "orders paid:0,2");
-  assert(typeof wanted !== "string");
-  assert.deepEqual(wanted.topics, [{ name: "orders" }, { name: "paid", partitions: [0, 2] }]);
-  assert.match(wanted.command.join(" "), /--topic orders --topic paid:0,2 --to-earliest/);
+  const requested = of("earliest", "", "orders paid:0,2");
+  assert(typeof requested !== "string");
+  assert.deepEqual(requested.topics, [{ name: "orders" }, { name: "paid", partitions: [0, 2] }]);
+  assert.match(requested.command.join(" "), /--topic orders --topic paid:0,2 --to-earliest/);
 });
 
 test("an offset reset accepts the CSV that the command exports", () => {
-  const wanted = of("list", '"orders",0,5\npaid,1,7\n');
-  assert(typeof wanted !== "string");
+  const requested = of("list", '"orders",0,5\npaid,1,7\n');
+  assert(typeof requested !== "string");
   const offsets = [
     { topic: "orders", partition: 0, offset: 5 },
     { topic: "paid", partition: 1, offset: 7 },
   ];
-  assert.deepEqual(wanted.goal, { offsets });
-  assert.equal(wanted.command.join(" "), "groups reset-offsets billing --from-file offsets.csv --execute");
+  assert.deepEqual(requested.goal, { offsets });
+  assert.equal(requested.command.join(" "), "groups reset-offsets billing --from-file offsets.csv --execute");
 });
 
 test("the offset reset form reports missing and invalid input", () => {
   assert.match(String(of("offset", "-1")), /Enter an offset/);
   assert.match(String(of("shift", "")), /number of records/);
   assert.match(String(of("time", "soon")), /date/);
-  assert.match(String(of("duration", "2")), /how long/);
+  assert.match(String(of("duration", "2")), /Enter a duration/);
   assert.match(String(of("list", "orders,0")), /topic,partition,offset/);
   assert.match(String(of("earliest", "", "orders:x")), /names no topic/);
 });

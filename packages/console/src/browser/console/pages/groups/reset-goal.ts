@@ -3,12 +3,12 @@
  * reset-offsets`. Missing or invalid input is described in a sentence.
  */
 import { durationOf } from "../../../look/amounts.ts";
-import type { Input } from "../../api.ts";
+import type { ApiInput } from "../../api.ts";
 
-export type Goal = Input<"planReset">["goal"];
-type Topics = NonNullable<Input<"planReset">["topics"]>;
+export type ResetTarget = ApiInput<"planReset">["goal"];
+type Topics = NonNullable<ApiInput<"planReset">["topics"]>;
 
-export const ways = {
+export const resetModes = {
   earliest: "the earliest record",
   latest: "the end of the log",
   current: "its current offset, or the end where it has none",
@@ -19,20 +19,20 @@ export const ways = {
   list: "offsets from a list",
 } as const;
 
-export type Way = keyof typeof ways;
+export type ResetMode = keyof typeof resetModes;
 
-export interface WantedReset {
-  readonly goal: Goal;
+export interface ResetRequest {
+  readonly goal: ResetTarget;
   readonly topics: Topics | undefined;
   readonly command: readonly string[];
 }
 
-export function isWay(text: string): text is Way {
-  return Object.hasOwn(ways, text);
+export function isResetMode(text: string): text is ResetMode {
+  return Object.hasOwn(resetModes, text);
 }
 
 interface ResetForm {
-  readonly way: Way;
+  readonly way: ResetMode;
   readonly value: string;
   readonly places: string;
   /** The `samsa` command for groups of this type. */
@@ -40,11 +40,11 @@ interface ResetForm {
 }
 
 /** Returns a sentence if something is missing or invalid. */
-export function wantedReset(
+export function parseResetRequest(
   group: string,
   { way, value, places, tool = "groups" }: ResetForm,
   nowMs: number,
-): WantedReset | string {
+): ResetRequest | string {
   const topics = topicsOf(places);
   if (typeof topics === "string") return topics;
   const found = goalOf(way, value.trim(), nowMs);
@@ -73,7 +73,7 @@ function topicsOf(places: string): Topics | undefined | string {
   });
 }
 
-function goalOf(way: Way, value: string, nowMs: number): readonly [Goal, readonly string[]] | string {
+function goalOf(way: ResetMode, value: string, nowMs: number): readonly [ResetTarget, readonly string[]] | string {
   switch (way) {
     case "earliest":
     case "latest":
@@ -112,7 +112,7 @@ function isoDuration(ms: number): string {
 }
 
 /** Parses the output of `samsa groups reset-offsets --export`: topic, partition and offset on each line. */
-function listOf(text: string): readonly [Goal, readonly string[]] | string {
+function listOf(text: string): readonly [ResetTarget, readonly string[]] | string {
   const lines = text.split("\n").filter((line) => line.trim() !== "");
   if (lines.length === 0) return "Write a line for each partition: its topic, its number and the offset.";
   const offsets: { topic: string; partition: number; offset: number }[] = [];

@@ -5,23 +5,23 @@
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { Link } from "wouter";
-import { countInWords } from "../../../look/words.ts";
-import { type Answer, ask } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
 import { useMayChange } from "../../parts/change-dialog.tsx";
 import { ClusterCommand } from "../../parts/cluster-command.tsx";
 import { Heading } from "../../parts/heading.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { Trouble, Waiting } from "../../parts/notices.tsx";
+import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { type GroupProgress, groupCommand, groupPath, nameInAddress, records } from "./group-words.tsx";
 import "./groups.css";
-import { isWay, type WantedReset, type Way, wantedReset, ways } from "./reset-goal.ts";
-import { type DoneReset, rememberReset } from "./undo.ts";
+import { isResetMode, type ResetRequest, type ResetMode, parseResetRequest, resetModes } from "./reset-goal.ts";
+import { type CompletedReset, rememberReset } from "./undo.ts";
 import { UndoReset } from "./undo-reset.tsx";
 
-type Planned = Answer<"planReset">["planned"][number];
+type Planned = ApiResult<"planReset">["planned"][number];
 
 export function ResetPage() {
   const name = nameInAddress();
@@ -31,8 +31,8 @@ export function ResetPage() {
   const places = search.get("topics") ?? "";
   const { state } = useFeed("groupProgress", { group: name });
   const tool = groupCommand(state ?? { group: null });
-  const wanted = useMemo(
-    () => wantedReset(name, { way: isWay(way) ? way : "earliest", value, places, tool }, Date.now()),
+  const resetRequest = useMemo(
+    () => parseResetRequest(name, { way: isResetMode(way) ? way : "earliest", value, places, tool }, Date.now()),
     [name, way, value, places, tool],
   );
   return (
@@ -45,23 +45,23 @@ export function ResetPage() {
           Back to the group
         </Link>
       </Heading>
-      <Choice way={isWay(way) ? way : "earliest"} value={value} places={places} />
-      {typeof wanted === "string" ? (
-        <p className="notice quiet">{wanted}</p>
+      <Choice way={isResetMode(way) ? way : "earliest"} value={value} places={places} />
+      {typeof resetRequest === "string" ? (
+        <p className="notice quiet">{resetRequest}</p>
       ) : (
-        <Preview name={name} wanted={wanted} group={state?.group ?? null} />
+        <Preview name={name} resetRequest={resetRequest} group={state?.group ?? null} />
       )}
     </>
   );
 }
 
 interface ChoiceProps {
-  readonly way: Way;
+  readonly way: ResetMode;
   readonly value: string;
   readonly places: string;
 }
 
-const valueTitles: Partial<Record<Way, string>> = {
+const valueTitles: Partial<Record<ResetMode, string>> = {
   offset: "Offset",
   shift: "Records",
   time: "Time",
@@ -79,7 +79,7 @@ function Choice({ way, value, places }: ChoiceProps) {
     <div className="choice">
       <Labelled title="Reset to">
         <select className="field" value={way} onChange={({ target }) => change({ to: target.value, value: "" })}>
-          {Object.entries(ways).map(([each, words]) => (
+          {Object.entries(resetModes).map(([each, words]) => (
             <option key={each} value={each}>
               {words}
             </option>
@@ -124,19 +124,19 @@ function Choice({ way, value, places }: ChoiceProps) {
 
 interface PreviewProps {
   readonly name: string;
-  readonly wanted: WantedReset;
+  readonly resetRequest: ResetRequest;
   readonly group: GroupProgress["group"];
 }
 
-function Preview({ name, wanted, group }: PreviewProps) {
-  const { goal, topics } = wanted;
+function Preview({ name, resetRequest, group }: PreviewProps) {
+  const { goal, topics } = resetRequest;
   const { data, error, isPlaceholderData, refetch } = useQuery({
     queryKey: ["plan", name, goal, topics],
-    queryFn: ({ signal }) => ask("planReset", { group: name, goal, ...(topics && { topics }) }, signal),
+    queryFn: ({ signal }) => callApi("planReset", { group: name, goal, ...(topics && { topics }) }, signal),
     placeholderData: keepPreviousData,
     staleTime: Number.POSITIVE_INFINITY,
   });
-  if (error !== null) return <Trouble error={error} />;
+  if (error !== null) return <ErrorNotice error={error} />;
   if (data === undefined) return <Waiting what="the offsets" />;
   const { planned, refused } = data;
   const skipped = planned.reduce((sum, each) => sum + Math.max(0, movedBy(each)), 0);
@@ -144,19 +144,19 @@ function Preview({ name, wanted, group }: PreviewProps) {
   return (
     <>
       {refused.map(({ message }) => (
-        <Trouble key={message} error={{ message }} />
+        <ErrorNotice key={message} error={{ message }} />
       ))}
       <p className="outcome" role="status">
         {planned.length === 0
           ? "The group has no offsets there. Name a topic to give it some."
-          : outcomeInWords(again, skipped)}
+          : formatOutcome(again, skipped)}
       </p>
       {planned.length > 0 && (
         <>
           <Execute
             name={name}
             group={group}
-            wanted={wanted}
+            resetRequest={resetRequest}
             planned={planned}
             isReady={!isPlaceholderData}
             done={() => void refetch()}
@@ -168,7 +168,7 @@ function Preview({ name, wanted, group }: PreviewProps) {
   );
 }
 
-function outcomeInWords(again: number, skipped: number): string {
+function formatOutcome(again: number, skipped: number): string {
   if (again === 0 && skipped === 0) return "Skips nothing and reads nothing again.";
   if (skipped === 0) return `Reads ${records(again)} again.`;
   return again === 0 ? `Skips ${records(skipped)}.` : `Reads ${records(again)} again and skips ${records(skipped)}.`;
@@ -184,17 +184,17 @@ const columns: readonly Column<Planned>[] = [
     title: "From",
     width: "7rem",
     isAmount: true,
-    cell: ({ current }) => (current === null ? "–" : countInWords(current)),
+    cell: ({ current }) => (current === null ? "–" : formatCount(current)),
   },
-  { title: "To", width: "7rem", isAmount: true, cell: ({ offset }) => <strong>{countInWords(offset)}</strong> },
+  { title: "To", width: "7rem", isAmount: true, cell: ({ offset }) => <strong>{formatCount(offset)}</strong> },
   { title: "Effect", width: "minmax(0, 2fr)", cell: (planned) => meaningOf(planned) },
   {
     title: "Note",
     width: "minmax(0, 2fr)",
-    cell: ({ wanted, offset, startOffset, endOffset }) =>
-      wanted === offset ? null : (
+    cell: ({ requestedOffset, offset, startOffset, endOffset }) =>
+      requestedOffset === offset ? null : (
         <span className="quiet">
-          {countInWords(wanted)} is outside the log, which has {countInWords(startOffset)} to {countInWords(endOffset)}.
+          {formatCount(requestedOffset)} is outside the log, which has {formatCount(startOffset)} to {formatCount(endOffset)}.
         </span>
       ),
   },
@@ -210,20 +210,20 @@ function meaningOf(planned: Planned): string {
 interface ExecuteProps {
   readonly name: string;
   readonly group: GroupProgress["group"];
-  readonly wanted: WantedReset;
+  readonly resetRequest: ResetRequest;
   readonly planned: readonly Planned[];
   readonly isReady: boolean;
   readonly done: () => void;
 }
 
-function Execute({ name, group, wanted, planned, isReady, done }: ExecuteProps) {
+function Execute({ name, group, resetRequest, planned, isReady, done }: ExecuteProps) {
   const mayChange = useMayChange();
-  const [reset, setReset] = useState<DoneReset>();
+  const [reset, setReset] = useState<CompletedReset>();
   const [outcome, setOutcome] = useState<readonly { readonly message: string }[]>();
   const members = group?.members.length ?? 0;
   const execute = async (): Promise<void> => {
     const offsets = planned.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
-    const refused = await ask("resetGroup", { group: name, offsets }).catch((error: Error) => [error]);
+    const refused = await callApi("resetGroup", { group: name, offsets }).catch((error: Error) => [error]);
     setOutcome(refused);
     // Some partitions may have been reset although others were refused.
     if (refused.length < offsets.length) setReset(rememberReset(name, planned));
@@ -234,16 +234,16 @@ function Execute({ name, group, wanted, planned, isReady, done }: ExecuteProps) 
     <div className="execute">
       {members > 0 && (
         <p className="notice warning">
-          The group has {countInWords(members)} member{members === 1 ? "" : "s"} now, and while it has any, its offsets
+          The group has {formatCount(members)} member{members === 1 ? "" : "s"} now, and while it has any, its offsets
           cannot be reset. Stop its applications. A member that crashed is removed after its session timeout.
         </p>
       )}
-      <ClusterCommand words={wanted.command} />
+      <ClusterCommand words={resetRequest.command} />
       <button type="button" className="button main" disabled={!isReady || members > 0} onClick={() => void execute()}>
-        Reset {planned.length === 1 ? "1 partition" : `${countInWords(planned.length)} partitions`}
+        Reset {planned.length === 1 ? "1 partition" : `${formatCount(planned.length)} partitions`}
       </button>
       {outcome?.map(({ message }) => (
-        <Trouble key={message} error={{ message }} />
+        <ErrorNotice key={message} error={{ message }} />
       ))}
       {reset !== undefined && (
         <div className="notice" role="status">

@@ -1,5 +1,5 @@
 /** What became of the records of a share group: available, acquired, redelivered and archived. */
-import { countInWords } from "../../../look/words.ts";
+import { formatCount } from "../../../look/format.ts";
 import type { GroupProgress } from "./group-words.tsx";
 
 export function SharedRecords({ partitions }: Pick<GroupProgress, "partitions">) {
@@ -53,7 +53,7 @@ function Amount({ title, about, count }: AmountProps) {
   return (
     <div>
       <dt>{title}</dt>
-      <dd>{count === null ? "–" : countInWords(count)}</dd>
+      <dd>{count === null ? "–" : formatCount(count)}</dd>
       <dd className="about">{about}</dd>
     </div>
   );

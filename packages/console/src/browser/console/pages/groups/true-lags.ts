@@ -1,10 +1,10 @@
 /** Periodically loads how many offsets without a record are in the lag of the visible partitions. */
 import { useCallback, useRef } from "react";
-import { type Answer, ask } from "../../api.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { useDetails } from "../../parts/details.ts";
 import type { GroupProgress } from "./group-words.tsx";
 
-export type CountedLag = Answer<"countLag">[number];
+export type CountedLag = ApiResult<"countLag">[number];
 type Partition = GroupProgress["partitions"][number];
 
 export const partitionName = ({ topic, partition }: Pick<Partition, "topic" | "partition">): string =>
@@ -19,13 +19,13 @@ export function useTrueLags(partitions: readonly Partition[]): TrueLags {
   const newest = useRef(partitions);
   newest.current = partitions;
   const count = useCallback((names: string[], signal: AbortSignal) => {
-    const wanted = new Set(names);
+    const requested = new Set(names);
     const behind = newest.current.flatMap(({ topic, partition, offset, endOffset, lag }) =>
-      wanted.has(partitionName({ topic, partition })) && lag !== null && lag > 0
+      requested.has(partitionName({ topic, partition })) && lag !== null && lag > 0
         ? [{ topic, partition, from: offset ?? 0, to: endOffset ?? 0 }]
         : [],
     );
-    return behind.length === 0 ? Promise.resolve([]) : ask("countLag", { partitions: behind }, signal);
+    return behind.length === 0 ? Promise.resolve([]) : callApi("countLag", { partitions: behind }, signal);
   }, []);
   const { details, onShown: onNamesShown } = useDetails(count);
   const onShown = useCallback(

@@ -1,16 +1,16 @@
 /** Sets the offsets of a group back to what they were before its last reset. */
 import { useState } from "react";
-import { countInWords } from "../../../look/words.ts";
-import { ask } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import { callApi } from "../../api.ts";
 import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
 import type { Refusal } from "../../parts/notices.tsx";
-import { type DoneReset, forgetReset } from "./undo.ts";
+import { type CompletedReset, forgetReset } from "./undo.ts";
 
 interface UndoResetProps {
   readonly name: string;
   /** The `samsa` command for groups of this type. */
   readonly tool: string;
-  readonly reset: DoneReset;
+  readonly reset: CompletedReset;
   readonly done: () => void;
 }
 
@@ -27,12 +27,12 @@ export function UndoReset({ name, tool, reset, done }: UndoResetProps) {
   const undo = async (): Promise<readonly Refusal[]> => {
     // First, because share groups only forget whole topics.
     const partitions = unknown.map(({ topic, partition }) => ({ topic, partition }));
-    const kept = partitions.length === 0 ? [] : await ask("deleteGroupOffsets", { group: name, partitions });
+    const kept = partitions.length === 0 ? [] : await callApi("deleteGroupOffsets", { group: name, partitions });
     if (known.length === 0) return kept;
     // Records may have been deleted since, and the plan stays within what is there.
-    const { planned, refused } = await ask("planReset", { group: name, goal: { offsets: known } });
-    const wanted = planned.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
-    return [...kept, ...refused, ...(await ask("resetGroup", { group: name, offsets: wanted }))];
+    const { planned, refused } = await callApi("planReset", { group: name, goal: { offsets: known } });
+    const requested = planned.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
+    return [...kept, ...refused, ...(await callApi("resetGroup", { group: name, offsets: requested }))];
   };
   const lines = known.slice(0, linesShownMax).map(({ topic, partition, offset }) => `${topic},${partition},${offset}`);
   return (
@@ -55,7 +55,7 @@ export function UndoReset({ name, tool, reset, done }: UndoResetProps) {
         >
           <p>
             The group returns to its offsets from before {new Date(atMs).toLocaleString("en-GB")}, in{" "}
-            {offsets.length === 1 ? "1 partition" : `${countInWords(offsets.length)} partitions`}. What it has read
+            {offsets.length === 1 ? "1 partition" : `${formatCount(offsets.length)} partitions`}. What it has read
             since counts as unread, or as read, accordingly.
           </p>
           {lines.length > 0 && (
@@ -63,7 +63,7 @@ export function UndoReset({ name, tool, reset, done }: UndoResetProps) {
               <summary>offsets.csv, for the command</summary>
               <pre className="offsets">
                 {lines.join("\n")}
-                {known.length > linesShownMax && `\n… and ${countInWords(known.length - linesShownMax)} more`}
+                {known.length > linesShownMax && `\n… and ${formatCount(known.length - linesShownMax)} more`}
               </pre>
             </details>
           )}

@@ -1,10 +1,10 @@
 /** Remembers the offsets before the last reset of each group in this browser, so that the reset can be undone. */
-import type { Answer } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
 import { root } from "../../root.ts";
 
-type Planned = Answer<"planReset">["planned"][number];
+type Planned = ApiResult<"planReset">["planned"][number];
 
-export interface DoneReset {
+export interface CompletedReset {
   readonly atMs: number;
   readonly offsets: readonly {
     readonly topic: string;
@@ -17,7 +17,7 @@ export interface DoneReset {
 /** The root distinguishes the clusters of one console. */
 const keyOf = (group: string): string => `samsa-reset ${root} ${group}`;
 
-export function rememberReset(group: string, planned: readonly Planned[]): DoneReset {
+export function rememberReset(group: string, planned: readonly Planned[]): CompletedReset {
   const offsets = planned.map(({ topic, partition, current }) => ({ topic, partition, before: current }));
   const reset = { atMs: Date.now(), offsets };
   try {
@@ -28,9 +28,9 @@ export function rememberReset(group: string, planned: readonly Planned[]): DoneR
   return reset;
 }
 
-export function lastReset(group: string): DoneReset | undefined {
+export function lastReset(group: string): CompletedReset | undefined {
   try {
-    return (JSON.parse(localStorage.getItem(keyOf(group)) ?? "null") as DoneReset | null) ?? undefined;
+    return (JSON.parse(localStorage.getItem(keyOf(group)) ?? "null") as CompletedReset | null) ?? undefined;
   } catch {
     return undefined;
   }

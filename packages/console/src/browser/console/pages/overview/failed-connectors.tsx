@@ -1,17 +1,17 @@
 /** The connectors that do not run, each with its reason. */
 import { Link } from "wouter";
-import { countInWords } from "../../../look/words.ts";
-import { type Connector, messagesIn } from "../connectors/connector-words.ts";
+import { formatCount } from "../../../look/format.ts";
+import { type Connector, errorMessagesIn } from "../connectors/connector-words.ts";
 
 const shownMax = 6;
 
-export const isTroubled = ({ state }: Connector): boolean => state === "FAILED" || state === "RESTARTING";
+export const isFailing = ({ state }: Connector): boolean => state === "FAILED" || state === "RESTARTING";
 
 /** The page of connectors has the whole reason. */
-const firstLineOf = (reason: string): string => messagesIn(reason).split("\n")[0] ?? "";
+const firstLineOf = (reason: string): string => errorMessagesIn(reason).split("\n")[0] ?? "";
 
 export function FailedConnectors({ connectors }: { readonly connectors: readonly Connector[] }) {
-  const troubled = connectors.filter(isTroubled);
+  const troubled = connectors.filter(isFailing);
   if (troubled.length === 0) return null;
   return (
     <section className="late health warn" aria-label="Failing connectors">
@@ -25,7 +25,7 @@ export function FailedConnectors({ connectors }: { readonly connectors: readonly
         ))}
         {troubled.length > shownMax && (
           <li>
-            … and <Link href="/connectors">{countInWords(troubled.length - shownMax)} more connectors</Link>
+            … and <Link href="/connectors">{formatCount(troubled.length - shownMax)} more connectors</Link>
           </li>
         )}
       </ul>

@@ -1,11 +1,11 @@
 /** The groups that are behind, or that nobody reads for, each in a sentence. */
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { countInWords, durationInWords } from "../../../look/words.ts";
-import type { Answer } from "../../api.ts";
-import { groupPath, outlookInWords, records } from "../groups/group-words.tsx";
+import { formatCount, formatDuration } from "../../../look/format.ts";
+import type { ApiResult } from "../../api.ts";
+import { groupPath, formatForecast, records } from "../groups/group-words.tsx";
 
-type Groups = Answer<"findLateGroups">;
+type Groups = ApiResult<"findLateGroups">;
 type Late = Groups["late"][number];
 
 const shownMax = 6;
@@ -24,7 +24,7 @@ export function LateGroups({ groups }: { readonly groups: Groups }) {
         ))}
         {hidden > 0 && (
           <li>
-            … and <Link href="/groups?sort=lag">{countInWords(hidden)} more groups</Link>
+            … and <Link href="/groups?sort=lag">{formatCount(hidden)} more groups</Link>
           </li>
         )}
       </ul>
@@ -33,8 +33,8 @@ export function LateGroups({ groups }: { readonly groups: Groups }) {
 }
 
 function reasonOf({ lag, hasMembers, waitingMs, outlook }: Late): ReactNode {
-  const late = waitingMs === null ? "" : `, the oldest for ${durationInWords(waitingMs)}`;
+  const late = waitingMs === null ? "" : `, the oldest for ${formatDuration(waitingMs)}`;
   if (!hasMembers) return `has no members: ${records(lag)} ${lag === 1 ? "waits" : "wait"}${late}.`;
-  const forecast = outlook === null ? "" : ` It ${outlookInWords(outlook)}.`;
+  const forecast = outlook === null ? "" : ` It ${formatForecast(outlook)}.`;
   return `is behind: ${records(lag)} ${lag === 1 ? "waits" : "wait"}${late}.${forecast}`;
 }

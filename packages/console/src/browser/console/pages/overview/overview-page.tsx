@@ -2,19 +2,19 @@
 import { useQuery } from "@tanstack/react-query";
 import { lazy, Suspense } from "react";
 import { Link } from "wouter";
-import { countInWords } from "../../../look/words.ts";
-import { type Answer, ask } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { Heading } from "../../parts/heading.tsx";
-import { Trouble, Waiting } from "../../parts/notices.tsx";
+import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { useCluster } from "../../parts/use-cluster.ts";
 import { BrokersTable } from "../cluster/brokers-table.tsx";
 import type { Connector } from "../connectors/connector-words.ts";
 import { useConnectors } from "../connectors/use-connectors.ts";
-import { FailedConnectors, isTroubled } from "./failed-connectors.tsx";
+import { FailedConnectors, isFailing } from "./failed-connectors.tsx";
 import { LateGroups } from "./late-groups.tsx";
 import "./overview.css";
 
-type Cluster = Answer<"describeCluster">;
+type Cluster = ApiResult<"describeCluster">;
 
 const groupsRefreshMs = 5000;
 const throughputRefreshMs = 30_000;
@@ -25,14 +25,14 @@ export function OverviewPage() {
   const { data, error } = useCluster();
   const { data: groups } = useQuery({
     queryKey: ["late-groups"],
-    queryFn: () => ask("findLateGroups", {}),
+    queryFn: () => callApi("findLateGroups", {}),
     refetchInterval: groupsRefreshMs,
   });
   const { data: connectors } = useConnectors();
   return (
     <>
       <Heading title="Overview" about={data && <Amounts cluster={data} />} />
-      {error !== null && <Trouble error={error} />}
+      {error !== null && <ErrorNotice error={error} />}
       {data === undefined && error === null && <Waiting what="the cluster" />}
       {data !== undefined && (
         <>
@@ -51,7 +51,7 @@ export function OverviewPage() {
 interface HealthProps {
   readonly health: Cluster["health"];
   /** Undefined until the groups were measured. */
-  readonly groups: Answer<"findLateGroups"> | undefined;
+  readonly groups: ApiResult<"findLateGroups"> | undefined;
   /** Undefined if they are not known. */
   readonly connectors: readonly Connector[] | undefined;
 }
@@ -59,7 +59,7 @@ interface HealthProps {
 /** All is well only if the groups and the connectors are, too. */
 function Health({ health: { state, sentence }, groups, connectors }: HealthProps) {
   const areGroupsWell = groups?.late.length === 0 && groups.known === groups.total;
-  const isWell = state === "good" && areGroupsWell && connectors?.some(isTroubled) === false;
+  const isWell = state === "good" && areGroupsWell && connectors?.some(isFailing) === false;
   return (
     <>
       <p className={`health ${state}`} role="status">
@@ -73,7 +73,7 @@ function Health({ health: { state, sentence }, groups, connectors }: HealthProps
 }
 
 function Amounts({ cluster: { topics, partitions, brokers } }: { readonly cluster: Cluster }) {
-  const count = (amount: number, what: string) => `${countInWords(amount)} ${what}${amount === 1 ? "" : "s"}`;
+  const count = (amount: number, what: string) => `${formatCount(amount)} ${what}${amount === 1 ? "" : "s"}`;
   return (
     <>
       <Link href="/topics">{count(topics, "topic")}</Link>, {count(partitions, "partition")} including internal ones, and{" "}
@@ -85,7 +85,7 @@ function Amounts({ cluster: { topics, partitions, brokers } }: { readonly cluste
 function Written() {
   const { data } = useQuery({
     queryKey: ["throughput"],
-    queryFn: () => ask("readThroughput", {}),
+    queryFn: () => callApi("readThroughput", {}),
     refetchInterval: throughputRefreshMs,
   });
   const total = data?.written.reduce((sum, { records }) => sum + records, 0) ?? 0;
@@ -96,7 +96,7 @@ function Written() {
     <section className="written panel" aria-labelledby="written">
       <h2 id="written">Records written</h2>
       <p className="quiet">
-        {countInWords(total)} in the last {minutes === 1 ? "minute" : `${countInWords(minutes)} minutes`}, by record timestamp
+        {formatCount(total)} in the last {minutes === 1 ? "minute" : `${formatCount(minutes)} minutes`}, by record timestamp
       </p>
       <Suspense fallback={<div className="chart" />}>
         <Throughput written={data.written} stepMs={data.stepMs} />
@@ -108,18 +108,18 @@ function Written() {
 /** If the console has not looked for longer, it only knows a period. */
 const unsureMs = 10_000;
 
-const timeInWords = (ms: number): string => new Date(ms).toLocaleTimeString("en-GB");
+const formatTime = (ms: number): string => new Date(ms).toLocaleTimeString("en-GB");
 
 function Changes({ cluster: { changes, seenSinceMs } }: { readonly cluster: Cluster }) {
   if (changes.length === 0)
-    return <p className="quiet">Nothing since {timeInWords(seenSinceMs)}, when this console started watching.</p>;
+    return <p className="quiet">Nothing since {formatTime(seenSinceMs)}, when this console started watching.</p>;
   return (
     <ul className="changes panel">
       {changes.map(({ atMs, afterMs, sentence }) => (
         <li key={`${atMs} ${sentence}`}>
           <time className="quiet" dateTime={new Date(atMs).toISOString()}>
-            {atMs - afterMs > unsureMs && `between ${timeInWords(afterMs)} and `}
-            {timeInWords(atMs)}
+            {atMs - afterMs > unsureMs && `between ${formatTime(afterMs)} and `}
+            {formatTime(atMs)}
           </time>{" "}
           {sentence}
         </li>

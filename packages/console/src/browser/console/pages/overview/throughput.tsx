@@ -2,10 +2,10 @@
 import { useEffect, useMemo, useRef } from "react";
 import UPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
-import { countInWords } from "../../../look/words.ts";
-import type { Answer } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import type { ApiResult } from "../../api.ts";
 
-type ThroughputProps = Answer<"readThroughput">;
+type ThroughputProps = ApiResult<"readThroughput">;
 
 const heightPixels = 140;
 
@@ -35,7 +35,7 @@ export default function Throughput({ written, stepMs }: ThroughputProps) {
         series: [{}, { stroke: () => style.outlineColor, width: 2, points: { show: false } }],
         axes: [
           { ...axis, size: 28, values: (_, values) => values.map(minuteOf) },
-          { ...axis, size: 64, values: (_, values) => values.map((value) => `${countInWords(value)}/s`) },
+          { ...axis, size: 64, values: (_, values) => values.map((value) => `${formatCount(value)}/s`) },
         ],
       },
       [written.map(({ fromMs }) => fromMs / 1000), rates],
@@ -55,7 +55,7 @@ export default function Throughput({ written, stepMs }: ThroughputProps) {
       className="chart"
       ref={place}
       role="img"
-      aria-label={`At most ${countInWords(most)} records a second, and ${countInWords(last)} at the end.`}
+      aria-label={`At most ${formatCount(most)} records a second, and ${formatCount(last)} at the end.`}
     />
   );
 }

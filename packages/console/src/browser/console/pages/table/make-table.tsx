@@ -1,8 +1,8 @@
 /** The dialog that makes a topic a table. */
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { ChangeDialog } from "../../parts/change-dialog.tsx";
 
-const usualAddress = /^http:\/\/(localhost|127\.0\.0\.1):8181$/;
+const defaultAddress = /^http:\/\/(localhost|127\.0\.0\.1):8181$/;
 
 interface MakeTableProps {
   readonly topic: string;
@@ -13,13 +13,13 @@ interface MakeTableProps {
 }
 
 export function MakeTable({ topic, address, done, close }: MakeTableProps) {
-  const place = usualAddress.test(address) ? [] : ["--tables-url", address];
+  const place = defaultAddress.test(address) ? [] : ["--tables-url", address];
   return (
     <ChangeDialog
       title={`Make ${topic} a table?`}
       command={["topics", "alter", topic, "--table", ...place]}
       action="Make it a table"
-      change={() => ask("changeSetting", { type: "topic", name: topic, setting: "samsa.table.name", value: topic })}
+      change={() => callApi("changeSetting", { type: "topic", name: topic, setting: "samsa.table.name", value: topic })}
       done={done}
       close={close}
     >

@@ -1,14 +1,14 @@
 /** The table of a topic: how complete it is, how other programs read it, and its columns. */
-import { bytesInWords, countInWords } from "../../../look/words.ts";
-import type { Answer } from "../../api.ts";
+import { formatBytes, formatCount } from "../../../look/format.ts";
+import type { ApiResult } from "../../api.ts";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
-import { type Refusal, Trouble } from "../../parts/notices.tsx";
-import { linesFor } from "./table-lines.ts";
+import { type Refusal, ErrorNotice } from "../../parts/notices.tsx";
+import { querySnippets } from "./query-snippets.ts";
 import "./table.css";
 
-type Table = NonNullable<Answer<"describeTable">["table"]>;
+type Table = NonNullable<ApiResult<"describeTable">["table"]>;
 
 interface TableDialogProps {
   readonly topic: string;
@@ -16,7 +16,7 @@ interface TableDialogProps {
   readonly table: Table | null;
   /** The URL of the catalog. */
   readonly address: string;
-  /** Why the catalog gives no answer. */
+  /** Why the catalog gives no response. */
   readonly error: Refusal | null;
   readonly close: () => void;
 }
@@ -24,7 +24,7 @@ interface TableDialogProps {
 export function TableDialog({ topic, table, address, error, close }: TableDialogProps) {
   return (
     <Dialog title={`The table ${table?.name ?? topic}`} close={close}>
-      {error !== null && <Trouble error={error} />}
+      {error !== null && <ErrorNotice error={error} />}
       {table === null && error === null && (
         <p>The table is not ready. If that takes longer than a minute, see the node's log.</p>
       )}
@@ -42,17 +42,17 @@ function TableState({ table, address }: { readonly table: Table; readonly addres
   const { name, columns, rows, files, bytes, lag, unfitRows, problem, warnings = [] } = table;
   const { data: shown } = useConsole();
   const figures = {
-    Rows: countInWords(rows),
-    Files: countInWords(files),
-    Size: bytesInWords(bytes),
-    Lag: lag === null ? "unknown" : countInWords(lag),
-    "Rows that did not fit": countInWords(unfitRows),
+    Rows: formatCount(rows),
+    Files: formatCount(files),
+    Size: formatBytes(bytes),
+    Lag: lag === null ? "unknown" : formatCount(lag),
+    "Rows that did not fit": formatCount(unfitRows),
   };
   return (
     <>
-      {problem !== null && <Trouble error={{ message: problem }} />}
+      {problem !== null && <ErrorNotice error={{ message: problem }} />}
       {warnings.map((message) => (
-        <Trouble key={message} error={{ message }} />
+        <ErrorNotice key={message} error={{ message }} />
       ))}
       <dl className="figures">
         {Object.entries(figures).map(([title, value]) => (
@@ -70,7 +70,7 @@ function TableState({ table, address }: { readonly table: Table; readonly addres
           What does not fit into its column is in <code>kafka_unfit</code>.
         </p>
       )}
-      {linesFor({ address, table: name, userName: shown?.userName ?? null }).map(({ engine, text }) => (
+      {querySnippets({ address, table: name, userName: shown?.userName ?? null }).map(({ engine, text }) => (
         <section key={engine} className="table-lines" aria-label={engine}>
           <h3>{engine}</h3>
           <CopyButton text={() => text} label={`Copy the lines for ${engine}`} />

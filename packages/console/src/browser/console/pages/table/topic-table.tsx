@@ -1,8 +1,8 @@
 /** Beside the log of a topic: whether it is also a table. A click opens the table, or makes one. */
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
-import { countInWords } from "../../../look/words.ts";
-import { type Answer, ask } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { useMayChange } from "../../parts/change-dialog.tsx";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import { MakeTable } from "./make-table.tsx";
@@ -17,20 +17,20 @@ export function TopicTable({ topic }: { readonly topic: string }) {
   const address = shown?.tablesAddress ?? null;
   const { data, error, refetch } = useQuery({
     queryKey: ["table", topic],
-    queryFn: () => ask("describeTable", { topic }),
+    queryFn: () => callApi("describeTable", { topic }),
     enabled: address !== null,
-    refetchInterval: ({ state }) => (state.data?.isWanted === true && state.data.table === null ? soonMs : refreshMs),
+    refetchInterval: ({ state }) => (state.data?.isRequested === true && state.data.table === null ? soonMs : refreshMs),
   });
   const [isOpen, setOpen] = useState(false);
   const mayChange = useMayChange();
   if (address === null || (data === undefined && error === null)) return null;
-  const isTable = error !== null || data?.table != null || data?.isWanted === true;
+  const isTable = error !== null || data?.table != null || data?.isRequested === true;
   if (!isTable && !mayChange) return null;
   const close = () => setOpen(false);
   return (
     <>
       <button type="button" className="button topic-table" onClick={() => setOpen(true)}>
-        {isTable ? `Table: ${error === null ? stateInWords(data?.table) : "problem"}` : "Make it a table …"}
+        {isTable ? `Table: ${error === null ? formatState(data?.table) : "problem"}` : "Make it a table …"}
       </button>
       {isOpen && isTable && (
         <TableDialog topic={topic} table={data?.table ?? null} address={address} error={error} close={close} />
@@ -50,9 +50,9 @@ export function TopicTable({ topic }: { readonly topic: string }) {
   );
 }
 
-function stateInWords(table: Answer<"describeTable">["table"] | undefined): string {
+function formatState(table: ApiResult<"describeTable">["table"] | undefined): string {
   if (table == null) return "not ready";
   if (table.problem !== null) return "problem";
   if ((table.missedRecords ?? 0) > 0) return "records are missing";
-  return `${countInWords(table.rows)} row${table.rows === 1 ? "" : "s"}`;
+  return `${formatCount(table.rows)} row${table.rows === 1 ? "" : "s"}`;
 }

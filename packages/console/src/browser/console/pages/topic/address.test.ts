@@ -1,7 +1,7 @@
 /** The state of a view survives a round trip through its address. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parsePartitions, parsePlace, parseRecord, placeText } from "./address.ts";
+import { formatLogPosition, parseLogPosition, parsePartitions, parseRecord } from "./address.ts";
 
 test("a log position survives a round trip through the URL", () => {
   const places = [
@@ -11,8 +11,8 @@ test("a log position survives a round trip through the URL", () => {
     { offset: 12 },
     { partition: 3, offset: 9_007_199_254_740_991 },
   ] as const;
-  for (const place of places) assert.deepEqual(parsePlace(placeText(place)), place);
-  for (const text of [null, "", "nowhere", "time:", "offset:-1", "1:2:3"]) assert.equal(parsePlace(text), "end");
+  for (const place of places) assert.deepEqual(parseLogPosition(formatLogPosition(place)), place);
+  for (const text of [null, "", "nowhere", "time:", "offset:-1", "1:2:3"]) assert.equal(parseLogPosition(text), "end");
 });
 
 test("a record location and partitions are parsed from the URL, and invalid text is ignored", () => {

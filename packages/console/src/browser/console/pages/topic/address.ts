@@ -1,7 +1,7 @@
 /** The state of a topic's page as part of its URL, so every view can be shared as a link. */
-import type { Place } from "./records-in-view.ts";
+import type { LogPosition } from "./records-in-view.ts";
 
-export interface RecordPlace {
+export interface RecordLocation {
   readonly partition: number;
   readonly offset: number;
 }
@@ -12,25 +12,25 @@ export type AddressParts = Readonly<
 >;
 
 /** For example `start`, `end`, `time:1766250000000`, `offset:12` or `3:12`, which is offset 12 of partition 3. */
-export function placeText(place: Place): string {
+export function formatLogPosition(place: LogPosition): string {
   if (typeof place === "string") return place;
   if ("time" in place) return `time:${place.time}`;
   return "partition" in place ? recordText(place) : `offset:${place.offset}`;
 }
 
-export function parsePlace(text: string | null): Place {
+export function parseLogPosition(text: string | null): LogPosition {
   const [, name, amount] = /^(time|offset|\d+):(\d{1,16})$/u.exec(text ?? "") ?? [];
   if (name === undefined) return text === "start" ? "start" : "end";
   if (name === "time") return { time: Number(amount) };
   return name === "offset" ? { offset: Number(amount) } : { partition: Number(name), offset: Number(amount) };
 }
 
-export function recordText({ partition, offset }: RecordPlace): string {
+export function recordText({ partition, offset }: RecordLocation): string {
   return `${partition}:${offset}`;
 }
 
-export function parseRecord(text: string | null): RecordPlace | undefined {
-  const place = parsePlace(text);
+export function parseRecord(text: string | null): RecordLocation | undefined {
+  const place = parseLogPosition(text);
   return typeof place === "object" && "partition" in place ? place : undefined;
 }
 

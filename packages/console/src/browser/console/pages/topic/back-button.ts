@@ -8,7 +8,7 @@ import type { AddressParts } from "./address.ts";
 const steps = ["record", "find"] as const;
 
 /** The entry for a change of the address. */
-export function entryFor(parts: AddressParts): HistoryEntry {
+export function historyEntryFor(parts: AddressParts): HistoryEntry {
   const current = new URLSearchParams(location.search);
   const opened = steps.find((step) => parts[step] && !current.has(step));
   if (opened !== undefined) return { isNew: true, state: opened };

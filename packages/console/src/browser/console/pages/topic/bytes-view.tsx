@@ -1,7 +1,7 @@
 /** The bytes of a key, a value or a header, decoded with the detected type or the one that the user has chosen. */
 import { useMemo, useState } from "react";
 import type { ShownBytes } from "../../../../server/records/record-value.ts";
-import { bytesInWords, countInWords } from "../../../look/words.ts";
+import { formatBytes, formatCount } from "../../../look/format.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { type JsonToken, jsonTokens } from "./json-text.ts";
 import { MarkedText } from "./marked-text.tsx";
@@ -64,7 +64,7 @@ export function BytesView({ title, bytes, missing, address }: BytesViewProps) {
     <section className="bytes">
       <div className="bytes-head">
         <h3>{title}</h3>
-        <span className="quiet">{bytesInWords(bytes.size)}</span>
+        <span className="quiet">{formatBytes(bytes.size)}</span>
         <select
           className="field small"
           aria-label={`Read the ${title.toLowerCase()} as`}
@@ -91,7 +91,7 @@ export function BytesView({ title, bytes, missing, address }: BytesViewProps) {
       {!isWhole && read === known && (
         <p className="bytes-rest">
           <span className="quiet">
-            The first {countInWords(known.length)} of {countInWords(bytes.size)} bytes.
+            The first {formatCount(known.length)} of {formatCount(bytes.size)} bytes.
           </span>
           <button type="button" className="button small" onClick={() => void load()}>
             Load all
@@ -99,7 +99,7 @@ export function BytesView({ title, bytes, missing, address }: BytesViewProps) {
         </p>
       )}
       {shown.length < known.length && (
-        <p className="quiet">Shown up to {bytesInWords(shownBytesMax)}. Copy or save it to see the rest.</p>
+        <p className="quiet">Shown up to {formatBytes(shownBytesMax)}. Copy or save it to see the rest.</p>
       )}
       {bytes.size > known.length || shown.length < known.length ? <a href={address}>Save as a file</a> : null}
       {error !== undefined && <p role="alert">{error}</p>}

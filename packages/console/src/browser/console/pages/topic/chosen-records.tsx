@@ -2,10 +2,10 @@
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Selection } from "../../../../server/selection/chosen-records.ts";
-import { Trouble } from "../../parts/notices.tsx";
-import { placeText } from "./address.ts";
+import { ErrorNotice } from "../../parts/notices.tsx";
+import { formatLogPosition } from "./address.ts";
 import { queryInput, type Search } from "./search-query.ts";
-import { timeInWords } from "./time-in-words.ts";
+import { formatTime } from "./format-time.ts";
 import { startOf } from "./use-search.ts";
 import type { TopicAddress } from "./use-topic-address.ts";
 
@@ -16,7 +16,7 @@ interface ChosenRecordsOptions {
   readonly address: TopicAddress;
 }
 
-const usualCount = 1000;
+const defaultCount = 1000;
 const countMax = 1_000_000;
 
 /** Returns the selection for the server, when it is known, and the fields that change it. */
@@ -25,7 +25,7 @@ export function useChosenRecords({ topic, partitions, address: { at, search } }:
   const [isWhole, setWhole] = useState(search === undefined);
   const place = isWhole ? "start" : at;
   const { data: from, error } = useQuery({
-    queryKey: ["selection", topic, partitions, placeText(place)],
+    queryKey: ["selection", topic, partitions, formatLogPosition(place)],
     queryFn: () => startOf(topic, place, partitions),
   });
   const selection: Selection | undefined = from && {
@@ -41,14 +41,14 @@ export function useChosenRecords({ topic, partitions, address: { at, search } }:
         <input type="radio" checked={newest === undefined} onChange={() => setNewest(undefined)} /> All
       </label>
       <label>
-        <input type="radio" checked={newest !== undefined} onChange={() => setNewest(usualCount)} /> The newest{" "}
+        <input type="radio" checked={newest !== undefined} onChange={() => setNewest(defaultCount)} /> The newest{" "}
         <input
           className="field small"
           type="number"
           min={1}
           max={countMax}
           aria-label="How many"
-          value={newest ?? usualCount}
+          value={newest ?? defaultCount}
           onChange={({ currentTarget: { valueAsNumber: count } }) =>
             setNewest(Math.max(1, Math.min(countMax, Math.floor(count) || 1)))
           }
@@ -57,10 +57,10 @@ export function useChosenRecords({ topic, partitions, address: { at, search } }:
       {typeof at === "object" && !("partition" in at) && (
         <label>
           <input type="checkbox" checked={!isWhole} onChange={() => setWhole(!isWhole)} /> Only from{" "}
-          {"time" in at ? timeInWords(at.time) : `offset ${at.offset}`} on
+          {"time" in at ? formatTime(at.time) : `offset ${at.offset}`} on
         </label>
       )}
-      {error !== null && <Trouble error={error} />}
+      {error !== null && <ErrorNotice error={error} />}
     </fieldset>
   );
   return { selection, fields };

@@ -2,10 +2,10 @@
 import { type FormEvent, useEffect, useRef, useState } from "react";
 import { Link } from "wouter";
 import type { CopyState } from "../../../../server/live/copy-records.ts";
-import { countInWords } from "../../../look/words.ts";
-import { followWork } from "../../live.ts";
+import { formatCount } from "../../../look/format.ts";
+import { followJob } from "../../live.ts";
 import { Dialog } from "../../parts/dialog.tsx";
-import { Trouble } from "../../parts/notices.tsx";
+import { ErrorNotice } from "../../parts/notices.tsx";
 import { useChosenRecords } from "./chosen-records.tsx";
 import { TopicField } from "./topic-field.tsx";
 import type { TopicAddress } from "./use-topic-address.ts";
@@ -51,11 +51,11 @@ export function CopyDialog({ topic, partitions, address, close }: CopyDialogProp
           message
         </label>
         <p className="quiet">Keys and headers stay as they are. The messages stay here, too.</p>
-        {error !== undefined && <Trouble error={error} />}
+        {error !== undefined && <ErrorNotice error={error} />}
         {state !== undefined && (error === undefined || state.written > 0) && (
           <div className="copy-progress">
             <progress value={state.searched} max={Math.max(1, state.total)} aria-label="Read" />
-            <span role="status">{stateInWords(state, isRunning, error !== undefined)}</span>{" "}
+            <span role="status">{formatState(state, isRunning, error !== undefined)}</span>{" "}
             {!isRunning && <Link href={`/topics/${encodeURIComponent(to)}`}>Show {to}</Link>}
           </div>
         )}
@@ -78,26 +78,26 @@ export function CopyDialog({ topic, partitions, address, close }: CopyDialogProp
   );
 }
 
-function stateInWords({ written, searched, total }: CopyState, isRunning: boolean, hasFailed: boolean): string {
-  const words = `${hasFailed ? "At least " : ""}${countInWords(written)} written`;
+function formatState({ written, searched, total }: CopyState, isRunning: boolean, hasFailed: boolean): string {
+  const words = `${hasFailed ? "At least " : ""}${formatCount(written)} written`;
   if (hasFailed) return words;
-  if (isRunning) return `${words}, ${countInWords(searched)} of ${countInWords(total)} messages read`;
+  if (isRunning) return `${words}, ${formatCount(searched)} of ${formatCount(total)} messages read`;
   return searched < total ? `Cancelled: ${words}` : words;
 }
 
-type CopyInput = Parameters<typeof followWork<"copyRecords">>[1];
+type CopyInput = Parameters<typeof followJob<"copyRecords">>[1];
 
 /** Closing the dialog ends the copy. */
 function useCopy() {
   const [state, setState] = useState<CopyState>();
   const [error, setError] = useState<Error>();
-  const work = useRef<ReturnType<typeof followWork>>(undefined);
+  const work = useRef<ReturnType<typeof followJob>>(undefined);
   useEffect(() => () => work.current?.close(), []);
   const start = (input: CopyInput): void => {
     work.current?.close();
     setError(undefined);
     setState({ written: 0, searched: 0, total: 0, isDone: false });
-    work.current = followWork("copyRecords", input, setState, setError);
+    work.current = followJob("copyRecords", input, setState, setError);
   };
   const isRunning = state !== undefined && !state.isDone && error === undefined;
   return { state, error, start, isRunning, stop: () => work.current?.stop() };

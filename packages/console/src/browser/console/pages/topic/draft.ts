@@ -1,7 +1,7 @@
 /** A record that is being edited on the page, and the command that produces the same record. */
 import type { ShownBytes } from "../../../../server/records/record-value.ts";
 import type { ShownHeader } from "../../../../server/records/shown-record.ts";
-import { type JsonMistake, jsonMistake } from "./json-mistake.ts";
+import { findJsonError, type JsonSyntaxError } from "./json-error.ts";
 import { guessKind, textOf } from "./value-kinds.ts";
 
 export interface DraftPart {
@@ -38,13 +38,13 @@ export function draftPart(bytes: Uint8Array | null): DraftPart {
 export function draftBySchema(bytes: ShownBytes | null, headers: readonly ShownHeader[]): DraftPart | undefined {
   const text = bytes?.bySchema?.text;
   if (text === undefined || headers.some(({ name }) => /^__(key|value)_schema_id$/.test(name))) return undefined;
-  return jsonMistake(text) === undefined ? { kind: "schema", text } : undefined;
+  return findJsonError(text) === undefined ? { kind: "schema", text } : undefined;
 }
 
 /** Returns the mistake in a text that looks like JSON: it begins with an object or a list. */
-export function mistakeIn({ kind, text }: DraftPart): JsonMistake | undefined {
+export function validationErrorIn({ kind, text }: DraftPart): JsonSyntaxError | undefined {
   const looksLikeJson = kind === "text" && /^\s*(?:\{|\[\s*(?:["{[\]\d-]|true|false|null))/u.test(text);
-  return looksLikeJson || kind === "schema" ? jsonMistake(text) : undefined;
+  return looksLikeJson || kind === "schema" ? findJsonError(text) : undefined;
 }
 
 /** Encodes the part as Base64 for the server. Returns undefined if the text is not valid hex. */

@@ -6,8 +6,7 @@ import { recordAddress } from "./record-address.ts";
 import { bytesOf } from "./value-kinds.ts";
 
 export async function loadDraft(topic: string, record: ShownRecord): Promise<Draft> {
-  if (record.headerCount > record.headers.length)
-    throw new Error("The record has too many headers to be edited here.");
+  if (record.headerCount > record.headers.length) throw new Error("The record has too many headers to be edited here.");
   const address = recordAddress(topic, record);
   const [key, value, ...headers] = await Promise.all([
     load(`${address}/key`, record.key),

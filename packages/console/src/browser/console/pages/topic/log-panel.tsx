@@ -3,8 +3,8 @@ import { useEffect, useMemo, useRef, useState } from "react";
 import type { TopicLog } from "../../../../server/live/topic-log.ts";
 import { LogView } from "../../../log-view/log-view.ts";
 import type { ShownLog } from "../../../log-view/shown-log.ts";
-import { bytesInWords, countInWords, durationInWords } from "../../../look/words.ts";
-import { LogPlaces } from "./log-places.tsx";
+import { formatBytes, formatCount, formatDuration } from "../../../look/format.ts";
+import { TieredStorageSummary } from "./tiered-storage-summary.tsx";
 import { coloredGroups, shownLogs, totalOf } from "./shown-logs.ts";
 import { type Moment, TimeAxis } from "./time-axis.tsx";
 
@@ -47,11 +47,11 @@ export function LogPanel({ topic, log, readFrom }: LogPanelProps) {
                 onClick={() => setHidden(toggled(hidden, groupId))}
               >
                 <i className="log-dot" style={{ background: `var(--kind-${kind})` }} />
-                {groupId} <span className="quiet">{lag === 0 ? "caught up" : `${countInWords(lag)} behind`}</span>
+                {groupId} <span className="quiet">{lag === 0 ? "caught up" : `${formatCount(lag)} behind`}</span>
               </button>
             </li>
           ))}
-          {groups.length === 0 && <li className="quiet">{surveyInWords(log)}</li>}
+          {groups.length === 0 && <li className="quiet">{formatSurvey(log)}</li>}
         </ul>
         <label className="quiet">
           Show{" "}
@@ -65,13 +65,13 @@ export function LogPanel({ topic, log, readFrom }: LogPanelProps) {
               .filter((each) => each < longest || each === span)
               .map((each) => (
                 <option key={each} value={each}>
-                  the last {countInWords(each)} records
+                  the last {formatCount(each)} records
                 </option>
               ))}
           </select>
         </label>
       </div>
-      <LogPlaces partitions={log.partitions} />
+      <TieredStorageSummary partitions={log.partitions} />
       <Strips
         logs={logs}
         span={span}
@@ -82,7 +82,7 @@ export function LogPanel({ topic, log, readFrom }: LogPanelProps) {
         <TimeAxis
           topic={topic}
           partitions={log.partitions.length}
-          hint={pointed === undefined ? "Drag to see the log at an earlier time" : pointedInWords(log, pointed)}
+          hint={pointed === undefined ? "Drag to see the log at an earlier time" : formatPointed(log, pointed)}
           moment={moment}
           setMoment={setMoment}
           readFrom={(time) => readFrom({ time })}
@@ -125,22 +125,22 @@ function toggled(all: ReadonlySet<string>, one: string): ReadonlySet<string> {
   return new Set(all.has(one) ? [...all].filter((each) => each !== one) : [...all, one]);
 }
 
-function surveyInWords({ groups: { isWhole, known, total } }: TopicLog): string {
-  if (!isWhole) return `Looking for groups that read it: ${countInWords(known)} of ${countInWords(total)} seen …`;
+function formatSurvey({ groups: { isWhole, known, total } }: TopicLog): string {
+  if (!isWhole) return `Looking for groups that read it: ${formatCount(known)} of ${formatCount(total)} seen …`;
   return "No group has read from this topic yet.";
 }
 
 /** Describes the record under the pointer, with its segment file if that is known. */
-function pointedInWords(
+function formatPointed(
   { partitions }: TopicLog,
   { partition, offset }: { partition: number; offset: number },
 ): string {
   const log = partitions.find((each) => each.partition === partition);
-  const place = `Partition ${partition}, offset ${countInWords(offset)}`;
+  const place = `Partition ${partition}, offset ${formatCount(offset)}`;
   if (offset < (log?.stored?.localStart ?? 0)) return `${place}, only in remote storage. Choose it to read from here.`;
   const segment = log?.segments?.findLast(({ baseOffset }) => baseOffset <= offset);
   if (segment === undefined) return `${place}. Choose it to read from here.`;
   const { baseOffset, sizeInBytes, largestTimestamp } = segment;
-  const age = largestTimestamp < 0 ? "" : `, newest record ${durationInWords(Date.now() - largestTimestamp)} old`;
-  return `${place}, in the segment from ${countInWords(baseOffset)} on: ${bytesInWords(sizeInBytes)}${age}. Choose it to read from here.`;
+  const age = largestTimestamp < 0 ? "" : `, newest record ${formatDuration(Date.now() - largestTimestamp)} old`;
+  return `${place}, in the segment from ${formatCount(baseOffset)} on: ${formatBytes(sizeInBytes)}${age}. Choose it to read from here.`;
 }

@@ -1,9 +1,9 @@
 /** The line that stands for the log: partitions, groups and time. A click opens the log as a picture below it. */
 import type { TopicLog } from "../../../../server/live/topic-log.ts";
-import { countInWords } from "../../../look/words.ts";
+import { formatCount } from "../../../look/format.ts";
 import { LogPanel } from "./log-panel.tsx";
-import { coloredGroups, recordsInWords, totalOf } from "./shown-logs.ts";
-import { timeInWords } from "./time-in-words.ts";
+import { coloredGroups, formatRecordCount, totalOf } from "./shown-logs.ts";
+import { formatTime } from "./format-time.ts";
 import { useHistory } from "./use-history.ts";
 import type { TopicAddress } from "./use-topic-address.ts";
 
@@ -31,7 +31,7 @@ export function LogStrip({ topic, log, address: { isLogOpen, change, goTo } }: L
       >
         <i className="log-fold-sign" />
         <span>
-          {recordsInWords(totalOf(log))} in {partitions.length} partition{partitions.length === 1 ? "" : "s"}
+          {formatRecordCount(totalOf(log))} in {partitions.length} partition{partitions.length === 1 ? "" : "s"}
         </span>
         {groups.length === 0 && (
           <span className="quiet">{log.groups.isWhole ? "no groups" : "looking for groups …"}</span>
@@ -40,11 +40,11 @@ export function LogStrip({ topic, log, address: { isLogOpen, change, goTo } }: L
           <span key={groupId} className="log-fold-group">
             <i className="log-dot" style={{ background: `var(--kind-${kind})` }} />
             <span className="log-fold-name">{groupId}</span>{" "}
-            <span className="quiet">{lag === 0 ? "caught up" : `${countInWords(lag)} behind`}</span>
+            <span className="quiet">{lag === 0 ? "caught up" : `${formatCount(lag)} behind`}</span>
           </span>
         ))}
-        {others > 0 && <span className="quiet">{countInWords(others)} more</span>}
-        {oldest !== undefined && <span className="quiet log-fold-time">since {timeInWords(oldest.time)}</span>}
+        {others > 0 && <span className="quiet">{formatCount(others)} more</span>}
+        {oldest !== undefined && <span className="quiet log-fold-time">since {formatTime(oldest.time)}</span>}
       </button>
       {isLogOpen && <LogPanel topic={topic} log={log} readFrom={goTo} />}
     </section>

@@ -3,12 +3,12 @@ import { useQuery } from "@tanstack/react-query";
 import { useCallback, useEffect, useMemo, useRef, useState } from "react";
 import type { PartitionLog } from "../../../../server/live/topic-log.ts";
 import type { ShownRecord } from "../../../../server/records/shown-record.ts";
-import { countInWords } from "../../../look/words.ts";
-import { ask } from "../../api.ts";
-import { Trouble } from "../../parts/notices.tsx";
-import { useSlash } from "../../parts/use-slash.ts";
-import { placeText, type RecordPlace, recordText } from "./address.ts";
-import { PlaceForm } from "./place-form.tsx";
+import { formatCount } from "../../../look/format.ts";
+import { callApi } from "../../api.ts";
+import { ErrorNotice } from "../../parts/notices.tsx";
+import { useSlashShortcut } from "../../parts/use-slash.ts";
+import { formatLogPosition, type RecordLocation, recordText } from "./address.ts";
+import { GoToForm } from "./go-to-form.tsx";
 import { RecordDetails } from "./record-details.tsx";
 import { RecordList } from "./record-list.tsx";
 import type { Bounds } from "./rows.ts";
@@ -33,7 +33,7 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
   const list = useRef<HTMLDivElement>(null);
   const [isLive, setLive] = useState(true);
   const [isPointedAt, setPointedAt] = useState(false);
-  const [selected, setSelected] = useState<RecordPlace>();
+  const [selected, setSelected] = useState<RecordLocation>();
   // biome-ignore lint/correctness/useExhaustiveDependencies: the text says when the set of partitions changes
   const bounds = useMemo(() => boundsOf(partitions, address.partitions), [partitions, filter]);
   const history = useHistory(topic, partitions.length);
@@ -61,17 +61,17 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
     goTo("end");
   };
   const shared = { list, selected: opened ?? selected, select, open };
-  useSlash(input);
+  useSlashShortcut(input);
   useFirstFocus(list, rows.isJumping || search !== undefined);
   const isFollowing = isLive && !isHeld && records.isAtBottom && rows.isNearEnd;
   return (
     <section className="messages" aria-label="Messages">
       <div className="messages-tools">
         <SearchForm search={search} input={input} find={find} goToList={() => list.current?.focus()} />
-        <PlaceForm
+        <GoToForm
           at={at}
           isSearch={search !== undefined}
-          goTo={(place) => (search === undefined ? goTo(place) : change({ at: placeText(place) }))}
+          goTo={(place) => (search === undefined ? goTo(place) : change({ at: formatLogPosition(place) }))}
         />
         {partitions.length > 1 && (
           <label>
@@ -98,10 +98,10 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
           </button>
         )}
       </div>
-      {rows.error !== undefined && <Trouble error={rows.error} />}
+      {rows.error !== undefined && <ErrorNotice error={rows.error} />}
       {isGone && (
         <p className="messages-status" role="status">
-          There is no message with offset {countInWords(opened.offset)} in partition {opened.partition}, or no longer.
+          There is no message with offset {formatCount(opened.offset)} in partition {opened.partition}, or no longer.
           <button type="button" className="button small" onClick={close}>
             All messages
           </button>
@@ -112,7 +112,7 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
           <div className="messages-list">
             {rows.waiting > 0 && !isFollowing && rows.isNearEnd && (
               <button type="button" className="button small main messages-new" onClick={showNew}>
-                {countInWords(rows.waiting)} new ↓
+                {formatCount(rows.waiting)} new ↓
               </button>
             )}
             <RecordList
@@ -129,7 +129,7 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
           </div>
         ) : (
           <SearchResults
-            key={[search.kind, search.text, placeText(at), filter].join("\n")}
+            key={[search.kind, search.text, formatLogPosition(at), filter].join("\n")}
             topic={topic}
             search={search}
             at={at}
@@ -155,9 +155,9 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
 }
 
 /** Unavailable partitions are omitted. */
-function boundsOf(partitions: readonly PartitionLog[], wanted: ReadonlySet<number> | undefined): Bounds {
+function boundsOf(partitions: readonly PartitionLog[], requested: ReadonlySet<number> | undefined): Bounds {
   const shown = partitions.filter(
-    ({ partition, trouble }) => trouble === undefined && wanted?.has(partition) !== false,
+    ({ partition, trouble }) => trouble === undefined && requested?.has(partition) !== false,
   );
   return new Map(shown.map(({ partition, start, highWatermark }) => [partition, { start, end: highWatermark }]));
 }
@@ -165,7 +165,7 @@ function boundsOf(partitions: readonly PartitionLog[], wanted: ReadonlySet<numbe
 /** The opened record, from the list if it is loaded, or else from the server; null if it does not exist. */
 function useRecord(
   topic: string,
-  place: RecordPlace | undefined,
+  place: RecordLocation | undefined,
   loaded: readonly ShownRecord[],
 ): ShownRecord | null | undefined {
   const name = place && recordText(place);
@@ -176,7 +176,7 @@ function useRecord(
     queryFn: async () => {
       const known = loaded.find((record) => recordText(record) === name);
       if (known !== undefined || place === undefined) return known ?? null;
-      const { records } = await ask("readRecords", { topic, from: [{ ...place }], direction: "newer", limit: 1 });
+      const { records } = await callApi("readRecords", { topic, from: [{ ...place }], direction: "newer", limit: 1 });
       return records.find((record) => recordText(record) === name) ?? null;
     },
   });

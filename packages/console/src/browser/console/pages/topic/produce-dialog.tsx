@@ -1,12 +1,12 @@
 /** Produces a record: a new one, or an edited copy of an existing one. */
 import { type FormEvent, type Ref, useEffect, useRef, useState } from "react";
 import { Link } from "wouter";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { ClusterCommand, useConsole } from "../../parts/cluster-command.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
-import { Trouble } from "../../parts/notices.tsx";
-import { type RecordPlace, recordText } from "./address.ts";
-import { commandOf, type Draft, type DraftPart, emptyDraft, encodedPart, mistakeIn } from "./draft.ts";
+import { ErrorNotice } from "../../parts/notices.tsx";
+import { type RecordLocation, recordText } from "./address.ts";
+import { commandOf, type Draft, type DraftPart, emptyDraft, encodedPart, validationErrorIn } from "./draft.ts";
 import { TopicField } from "./topic-field.tsx";
 
 interface ProduceDialogProps {
@@ -15,13 +15,13 @@ interface ProduceDialogProps {
   readonly draft?: Draft | undefined;
   readonly close: () => void;
   /** Opens the record that was produced. */
-  readonly show: (place: RecordPlace) => void;
+  readonly show: (place: RecordLocation) => void;
 }
 
 export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, close, show }: ProduceDialogProps) {
   const [draft, setDraft] = useState<Draft>(given);
   const [to, setTo] = useState(topic);
-  const [written, setWritten] = useState<RecordPlace & { readonly topic: string }>();
+  const [written, setWritten] = useState<RecordLocation & { readonly topic: string }>();
   const [error, setError] = useState<Error>();
   const [isSending, setSending] = useState(false);
   /** Broken JSON is only written when the button is used again. */
@@ -32,21 +32,21 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
     setDraft({ ...draft, ...changes });
     setWarned(false);
   };
-  const mistake = mistakeIn(draft.value);
+  const validationError = validationErrorIn(draft.value);
   const command = commandOf(draft, to);
   const send = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     setError(undefined);
     setWritten(undefined);
-    if (mistake !== undefined && !isWarned) {
+    if (validationError !== undefined && !isWarned) {
       setWarned(true);
       valueField.current?.focus();
-      valueField.current?.setSelectionRange(mistake.at, mistake.at + 1);
+      valueField.current?.setSelectionRange(validationError.at, validationError.at + 1);
       return;
     }
     setSending(true);
     try {
-      setWritten({ ...(await ask("produceRecord", inputOf(to, draft))), topic: to });
+      setWritten({ ...(await callApi("produceRecord", inputOf(to, draft))), topic: to });
     } catch (refused) {
       setError(Error.isError(refused) ? refused : new Error(String(refused)));
     }
@@ -63,9 +63,9 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
       >
         <PartField name="Key" part={draft.key} rows={1} change={(key) => change({ key })} />
         <PartField name="Value" part={draft.value} rows={8} field={valueField} change={(value) => change({ value })} />
-        {mistake !== undefined && (
+        {validationError !== undefined && (
           <p className={isWarned ? "json-mistake warned" : "json-mistake"} role={isWarned ? "alert" : undefined}>
-            Line {mistake.line}, column {mistake.column} of the JSON: {mistake.message}.
+            Line {validationError.line}, column {validationError.column} of the JSON: {validationError.message}.
           </p>
         )}
         <Headers headers={draft.headers} change={(headers) => change({ headers })} />
@@ -98,7 +98,7 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
             </select>
           </label>
         </div>
-        {error !== undefined && <Trouble error={error} />}
+        {error !== undefined && <ErrorNotice error={error} />}
         <div className="actions">
           <button type="submit" className="button main" disabled={isSending} title="Ctrl+Enter">
             {isSending ? "Writing …" : isWarned ? "Write it as it is" : "Write"}

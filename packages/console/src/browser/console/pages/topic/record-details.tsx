@@ -2,7 +2,7 @@
 import { Fragment } from "react";
 import type { ShownBytes } from "../../../../server/records/record-value.ts";
 import type { ShownRecord } from "../../../../server/records/shown-record.ts";
-import { bytesInWords, countInWords } from "../../../look/words.ts";
+import { formatBytes, formatCount } from "../../../look/format.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { recordText } from "./address.ts";
 import { BytesView } from "./bytes-view.tsx";
@@ -10,7 +10,7 @@ import { MarkedText } from "./marked-text.tsx";
 import { Preview } from "./preview.tsx";
 import { recordAddress } from "./record-address.ts";
 import { markedText } from "./record-text.ts";
-import { exactTime } from "./time-in-words.ts";
+import { exactTime } from "./format-time.ts";
 import { bytesOf, guessKind, textOf } from "./value-kinds.ts";
 
 interface RecordDetailsProps {
@@ -30,12 +30,12 @@ const previewedBytesMax = 256;
 export function RecordDetails({ topic, record, close, seek, findKey, writeAgain }: RecordDetailsProps) {
   const { partition, offset, timestamp, timestampType, key, value, headers, headerCount } = record;
   const address = recordAddress(topic, record);
-  const keyText = keyInWords(key);
+  const keyText = formatKey(key);
   return (
     <aside className="panel record-details" aria-label="The record">
       <div className="record-details-head">
         <h2>
-          Partition {partition}, offset {countInWords(offset)}
+          Partition {partition}, offset {formatCount(offset)}
         </h2>
         <CopyButton text={() => linkTo(record)} label="Copy link to this record">
           Copy link
@@ -88,7 +88,7 @@ export function RecordDetails({ topic, record, close, seek, findKey, writeAgain 
       />
       <section className="bytes">
         <h3>
-          {headerCount === 0 ? "No headers" : `${countInWords(headerCount)} header${headerCount === 1 ? "" : "s"}`}
+          {headerCount === 0 ? "No headers" : `${formatCount(headerCount)} header${headerCount === 1 ? "" : "s"}`}
         </h3>
         <dl>
           {headers.map(({ name, value: bytes }, at) => (
@@ -99,7 +99,7 @@ export function RecordDetails({ topic, record, close, seek, findKey, writeAgain 
               </dt>
               <dd>
                 <Preview bytes={bytes} missing="null" />{" "}
-                {bytes !== null && isLong(bytes) && <a href={`${address}/header/${at}`}>{bytesInWords(bytes.size)}</a>}
+                {bytes !== null && isLong(bytes) && <a href={`${address}/header/${at}`}>{formatBytes(bytes.size)}</a>}
               </dd>
             </Fragment>
           ))}
@@ -116,7 +116,7 @@ function isLong({ size }: ShownBytes): boolean {
 }
 
 /** Returns undefined if the key is not text, or too long to search for. */
-function keyInWords(key: ShownBytes | null): string | undefined {
+function formatKey(key: ShownBytes | null): string | undefined {
   if (key === null || key.size === 0 || isLong(key)) return undefined;
   const bytes = bytesOf(key.base64);
   const kind = guessKind(bytes);

@@ -11,11 +11,11 @@ import {
   useState,
 } from "react";
 import type { ShownRecord } from "../../../../server/records/shown-record.ts";
-import { countInWords } from "../../../look/words.ts";
-import { type RecordPlace, recordText } from "./address.ts";
+import { formatCount } from "../../../look/format.ts";
+import { type RecordLocation, recordText } from "./address.ts";
 import { Preview } from "./preview.tsx";
 import type { RecordRows } from "./records-in-view.ts";
-import { exactTime } from "./time-in-words.ts";
+import { exactTime } from "./format-time.ts";
 
 const rowPixels = 30;
 /** Rows that are rendered above and below the visible ones. */
@@ -25,7 +25,7 @@ const nearRows = 100;
 
 interface RecordListProps {
   readonly rows: RecordRows;
-  readonly selected: RecordPlace | undefined;
+  readonly selected: RecordLocation | undefined;
   readonly select: (record: ShownRecord) => void;
   readonly open: (record: ShownRecord) => void;
   readonly close: () => void;
@@ -188,7 +188,7 @@ const RecordRow = memo(function RecordRow({ record, row, total, isSelected, open
     >
       <span className="record-time">{exactTime(timestamp)}</span>
       <span className="record-partition">{partition}</span>
-      <span className="record-offset">{countInWords(offset)}</span>
+      <span className="record-offset">{formatCount(offset)}</span>
       <span className="record-key">
         <Preview bytes={key} missing="no key" />
       </span>
@@ -210,8 +210,8 @@ function steer(event: KeyboardEvent, { rows, selected, ...props }: RecordListPro
   else if (event.key === "Home") props.jump("start");
   else if (event.key === "End") props.jump("end");
   else if (step !== undefined && list !== null) {
-    const wanted = at === -1 ? edgeOf(list, step) - rows.first : at + step;
-    const next = Math.max(0, Math.min(rows.records.length - 1, wanted));
+    const requested = at === -1 ? edgeOf(list, step) - rows.first : at + step;
+    const next = Math.max(0, Math.min(rows.records.length - 1, requested));
     const record = rows.records[next];
     if (record === undefined) return;
     props.select(record);

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Position, ShownRecord } from "../../../../server/records/shown-record.ts";
-import { type RecordQuestions, RecordsInView } from "./records-in-view.ts";
+import { type RecordRequests, RecordsInView } from "./records-in-view.ts";
 import { rowsMax, rowsOf } from "./rows.ts";
 
 /** A partition whose length the test sets. */
-class Log implements RecordQuestions {
+class Log implements RecordRequests {
   end: number;
   readonly start: number;
 

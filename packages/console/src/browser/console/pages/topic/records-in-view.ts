@@ -8,9 +8,9 @@
 import type { RecordPage } from "../../../../server/operations/read-records.ts";
 import type { Position, ShownRecord } from "../../../../server/records/shown-record.ts";
 import { emptyWindow, type RecordWindow, withNewer, withOlder } from "./record-window.ts";
-import { type Bounds, rowsOf, sharedCount } from "./rows.ts";
+import { type Bounds, offsetCount, rowsOf } from "./rows.ts";
 
-export type Place =
+export type LogPosition =
   | "start"
   | "end"
   | { readonly time: number }
@@ -18,9 +18,12 @@ export type Place =
   | { readonly partition: number; readonly offset: number };
 
 /** The requests that the list sends. */
-export interface RecordQuestions {
+export interface RecordRequests {
   read(from: readonly Position[], direction: "newer" | "older", limit: number): Promise<RecordPage>;
-  find(partitions: readonly number[], at: Exclude<Place, { readonly partition: number }>): Promise<readonly Position[]>;
+  find(
+    partitions: readonly number[],
+    at: Exclude<LogPosition, { readonly partition: number }>,
+  ): Promise<readonly Position[]>;
 }
 
 export interface RecordRows {
@@ -49,7 +52,7 @@ const pageRecords = 200;
 const followedMax = 1000;
 
 export class RecordsInView {
-  readonly #ask: RecordQuestions;
+  readonly #requests: RecordRequests;
   readonly #listeners = new Set<() => void>();
   #bounds: Bounds = new Map();
   #window: RecordWindow = emptyWindow([]);
@@ -64,8 +67,8 @@ export class RecordsInView {
   #loading = new Set<"older" | "newer">();
   #rows: RecordRows;
 
-  constructor(ask: RecordQuestions) {
-    this.#ask = ask;
+  constructor(requests: RecordRequests) {
+    this.#requests = requests;
     this.#rows = this.#view();
   }
 
@@ -83,13 +86,13 @@ export class RecordsInView {
   }
 
   /** Shows the records at that position. */
-  async jump(to: Place): Promise<void> {
+  async jump(to: LogPosition): Promise<void> {
     await this.#jumpBy(async () => ({ positions: await this.#positionsOf(to), isEnd: to === "end" }));
   }
 
   /** Shows the records for a row that is not loaded. `positions` returns the positions after `count` records. */
   async jumpToRow(row: number, positions: (count: number) => Promise<readonly Position[]>): Promise<void> {
-    const count = (row / Math.max(1, rowsOf(this.#bounds))) * sharedCount(this.#bounds);
+    const count = (row / Math.max(1, rowsOf(this.#bounds))) * offsetCount(this.#bounds);
     await this.#jumpBy(async () => ({ positions: await positions(count), row }));
   }
 
@@ -101,8 +104,8 @@ export class RecordsInView {
     this.#changed();
     try {
       const { positions, row, isEnd } = await find();
-      const older = await this.#ask.read(positions, "older", pageRecords);
-      const newer = await this.#ask.read(positions, "newer", pageRecords);
+      const older = await this.#requests.read(positions, "older", pageRecords);
+      const newer = await this.#requests.read(positions, "newer", pageRecords);
       if (jump !== this.#jumps) return;
       this.#window = withNewer(withOlder(emptyWindow(positions), older), newer);
       this.#shift = row ?? rowsOf(this.#bounds, positions);
@@ -118,13 +121,13 @@ export class RecordsInView {
     this.#changed();
   }
 
-  async #positionsOf(to: Place): Promise<readonly Position[]> {
+  async #positionsOf(to: LogPosition): Promise<readonly Position[]> {
     const partitions = [...this.#bounds.keys()];
-    if (typeof to === "string" || !("partition" in to)) return this.#ask.find(partitions, to);
+    if (typeof to === "string" || !("partition" in to)) return this.#requests.find(partitions, to);
     const { partition, offset } = to;
-    const { records } = await this.#ask.read([{ partition, offset }], "newer", 1);
+    const { records } = await this.#requests.read([{ partition, offset }], "newer", 1);
     const [record] = records;
-    const around = await this.#ask.find(partitions, record === undefined ? "end" : { time: record.timestamp });
+    const around = await this.#requests.find(partitions, record === undefined ? "end" : { time: record.timestamp });
     return around.map((position) => (position.partition === partition ? { partition, offset } : position));
   }
 
@@ -135,7 +138,7 @@ export class RecordsInView {
     this.#loading.add(direction);
     const jump = this.#jumps;
     try {
-      const page = await this.#ask.read(this.#window[direction], direction, limit);
+      const page = await this.#requests.read(this.#window[direction], direction, limit);
       if (jump !== this.#jumps) return;
       this.#window = direction === "older" ? withOlder(this.#window, page) : withNewer(this.#window, page);
       this.#putRight();

@@ -11,13 +11,13 @@ export type Bounds = ReadonlyMap<number, { readonly start: number; readonly end:
 export const rowsMax = 400_000;
 
 /** The number of offsets, including the gaps from compaction and transactions. */
-export function sharedCount(bounds: Bounds): number {
+export function offsetCount(bounds: Bounds): number {
   return [...bounds.values()].reduce((sum, { start, end }) => sum + Math.max(0, end - start), 0);
 }
 
 /** The number of rows before these positions; of all rows by default. */
 export function rowsOf(bounds: Bounds, positions?: readonly Position[]): number {
-  const all = sharedCount(bounds);
+  const all = offsetCount(bounds);
   const scale = Math.min(1, rowsMax / Math.max(1, all));
   if (positions === undefined) return Math.round(all * scale);
   const before = positions.reduce((sum, { partition, offset }) => {

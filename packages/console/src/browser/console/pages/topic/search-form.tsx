@@ -3,7 +3,7 @@
  * themselves, and a mistake in them is shown at its place.
  */
 import { type FormEvent, type KeyboardEvent, type RefObject, useState } from "react";
-import { type Answer, ask } from "../../api.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { looksLikeConditions, type Search, type SearchKind, searchKinds } from "./search-query.ts";
 
 interface SearchFormProps {
@@ -14,12 +14,12 @@ interface SearchFormProps {
   readonly goToList: () => void;
 }
 
-type Mistake = NonNullable<Answer<"checkFilter">>;
+type FilterSyntaxError = NonNullable<ApiResult<"checkFilter">>;
 
 export function SearchForm({ search, input, find, goToList }: SearchFormProps) {
   const [written, setText] = useState(search?.text ?? "");
   const [kind, setKind] = useState<SearchKind>();
-  const [mistake, setMistake] = useState<Mistake>();
+  const [validationError, setValidationError] = useState<FilterSyntaxError>();
   const [shown, setShown] = useState(search);
   // Another search came from elsewhere, such as a key in a record. The field keeps its focus.
   if (search !== shown) {
@@ -31,20 +31,20 @@ export function SearchForm({ search, input, find, goToList }: SearchFormProps) {
     // What was copied often ends with a space.
     const text = written.trim();
     setText(text);
-    setMistake(undefined);
+    setValidationError(undefined);
     const guessed = chosen ?? (looksLikeConditions(text) ? "fields" : search?.kind === "key" ? "key" : "text");
     // Another search for the same text stays what it was.
     const next = { text, kind: chosen === undefined && search?.text === text ? search.kind : guessed };
-    const found = next.kind === "fields" && text !== "" ? await ask("checkFilter", { filter: text }) : null;
+    const found = next.kind === "fields" && text !== "" ? await callApi("checkFilter", { filter: text }) : null;
     if (found === null) return find(text === "" ? undefined : next);
-    setMistake(found);
+    setValidationError(found);
     input.current?.focus();
     input.current?.setSelectionRange(found.start, found.end);
   };
   const steer = (event: KeyboardEvent): void => {
     if (event.key === "Escape") {
       setText("");
-      setMistake(undefined);
+      setValidationError(undefined);
       find(undefined);
     } else if (event.key === "ArrowDown") {
       event.preventDefault();
@@ -83,23 +83,23 @@ export function SearchForm({ search, input, find, goToList }: SearchFormProps) {
           placeholder="Search: ORD-12345, or total > 100 and city = Oslo"
           aria-label="Search keys, values and headers"
           aria-keyshortcuts="/"
-          aria-invalid={mistake !== undefined}
+          aria-invalid={validationError !== undefined}
           value={written}
           onChange={({ currentTarget }) => setText(currentTarget.value)}
           onKeyDown={steer}
         />
       </form>
-      {mistake !== undefined && <MistakeInFilter text={written} mistake={mistake} />}
+      {validationError !== undefined && <FilterErrorNotice text={written} mistake={validationError} />}
     </search>
   );
 }
 
-function MistakeInFilter({
+function FilterErrorNotice({
   text,
   mistake: { start, end, message },
 }: {
   readonly text: string;
-  readonly mistake: Mistake;
+  readonly mistake: FilterSyntaxError;
 }) {
   return (
     <p className="search-mistake" role="alert">

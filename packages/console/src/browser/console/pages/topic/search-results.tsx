@@ -1,23 +1,23 @@
 /** The matches of a search, the newest first, while it is running and afterwards. */
 import { type Ref, useMemo, useState } from "react";
 import type { ShownRecord } from "../../../../server/records/shown-record.ts";
-import { countInWords } from "../../../look/words.ts";
-import { Trouble } from "../../parts/notices.tsx";
-import type { RecordPlace } from "./address.ts";
+import { formatCount } from "../../../look/format.ts";
+import { ErrorNotice } from "../../parts/notices.tsx";
+import type { RecordLocation } from "./address.ts";
 import { RecordList } from "./record-list.tsx";
-import type { Place, RecordRows } from "./records-in-view.ts";
+import type { LogPosition, RecordRows } from "./records-in-view.ts";
 import type { Bounds } from "./rows.ts";
 import type { Search } from "./search-query.ts";
-import { timeInWords } from "./time-in-words.ts";
+import { formatTime } from "./format-time.ts";
 import { type SearchProgress, useSearch } from "./use-search.ts";
 
 interface SearchResultsProps {
   readonly topic: string;
   readonly search: Search;
-  readonly at: Place;
+  readonly at: LogPosition;
   readonly bounds: Bounds;
   readonly list: Ref<HTMLDivElement>;
-  readonly selected: RecordPlace | undefined;
+  readonly selected: RecordLocation | undefined;
   readonly select: (record: ShownRecord) => void;
   readonly open: (record: ShownRecord) => void;
   readonly close: () => void;
@@ -48,7 +48,7 @@ export function SearchResults({ topic, search, at, bounds, find, ...list }: Sear
   return (
     <div className="messages-list">
       <div className="messages-status">
-        <p role="status">{progressInWords(found.length, at, progress)}</p>
+        <p role="status">{formatProgress(found.length, at, progress)}</p>
         {progress.isRunning && (
           <button type="button" className="button small" onClick={progress.stop}>
             Stop
@@ -71,7 +71,7 @@ export function SearchResults({ topic, search, at, bounds, find, ...list }: Sear
           <progress value={progress.searched} max={Math.max(1, progress.total)} aria-label="Searched" />
         )}
       </div>
-      {error !== undefined && <Trouble error={error} />}
+      {error !== undefined && <ErrorNotice error={error} />}
       <RecordList
         {...list}
         rows={rows}
@@ -87,13 +87,13 @@ export function SearchResults({ topic, search, at, bounds, find, ...list }: Sear
   );
 }
 
-function progressInWords(found: number, at: Place, { searched, total, time, isRunning }: SearchProgress): string {
+function formatProgress(found: number, at: LogPosition, { searched, total, time, isRunning }: SearchProgress): string {
   if (total === 0 && isRunning) return "Searching …";
-  const since = typeof at === "object" && "time" in at ? ` since ${timeInWords(at.time)}` : "";
-  const words = `${countInWords(found)} found`;
+  const since = typeof at === "object" && "time" in at ? ` since ${formatTime(at.time)}` : "";
+  const words = `${formatCount(found)} found`;
   const order = found > 1 ? ", newest first" : "";
-  if (searched === total) return `${words} in ${countInWords(total)} messages${since}${order}`;
-  const back = time === null ? "" : `, back to ${timeInWords(time)}`;
-  const left = `${countInWords(total - searched)} are left${since}`;
-  return `${words}${order}. ${countInWords(searched)} messages searched${back}; ${left}`;
+  if (searched === total) return `${words} in ${formatCount(total)} messages${since}${order}`;
+  const back = time === null ? "" : `, back to ${formatTime(time)}`;
+  const left = `${formatCount(total - searched)} are left${since}`;
+  return `${words}${order}. ${formatCount(searched)} messages searched${back}; ${left}`;
 }

@@ -1,8 +1,8 @@
 /** Converts a topic's partitions and groups to the input of the log view. */
 import type { PartitionLog, TopicLog } from "../../../../server/live/topic-log.ts";
-import type { GroupOnTopic } from "../../../../server/topic-log/topic-cursors.ts";
+import type { GroupOnTopic } from "../../../../server/topic-log/topic-group-offsets.ts";
 import type { ShownLog } from "../../../log-view/shown-log.ts";
-import { countInWords } from "../../../look/words.ts";
+import { formatCount } from "../../../look/format.ts";
 
 /** The number of distinguishable colours. */
 const kinds = 6;
@@ -46,7 +46,7 @@ export function shownLogs(
         name: group.groupId,
         offset,
         kind: group.kind,
-        note: lag === 0 ? "at the end" : `${countInWords(lag)} behind`,
+        note: lag === 0 ? "at the end" : `${formatCount(lag)} behind`,
       })),
       moment: moment?.get(log.partition),
       facts: factsOf(log),
@@ -58,11 +58,11 @@ export function shownLogs(
 
 function factsOf({ start, highWatermark, trouble }: PartitionLog): string[] {
   if (trouble !== undefined) return ["not known"];
-  return [recordsInWords(highWatermark - start), `${countInWords(start)} – ${countInWords(highWatermark)}`];
+  return [formatRecordCount(highWatermark - start), `${formatCount(start)} – ${formatCount(highWatermark)}`];
 }
 
-export function recordsInWords(count: number): string {
-  return `${countInWords(count)} record${count === 1 ? "" : "s"}`;
+export function formatRecordCount(count: number): string {
+  return `${formatCount(count)} record${count === 1 ? "" : "s"}`;
 }
 
 function sentenceOf(
@@ -73,19 +73,19 @@ function sentenceOf(
   if (trouble !== undefined) return `Partition ${partition}: ${trouble}`;
   const behind = end - highWatermark;
   return [
-    `Partition ${partition}: ${recordsInWords(highWatermark - start)}, from offset ${start} to high watermark ${highWatermark}.`,
-    ...copiesInWords(log),
-    ...(behind > 0 ? [`${recordsInWords(behind)} more, up to ${end}, are not fully replicated yet.`] : []),
-    ...cursors.map(({ group, offset, lag }) => `${group.groupId} is at ${offset}, ${countInWords(lag)} behind.`),
+    `Partition ${partition}: ${formatRecordCount(highWatermark - start)}, from offset ${start} to high watermark ${highWatermark}.`,
+    ...formatCopies(log),
+    ...(behind > 0 ? [`${formatRecordCount(behind)} more, up to ${end}, are not fully replicated yet.`] : []),
+    ...cursors.map(({ group, offset, lag }) => `${group.groupId} is at ${offset}, ${formatCount(lag)} behind.`),
   ].join(" ");
 }
 
-function copiesInWords({ start, highWatermark, stored }: PartitionLog): string[] {
+function formatCopies({ start, highWatermark, stored }: PartitionLog): string[] {
   if (stored === undefined) return [];
   const { localStart, end } = stored;
   return [
-    ...(localStart > start ? [`${recordsInWords(localStart - start)} are only in remote storage.`] : []),
-    `${recordsInWords(highWatermark - Math.max(start, end))} are not copied there yet.`,
+    ...(localStart > start ? [`${formatRecordCount(localStart - start)} are only in remote storage.`] : []),
+    `${formatRecordCount(highWatermark - Math.max(start, end))} are not copied there yet.`,
   ];
 }
 

@@ -1,8 +1,8 @@
 /** The time axis below the log: a histogram of records, and a handle that shows the offsets at a time. */
 import { useEffect, useRef, useState } from "react";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { arrivalsOf, offsetsNear } from "./history.ts";
-import { timeInWords } from "./time-in-words.ts";
+import { formatTime } from "./format-time.ts";
 import { useHistory } from "./use-history.ts";
 
 const steps = 2000;
@@ -24,13 +24,13 @@ interface TimeAxisProps {
 
 export function TimeAxis({ topic, partitions, hint, moment, setMoment, readFrom }: TimeAxisProps) {
   const history = useHistory(topic, partitions, moment === undefined);
-  const askExactly = useNewest(topic, setMoment);
+  const requestExactly = useNewest(topic, setMoment);
   const [oldest, newest] = [history[0]?.time, history.at(-1)?.time];
   if (oldest === undefined || newest === undefined) return null;
   const drag = (time: number): void => {
     const isNow = time >= newest;
     setMoment(isNow ? undefined : { time, offsets: offsetsNear(history, time) });
-    askExactly(isNow ? undefined : time);
+    requestExactly(isNow ? undefined : time);
   };
   return (
     <div className="time-axis">
@@ -39,7 +39,7 @@ export function TimeAxis({ topic, partitions, hint, moment, setMoment, readFrom 
         <input
           type="range"
           aria-label="Look at the log at an earlier time"
-          aria-valuetext={moment === undefined ? "now" : timeInWords(moment.time)}
+          aria-valuetext={moment === undefined ? "now" : formatTime(moment.time)}
           min={oldest}
           max={newest}
           step={Math.max(1, Math.floor((newest - oldest) / steps))}
@@ -48,14 +48,14 @@ export function TimeAxis({ topic, partitions, hint, moment, setMoment, readFrom 
         />
       </div>
       <div className="time-words">
-        <span className="quiet">{timeInWords(oldest)}</span>
+        <span className="quiet">{formatTime(oldest)}</span>
         {moment === undefined ? (
           <span className="quiet" aria-live="polite">
             {hint}
           </span>
         ) : (
           <span className="time-moment">
-            <strong>{timeInWords(moment.time)}</strong>
+            <strong>{formatTime(moment.time)}</strong>
             <button type="button" className="button" onClick={() => readFrom(moment.time)}>
               Read from here
             </button>
@@ -89,25 +89,25 @@ function Arrivals({ counts, share }: { readonly counts: readonly number[]; reado
 
 /** While the handle is dragged, only one request is in flight, and the next one is for the latest time. */
 function useNewest(topic: string, setMoment: (moment: Moment) => void): (time: number | undefined) => void {
-  const wanted = useRef<number>(undefined);
-  const [asked, setAsked] = useState<number>();
+  const requested = useRef<number>(undefined);
+  const [pendingTime, setPendingTime] = useState<number>();
   useEffect(() => {
-    if (asked === undefined) return;
+    if (pendingTime === undefined) return;
     let isOver = false;
     const settle = (): void => {
-      if (!isOver) setAsked(wanted.current === asked ? undefined : wanted.current);
+      if (!isOver) setPendingTime(requested.current === pendingTime ? undefined : requested.current);
     };
-    ask("offsetsAtTime", { topic, times: [asked] }).then(([found]) => {
-      if (!isOver && found !== undefined && wanted.current === asked)
-        setMoment({ time: asked, offsets: new Map(found.offsets.map(({ partition, offset }) => [partition, offset])) });
+    callApi("offsetsAtTime", { topic, times: [pendingTime] }).then(([found]) => {
+      if (!isOver && found !== undefined && requested.current === pendingTime)
+        setMoment({ time: pendingTime, offsets: new Map(found.offsets.map(({ partition, offset }) => [partition, offset])) });
       settle();
     }, settle);
     return () => {
       isOver = true;
     };
-  }, [asked, topic, setMoment]);
+  }, [pendingTime, topic, setMoment]);
   return (time) => {
-    wanted.current = time;
-    setAsked((current) => current ?? time);
+    requested.current = time;
+    setPendingTime((current) => current ?? time);
   };
 }

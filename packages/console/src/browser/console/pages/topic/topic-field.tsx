@@ -1,7 +1,7 @@
 /** A field for the name of an existing topic, with suggestions. */
 import { useQuery } from "@tanstack/react-query";
 import { useId } from "react";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { matcherOf } from "../../parts/list-view.ts";
 
 interface TopicFieldProps {
@@ -14,7 +14,7 @@ const suggestionsMax = 50;
 
 export function TopicField({ topic, change }: TopicFieldProps) {
   const listId = useId();
-  const { data: topics = [] } = useQuery({ queryKey: ["topics"], queryFn: () => ask("listTopics", {}) });
+  const { data: topics = [] } = useQuery({ queryKey: ["topics"], queryFn: () => callApi("listTopics", {}) });
   const isFound = matcherOf(topic);
   const suggested = topics.filter(({ name, isInternal }) => !isInternal && isFound(name)).slice(0, suggestionsMax);
   return (

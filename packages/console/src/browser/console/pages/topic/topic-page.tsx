@@ -5,7 +5,7 @@ import type { ShownRecord } from "../../../../server/records/shown-record.ts";
 import { useFeed } from "../../live.ts";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import { Heading } from "../../parts/heading.tsx";
-import { Trouble, Waiting } from "../../parts/notices.tsx";
+import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { TopicTable } from "../table/topic-table.tsx";
 import { recordText } from "./address.ts";
 import { CopyDialog } from "./copy-dialog.tsx";
@@ -61,8 +61,8 @@ export function TopicPage({ topic }: { readonly topic: string }) {
           </>
         )}
       </Heading>
-      {[error, trouble].map((each) => each !== undefined && <Trouble key={each.message} error={each} />)}
-      {log?.trouble !== undefined && <Trouble error={{ message: log.trouble }} />}
+      {[error, trouble].map((each) => each !== undefined && <ErrorNotice key={each.message} error={each} />)}
+      {log?.trouble !== undefined && <ErrorNotice error={{ message: log.trouble }} />}
       {log === undefined && error === undefined && <Waiting what="the log" />}
       {log !== undefined && (
         <>

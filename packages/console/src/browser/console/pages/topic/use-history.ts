@@ -1,7 +1,7 @@
 /** The history of a topic, loaded once for all parts of its page. */
 import { useQuery } from "@tanstack/react-query";
 import type { OffsetsAtTime } from "../../../../server/operations/offsets-at-time.ts";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { timesOf } from "./history.ts";
 
 /** The history is reloaded at this interval, so that its end stays close to now. */
@@ -14,10 +14,10 @@ export function useHistory(topic: string, partitions: number, isRefreshed = fals
     refetchInterval: isRefreshed && refreshMs,
     staleTime: refreshMs,
     queryFn: async ({ signal }) => {
-      const times = await ask("topicTimes", { topic }, signal);
+      const times = await callApi("topicTimes", { topic }, signal);
       // A topic without records has no history. JSON has no undefined, so the response is empty.
       if (!times) return none;
-      return ask("offsetsAtTime", { topic, times: timesOf(times.oldest, Date.now(), partitions) }, signal);
+      return callApi("offsetsAtTime", { topic, times: timesOf(times.oldest, Date.now(), partitions) }, signal);
     },
   });
   return data;

@@ -1,8 +1,8 @@
 /** The records of a topic as React state: what is loaded, and how the list moves. */
 import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from "react";
 import type { OffsetsAtTime } from "../../../../server/operations/offsets-at-time.ts";
-import { ask } from "../../api.ts";
-import { placeText } from "./address.ts";
+import { callApi } from "../../api.ts";
+import { formatLogPosition } from "./address.ts";
 import { positionsAt } from "./history.ts";
 import { type RecordRows, RecordsInView } from "./records-in-view.ts";
 import type { Bounds } from "./rows.ts";
@@ -30,15 +30,15 @@ export function useRecords({ topic, bounds, history, address, isLive }: RecordsO
   const view = useMemo(
     () =>
       new RecordsInView({
-        read: (from, direction, limit) => ask("readRecords", { topic, from: [...from], direction, limit }),
-        find: (partitions, place) => ask("findPositions", { topic, partitions: [...partitions], at: place }),
+        read: (from, direction, limit) => callApi("readRecords", { topic, from: [...from], direction, limit }),
+        find: (partitions, place) => callApi("findPositions", { topic, partitions: [...partitions], at: place }),
       }),
     [topic],
   );
   const rows = useSyncExternalStore(view.subscribe, view.rows);
   const [isAtBottom, setAtBottom] = useState(true);
   const partitions = [...bounds.keys()].join();
-  const place = placeText(address.at);
+  const place = formatLogPosition(address.at);
 
   useEffect(() => view.grow(bounds), [view, bounds]);
   // biome-ignore lint/correctness/useExhaustiveDependencies: the names of the place and the partitions say when they change

@@ -1,9 +1,9 @@
 /** A search as React state: the matches so far, what was searched, and what is left. */
 import { useCallback, useEffect, useRef, useState } from "react";
 import type { Position, ShownRecord } from "../../../../server/records/shown-record.ts";
-import { ask } from "../../api.ts";
-import { followWork } from "../../live.ts";
-import type { Place } from "./records-in-view.ts";
+import { callApi } from "../../api.ts";
+import { followJob } from "../../live.ts";
+import type { LogPosition } from "./records-in-view.ts";
 import type { Bounds } from "./rows.ts";
 import { queryInput, type Search } from "./search-query.ts";
 
@@ -22,7 +22,7 @@ interface SearchOptions {
   readonly topic: string;
   readonly search: Search;
   /** Only newer records are searched. */
-  readonly at: Place;
+  readonly at: LogPosition;
   readonly bounds: Bounds;
 }
 
@@ -56,7 +56,7 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
     const begin = (from: readonly Position[]): void => {
       if (isOver) return;
       const range = { topic, from: [...from], ...(part.until && { until: [...part.until] }) };
-      end.current = followWork(
+      end.current = followJob(
         "search",
         { ...range, ...queryInput(search) },
         (progress) => {
@@ -85,7 +85,11 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
 }
 
 /** The positions at which a search starts, and a file or a copy with it. A link to a record is no limit. */
-export async function startOf(topic: string, at: Place, partitions: readonly number[]): Promise<readonly Position[]> {
+export async function startOf(
+  topic: string,
+  at: LogPosition,
+  partitions: readonly number[],
+): Promise<readonly Position[]> {
   const from = typeof at === "object" && !("partition" in at) ? at : "start";
-  return ask("findPositions", { topic, partitions: [...partitions], at: from });
+  return callApi("findPositions", { topic, partitions: [...partitions], at: from });
 }

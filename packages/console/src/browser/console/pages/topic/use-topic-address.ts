@@ -1,24 +1,31 @@
 /** Reads the state of a topic's page from its URL, and writes it back. */
 import { useCallback, useMemo, useState } from "react";
 import { useSearchParams } from "../../parts/search-params.ts";
-import { type AddressParts, parsePartitions, parsePlace, parseRecord, placeText, type RecordPlace } from "./address.ts";
-import { entryFor, goBack, isUndoneByBack } from "./back-button.ts";
-import type { Place } from "./records-in-view.ts";
+import {
+  type AddressParts,
+  formatLogPosition,
+  parseLogPosition,
+  parsePartitions,
+  parseRecord,
+  type RecordLocation,
+} from "./address.ts";
+import { goBack, historyEntryFor, isUndoneByBack } from "./back-button.ts";
+import type { LogPosition } from "./records-in-view.ts";
 import { parseSearch, type Search } from "./search-query.ts";
 
 export interface TopicAddress {
   /** Where the list of messages starts. */
-  readonly at: Place;
+  readonly at: LogPosition;
   /** Counts navigations, including those to the same position. */
   readonly visits: number;
   /** As written in the URL; undefined for all partitions. */
   readonly filter: string | undefined;
   readonly partitions: ReadonlySet<number> | undefined;
-  readonly opened: RecordPlace | undefined;
+  readonly opened: RecordLocation | undefined;
   readonly search: Search | undefined;
   /** Whether the log is shown as a picture. */
   readonly isLogOpen: boolean;
-  readonly goTo: (place: Place) => void;
+  readonly goTo: (place: LogPosition) => void;
   /** Undefined and "" remove a parameter from the URL. */
   readonly change: (parts: AddressParts) => void;
 }
@@ -29,7 +36,7 @@ export function useTopicAddress(): TopicAddress {
   const opened = parseRecord(address.get("record"));
   const [text, where] = [address.get("find"), address.get("in")];
   // A link to a record shows the list around it until the user navigates elsewhere.
-  const [linked] = useState<Place>(opened ?? "end");
+  const [linked] = useState<LogPosition>(opened ?? "end");
   const change = useCallback<TopicAddress["change"]>(
     (parts) => {
       if (isUndoneByBack(parts)) return goBack();
@@ -38,19 +45,19 @@ export function useTopicAddress(): TopicAddress {
           if (value) next.set(name, value);
           else next.delete(name);
         }
-      }, entryFor(parts));
+      }, historyEntryFor(parts));
     },
     [changeAddress],
   );
   const goTo = useCallback(
-    (place: Place) => {
-      change({ at: placeText(place), find: undefined, in: undefined });
+    (place: LogPosition) => {
+      change({ at: formatLogPosition(place), find: undefined, in: undefined });
       setVisits((before) => before + 1);
     },
     [change],
   );
   return {
-    at: address.has("at") ? parsePlace(address.get("at")) : linked,
+    at: address.has("at") ? parseLogPosition(address.get("at")) : linked,
     visits,
     filter: address.get("partitions") ?? undefined,
     partitions: parsePartitions(address.get("partitions")),

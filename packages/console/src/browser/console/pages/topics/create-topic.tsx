@@ -1,7 +1,7 @@
 /** The form for a new topic. Empty fields use the brokers' defaults. */
 import { useState } from "react";
 import { useLocation } from "wouter";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { ChangeDialog } from "../../parts/change-dialog.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
 import { newTopic } from "./new-topic.ts";
@@ -22,7 +22,7 @@ export function CreateTopic({ done, close }: { readonly done: () => void; readon
       command={topic.command}
       action="Create"
       isReady={topic.problem === undefined}
-      change={() => ask("createTopic", topic.input)}
+      change={() => callApi("createTopic", topic.input)}
       done={() => {
         done();
         go(`/topics/${encodeURIComponent(form.name)}`);

@@ -3,7 +3,7 @@
  * create`.
  */
 import { settingValueOf } from "../../../look/amounts.ts";
-import type { Input } from "../../api.ts";
+import type { ApiInput } from "../../api.ts";
 
 interface Form {
   readonly name: string;
@@ -15,7 +15,7 @@ interface Form {
 }
 
 interface NewTopic {
-  readonly input: Input<"createTopic">;
+  readonly input: ApiInput<"createTopic">;
   readonly command: readonly string[];
   /** What is invalid, as a sentence. */
   readonly problem: string | undefined;

@@ -1,10 +1,10 @@
 /** Retention settings in words. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { retentionInWords } from "./retention.ts";
+import { formatRetention } from "./retention.ts";
 
 const of = (policy: string, ms: string, bytes: string) =>
-  retentionInWords({ "cleanup.policy": policy, "retention.ms": ms, "retention.bytes": bytes });
+  formatRetention({ "cleanup.policy": policy, "retention.ms": ms, "retention.bytes": bytes });
 
 test("the retention summary combines time, size and compaction", () => {
   assert.equal(of("delete", "604800000", "-1"), "7 days");
@@ -14,5 +14,5 @@ test("the retention summary combines time, size and compaction", () => {
   assert.equal(of("", "604800000", "-1"), "everything");
   assert.equal(of("compact", "604800000", "-1"), "compacted");
   assert.equal(of("compact,delete", "3600000", "-1"), "compacted, for 1 hour");
-  assert.equal(retentionInWords({}), "");
+  assert.equal(formatRetention({}), "");
 });

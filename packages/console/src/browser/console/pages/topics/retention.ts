@@ -1,5 +1,5 @@
 /** The retention of a topic, in words. */
-import { bytesInWords, durationInWords } from "../../../look/words.ts";
+import { formatBytes, formatDuration } from "../../../look/format.ts";
 
 export interface RetentionSettings {
   readonly "cleanup.policy"?: string;
@@ -8,7 +8,7 @@ export interface RetentionSettings {
 }
 
 /** For example `7 days or 1 GB a partition`, `the newest of each key`, `everything`; "" if the settings are unknown. */
-export function retentionInWords(settings: RetentionSettings): string {
+export function formatRetention(settings: RetentionSettings): string {
   const policies = settings["cleanup.policy"]?.split(",").map((policy) => policy.trim());
   if (policies === undefined) return "";
   const limits = policies.includes("delete") ? limitsOf(settings) : "";
@@ -21,8 +21,8 @@ function limitsOf(settings: RetentionSettings): string {
   const bytes = Number(settings["retention.bytes"] ?? -1);
   const limits = [
     // Kafka's largest number means unlimited, as -1 does.
-    ms < 0 || ms > Number.MAX_SAFE_INTEGER ? "" : durationInWords(ms),
-    bytes < 0 ? "" : `${bytesInWords(bytes)} a partition`,
+    ms < 0 || ms > Number.MAX_SAFE_INTEGER ? "" : formatDuration(ms),
+    bytes < 0 ? "" : `${formatBytes(bytes)} a partition`,
   ];
   return limits.filter(Boolean).join(" or ");
 }

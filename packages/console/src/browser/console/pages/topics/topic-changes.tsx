@@ -1,9 +1,9 @@
 /** The dialogs that confirm adding partitions to a topic, emptying it and deleting it. */
 import { useState } from "react";
-import { ask } from "../../api.ts";
+import { callApi } from "../../api.ts";
 import { ChangeDialog } from "../../parts/change-dialog.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
-import { TopicUse } from "./topic-use.tsx";
+import { TopicUsage } from "./topic-use.tsx";
 import "./topics.css";
 
 interface TopicDialogProps {
@@ -13,15 +13,15 @@ interface TopicDialogProps {
 }
 
 export function AddPartitions({ topic, now, done, close }: TopicDialogProps & { readonly now: number }) {
-  const [wanted, setWanted] = useState(String(now + 1));
-  const partitions = Number(wanted);
+  const [requested, setRequested] = useState(String(now + 1));
+  const partitions = Number(requested);
   return (
     <ChangeDialog
       title={`More partitions for ${topic}`}
-      command={["topics", "alter", topic, "--partitions", wanted]}
+      command={["topics", "alter", topic, "--partitions", requested]}
       action="Add partitions"
       isReady={Number.isInteger(partitions) && partitions > now}
-      change={() => ask("addPartitions", { topic, partitions })}
+      change={() => callApi("addPartitions", { topic, partitions })}
       done={done}
       close={close}
     >
@@ -32,8 +32,8 @@ export function AddPartitions({ topic, now, done, close }: TopicDialogProps & { 
         <input
           className="field"
           inputMode="numeric"
-          value={wanted}
-          onChange={({ target }) => setWanted(target.value)}
+          value={requested}
+          onChange={({ target }) => setRequested(target.value)}
         />
       </Labelled>
     </ChangeDialog>
@@ -51,7 +51,7 @@ export function EmptyTopic({ topic, partitions, done, close }: TopicDialogProps 
       title={`Empty ${topic}?`}
       command={["delete-records", ...places]}
       action="Delete all its records"
-      change={() => ask("emptyTopic", { topic })}
+      change={() => callApi("emptyTopic", { topic })}
       done={done}
       close={close}
     >
@@ -68,7 +68,7 @@ export function DeleteTopic({ topic, done, close }: TopicDialogProps) {
       title={`Delete ${topic}?`}
       command={["topics", "delete", topic]}
       action="Delete the topic"
-      change={() => ask("deleteTopic", { topic })}
+      change={() => callApi("deleteTopic", { topic })}
       done={done}
       close={close}
     >
@@ -85,7 +85,7 @@ function NamedDialog({ topic, children, ...props }: ChangeProps & { readonly top
   return (
     <ChangeDialog {...props} isDangerous isReady={typed === topic}>
       <p>{children}</p>
-      <TopicUse topic={topic} />
+      <TopicUsage topic={topic} />
       <Labelled title="Type the topic's name">
         <input
           className="field"

@@ -2,8 +2,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { Link, useLocation } from "wouter";
-import { countInWords } from "../../../look/words.ts";
-import { ask } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import { callApi } from "../../api.ts";
 import { useMayChange } from "../../parts/change-dialog.tsx";
 import { Heading } from "../../parts/heading.tsx";
 import { SettingsTable } from "../../parts/settings-table.tsx";
@@ -12,7 +12,7 @@ import { AddPartitions, DeleteTopic, EmptyTopic } from "./topic-changes.tsx";
 type Change = "partitions" | "empty" | "delete";
 
 export function TopicSettingsPage({ topic }: { readonly topic: string }) {
-  const { data, refetch } = useQuery({ queryKey: ["topics"], queryFn: () => ask("listTopics", {}) });
+  const { data, refetch } = useQuery({ queryKey: ["topics"], queryFn: () => callApi("listTopics", {}) });
   const [open, setOpen] = useState<Change>();
   const [, go] = useLocation();
   const mayChange = useMayChange();
@@ -21,7 +21,7 @@ export function TopicSettingsPage({ topic }: { readonly topic: string }) {
   const about =
     found === undefined
       ? "The settings of the topic."
-      : `The settings of the topic, which has ${countInWords(found.partitions)} partition${found.partitions === 1 ? "" : "s"}.`;
+      : `The settings of the topic, which has ${formatCount(found.partitions)} partition${found.partitions === 1 ? "" : "s"}.`;
   return (
     <>
       <Heading title={topic} about={about}>

@@ -1,20 +1,20 @@
 /** What deleting the records of a topic affects: how many there are, who reads them, and whether somebody writes. */
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
-import type { GroupsOnTopic } from "../../../../server/topic-log/topic-cursors.ts";
-import { bytesInWords, countInWords } from "../../../look/words.ts";
-import { ask } from "../../api.ts";
+import type { GroupsOnTopic } from "../../../../server/topic-log/topic-group-offsets.ts";
+import { formatBytes, formatCount } from "../../../look/format.ts";
+import { callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
 import { groupPath } from "../groups/group-words.tsx";
 
 const groupsMax = 8;
 
-export function TopicUse({ topic }: { readonly topic: string }) {
+export function TopicUsage({ topic }: { readonly topic: string }) {
   const { state, error } = useFeed("topicLog", { topic });
-  const { data: sizes } = useQuery({ queryKey: ["topic-sizes"], queryFn: () => ask("readTopicSizes", {}) });
+  const { data: sizes } = useQuery({ queryKey: ["topic-sizes"], queryFn: () => callApi("readTopicSizes", {}) });
   const { data: measured } = useQuery({
     queryKey: ["measured", topic],
-    queryFn: () => ask("measureTopics", { topics: [topic] }),
+    queryFn: () => callApi("measureTopics", { topics: [topic] }),
   });
   if (error !== undefined) return <p className="notice warning">The topic's consumers are unknown: {error.message}</p>;
   if (state === undefined) return <p className="quiet">Finding the topic's consumers …</p>;
@@ -26,14 +26,14 @@ export function TopicUse({ topic }: { readonly topic: string }) {
       <p>
         This deletes{" "}
         <strong>
-          {countInWords(records)} record{records === 1 ? "" : "s"}
+          {formatCount(records)} record{records === 1 ? "" : "s"}
         </strong>
-        {bytes !== undefined && <>, {bytesInWords(bytes)} on disk</>}.
+        {bytes !== undefined && <>, {formatBytes(bytes)} on disk</>}.
       </p>
       <Readers groups={state.groups} />
       {written > 0 && (
         <p className="notice warning">
-          It has active producers: {countInWords(written)} record{written === 1 ? "" : "s"} in the last minute.
+          It has active producers: {formatCount(written)} record{written === 1 ? "" : "s"} in the last minute.
         </p>
       )}
     </div>
@@ -46,23 +46,23 @@ function Readers({ groups: { groups, readers, isWhole, known, total } }: { reado
       <p>No group reads it.</p>
     ) : (
       <p className="quiet" role="status">
-        Finding its consumers: {countInWords(known)} of {countInWords(total)} groups …
+        Finding its consumers: {formatCount(known)} of {formatCount(total)} groups …
       </p>
     );
   return (
     <div className="notice warning">
       <p>
-        {readers === 1 ? "A group reads" : `${countInWords(readers)} groups read`} it{isWhole ? ":" : ", or more:"}
+        {readers === 1 ? "A group reads" : `${formatCount(readers)} groups read`} it{isWhole ? ":" : ", or more:"}
       </p>
       <ul>
         {groups.slice(0, groupsMax).map(({ groupId, state, lag }) => (
           <li key={groupId}>
             <Link href={groupPath(groupId)}>{groupId}</Link>{" "}
             {state === "Empty" || state === "Dead" ? "has no members now" : "active"}
-            {lag > 0 && `, ${countInWords(lag)} record${lag === 1 ? "" : "s"} behind`}
+            {lag > 0 && `, ${formatCount(lag)} record${lag === 1 ? "" : "s"} behind`}
           </li>
         ))}
-        {readers > groupsMax && <li>… and {countInWords(readers - groupsMax)} more</li>}
+        {readers > groupsMax && <li>… and {formatCount(readers - groupsMax)} more</li>}
       </ul>
     </div>
   );

@@ -2,8 +2,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { Link } from "wouter";
-import { bytesInWords, countInWords } from "../../../look/words.ts";
-import { type Answer, ask } from "../../api.ts";
+import { formatBytes, formatCount } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { useMayChange } from "../../parts/change-dialog.tsx";
 import { useConsole } from "../../parts/cluster-command.tsx";
 import { useDetails } from "../../parts/details.ts";
@@ -11,29 +11,29 @@ import { Find } from "../../parts/find.tsx";
 import { Heading } from "../../parts/heading.tsx";
 import { matcherOf, sortedBy, useListView } from "../../parts/list-view.ts";
 import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { Empty, Trouble, Waiting } from "../../parts/notices.tsx";
+import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { CreateTopic } from "./create-topic.tsx";
-import { retentionInWords } from "./retention.ts";
+import { formatRetention } from "./retention.ts";
 
-type Listed = Answer<"listTopics">[number];
-type Measured = Answer<"measureTopics">[number];
+type Listed = ApiResult<"listTopics">[number];
+type Measured = ApiResult<"measureTopics">[number];
 
 const refreshMs = 15_000;
 const byName = { by: "name", isDown: false };
 const noTopics: readonly Listed[] = [];
-const measure = (topics: string[], signal: AbortSignal) => ask("measureTopics", { topics }, signal);
+const measure = (topics: string[], signal: AbortSignal) => callApi("measureTopics", { topics }, signal);
 const nameOf = ({ name }: Listed): string => name;
 
 export function TopicsPage() {
   const { data, error, refetch } = useQuery({
     queryKey: ["topics"],
-    queryFn: () => ask("listTopics", {}),
+    queryFn: () => callApi("listTopics", {}),
     refetchInterval: refreshMs,
   });
   const { data: disks } = useQuery({
     queryKey: ["topic-sizes"],
-    queryFn: () => ask("readTopicSizes", {}),
+    queryFn: () => callApi("readTopicSizes", {}),
     refetchInterval: refreshMs,
   });
   const [search, changeSearch] = useSearchParams();
@@ -75,10 +75,10 @@ export function TopicsPage() {
         )}
       </Heading>
       {search.has("create") && <CreateTopic done={() => void refetch()} close={() => mark("create", false)} />}
-      {error !== null && <Trouble error={error} />}
+      {error !== null && <ErrorNotice error={error} />}
       {data === undefined && error === null && <Waiting what="the topics" />}
       {disks?.missing.map((message) => (
-        <Trouble key={message} error={{ message: `Some sizes are not known: ${message}` }} />
+        <ErrorNotice key={message} error={{ message: `Some sizes are not known: ${message}` }} />
       ))}
       {disks !== undefined && disks.absent.length > 0 && (
         <p className="notice warning" role="status">
@@ -118,7 +118,7 @@ export function TopicsPage() {
 
 interface Disks {
   readonly sizes: ReadonlyMap<string, number>;
-  /** Topics with copies on brokers that do not answer. */
+  /** Topics with copies on brokers that do not respond. */
   readonly partial: ReadonlySet<string>;
 }
 
@@ -135,7 +135,7 @@ function columnsWith({ sizes, partial }: Disks, details: ReadonlyMap<string, Mea
       width: "6rem",
       isAmount: true,
       sortName: "partitions",
-      cell: ({ partitions }) => countInWords(partitions),
+      cell: ({ partitions }) => formatCount(partitions),
     },
     { title: "Replicas", width: "5rem", isAmount: true, cell: ({ replicationFactor }) => replicationFactor },
     {
@@ -147,9 +147,9 @@ function columnsWith({ sizes, partial }: Disks, details: ReadonlyMap<string, Mea
         const bytes = sizes.get(name);
         if (bytes === undefined) return "";
         return (
-          <span title={`${countInWords(bytes)} bytes`}>
+          <span title={`${formatCount(bytes)} bytes`}>
             {partial.has(name) && "≥ "}
-            {bytesInWords(bytes)}
+            {formatBytes(bytes)}
           </span>
         );
       },
@@ -160,20 +160,20 @@ function columnsWith({ sizes, partial }: Disks, details: ReadonlyMap<string, Mea
       isAmount: true,
       cell: ({ name }) => {
         const count = details.get(name)?.recordsOfLastMinute;
-        return count === undefined ? "" : count === null ? "?" : count === 0 ? "–" : `+${countInWords(count)}`;
+        return count === undefined ? "" : count === null ? "?" : count === 0 ? "–" : `+${formatCount(count)}`;
       },
     },
     {
       title: "Keeps",
       width: "minmax(0, 2fr)",
-      cell: ({ name }) => retentionInWords(details.get(name)?.retention ?? {}),
+      cell: ({ name }) => formatRetention(details.get(name)?.retention ?? {}),
     },
     { title: "Health", width: "10rem", sortName: "health", cell: (topic) => <Health topic={topic} /> },
   ];
 }
 
 function Health({ topic: { withoutLeader, notInSync } }: { readonly topic: Listed }) {
-  if (withoutLeader > 0) return <span className="mark bad">{countInWords(withoutLeader)} without leader</span>;
-  if (notInSync > 0) return <span className="mark warn">{countInWords(notInSync)} not in sync</span>;
+  if (withoutLeader > 0) return <span className="mark bad">{formatCount(withoutLeader)} without leader</span>;
+  if (notInSync > 0) return <span className="mark warn">{formatCount(notInSync)} not in sync</span>;
   return <span className="mark good">All in sync</span>;
 }

@@ -10,11 +10,11 @@ const exact = new Intl.DateTimeFormat("en", { ...day, ...clock, fractionalSecond
 const exactWithYear = new Intl.DateTimeFormat("en", { year: "numeric", ...day, ...clock, fractionalSecondDigits: 3 });
 
 /** For example `Dec 20, 19:53:43`, with the year if it is not the current one. */
-export function timeInWords(time: number, now: number = Date.now()): string {
+export function formatTime(time: number, now: number = Date.now()): string {
   return format(time, now, short, withYear);
 }
 
-/** Like `timeInWords`, with milliseconds. */
+/** Like `formatTime`, with milliseconds. */
 export function exactTime(time: number, now: number = Date.now()): string {
   return format(time, now, exact, exactWithYear);
 }

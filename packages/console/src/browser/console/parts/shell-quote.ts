@@ -1,4 +1,4 @@
 /** Quotes the text for a shell if necessary. */
-export function shellWord(text: string): string {
+export function shellQuote(text: string): string {
   return /^[\w./:@%+=,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -4,9 +4,9 @@
  */
 import { batchesOf, endOfRecords } from "@samsa/client/internals";
 import { recordBatch, timestampType } from "@samsa/protocol/records";
-import type { Reading, RecordReader } from "./topic-reader.ts";
+import type { FetchResult, RecordReader } from "./topic-reader.ts";
 
-export interface OlderReadingsOptions {
+export interface BackwardReadOptions {
   readonly reader: Pick<RecordReader, "read">;
   readonly partition: number;
   /** The start of the first records, where reading ends. */
@@ -17,8 +17,8 @@ export interface OlderReadingsOptions {
   readonly bytesMax: number;
 }
 
-export interface OlderReading {
-  readonly reading: Reading | undefined;
+export interface BackwardRead {
+  readonly reading: FetchResult | undefined;
   /** The offsets that belong to this part of the range. */
   readonly from: number;
   readonly end: number;
@@ -39,7 +39,7 @@ const fetchBytesMin = 16 * 1024;
 /** The position of the timestamp in messages from before Kafka 0.11. */
 const messageTimestampAt = 18;
 
-export async function* olderReadings(options: OlderReadingsOptions): AsyncGenerator<OlderReading> {
+export async function* readBackwards(options: BackwardReadOptions): AsyncGenerator<BackwardRead> {
   const { reader, partition, from: start, end, bytesMax } = options;
   let length = firstRangeOffsets;
   let recordBytes = recordBytesGuess;
@@ -48,8 +48,8 @@ export async function* olderReadings(options: OlderReadingsOptions): AsyncGenera
     let time: number | undefined;
     let bytes = 0;
     for (let at = low; at < high; ) {
-      const wantedBytes = fetchBytesMin + Math.ceil((high - at) * recordBytes);
-      const reading = await reader.read(partition, at, Math.min(wantedBytes, bytesMax));
+      const requestedBytes = fetchBytesMin + Math.ceil((high - at) * recordBytes);
+      const reading = await reader.read(partition, at, Math.min(requestedBytes, bytesMax));
       const first = bytes === 0 && reading !== undefined ? beginningOf(reading.bytes) : undefined;
       if (first !== undefined) {
         // The first batch is here as a whole, so the range begins with it.

@@ -1,10 +1,10 @@
 /** Serializes the actions of a chapter, because a user may click faster than a cluster works. */
-import type { Play } from "./chapter.ts";
+import type { ChapterScenario } from "./chapter.ts";
 
-type Actions = Play<unknown>["actions"];
+type Actions = ChapterScenario<unknown>["actions"];
 
 /** Each action starts when the previous one has settled. */
-export function inTurn(actions: Actions): Actions {
+export function serializeActions(actions: Actions): Actions {
   let last: Promise<void> = Promise.resolve();
   const waiting = (work: Actions[string]) => (argument: string) => {
     const begun = last.then(() => work(argument));

@@ -3,7 +3,7 @@ import { type Admin, KafkaError } from "@samsa/client";
 import type { Cluster, Deadline } from "@samsa/client/internals";
 import { earliestLocal, type LedPartition, latestTiered, listOffsets } from "./list-offsets.ts";
 
-export interface StoredEnds {
+export interface TieredOffsets {
   /** The first offset on the broker that leads the partition. */
   readonly localStart: number;
   /** The offset after the last copied record; 0 if there is none. */
@@ -18,19 +18,19 @@ export async function isTiered(admin: Admin, topic: string): Promise<boolean> {
   return described?.configs?.some(({ value }) => value === "true") === true;
 }
 
-/** Omits partitions whose leader does not answer. */
-export async function storedEnds(
+/** Omits partitions whose leader does not respond. */
+export async function tieredOffsets(
   cluster: Cluster,
   topic: string,
   partitions: readonly LedPartition[],
   deadline: Deadline,
-): Promise<ReadonlyMap<number, StoredEnds>> {
+): Promise<ReadonlyMap<number, TieredOffsets>> {
   const led = partitions.filter(({ leader }) => leader >= 0);
   const [starts, ends] = await Promise.all([
     listOffsets(cluster, led, { topic, timestamp: earliestLocal }, deadline),
     listOffsets(cluster, led, { topic, timestamp: latestTiered }, deadline),
   ]);
-  const found = new Map<number, StoredEnds>();
+  const found = new Map<number, TieredOffsets>();
   for (const { partition } of led) {
     const [start, last] = [starts.get(partition), ends.get(partition)];
     if (start === undefined || last === undefined || KafkaError.is(start) || KafkaError.is(last)) continue;

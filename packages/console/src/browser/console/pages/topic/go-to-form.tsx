@@ -1,25 +1,25 @@
 /** Chooses where the list of messages starts: at an end of the log, a time or an offset. */
 import { useState } from "react";
-import { parsePlace, placeText } from "./address.ts";
-import type { Place } from "./records-in-view.ts";
+import { parseLogPosition, formatLogPosition } from "./address.ts";
+import type { LogPosition } from "./records-in-view.ts";
 
-interface PlaceFormProps {
-  readonly at: Place;
+interface GoToFormProps {
+  readonly at: LogPosition;
   /** A search goes back to the place, from the newest message on. */
   readonly isSearch: boolean;
-  readonly goTo: (place: Place) => void;
+  readonly goTo: (place: LogPosition) => void;
 }
 
 type Kind = "start" | "end" | "record" | "time" | "offset";
 
-export function PlaceForm({ at, isSearch, goTo }: PlaceFormProps) {
+export function GoToForm({ at, isSearch, goTo }: GoToFormProps) {
   const known = isSearch && (typeof at === "string" || "partition" in at) ? "end" : at;
   const [kind, setKind] = useState<Kind>(kindOf(known));
   const [text, setText] = useState(textOf(known));
-  const [shown, setShown] = useState(placeText(known));
+  const [shown, setShown] = useState(formatLogPosition(known));
   // The list went elsewhere. The fields keep their focus.
-  if (placeText(known) !== shown) {
-    setShown(placeText(known));
+  if (formatLogPosition(known) !== shown) {
+    setShown(formatLogPosition(known));
     const isTyped = kind === "offset" && kindOf(known) === "record";
     setKind(isTyped ? kind : kindOf(known));
     setText(textOf(known));
@@ -30,7 +30,7 @@ export function PlaceForm({ at, isSearch, goTo }: PlaceFormProps) {
     else if (chosen === "offset") setText("");
     else if (chosen !== "record") goTo(chosen);
   };
-  const place = kind === "time" ? placeAtTime(text) : kind === "offset" ? placeAtOffset(text) : undefined;
+  const place = kind === "time" ? positionAtTime(text) : kind === "offset" ? positionAtOffset(text) : undefined;
   return (
     <form
       className="place-form"
@@ -86,13 +86,13 @@ export function PlaceForm({ at, isSearch, goTo }: PlaceFormProps) {
   );
 }
 
-function textOf(at: Place): string {
+function textOf(at: LogPosition): string {
   if (typeof at === "string") return "";
   if ("time" in at) return localTime(at.time);
-  return "partition" in at ? placeText(at) : String(at.offset);
+  return "partition" in at ? formatLogPosition(at) : String(at.offset);
 }
 
-function kindOf(at: Place): Kind {
+function kindOf(at: LogPosition): Kind {
   if (typeof at === "string") return at;
   if ("time" in at) return "time";
   return "partition" in at ? "record" : "offset";
@@ -104,14 +104,14 @@ function localTime(time: number): string {
   return new Date(time - offsetMs).toISOString().slice(0, 19);
 }
 
-function placeAtTime(text: string): Place | undefined {
+function positionAtTime(text: string): LogPosition | undefined {
   const time = new Date(text).getTime();
   return Number.isNaN(time) ? undefined : { time };
 }
 
 /** Parses `5,991`, or `3:5991` for an offset of partition 3. */
-function placeAtOffset(text: string): Place | undefined {
-  const place = parsePlace(text.trim());
+function positionAtOffset(text: string): LogPosition | undefined {
+  const place = parseLogPosition(text.trim());
   if (typeof place === "object" && "partition" in place) return place;
   const digits = text.replaceAll(/[\s,.']/gu, "");
   return /^\d{1,16}$/u.test(digits) ? { offset: Number(digits) } : undefined;

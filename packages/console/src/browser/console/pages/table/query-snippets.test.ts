@@ -1,14 +1,16 @@
 /** The lines for other programs: the address, the login, and names that need quotes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { linesFor } from "./table-lines.ts";
+import { querySnippets } from "./query-snippets.ts";
 
 const address = "http://localhost:8181";
 
 test("without a login, the query snippets name the catalog and the table", () => {
-  const [duckdb = "", pandas = "", spark = ""] = linesFor({ address, table: "shop.orders-eu", userName: null }).map(
-    ({ text }) => text,
-  );
+  const [duckdb = "", pandas = "", spark = ""] = querySnippets({
+    address,
+    table: "shop.orders-eu",
+    userName: null,
+  }).map(({ text }) => text);
   assert.match(duckdb, /ENDPOINT 'http:\/\/localhost:8181', AUTHORIZATION_TYPE 'none'/);
   assert.match(duckdb, /FROM samsa\.kafka\."shop\.orders-eu"/);
   assert.match(pandas, /uri="http:\/\/localhost:8181"\)/);
@@ -18,7 +20,7 @@ test("without a login, the query snippets name the catalog and the table", () =>
 });
 
 test("a user name is escaped in the SQL, Python and shell snippets", () => {
-  const [duckdb = "", pandas = "", spark = ""] = linesFor({ address, table: "orders", userName: `o'n"il` }).map(
+  const [duckdb = "", pandas = "", spark = ""] = querySnippets({ address, table: "orders", userName: `o'n"il` }).map(
     ({ text }) => text,
   );
   assert.match(duckdb, /CLIENT_ID 'o''n"il', CLIENT_SECRET 'PASSWORD', OAUTH2_SERVER_URI '.*\/v1\/oauth\/tokens'/);

@@ -1,7 +1,7 @@
 /** What DuckDB, pandas and Spark need to read a table. */
-import { shellWord } from "../../parts/shell-word.ts";
+import { shellQuote } from "../../parts/shell-quote.ts";
 
-export interface TablePlace {
+export interface TableLocation {
   /** The URL of the catalog. */
   readonly address: string;
   readonly table: string;
@@ -9,7 +9,7 @@ export interface TablePlace {
   readonly userName: string | null;
 }
 
-export interface LinesForEngine {
+export interface QuerySnippet {
   readonly engine: string;
   readonly text: string;
 }
@@ -18,7 +18,7 @@ export interface LinesForEngine {
 const password = "PASSWORD";
 const rowsMax = 10;
 
-export function linesFor(place: TablePlace): readonly LinesForEngine[] {
+export function querySnippets(place: TableLocation): readonly QuerySnippet[] {
   return [
     { engine: "DuckDB", text: forDuckdb(place) },
     { engine: "pandas", text: forPandas(place) },
@@ -26,7 +26,7 @@ export function linesFor(place: TablePlace): readonly LinesForEngine[] {
   ];
 }
 
-function forDuckdb({ address, table, userName }: TablePlace): string {
+function forDuckdb({ address, table, userName }: TableLocation): string {
   const access =
     userName === null
       ? "AUTHORIZATION_TYPE 'none'"
@@ -40,14 +40,14 @@ function sqlText(text: string): string {
 }
 
 /** JSON is valid as a text in Python. */
-function forPandas({ address, table, userName }: TablePlace): string {
+function forPandas({ address, table, userName }: TableLocation): string {
   const credential = userName === null ? "" : `, credential=${JSON.stringify(`${userName}:${password}`)}`;
   return `from pyiceberg.catalog import load_catalog
 catalog = load_catalog("samsa", type="rest", uri="${address}"${credential})
 catalog.load_table(("kafka", "${table}")).scan(limit=${rowsMax}).to_pandas()`;
 }
 
-function forSpark({ address, table, userName }: TablePlace): string {
+function forSpark({ address, table, userName }: TableLocation): string {
   const settings = {
     "": "org.apache.iceberg.spark.SparkCatalog",
     ".type": "rest",
@@ -55,7 +55,7 @@ function forSpark({ address, table, userName }: TablePlace): string {
     ...(userName === null ? {} : { ".credential": `${userName}:${password}` }),
   };
   const options = Object.entries(settings).map(
-    ([key, value]) => `--conf ${shellWord(`spark.sql.catalog.samsa${key}=${value}`)}`,
+    ([key, value]) => `--conf ${shellQuote(`spark.sql.catalog.samsa${key}=${value}`)}`,
   );
   return ["spark-sql", ...options, `-e 'SELECT * FROM samsa.kafka.\`${table}\` LIMIT ${rowsMax}'`].join(" \\\n  ");
 }

@@ -4,7 +4,7 @@
  */
 import { FetchedRecords } from "@samsa/client/internals";
 import { buildControlBatch, buildRecordBatch, type Compression } from "@samsa/protocol/records";
-import type { PartitionBounds, Reading, RecordReader } from "../records/topic-reader.ts";
+import type { FetchResult, PartitionBounds, RecordReader } from "../records/topic-reader.ts";
 
 /** The events of a partition, in order. */
 export type LogStep =
@@ -18,7 +18,7 @@ export type LogStep =
     }
   | { readonly ends: number; readonly isCommitted: boolean };
 
-export interface ModelRecord {
+export interface FakeRecord {
   readonly partition: number;
   readonly offset: number;
   readonly timestamp: number;
@@ -37,13 +37,13 @@ interface Transaction {
   isCommitted: boolean;
 }
 
-export class ModelPartition {
+export class FakePartition {
   readonly partition: number;
   start = 0;
   /** The end of what has been appended so far. The rest of the log is appended later. */
   highWatermark = 0;
   readonly #batches: StoredBatch[] = [];
-  readonly #records: (ModelRecord & { readonly transaction: Transaction | undefined })[] = [];
+  readonly #records: (FakeRecord & { readonly transaction: Transaction | undefined })[] = [];
   readonly #transactions: Transaction[] = [];
   /** The end offset of each step. */
   readonly #ends: number[] = [];
@@ -117,7 +117,7 @@ export class ModelPartition {
   }
 
   /** The records that a `read_committed` consumer reads. */
-  get readable(): ModelRecord[] {
+  get readable(): FakeRecord[] {
     const { start, end } = this;
     return this.#records
       .filter(({ offset, transaction }) => offset >= start && offset < end && transaction?.isCommitted !== false)
@@ -125,7 +125,7 @@ export class ModelPartition {
   }
 
   /** Returns at most `bytesMax` bytes, but always the whole first batch. The last batch may be truncated. */
-  fetch(offset: number, bytesMax: number): Reading | undefined {
+  fetch(offset: number, bytesMax: number): FetchResult | undefined {
     if (offset > this.highWatermark) return undefined;
     const from = Math.max(this.start, offset);
     const { end } = this;
@@ -142,12 +142,12 @@ export class ModelPartition {
 }
 
 /** Reads the model in small fetches. With `isGrowing`, each read appends something. */
-export class ModelReader implements RecordReader {
-  readonly #partitions: readonly ModelPartition[];
+export class FakeReader implements RecordReader {
+  readonly #partitions: readonly FakePartition[];
   readonly #bytesMax: number;
   readonly #isGrowing: boolean;
 
-  constructor(partitions: readonly ModelPartition[], bytesMax: number, isGrowing: boolean) {
+  constructor(partitions: readonly FakePartition[], bytesMax: number, isGrowing: boolean) {
     this.#partitions = partitions;
     this.#bytesMax = bytesMax;
     this.#isGrowing = isGrowing;
@@ -162,7 +162,7 @@ export class ModelReader implements RecordReader {
     );
   }
 
-  async read(partition: number, offset: number): Promise<Reading | undefined> {
+  async read(partition: number, offset: number): Promise<FetchResult | undefined> {
     const model = this.#partitions[partition];
     if (this.#isGrowing) model?.grow(1);
     return model?.fetch(offset, this.#bytesMax);

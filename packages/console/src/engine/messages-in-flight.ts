@@ -2,7 +2,7 @@
 import { clientPort, controllerPort } from "@samsa/broker/simulated";
 import type { ConnectionDirection, NetworkObserver, PipeItem } from "@samsa/env/simulated";
 import { apis } from "@samsa/protocol";
-import { carriedValues } from "./carried-values.ts";
+import { recordValuesInFrame } from "./carried-values.ts";
 import type { ShownMessage } from "./frame.ts";
 import { kafkaName } from "./kafka-name.ts";
 
@@ -15,7 +15,7 @@ interface Asked {
 
 type Content = Pick<ShownMessage, "id" | "from" | "to" | "api" | "isRequest" | "values">;
 
-export class MessagesUnderWay implements NetworkObserver {
+export class MessagesInFlight implements NetworkObserver {
   readonly #nowMs: () => number;
   /** The incomplete frame of each direction of a connection. */
   readonly #begun = new Map<string, Buffer>();
@@ -76,7 +76,7 @@ export class MessagesUnderWay implements NetworkObserver {
     const asked = isRequest ? this.#request(frame, way) : this.#response(frame, way);
     if (asked === undefined) return undefined;
     const isOfClients = way.toPort === clientPort || way.fromPort === clientPort;
-    const values = isOfClients ? carriedValues(frame, { ...asked, isRequest }) : [];
+    const values = isOfClients ? recordValuesInFrame(frame, { ...asked, isRequest }) : [];
     return { id: ++this.#count, from: way.from, to: way.to, api: asked.api, isRequest, values };
   }
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { jsonMistake } from "./json-mistake.ts";
+import { findJsonError } from "./json-error.ts";
 
 test("a JSON syntax error is reported with its position and reason", () => {
   for (const [text, place, reason] of [
@@ -16,9 +16,9 @@ test("a JSON syntax error is reported with its position and reason", () => {
     ['{"a" 1}', "1:6", /colon/],
     ["[1, 2}", "1:6", /closing bracket/],
   ] as const) {
-    const mistake = jsonMistake(text);
-    assert.equal(`${mistake?.line}:${mistake?.column}`, place, text);
-    assert.match(mistake?.message ?? "", reason, text);
+    const validationError = findJsonError(text);
+    assert.equal(`${validationError?.line}:${validationError?.column}`, place, text);
+    assert.match(validationError?.message ?? "", reason, text);
   }
 });
 
@@ -37,10 +37,10 @@ test("a JSON syntax error is reported exactly when JSON.parse rejects the text",
   });
   fc.assert(
     fc.property(fc.json(), fc.nat(30), fc.nat(3), signs, (json, at, removed, added) => {
-      assert.equal(jsonMistake(json), undefined);
+      assert.equal(findJsonError(json), undefined);
       const changed = json.slice(0, at) + added + json.slice(at + removed);
-      assert.equal(jsonMistake(changed) === undefined, isJson(changed), changed);
-      assert.equal(jsonMistake(added) === undefined, isJson(added), added);
+      assert.equal(findJsonError(changed) === undefined, isJson(changed), changed);
+      assert.equal(findJsonError(added) === undefined, isJson(added), added);
     }),
     { numRuns: 2000 },
   );

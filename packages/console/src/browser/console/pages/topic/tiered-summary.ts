@@ -1,16 +1,16 @@
 /** Says where the records of a tiered topic are, with sizes and times if they are known. */
 import type { PartitionLog } from "../../../../server/live/topic-log.ts";
-import { bytesInWords, durationInWords } from "../../../look/words.ts";
-import { recordsInWords } from "./shown-logs.ts";
+import { formatBytes, formatDuration } from "../../../look/format.ts";
+import { formatRecordCount } from "./shown-logs.ts";
 
-interface Places {
+interface TieredSummary {
   readonly local: string;
   readonly stored: string;
   readonly lag: string;
 }
 
 /** Returns undefined unless the topic uses remote storage. Sizes and times are left out if they are not known. */
-export function placesOf(partitions: readonly PartitionLog[], nowMs = Date.now()): Places | undefined {
+export function tieredSummaryOf(partitions: readonly PartitionLog[], nowMs = Date.now()): TieredSummary | undefined {
   const tiered = partitions.flatMap(({ stored, ...log }) => (stored === undefined ? [] : [{ ...log, stored }]));
   if (tiered.length === 0) return undefined;
   const sum = (of: (log: (typeof tiered)[number]) => number): number =>
@@ -25,16 +25,19 @@ export function placesOf(partitions: readonly PartitionLog[], nowMs = Date.now()
   const uncopied = sum(({ start, highWatermark, stored }) => highWatermark - Math.max(start, stored.end));
   const upTo = newest < 0 ? [] : [`up to ${new Date(newest).toLocaleString()}`];
   return {
-    local: listed(recordsInWords(sum(({ highWatermark, stored }) => highWatermark - stored.localStart)), localBytes),
-    stored: [listed(recordsInWords(sum(({ start, stored }) => stored.end - start)), storedBytes), ...upTo].join(", "),
-    lag: uncopied === 0 ? "Everything is copied" : `Not copied yet: ${recordsInWords(uncopied)}${since(newest, nowMs)}`,
+    local: listed(formatRecordCount(sum(({ highWatermark, stored }) => highWatermark - stored.localStart)), localBytes),
+    stored: [listed(formatRecordCount(sum(({ start, stored }) => stored.end - start)), storedBytes), ...upTo].join(
+      ", ",
+    ),
+    lag:
+      uncopied === 0 ? "Everything is copied" : `Not copied yet: ${formatRecordCount(uncopied)}${since(newest, nowMs)}`,
   };
 }
 
 function listed(records: string, bytes: number | undefined): string {
-  return bytes === undefined ? records : `${records}, ${bytesInWords(bytes)}`;
+  return bytes === undefined ? records : `${records}, ${formatBytes(bytes)}`;
 }
 
 function since(newest: number, nowMs: number): string {
-  return newest < 0 ? "" : `, from the last ${durationInWords(Math.max(0, nowMs - newest))}`;
+  return newest < 0 ? "" : `, from the last ${formatDuration(Math.max(0, nowMs - newest))}`;
 }

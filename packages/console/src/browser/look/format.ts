@@ -2,7 +2,7 @@
 const units = ["bytes", "KB", "MB", "GB", "TB", "PB"] as const;
 
 /** `1.5 MB`; a kilobyte has 1,024 bytes, as in Kafka's settings. */
-export function bytesInWords(bytes: number): string {
+export function formatBytes(bytes: number): string {
   if (bytes === 1) return "1 byte";
   let amount = bytes;
   let unit = 0;
@@ -10,7 +10,7 @@ export function bytesInWords(bytes: number): string {
     amount /= 1024;
     unit++;
   }
-  return `${unit === 0 ? countInWords(amount) : roundTo(amount)} ${units[unit]}`;
+  return `${unit === 0 ? formatCount(amount) : roundTo(amount)} ${units[unit]}`;
 }
 
 const spans = [
@@ -21,7 +21,7 @@ const spans = [
 ] as const;
 
 /** For example `7 days`, `3 minutes`, `40 ms`: the largest unit of which there is at least one. */
-export function durationInWords(ms: number): string {
+export function formatDuration(ms: number): string {
   const span = spans.find((each) => Math.abs(ms) >= each.ms);
   if (span === undefined) return `${Math.round(ms)} ms`;
   const amount = roundTo(ms / span.ms);
@@ -29,7 +29,7 @@ export function durationInWords(ms: number): string {
 }
 
 /** For example `1,234,567`, independent of the browser's locale. */
-export function countInWords(count: number): string {
+export function formatCount(count: number): string {
   return count.toLocaleString("en");
 }
 

@@ -5,7 +5,7 @@
 import type { Admin, TopicPartition } from "@samsa/client";
 import type { Clock } from "@samsa/env";
 
-const askedAtOnceMax = 50;
+const concurrentRequestsMax = 50;
 
 interface Behind extends TopicPartition {
   readonly offset: number | null;
@@ -19,7 +19,7 @@ interface Known {
 
 const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
-export class WaitingSince {
+export class RecordAges {
   readonly #admin: Admin;
   readonly #clock: Clock;
   readonly #known = new Map<string, Known>();
@@ -36,11 +36,11 @@ export class WaitingSince {
         ? [{ topic, partition, offset, lag }]
         : [],
     );
-    const asked = unknown.toSorted((a, b) => b.lag - a.lag).slice(0, askedAtOnceMax);
-    const answers = await this.#admin.groups.waitingMs(asked);
+    const requested = unknown.toSorted((a, b) => b.lag - a.lag).slice(0, concurrentRequestsMax);
+    const responses = await this.#admin.groups.waitingMs(requested);
     const nowMs = this.#clock.nowMs();
-    for (const [index, { waitingMs }] of answers.entries()) {
-      const about = asked[index];
+    for (const [index, { waitingMs }] of responses.entries()) {
+      const about = requested[index];
       if (about !== undefined && waitingMs !== undefined)
         this.#known.set(nameOf(about), { offset: about.offset, sinceMs: nowMs - waitingMs });
     }

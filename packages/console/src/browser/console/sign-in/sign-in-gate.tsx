@@ -1,21 +1,21 @@
 /** Shows the login page, or the console once the user has signed in. */
 import { useQuery } from "@tanstack/react-query";
-import { askVisitor } from "../api.ts";
+import { fetchCurrentUser } from "../api.ts";
 import { App } from "../app.tsx";
 import { SignInPage } from "./sign-in-page.tsx";
 
-export const visitorKey = ["visitor"];
+export const currentUserKey = ["visitor"];
 /** An open page keeps its session alive, and notices when it has expired. */
 const refreshMs = 60_000;
 
-export function Door() {
-  const { data: visitor, isPending } = useQuery({
-    queryKey: visitorKey,
-    queryFn: askVisitor,
+export function SignInGate() {
+  const { data: user, isPending } = useQuery({
+    queryKey: currentUserKey,
+    queryFn: fetchCurrentUser,
     refetchInterval: ({ state }) => (state.data?.signsIn === true ? refreshMs : false),
   });
   if (isPending) return null;
-  if (visitor?.signsIn === true && visitor.name === null)
-    return <SignInPage refusal={visitor.refusal} clusters={visitor.clusters} />;
-  return <App userName={visitor?.name ?? null} clusters={visitor?.clusters ?? null} />;
+  if (user?.signsIn === true && user.name === null)
+    return <SignInPage refusal={user.refusal} clusters={user.clusters} />;
+  return <App userName={user?.name ?? null} clusters={user?.clusters ?? null} />;
 }

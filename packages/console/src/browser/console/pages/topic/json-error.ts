@@ -1,6 +1,6 @@
 /** Finds the first mistake in JSON. `JSON.parse` says where it is in some browsers only. */
 
-export interface JsonMistake {
+export interface JsonSyntaxError {
   readonly message: string;
   readonly at: number;
   /** From 1. */
@@ -15,7 +15,7 @@ const word =
   /"(?:[^"\\\p{Cc}]|\\(?:["\\/bfnrt]|u[\da-fA-F]{4}))*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.])|(?:true|false|null)(?!\w)|[{}[\]:,]/uy;
 const space = /[ \t\r\n]*/uy;
 
-const expectedInWords: Readonly<Record<Expected, string>> = {
+const formatExpected: Readonly<Record<Expected, string>> = {
   value: "a value is expected here",
   "first value": "a value or “]” is expected here",
   name: "a name in double quotes is expected here",
@@ -26,7 +26,7 @@ const expectedInWords: Readonly<Record<Expected, string>> = {
 };
 
 /** Returns undefined if the text is valid JSON. */
-export function jsonMistake(text: string): JsonMistake | undefined {
+export function findJsonError(text: string): JsonSyntaxError | undefined {
   const open: ("{" | "[")[] = [];
   let expected: Expected = "value";
   const afterValue = (): Expected => (open.length === 0 ? "end" : "next");
@@ -34,7 +34,7 @@ export function jsonMistake(text: string): JsonMistake | undefined {
     space.lastIndex = at;
     space.test(text);
     at = space.lastIndex;
-    if (at === text.length) return expected === "end" ? undefined : mistakeAt(text, at, expectedInWords[expected]);
+    if (at === text.length) return expected === "end" ? undefined : mistakeAt(text, at, formatExpected[expected]);
     word.lastIndex = at;
     const [found = ""] = word.exec(text) ?? [];
     const next: ReturnType<typeof after> = found === "" ? undefined : after(found, expected, open);
@@ -68,10 +68,10 @@ function after(found: string, expected: Expected, open: ("{" | "[")[]): Expected
 function reasonAt(text: string, at: number, found: string, expected: Expected): string {
   if (found === "" && text[at] === '"' && expected !== "next" && expected !== "end")
     return "this text has no closing quote, or a character that needs a backslash";
-  return expectedInWords[expected];
+  return formatExpected[expected];
 }
 
-function mistakeAt(text: string, at: number, message: string): JsonMistake {
+function mistakeAt(text: string, at: number, message: string): JsonSyntaxError {
   const lines = text.slice(0, at).split("\n");
   return { message, at, line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
 }

@@ -1,14 +1,14 @@
 /** The question whether a user may do something, with the ACL that decides. The question is part of the URL. */
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { type Answer, ask, type Input } from "../../api.ts";
+import { type ApiResult, callApi, type ApiInput } from "../../api.ts";
 import { ClusterCommand } from "../../parts/cluster-command.tsx";
 import { Labelled } from "../../parts/labelled.tsx";
-import { Trouble } from "../../parts/notices.tsx";
+import { ErrorNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { emptyForm, type RuleForm } from "./new-rules.ts";
 import {
-  aclInWords,
-  actionInWords,
+  formatAcl,
+  formatAction,
   clusterName,
   type Operation,
   operationArgument,
@@ -19,8 +19,8 @@ import {
   userOf,
 } from "./rule-words.ts";
 
-type Asked = Input<"explainAccess">;
-type Explained = Answer<"explainAccess">;
+type AccessRequest = ApiInput<"explainAccess">;
+type Explained = ApiResult<"explainAccess">;
 
 interface QuestionProps {
   /** Opens the form that allows it; undefined if the console may only read. */
@@ -28,23 +28,23 @@ interface QuestionProps {
 }
 
 /** A permission for all operations is one for each of them. */
-const operationsAsked = operations.filter((each): each is Operation => each !== "ALL");
+const checkedOperations = operations.filter((each): each is Operation => each !== "ALL");
 
 const has = <Key extends string>(object: Readonly<Record<Key, string>>, key: string): key is Key =>
   Object.hasOwn(object, key);
 
-export function Question({ allow }: QuestionProps) {
+export function PermissionCheck({ allow }: QuestionProps) {
   const [search, changeSearch] = useSearchParams();
-  const textOf = (name: string, usual = ""): string => search.get(name) ?? usual;
+  const textOf = (name: string, defaultValue = ""): string => search.get(name) ?? defaultValue;
   const [user, does, on, name] = [textOf("user"), textOf("does", "READ"), textOf("on", "TOPIC"), textOf("name")];
-  const operation = operationsAsked.find((each) => each === does) ?? "READ";
+  const operation = checkedOperations.find((each) => each === does) ?? "READ";
   const resourceType: ResourceType = has(resourceTypes, on) ? on : "TOPIC";
   const resourceName = resourceType === "CLUSTER" ? clusterName : name.trim();
-  const asked: Asked = { principal: principalOf(user), operation, resourceType, resourceName };
+  const requested: AccessRequest = { principal: principalOf(user), operation, resourceType, resourceName };
   const isWhole = user.trim() !== "" && resourceName !== "";
   const { data, error } = useQuery({
-    queryKey: ["access", asked],
-    queryFn: ({ signal }) => ask("explainAccess", asked, signal),
+    queryKey: ["access", requested],
+    queryFn: ({ signal }) => callApi("explainAccess", requested, signal),
     enabled: isWhole,
     placeholderData: keepPreviousData,
   });
@@ -62,7 +62,7 @@ export function Question({ allow }: QuestionProps) {
         </Labelled>
         <Labelled title="Operation">
           <select {...field("does")} value={operation}>
-            {operationsAsked.map((each) => (
+            {checkedOperations.map((each) => (
               <option key={each} value={each}>
                 {operationArgument(each)}
               </option>
@@ -84,31 +84,31 @@ export function Question({ allow }: QuestionProps) {
           </Labelled>
         )}
       </div>
-      {isWhole && error !== null && <Trouble error={error} />}
+      {isWhole && error !== null && <ErrorNotice error={error} />}
       {isWhole && data !== undefined && (
-        <Decision asked={asked} explained={data} allow={allow && (() => allow(formFor(asked)))} />
+        <Decision requested={requested} explained={data} allow={allow && (() => allow(formFor(requested)))} />
       )}
     </section>
   );
 }
 
 /** Consuming and producing take more than one ACL. */
-function formFor({ principal, operation, resourceType, resourceName: name }: Asked): RuleForm {
+function formFor({ principal, operation, resourceType, resourceName: name }: AccessRequest): RuleForm {
   const form = { ...emptyForm, user: userOf(principal), name, operation, resourceType };
   const isOfRecords = resourceType === "TOPIC" && (operation === "READ" || operation === "WRITE");
   return { ...form, task: !isOfRecords ? "other" : operation === "READ" ? "consume" : "produce" };
 }
 
 interface DecisionProps {
-  readonly asked: Asked;
+  readonly requested: AccessRequest;
   readonly explained: Explained;
   readonly allow: (() => void) | undefined;
 }
 
-function Decision({ asked, explained, allow }: DecisionProps) {
+function Decision({ requested, explained, allow }: DecisionProps) {
   const { isAllowed, because, rule, elsewhere } = explained;
-  const { principal, operation, resourceType, resourceName } = asked;
-  const answer = isAllowed === null ? "That depends" : isAllowed ? "Yes" : "No";
+  const { principal, operation, resourceType, resourceName } = requested;
+  const response = isAllowed === null ? "That depends" : isAllowed ? "Yes" : "No";
   const reason = {
     rule: "This ACL decides:",
     "no-rule-allows": "No ACL allows it.",
@@ -120,15 +120,15 @@ function Decision({ asked, explained, allow }: DecisionProps) {
   return (
     <div className="decision" role="status">
       <p>
-        <strong className={isAllowed === true ? "yes" : "no"}>{answer}</strong>: {userOf(principal)}{" "}
-        {isAllowed === false ? "may not" : "may"} {actionInWords(operation, asked)}. {reason}
+        <strong className={isAllowed === true ? "yes" : "no"}>{response}</strong>: {userOf(principal)}{" "}
+        {isAllowed === false ? "may not" : "may"} {formatAction(operation, requested)}. {reason}
         {isAllowed === null && " If the brokers' allow.everyone.if.no.acl.found is true, it is allowed."}
       </p>
-      {rule !== null && <p className="rule">{aclInWords(rule)}</p>}
+      {rule !== null && <p className="rule">{formatAcl(rule)}</p>}
       {elsewhere.map(({ host, isAllowed: isAllowedThere, rule: other }) => (
         <p key={host}>
           From {host}, {userOf(principal)} {isAllowedThere === true ? "may" : "may not"}
-          {other !== null && <>: {aclInWords(other)}</>}.
+          {other !== null && <>: {formatAcl(other)}</>}.
         </p>
       ))}
       {isAllowed !== true && (

@@ -3,9 +3,9 @@
 /** The record's own variables. All other names are fields of its JSON value. */
 const variables = ["key", "value", "json", "headers", "partition", "offset", "timestamp"];
 /** Functions of CEL that bind a name for the elements of a list, such as `lines.exists(line, line.count == 3)`. */
-export const loops: ReadonlySet<string> = new Set(["all", "exists", "exists_one", "filter", "map"]);
+export const celLoopMacros: ReadonlySet<string> = new Set(["all", "exists", "exists_one", "filter", "map"]);
 
-export interface Word {
+export interface FilterToken {
   /** `bare` is a text without the quotes that CEL needs, and `known` a variable or a constant. */
   readonly kind: "text" | "bare" | "number" | "known" | "name" | "sign";
   readonly text: string;
@@ -23,7 +23,7 @@ const hyphen = String.raw`-(?!(?:${variables.join("|")})\b)`;
 const number = String.raw`-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?`;
 const bareCharacter = String.raw`[\p{L}\p{N}_$.@:/+-]`;
 const constants = ["true", "false", "null"];
-const loopName = new RegExp(String.raw`\b(?:${[...loops].join("|")})\s*\(\s*(\w+)\s*,`, "gu");
+const loopName = new RegExp(String.raw`\b(?:${[...celLoopMacros].join("|")})\s*\(\s*(\w+)\s*,`, "gu");
 
 /** What follows a comparison needs no quotes, as in `id = ORD-12`, unless it is a number or a known name. */
 function patternOf(known: readonly string[]): RegExp {
@@ -38,7 +38,7 @@ function patternOf(known: readonly string[]): RegExp {
   );
 }
 
-export function wordsOf(filter: string): Word[] {
+export function tokenizeFilter(filter: string): FilterToken[] {
   const known = [...variables, ...Array.from(filter.matchAll(loopName), ([, bound = ""]) => bound)];
   return Array.from(filter.matchAll(patternOf(known)), ({ groups = {}, index, 0: text }) => {
     const kind = (["text", "bare", "number", "name"] as const).find((each) => groups[each] !== undefined) ?? "sign";

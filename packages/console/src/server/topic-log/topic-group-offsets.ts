@@ -32,15 +32,15 @@ export interface GroupsOnTopic {
   readonly total: number;
 }
 
-interface Place {
+interface GroupEntry {
   readonly offsets: ReadonlyMap<number, GroupOffset>;
-  readonly askedMs: number;
+  readonly requestedMs: number;
 }
 
-export class TopicCursors {
+export class TopicGroupOffsets {
   readonly #cluster: Cluster;
   readonly #topic: string;
-  readonly #places = new Map<string, Place>();
+  readonly #entries = new Map<string, GroupEntry>();
 
   constructor(cluster: Cluster, topic: string) {
     this.#cluster = cluster;
@@ -52,9 +52,9 @@ export class TopicCursors {
     const deadline = new Deadline(this.#cluster.world.clock, stepMsMax);
     const readers = surveyOf(this.#cluster).readersOf(this.#topic);
     const ids = new Set(readers.map(({ groupId }) => groupId));
-    for (const id of this.#places.keys()) if (!ids.has(id)) this.#places.delete(id);
-    const askedMs = ({ groupId }: SurveyedGroup): number => this.#places.get(groupId)?.askedMs ?? 0;
-    const next = readers.toSorted((a, b) => askedMs(a) - askedMs(b)).slice(0, groupsOfStepMax);
+    for (const id of this.#entries.keys()) if (!ids.has(id)) this.#entries.delete(id);
+    const requestedMs = ({ groupId }: SurveyedGroup): number => this.#entries.get(groupId)?.requestedMs ?? 0;
+    const next = readers.toSorted((a, b) => requestedMs(a) - requestedMs(b)).slice(0, groupsOfStepMax);
     const byBroker = Map.groupBy(next, ({ broker }) => broker);
     await Promise.all(Array.from(byBroker, ([broker, groups]) => this.#ask(broker, groups, partitions, deadline)));
   }
@@ -68,8 +68,9 @@ export class TopicCursors {
     const topic = this.#topic;
     try {
       const found = await offsetsOfGroups(this.#cluster, broker, groups, deadline, { topic, partitions });
-      const askedMs = this.#cluster.world.clock.monotonicMs();
-      for (const [id, offsets] of found) this.#places.set(id, { offsets: offsets.get(topic) ?? new Map(), askedMs });
+      const requestedMs = this.#cluster.world.clock.monotonicMs();
+      for (const [id, offsets] of found)
+        this.#entries.set(id, { offsets: offsets.get(topic) ?? new Map(), requestedMs });
     } catch (error) {
       // The page keeps the known offsets, and the next step tries again.
       if (!KafkaError.is(error)) throw error;
@@ -81,9 +82,9 @@ export class TopicCursors {
     const survey = surveyOf(this.#cluster);
     const readers = survey.readersOf(this.#topic);
     const groups = readers.flatMap(({ groupId, state }): GroupOnTopic[] => {
-      const place = this.#places.get(groupId);
-      if (place === undefined || place.offsets.size === 0) return [];
-      const cursors = Array.from(place.offsets, ([partition, { offset, lag }]) => ({
+      const entry = this.#entries.get(groupId);
+      if (entry === undefined || entry.offsets.size === 0) return [];
+      const cursors = Array.from(entry.offsets, ([partition, { offset, lag }]) => ({
         partition,
         offset,
         lag: lag ?? Math.max(0, (endOf.get(partition) ?? -1) - offset),

@@ -3,7 +3,7 @@ import { signOut } from "../api.ts";
 import { root } from "../root.ts";
 import "./sign-in.css";
 
-export function VisitorName({ name }: { readonly name: string }) {
+export function CurrentUserName({ name }: { readonly name: string }) {
   // Reloading removes all data of this user from the page.
   const leave = () => signOut().finally(() => location.replace(`${root}/`));
   return (
