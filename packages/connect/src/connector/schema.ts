@@ -55,5 +55,7 @@ export interface Data {
   readonly logical?: Type | undefined;
   /** In a sink, a key that is one bare value or has a window, as a struct of the columns that `samsa.types` names. */
   readonly columns?: Data | undefined;
+  /** From a converter: what the bytes have and the value lacks. The task's status shows it. */
+  readonly loss?: string | undefined;
   readonly value: unknown;
 }

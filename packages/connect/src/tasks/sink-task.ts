@@ -21,6 +21,7 @@ import { isRefusal } from "./refused-records.ts";
 import type { RecordForTopic } from "./send-records.ts";
 import { connectorContext, endMsMax, sleep, type TaskContext, unlessAborted } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
+import { droppedTruncate, isTruncateEvent } from "./truncate-records.ts";
 import { DeclaredTypesReader } from "./types-header.ts";
 
 type Consumed = ConsumedRecord<Buffer | null, Buffer | null>;
@@ -185,6 +186,8 @@ class SinkTask {
   readonly #bad: BadRecords;
   readonly #topics: KnownTopics;
   readonly #types = new DeclaredTypesReader();
+  /** The topics whose loss in a converter is reported. */
+  readonly #lossy = new Set<string>();
   #deadLetters: Producer<Uint8Array | null, Uint8Array | null> | undefined;
 
   constructor(context: TaskContext, sink: OpenSink) {
@@ -249,6 +252,7 @@ class SinkTask {
       const key = await converters.key.fromBytes(topic, consumed.key, header);
       stage = "VALUE_CONVERTER";
       const value = await converters.value.fromBytes(topic, consumed.value, header);
+      this.#reportLoss(topic, key.loss ?? value.loss);
       stage = "HEADER_CONVERTER";
       const headers: ConnectRecord["headers"][number][] = [];
       for (const { key, value } of consumed.headerList)
@@ -256,7 +260,10 @@ class SinkTask {
       const typed = this.#types.apply(header(typesHeaderName), topic, key, value, consumed.key);
       stage = "TRANSFORMATION";
       const changed = transform({ topic, partition, offset, ...typed, headers, timestampMs: timestamp });
-      if (changed === undefined) return undefined;
+      if (changed === undefined) {
+        if (isTruncateEvent(value)) this.#context.progress.problem(droppedTruncate(topic));
+        return undefined;
+      }
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
       const timestampMs = changed.timestampMs ?? timestamp;
       return { ...changed, originalTopic: topic, topicId, partition, offset, timestampMs };
@@ -264,6 +271,12 @@ class SinkTask {
       await this.#refuse(consumed, stage, error);
       return undefined;
     }
+  }
+
+  #reportLoss(topic: string, loss: string | undefined): void {
+    if (loss === undefined || this.#lossy.has(topic)) return;
+    this.#lossy.add(topic);
+    this.#context.progress.problem(`The records of ${topic} are written without ${loss}.`);
   }
 
   async #refuse(consumed: Consumed, stage: Stage, error: unknown): Promise<void> {

@@ -17,6 +17,7 @@ import { ReportedLag } from "./source-lag.ts";
 import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
 import { aborted, connectorContext, endMsMax, type TaskContext } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
+import { droppedTruncate, isTruncateEvent, Routes } from "./truncate-records.ts";
 import { TypesHeaders } from "./types-header.ts";
 
 export interface SourceStorage {
@@ -35,6 +36,8 @@ export interface SourceTaskOptions {
    * the fence: the leader fences the replaced task either before or after that, so one of both notices.
    */
   readonly stillCurrent: () => Promise<void>;
+  /** The status shows the reason until a user restarts the connector. */
+  readonly reportLoss: (reason: string) => void;
 }
 
 type Bytes = Uint8Array | null;
@@ -88,6 +91,7 @@ class SourceTask {
   readonly #queue = new SourceQueue();
   readonly #lag: ReportedLag;
   readonly #types: TypesHeaders | undefined;
+  readonly #routes: Routes;
   #hasEnded = false;
   #wake = (): void => {};
   #committed: (offset: SourceOffset, partition: SourcePartition) => void = () => {};
@@ -105,6 +109,7 @@ class SourceTask {
     }));
     this.#bad = new BadRecords(context);
     this.#lag = new ReportedLag(context.counts);
+    this.#routes = new Routes((partition) => options.storage.offsets.get(context.connectorName, partition));
     const hasTypesHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;
     this.#types = hasTypesHeader ? new TypesHeaders(context.configuration) : undefined;
   }
@@ -208,10 +213,11 @@ class SourceTask {
       }
     }
     const offsets = new Map(batches.map((batch) => [batch.partitionId, batch]));
+    const routes = this.#routes.take().map((route) => ({ ...route, offsetJson: printJson(route.offset) }));
     for (;;) {
       toSend = await this.#withTopics(toSend);
       try {
-        await this.#send(toSend, [...offsets.values()]);
+        await this.#send(toSend, [...offsets.values(), ...routes]);
         break;
       } catch (error) {
         if (!isRefusal(error)) throw error;
@@ -229,7 +235,10 @@ class SourceTask {
   }
 
   /** `newest`: the last batch of each source partition. */
-  async #send(toSend: readonly ToSend[], newest: readonly QueuedBatch[]): Promise<void> {
+  async #send(
+    toSend: readonly ToSend[],
+    newest: readonly Pick<QueuedBatch, "partition" | "offset" | "offsetJson">[],
+  ): Promise<void> {
     const { storage } = this.#options;
     const positions = newest.map(({ partition, offset, offsetJson }): RecordForTopic => {
       const { key } = storage.offsets.record(this.#context.connectorName, partition, offset);
@@ -299,8 +308,12 @@ class SourceTask {
     try {
       if (record.refused !== undefined) throw new Error(record.refused);
       stage = "TRANSFORMATION";
-      const changed = transform(given);
-      if (changed === undefined) return undefined;
+      const transformed = transform(given);
+      if (transformed === undefined) {
+        if (isTruncateEvent(given.value)) this.#options.reportLoss(droppedTruncate(topic));
+        return undefined;
+      }
+      const changed = this.#routes.add(given, transformed);
       stage = "KEY_CONVERTER";
       const key = await converters.key.toBytes(changed.topic, changed.key);
       stage = "VALUE_CONVERTER";

@@ -22,7 +22,7 @@ import { RunningTask } from "../tasks/running-task.ts";
 import { fence } from "../tasks/source-task.ts";
 import { aborted, atMost, connectorContext, sleep, unlessAborted } from "../tasks/task-context.ts";
 import { type ConnectorSetup, reportState, storedTask, transactionalIdOf } from "./connector-setup.ts";
-import { clearProblems } from "./sink-problems.ts";
+import { clearProblems } from "./stored-problems.ts";
 
 const removalMsMax = 10_000;
 /** More than a task may take to stop. */

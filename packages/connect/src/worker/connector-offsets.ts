@@ -9,7 +9,7 @@ import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
 import { invalid } from "./check-configuration.ts";
 import type { ConnectorSetup } from "./connector-setup.ts";
 import { type SinkLag, sinkLag } from "./sink-lag.ts";
-import { clearProblems } from "./sink-problems.ts";
+import { clearProblems } from "./stored-problems.ts";
 
 const resetMsMax = 20_000;
 

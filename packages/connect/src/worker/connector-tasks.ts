@@ -17,7 +17,7 @@ import { runSink } from "../tasks/sink-task.ts";
 import { runSource } from "../tasks/source-task.ts";
 import { aborted, noCounts, type TaskContext, type TaskCounts } from "../tasks/task-context.ts";
 import { type ConnectorSetup, readStoredTask, reportState, transactionalIdOf } from "./connector-setup.ts";
-import { clearProblems, withStoredProblems } from "./sink-problems.ts";
+import { clearProblems, withStoredLosses, withStoredProblems } from "./stored-problems.ts";
 
 interface Started {
   readonly task: RunningTask;
@@ -164,10 +164,9 @@ export class ConnectorTasks {
           confirmed: () => group.confirmed(signal),
           usesTopic: (topic) => this.#usesTopic(task, topic),
         };
-        if (connector.type === "sink") {
-          const own = { connector: this.#name, task, hide };
+        const own = { connector: this.#name, task, hide };
+        if (connector.type === "sink")
           return runSink({ ...context, progress: withStoredProblems(this.#setup, own, progress) }, connector);
-        }
         const transactionalId = transactionalIdOf(this.#setup, this.#name, task);
         const stillCurrent = async (): Promise<void> => {
           await storage.configurationsCaughtUp();
@@ -175,7 +174,9 @@ export class ConnectorTasks {
           // The change that has replaced this task stops it.
           if (!isSame(wanted, startedFor)) await aborted(signal);
         };
-        return runSource(context, { connector, storage: storage.ofSources, transactionalId, stillCurrent });
+        const { reportLoss, progress: ofSource } = withStoredLosses(this.#setup, own, progress);
+        const options = { connector, storage: storage.ofSources, transactionalId, stillCurrent, reportLoss };
+        return runSource({ ...context, progress: ofSource }, options);
       },
     });
     return { task: running, counts };

@@ -183,3 +183,25 @@ test("a task of an earlier division cannot write any more, even if no later task
   await assert.rejects(writing, { code: "PRODUCER_FENCED" });
   await worker.delete("shared");
 });
+
+test("a truncate record that a source's transform drops is in the status, beside the source's own problem", async () => {
+  const truncating = source({
+    config: {},
+    async *read({ report }) {
+      report({ problem: "A table is missing." });
+      const value = { op: "t", before: null, after: null, source: { snapshot: "false" } };
+      yield { records: [{ topic: "emptied", value: { value } }], offset: { done: true } };
+    },
+  });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { truncating } });
+  const { worker, kafka } = opened;
+  await worker.configure("emptied", {
+    "connector.class": "truncating",
+    transforms: "u",
+    "transforms.u.type": "unwrap",
+  });
+  const trace = (): string => worker.storage.statuses.tasks("emptied").get(0)?.trace ?? "";
+  await until(kafka, () => trace().includes("truncated"));
+  assert.match(trace(), /^A table is missing.\nThe table of emptied was truncated/);
+  await worker.delete("emptied");
+});

@@ -8,6 +8,21 @@ import { isExactNumber, isMap } from "./exact-number.ts";
  * Map an object. `toJSON` is used, so a Date becomes ISO text. `undefined` is null, and left out of objects.
  */
 export function printJson(value: unknown): string {
+  return isNative(value) ? JSON.stringify(value) : printValue(value);
+}
+
+/** Whether `JSON.stringify`, which is several times faster, prints the same. */
+function isNative(value: unknown): boolean {
+  if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);
+  if (typeof value !== "object") return typeof value === "string" || typeof value === "boolean";
+  if (value === null) return true;
+  if (Array.isArray(value)) return value.every(isNative);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return isExactNumber(value);
+  for (const name in value) if (!isNative((value as Record<string, unknown>)[name])) return false;
+  return true;
+}
+
+function printValue(value: unknown): string {
   switch (typeof value) {
     case "string":
       return JSON.stringify(value);
@@ -31,7 +46,7 @@ export function textOfPlain(plain: unknown): string {
 }
 
 function printObject(value: object): string {
-  if (Array.isArray(value)) return `[${Array.from(value, printJson).join(",")}]`;
+  if (Array.isArray(value)) return `[${Array.from(value, printValue).join(",")}]`;
   if (ArrayBuffer.isView(value)) return `"${bufferOf(value).toString("base64")}"`;
   if (isExactNumber(value)) return value.rawJSON;
   if ("toJSON" in value && typeof value.toJSON === "function") return printJson(value.toJSON());
@@ -39,7 +54,7 @@ function printObject(value: object): string {
   for (const [key, member] of isMap(value) ? value : Object.entries(value)) {
     if (member === undefined) continue;
     members += `${members === "" ? "" : ","}${JSON.stringify(typeof key === "string" ? key : printJson(key))}:`;
-    members += printJson(member);
+    members += printValue(member);
   }
   return `{${members}}`;
 }

@@ -12,6 +12,7 @@ export interface RecordSettings {
   /** The values of `op` that get no record. */
   readonly skipped: ReadonlySet<string>;
   readonly batchRecordsMax: number;
+  addDifference(text: string): void;
 }
 
 export interface Origin {
@@ -54,8 +55,8 @@ export class ChangeRecords {
   }
 
   add(shape: TableShape, before: Row | null, after: Row | null, origin: Origin): void {
-    const old = written(shape, before);
-    const row = written(shape, after);
+    const old = written(shape, before, this.#settings);
+    const row = written(shape, after, this.#settings);
     const operation = old === null ? "c" : row === null ? "d" : "u";
     if (origin.snapshot === "false" && this.#settings.skipped.has(operation)) return;
     this.#records.push(...this.#of(shape, old, row, origin));
@@ -111,13 +112,20 @@ export class ChangeRecords {
 const openEnds: ReadonlySet<unknown> = new Set(["2038-01-19 03:14:07.999999", "2106-02-07 06:28:15.999999"]);
 
 /** Returns null for the history rows of a system-versioned table. There, a deletion is an update that ends the period. */
-function written({ columns, periodEnd }: TableShape, row: Row | null): Row | null {
+function written(
+  { database, table, columns, periodEnd }: TableShape,
+  row: Row | null,
+  settings: RecordSettings,
+): Row | null {
   if (row === null || (periodEnd !== undefined && !openEnds.has(row[periodEnd]))) return null;
   return Object.fromEntries(
     columns.flatMap(({ name, codec }) => {
       if (codec === undefined) return [];
       const value = row[name];
-      return [[name, value === null || value === undefined ? null : codec.read(value)]];
+      const read = value === null || value === undefined ? null : codec.read(value);
+      const difference = codec.differenceOf?.(read);
+      if (difference !== undefined) settings.addDifference(`Values of ${database}.${table}.${name} ${difference}.`);
+      return [[name, read]];
     }),
   );
 }

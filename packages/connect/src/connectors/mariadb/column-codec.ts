@@ -12,6 +12,8 @@ export interface ColumnCodec {
   /** What PostgreSQL calls the type, for sinks that create tables. */
   readonly sqlType: string;
   read(value: unknown): unknown;
+  /** Returns what has happened to a value, if this result of `read` differs from it. */
+  differenceOf?(read: unknown): string | undefined;
 }
 
 export type Modes = ValueModes & { readonly "bigint.unsigned.handling.mode": "long" | "precise" };
@@ -116,7 +118,14 @@ function unsignedCodec(modes: Modes): ColumnCodec {
   // Twenty digits without a fraction.
   if (modes["bigint.unsigned.handling.mode"] === "precise")
     return ofText(numericCodec((20 << 16) + 4, modes), "numeric(20,0)");
-  return { ...longCodec, read: (value) => integerOf(BigInt.asIntN(64, BigInt(String(value)))) };
+  return {
+    ...longCodec,
+    read: (value) => integerOf(BigInt.asIntN(64, BigInt(String(value)))),
+    differenceOf: (read) =>
+      Number(read) < 0
+        ? "are written as negative numbers from 2^63 on. bigint.unsigned.handling.mode=precise keeps them"
+        : undefined,
+  };
 }
 
 /** 0000-00-00 is no date. As in Debezium, it becomes null, or the epoch if the column is NOT NULL. */

@@ -64,7 +64,9 @@ async function* readRowsAndChanges(reading: Reading, stored: StoredPosition | un
   const checkBinlog = async (): Promise<void> => {
     // Without changes, the user may lack the privilege to read the binlog.
     if (isSnapshotOnly) return;
-    const identity = await checkedIdentity(database, open, reading.position.identity);
+    const identity = await checkedIdentity(database, open, reading.position.identity, (text) =>
+      reading.status.addDifference(text),
+    );
     reading.position = { ...reading.position, identity };
   };
   await checkBinlog();

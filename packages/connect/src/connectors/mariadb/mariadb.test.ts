@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { printType } from "@samsa/values";
 import { typeOfSchema } from "../../connector/types.ts";
+import { checkedIdentity } from "./binlog/binlog-identity.ts";
 import { columnCodec, type Modes } from "./column-codec.ts";
 import { offsetOf, positionOf, startingAt, withGtid } from "./position.ts";
 
@@ -78,4 +79,26 @@ test("a column has its type and encoding in each mode, and TIME is no time of da
     printType(typeOfSchema(columnCodec({ text, labels: [] }, modes)!.schema));
   const hex: Modes = { ...readable, "binary.handling.mode": "hex" };
   for (const [text, ...types] of expectations) assert.deepEqual([typeOf(text, debezium), typeOf(text, hex)], types);
+});
+
+test("an unsigned bigint that becomes negative is a difference", () => {
+  const codec = columnCodec({ text: "bigint(20) unsigned", labels: [] }, debezium);
+  assert.equal(codec?.differenceOf?.(codec.read("9223372036854775807")), undefined);
+  assert.match(String(codec?.differenceOf?.(codec.read("9223372036854775808"))), /negative/);
+});
+
+test("a Galera cluster with another UUID is a difference, and another node of the same cluster is not", async () => {
+  const differences: string[] = [];
+  const check = (cluster: string, timestampMs: number, stored?: Parameters<typeof checkedIdentity>[2]) => {
+    const database = {
+      query: async (sql: string) => [{ Value: sql.includes("wsrep") ? cluster : "binlog.000001" }],
+      variable: async (name: string) => (name === "wsrep_on" ? "ON" : "1"),
+    };
+    const open = () => ({ next: async () => ({ event: { timestampMs } }), stop() {} });
+    return checkedIdentity(database as never, open as never, stored, (text) => differences.push(text));
+  };
+  const stored = await check("a1", 2, await check("a1", 1));
+  assert.equal(differences.length, 0);
+  await check("b2", 3, stored);
+  assert.match(differences.join(), /b2 has replaced a1/);
 });

@@ -23,6 +23,8 @@ export interface BinlogIdentity {
   readonly serverId: number;
   readonly file: string;
   readonly createdMs: number;
+  /** The UUID of a Galera cluster, which all its nodes share. */
+  readonly cluster?: string | undefined;
 }
 
 export interface Position extends BinlogPosition {

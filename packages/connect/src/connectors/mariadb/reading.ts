@@ -57,7 +57,9 @@ export class Reading {
     };
     const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
     const { "tombstones.on.delete": hasTombstones, "max.batch.size": batchRecordsMax } = config;
-    this.records = new ChangeRecords({ version, prefix, hasTombstones, skipped, batchRecordsMax }, () => clock.nowMs());
+    const addDifference = (text: string): void => this.status.addDifference(text);
+    const settings = { version, prefix, hasTombstones, skipped, batchRecordsMax, addDifference };
+    this.records = new ChangeRecords(settings, () => clock.nowMs());
     this.#known = new KnownTables(context, prefix);
     this.tables = new Map(this.#known.tables);
     this.hasStoredTables = this.#known.tables !== undefined;

@@ -8,7 +8,14 @@
 import { placeholderTest, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { wrongWebUrl } from "../http/web-target.ts";
-import { plainKeyColumn, type RowChange, rowChangeOf, withKeyColumns } from "../row-changes/row-change.ts";
+import {
+  hasMergedTables,
+  mergedTables,
+  plainKeyColumn,
+  type RowChange,
+  rowChangeOf,
+  withKeyColumns,
+} from "../row-changes/row-change.ts";
 import { missingValues, rowSettings } from "../row-changes/row-settings.ts";
 import { canCollide, sharedTable, tablesMerge } from "../row-names/collisions.ts";
 import {
@@ -191,6 +198,11 @@ class SearchWriter {
   async #truncate(change: RowChange): Promise<void> {
     const { record } = change;
     const index = this.#indexOf(change);
+    if (hasMergedTables(change, this.#context.config["index.format"])) {
+      return this.#report(
+        `A table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because ${mergedTables}. Delete the documents of rows that no longer exist.`,
+      );
+    }
     const version = versionOf(await index.generationOf(record), record.offset);
     const others = (await index.topics()).filter((topic) => topic !== record.originalTopic);
     const partitions = this.#context.kafka.cluster.metadata.topics.get(record.originalTopic)?.partitions.length;

@@ -87,7 +87,7 @@ export const postgresqlSink = sink({
     const { config, name, logger } = context;
     const sql = await connect(context);
     const offsets = new StoredOffsets(name);
-    const writers = new TableWriters();
+    const writers = new TableWriters(context.kafka, config["table.name.format"] || "${schema}.${table}");
     try {
       await offsets.create(sql);
       await writers.create(sql);

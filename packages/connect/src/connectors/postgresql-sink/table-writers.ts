@@ -1,9 +1,9 @@
 /** Which topics have written to a table. A truncate record must not delete the rows of another topic. */
+import type { Kafka } from "@samsa/client";
 import type { ISql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
-import type { RowChange } from "../row-changes/row-change.ts";
-import { offsetsTable } from "./stored-offsets.ts";
+import { hasMergedTables, mergedTables, type RowChange } from "../row-changes/row-change.ts";
 
 const table = "samsa_connect_tables";
 
@@ -11,6 +11,14 @@ export class TableWriters {
   /** False if the user may not create the table, which earlier versions did not need. */
   #isAvailable = false;
   #stored = new Set<string>();
+  readonly #kafka: Kafka;
+  readonly #format: string;
+
+  /** `format`: that of the tables' names. */
+  constructor(kafka: Kafka, format: string) {
+    this.#kafka = kafka;
+    this.#format = format;
+  }
 
   async create(sql: ISql): Promise<void> {
     const [found] = await sql.unsafe<{ isUsable: boolean | null; mayCreate: boolean }[]>(
@@ -36,8 +44,9 @@ export class TableWriters {
       await sql.unsafe(`INSERT INTO ${table} VALUES ($1, $2) ON CONFLICT DO NOTHING`, writer);
       this.#stored.add(writer.join());
     }
-    for (const { isTruncate, record } of changes) {
-      const problem = isTruncate ? await this.#problemOf(sql, target, record.originalTopic) : undefined;
+    for (const change of changes) {
+      const { isTruncate, record } = change;
+      const problem = isTruncate ? await this.#problemOf(sql, target, change) : undefined;
       if (problem === undefined) continue;
       throw new RecordRefused(
         record,
@@ -46,7 +55,9 @@ export class TableWriters {
     }
   }
 
-  async #problemOf(sql: ISql, target: TableName, topic: string): Promise<string | undefined> {
+  async #problemOf(sql: ISql, target: TableName, change: RowChange): Promise<string | undefined> {
+    const { originalTopic: topic, partition } = change.record;
+    if (hasMergedTables(change, this.#format)) return mergedTables;
     if (!this.#isAvailable) return `the user may not create or use the table ${table}`;
     const [other] = await sql.unsafe<{ topic: string }[]>(
       `SELECT topic FROM ${table} WHERE target = $1 AND topic <> $2`,
@@ -54,7 +65,22 @@ export class TableWriters {
     );
     if (other !== undefined) return `the topic ${other.topic} has written to that table, too`;
     // Records without a key are all in one partition, and partitions have no order among each other.
-    const used = await sql.unsafe(`SELECT DISTINCT partition FROM ${offsetsTable} WHERE topic = $1`, [topic]);
-    return used.length > 1 ? "its rows come from several partitions, in any order" : undefined;
+    const isUnordered = await this.#hasOtherPartitions(topic, partition);
+    return isUnordered ? "its rows come from several partitions, in any order" : undefined;
+  }
+
+  /** Whether another partition has ever had records. The sink may not have read them yet. */
+  async #hasOtherPartitions(topic: string, own: number): Promise<boolean> {
+    const admin = this.#kafka.admin();
+    const [described] = await admin.topics.describe([topic]);
+    if (described?.error !== undefined) throw described.error;
+    const others = (described?.partitions ?? []).flatMap((_, partition) =>
+      partition === own ? [] : [{ topic, partition }],
+    );
+    const ends = await admin.records.offsets(others, "latest");
+    return ends.some((end) => {
+      if (end.error !== undefined) throw end.error;
+      return end.offset !== 0;
+    });
   }
 }

@@ -4,7 +4,7 @@ import { parseExactJson, placeholderTest, printJson, textOfPlain } from "@samsa/
 import type { Redis } from "ioredis";
 import { reasonOf } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
-import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
+import { hasMergedTables, mergedTables, type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
 import { missingValues, rowSettings } from "../row-changes/row-settings.ts";
 import { canCollide, sharedTable, tablesMerge } from "../row-names/collisions.ts";
 import { type Fields, type NamedChange, namedChanges, type RowWrite, rowWrites } from "../row-names/row-writes.ts";
@@ -13,6 +13,7 @@ import { trustedCertificates } from "../trusted-certificates.ts";
 import { warnOnce } from "../warn-once.ts";
 import { KeyOwners, ownersKey, patternOf, prefixOf } from "./key-owners.ts";
 import { type Command, checkedReplies } from "./redis-replies.ts";
+import { rowsAmong } from "./stored-rows.ts";
 
 const definitions = {
   url: {
@@ -38,7 +39,8 @@ const definitions = {
 
 type Context = SinkContext<typeof definitions>;
 
-const scannedKeys = 1000;
+/** Their values are read together, and can be large. */
+const scannedKeys = 200;
 
 export const redisSink = sink({
   config: definitions,
@@ -148,17 +150,25 @@ class RedisWriter {
         `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${obstacle}. Of the keys ${patternOf(keys)}, delete those whose rows no longer exist.`,
       );
     }
+    let kept: string | undefined;
     for await (const found of this.#redis.scanStream({ match: patternOf(keys), count: scannedKeys })) {
       signal.throwIfAborted();
-      const own = (found as string[]).filter((key) => key !== ownersKey);
-      await this.#run(own.map((key) => ["del", key]));
+      const names = (found as string[]).filter((key) => key !== ownersKey);
+      const own = new Set(await rowsAmong(this.#redis, names, keys));
+      kept ??= names.find((name) => !own.has(name));
+      await this.#run(Array.from(own, (key) => ["del", key]));
     }
+    if (kept === undefined) return;
+    this.#report(
+      `The table of ${change.topic} was truncated or is read again. Redis keeps keys such as ${kept.slice(0, 200)}, whose values are not rows with that key. Delete them unless they belong to another program.`,
+    );
   }
 
   /** Returns why the keys that match may include others than the earlier rows of the topic. */
   async #obstacleTo(keys: string, change: RowChange): Promise<string | undefined> {
     const { config, kafka } = this.#context;
     const { originalTopic: own } = change.record;
+    if (hasMergedTables(change, config["key.format"])) return mergedTables;
     if (!/[^\w]$/.test(prefixOf(keys))) return "key.format has no prefix that ends with a separator, such as a colon";
     const [described] = await kafka.admin().topics.describe([own]);
     if (described?.error !== undefined) throw described.error;

@@ -7,7 +7,7 @@
 import { isEnvelope, isOperation, isPlainObject, type PlainObject, type Type } from "@samsa/values";
 import { cached } from "../../connector/cached.ts";
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
-import { truncateHeader } from "../../connector/truncate-header.ts";
+import { mergedHeader, truncateHeader } from "../../connector/truncate-header.ts";
 import { typeOfData, typesOf } from "../../connector/types.ts";
 
 export interface Value {
@@ -93,6 +93,14 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
     row: op === "d" ? undefined : envelopeRow("after", after),
     before: key === undefined ? envelopeRow("before", before) : undefined,
   };
+}
+
+export const mergedTables = "the source routes several tables to that topic";
+
+/** Whether the target of a truncate record has rows of the topic's other tables. `format` gives the target its name. */
+export function hasMergedTables({ record, source }: RowChange, format: string): boolean {
+  const isSeparate = source !== undefined && /\$\{schema\}/.test(format) && /\$\{table\}/.test(format);
+  return !isSeparate && record.headers.some(({ key }) => key === mergedHeader);
 }
 
 /** Returns the change with the columns of its key in the row, which the results of SQL queries lack. */

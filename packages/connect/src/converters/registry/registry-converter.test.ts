@@ -215,3 +215,18 @@ for (const name of ["avro", "protobuf", "json-schema"])
     const typed = new DeclaredTypesReader().apply(header?.value, topic, { value: null }, read);
     assert.deepEqual(decoder(typesOf(typed).value!)(typed.value.value), [1230n, new Map([["vat", 1n]])]);
   });
+
+test("a property that a JSON Schema does not name is a loss, and so are the microseconds of Protobuf's times", async () => {
+  const lossOf = async (name: string, id: number, data: Buffer | number[]) =>
+    (await converterNamed(name).fromBytes("lossy", Buffer.from([0, 0, 0, 0, id, ...data]))).loss;
+  const items = { type: "object", properties: { id: { type: "integer" } } };
+  const schema = { type: "object", properties: { lines: { type: "array", items } } };
+  const open = registry.add("open-value", JSON.stringify(schema), { schemaType: "JSON" });
+  assert.equal(await lossOf("json-schema", open, Buffer.from('{"lines":[{"id":1}]}')), undefined);
+  assert.match(String(await lossOf("json-schema", open, Buffer.from('{"lines":[{"id":1,"note":"a"}]}'))), /lines.note/);
+  const text =
+    'syntax="proto3"; import "google/protobuf/timestamp.proto"; message M { google.protobuf.Timestamp at = 1; }';
+  const timed = registry.add("timed-value", text, { schemaType: "PROTOBUF" });
+  assert.equal(await lossOf("protobuf", timed, [0, 10, 4, 16, 0xc0, 0x84, 0x3d]), undefined);
+  assert.match(String(await lossOf("protobuf", timed, [0, 10, 2, 16, 1])), /digits of at below/);
+});

@@ -8,6 +8,7 @@ import { parseLosslessJson } from "@samsa/values";
 import { cached } from "../../connector/cached.ts";
 import type { Data } from "../../connector/index.ts";
 import type { Converter, ConverterUse } from "../converter.ts";
+import { lossFinder } from "./read-losses.ts";
 import { readerOf } from "./read-values.ts";
 import { patience } from "./registry-settings.ts";
 import { schemaOfType, typeOfValues } from "./registry-types.ts";
@@ -50,13 +51,19 @@ export class RegistryConverter implements Converter {
     // The registry's own decoder rounds decimals to doubles.
     const plain = source.schemaType === "JSON" ? parseLosslessJson(data ?? rest) : this.#values.decode(bytes, origin);
     const message = source.schemaType === "PROTOBUF" ? decodeIndexes(rest).indexes : undefined;
-    return cached(this.#readers, `${key} ${message ?? ""}`, () => readerFor(typeOfSchema(source, message)))(plain);
+    const create = (): Reader => readerFor(typeOfSchema(source, message), source.schemaType === "JSON");
+    return cached(this.#readers, `${key} ${message ?? ""}`, create)(plain);
   }
 }
 
 /** If Connect has no schema for a field, such as a union, that field is left as it is, and the others keep their types. */
-function readerFor(type: AnnotatedType): Reader {
+function readerFor(type: AnnotatedType, isOpen: boolean): Reader {
   const [schema, change] = [schemaOfType(type), readerOf(type)];
   const described = schema === undefined ? { schema, logical: typeOfValues(type) } : { schema };
-  return (plain) => ({ ...described, value: change(plain) });
+  const findLoss = lossFinder(type, isOpen);
+  return (plain) => {
+    const data = { ...described, value: change(plain) };
+    const loss = findLoss?.(plain);
+    return loss === undefined ? data : { ...data, loss };
+  };
 }

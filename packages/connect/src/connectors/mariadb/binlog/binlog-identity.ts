@@ -14,11 +14,19 @@ export async function checkedIdentity(
   database: Database,
   open: OpenStream,
   stored: BinlogIdentity | undefined,
+  addDifference: (text: string) => void,
 ): Promise<BinlogIdentity> {
   const [status] = await database.query("SHOW STATUS LIKE 'binlog_snapshot_file'");
   const file = String(status?.Value);
   const serverId = Number(await database.variable("server_id"));
-  const current = { serverId, file, createdMs: await createdMsOf(open, file) };
+  const [state] = await database.query("SHOW STATUS LIKE 'wsrep_cluster_state_uuid'");
+  const cluster = /[1-9a-f]/.test(String(state?.Value ?? "")) ? String(state?.Value) : stored?.cluster;
+  const current = { serverId, file, createdMs: await createdMsOf(open, file), cluster };
+  // A cluster that is bootstrapped from its own data can also get a new UUID, so this is not refused.
+  if (stored?.cluster !== undefined && stored.cluster !== cluster)
+    addDifference(
+      `The Galera cluster ${cluster} has replaced ${stored.cluster}. Unless it has the same transactions, changes are missing. ${resetAdvice}`,
+    );
   // A replica has its own files, and its GTIDs name the server that wrote them.
   if (stored?.serverId !== serverId || !(await isReplaced(open, stored, current))) return current;
   if (await continuesGtids(database, file)) return current;

@@ -1,5 +1,5 @@
 /**
- * What the targets of sinks lack. It is stored in `connect-offsets`, so the status still shows it after a failure, a
+ * What the targets of sinks lack, and what transforms have dropped. It is stored in `connect-offsets`, so the status still shows it after a failure, a
  * rebalance or a restart of the worker.
  */
 import { reasonOf } from "../connect-error.ts";
@@ -32,6 +32,23 @@ export function withStoredProblems(
       show();
     },
   };
+}
+
+/** A source replaces its own problem with each report. Those of `reportLoss` are stored, and shown beside it. */
+export function withStoredLosses(
+  setup: ConnectorSetup,
+  own: Parameters<typeof withStoredProblems>[1],
+  progress: TaskProgress,
+): { readonly progress: TaskProgress; readonly reportLoss: (reason: string) => void } {
+  const reasons: (string | undefined)[] = [];
+  const at = (index: number): TaskProgress => ({
+    ...progress,
+    problem(reason) {
+      reasons[index] = reason;
+      progress.problem(reasons.filter((each) => each !== undefined).join("\n") || undefined);
+    },
+  });
+  return { progress: at(0), reportLoss: withStoredProblems(setup, own, at(1)).problem };
 }
 
 /** `task`: undefined for all tasks. Never rejects. */

@@ -1,0 +1,41 @@
+/** Tells the rows of a table from other programs' keys with the same prefix, such as `users:count` or `users:7:profile`. */
+import { isPlainObject, parseExactJson, textOfPlain } from "@samsa/values";
+import type { Redis } from "ioredis";
+import { prefixOf } from "./key-owners.ts";
+
+/** Returns those of the names that have a row. `keys` are `key.format` with everything but the key replaced. */
+export async function rowsAmong(redis: Redis, names: readonly string[], keys: string): Promise<string[]> {
+  const rows = await Promise.all(names.map((name) => storedAt(redis, name)));
+  // SCAN can return a name again after its deletion.
+  return names.filter((name, at) => rows[at] === null || isRow(name, rows[at], keys));
+}
+
+/** Returns null if there is no such key. `value.type` may have been changed, so both types count. */
+async function storedAt(redis: Redis, name: string): Promise<unknown> {
+  const text = await redis.get(name).catch(ignoreWrongType);
+  if (text === undefined) return redis.hgetall(name).catch(ignoreWrongType);
+  try {
+    return text === null ? null : parseExactJson(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function ignoreWrongType(error: Error): undefined {
+  if (!error.message.startsWith("WRONGTYPE")) throw error;
+  return undefined;
+}
+
+/** A row's name consists of the values of its key columns. */
+export function isRow(name: string, stored: unknown, keys: string): boolean {
+  if (!isPlainObject(stored)) return false;
+  const prefix = prefixOf(keys);
+  const suffix = keys.slice(prefix.length).replace(/^\$\{key\}/, "");
+  const key = name.slice(prefix.length, name.length - suffix.length);
+  const values = new Set(Object.values(stored).flatMap((value) => partsOf(textOfPlain(value))));
+  const unescaped = key.replaceAll(/%(?:25|3A|2C)/g, decodeURIComponent);
+  return [key, unescaped].some((text) => partsOf(text).every((part) => values.has(part)));
+}
+
+/** Documents have dates and local times without the Z that they have in keys. */
+const partsOf = (text: string): string[] => text.split(/[:,]/).map((part) => part.replace(/(?<=\d)Z$/, ""));

@@ -1,0 +1,47 @@
+/** Truncate records of tables that share a topic. */
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { SinkRecord } from "../connector/index.ts";
+import { isRow } from "../connectors/redis/stored-rows.ts";
+import { hasMergedTables, rowChangeOf } from "../connectors/row-changes/row-change.ts";
+import type { ConnectRecord } from "../transforms/index.ts";
+import { Routes } from "./truncate-records.ts";
+
+function routed(routes: Routes, table: string, op: string): ConnectRecord {
+  const value = { op, before: null, after: op === "t" ? null : { id: 1 }, source: { schema: "public", table } };
+  const given: ConnectRecord = {
+    ...{ topic: table, key: { value: null }, value: { value }, headers: [] },
+    ...{ partition: undefined, offset: undefined, timestampMs: undefined },
+  };
+  return routes.add(given, { ...given, topic: "orders" });
+}
+
+const isMerged = (record: ConnectRecord, format: string): boolean =>
+  hasMergedTables(rowChangeOf(record as SinkRecord, false)!, format);
+
+test("a truncate record does not apply to a target with other tables of its topic, also after a restart", () => {
+  const first = new Routes(() => undefined);
+  routed(first, "a", "c");
+  assert.equal(isMerged(routed(first, "a", "t"), "${topic}"), false);
+  const [stored] = first.take();
+  assert.deepEqual(first.take(), []);
+  const second = new Routes(() => stored?.offset);
+  const truncate = routed(second, "b", "t");
+  assert.equal(isMerged(truncate, "${topic}"), true);
+  assert.equal(isMerged(truncate, "${schema}.${table}"), false);
+  const [merged] = second.take();
+  assert.equal(isMerged(routed(new Routes(() => merged?.offset), "a", "t"), "${topic}"), true);
+});
+
+test("a key of Redis is a row only if its name consists of its values", () => {
+  for (const [name, stored, expected] of [
+    ["users:7", { id: 7, name: "Ada" }, true],
+    ["users:7:2026-01-01Z", { id: "7", day: "2026-01-01" }, true],
+    ["users:x,y%3Az", { a: "x", b: "y:z" }, true],
+    ["users:count", 5, false],
+    ["users:7:profile", { id: 7, theme: "dark" }, false],
+  ] as const)
+    assert.equal(isRow(name, stored, "users:${key}"), expected, name);
+  assert.equal(isRow("app:7:users", { id: 7 }, "app:${key}:users"), true);
+});

@@ -1,0 +1,53 @@
+/**
+ * What transforms can do to a truncate record: drop it, or route it to a topic that has the rows of other tables, too.
+ * Sinks would then keep too many rows, or delete too many.
+ */
+import { isPlainObject } from "@samsa/values";
+import type { Data, SourceOffset, SourcePartition } from "../connector/index.ts";
+import { mergedHeader } from "../connector/truncate-header.ts";
+import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
+import type { ConnectRecord } from "../transforms/index.ts";
+
+export const isTruncateEvent = (data: Data): boolean =>
+  isPlainObject(data.value) && data.value.op === "t" && isChangeEvent(data);
+
+export const droppedTruncate = (topic: string): string =>
+  `The table of ${topic} was truncated, but a transform has dropped that record, so copies keep its earlier rows. The transform unwrap keeps such records if the source has column.propagate.source.type=.*`;
+
+export interface Route {
+  readonly partition: SourcePartition;
+  readonly offset: SourceOffset;
+}
+
+const partitionOf = (topic: string): SourcePartition => ({ samsa: "route", topic });
+
+/** The topics to which a source's transforms have routed changes. Each is stored as an offset, with the changes. */
+export class Routes {
+  readonly #offsetOf: (partition: SourcePartition) => SourceOffset | undefined;
+  /** The original topic; null if there are several. */
+  readonly #origins = new Map<string, unknown>();
+  readonly #unstored = new Map<string, Route>();
+
+  constructor(offsetOf: (partition: SourcePartition) => SourceOffset | undefined) {
+    this.#offsetOf = offsetOf;
+  }
+
+  /** Returns `changed`, with a header if it is the truncate record of one of several tables. */
+  add(given: ConnectRecord, changed: ConnectRecord): ConnectRecord {
+    const { topic } = changed;
+    if (topic === given.topic || !isChangeEvent(given.value)) return changed;
+    const known = this.#origins.has(topic) ? this.#origins.get(topic) : this.#offsetOf(partitionOf(topic))?.from;
+    const from = known === undefined || known === given.topic ? given.topic : null;
+    this.#origins.set(topic, from);
+    if (from !== known) this.#unstored.set(topic, { partition: partitionOf(topic), offset: { from } });
+    if (from !== null || !isTruncateEvent(given.value)) return changed;
+    return { ...changed, headers: [...changed.headers, { key: mergedHeader, value: true }] };
+  }
+
+  /** Returns the offsets that have changed since the last call. */
+  take(): Route[] {
+    const routes = [...this.#unstored.values()];
+    this.#unstored.clear();
+    return routes;
+  }
+}
