@@ -9,6 +9,7 @@ export const checks: readonly Step[] = [
   { name: "house rules", node: ["--test", "tools/house-rules.test.ts"] },
   { name: "generated code is fresh", node: ["packages/protocol/generator/main.ts", "--check"] },
   { name: "checks of calls are fresh", node: ["tools/call-shapes/main.ts", "--check"] },
+  { name: "the reference is fresh", node: ["tools/reference/main.ts", "--check"] },
 ];
 
 if (import.meta.main) runSteps("check", checks);

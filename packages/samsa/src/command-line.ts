@@ -92,7 +92,7 @@ function addStart(program: Command): void {
     .option("--controller", "with --join: also become a voter of the controller quorum")
     .option("--port <number>", "the port for clients, or that of the first node", count)
     .option(
-      "--remote-storage <place>",
+      "--remote-storage <location>",
       "a folder or s3://BUCKET/PREFIX for the old segments of topics that are kept for ever",
     )
     .option(

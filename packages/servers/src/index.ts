@@ -1,9 +1,9 @@
 /** What a node needs to run its servers. */
 export { addressKeys } from "./definition/define-server.ts";
 export { NodeServers } from "./node/node-servers.ts";
-export { checkServerSettings, exposedServers, serverKeyNames } from "./node/server-plan.ts";
+export { checkServerSettings, commonServerKeys, exposedServers, keysOfServer } from "./node/server-plan.ts";
 export { flagsOf, requestOfOptions, type ServerRequest } from "./node/start-options.ts";
 export { serverTable } from "./server-table.ts";
 export { metricsKeys, metricsSettingsOf } from "./settings/metrics-settings.ts";
-export { numberOf } from "./settings/setting-values.ts";
-export { tablesPlaceKey } from "./tables-server/definition.ts";
+export { numberOf, type SettingKey } from "./settings/setting-values.ts";
+export { tablesLocationKey } from "./tables-server/definition.ts";

@@ -12,7 +12,7 @@ const place = mkdtempSync(join(tmpdir(), "samsa-console-tables-"));
 after(() => rmSync(place, { recursive: true }));
 const [port = 0] = await freePorts(1);
 const { kafka, kind, openPage } = await openConsole({
-  properties: { "samsa.tables.place": place, "samsa.tables.port": String(port) },
+  properties: { "samsa.tables.location": place, "samsa.tables.port": String(port) },
 });
 
 test("a topic is made an Iceberg table from its page", {

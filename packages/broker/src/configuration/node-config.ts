@@ -87,7 +87,7 @@ export interface NodeConfig {
   readonly brokerLifecycle: BrokerLifecycleConfig;
   /** Undefined unless `remote.log.storage.system.enable` is true. */
   readonly remoteStorage?: RemoteStorageConfig;
-  /** The absolute path of `samsa.tables.place` if that is a folder. DescribeConfigs reports it to nodes that join. */
+  /** The absolute path of `samsa.tables.location` if that is a folder. DescribeConfigs reports it to nodes that join. */
   readonly tablesFolder?: string | undefined;
   /** Whether the broker compares its defaults for topics with those of the others. */
   readonly comparesDefaults?: boolean;

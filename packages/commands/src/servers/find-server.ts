@@ -45,7 +45,7 @@ export const serverKinds = {
   },
   tables: {
     ...{ name: "tables", title: "catalog of tables", defaultUrl: "http://localhost:8181" },
-    ...{ flag: "--tables PLACE", passwordVariable: "SAMSA_TABLES_PASSWORD" },
+    ...{ flag: "--tables LOCATION", passwordVariable: "SAMSA_TABLES_PASSWORD" },
   },
 } as const satisfies Record<string, ServerKind>;
 

@@ -164,26 +164,47 @@ export const sinkSettings = {
 
 /** Settings of the clients that connectors may override. All others are refused, so that nobody relies on them. */
 export const overrides = {
-  "consumer.override.group.id": { type: "string", optional: true, importance: "low" },
+  "consumer.override.group.id": {
+    type: "string",
+    optional: true,
+    importance: "low",
+    doc: "The group of a sink; by default connect-NAME.",
+  },
   "consumer.override.auto.offset.reset": {
     type: "string",
     default: "earliest",
     values: ["earliest", "latest", "none"],
     importance: "low",
+    doc: "Where a sink starts without a committed offset.",
   },
-  "consumer.override.max.poll.records": { type: "int", default: 2000, min: 1, max: 100_000, importance: "low" },
+  "consumer.override.max.poll.records": {
+    type: "int",
+    default: 2000,
+    min: 1,
+    max: 100_000,
+    importance: "low",
+    doc: "The maximum number of records in a batch of a sink.",
+  },
   "consumer.override.isolation.level": {
     type: "string",
     default: "read_committed",
     values: ["read_committed", "read_uncommitted"],
     importance: "low",
+    doc: "Whether a sink also reads records of open and aborted transactions.",
   },
   "producer.override.compression.type": {
     type: "string",
     default: "none",
     values: ["none", "gzip", "snappy", "lz4", "zstd"],
     importance: "low",
+    doc: "The compression of a source's batches.",
   },
   // Higher than Kafka's default, so that the topic's max.message.bytes alone decides.
-  "producer.override.max.request.size": { type: "int", default: 64 * 1024 * 1024, min: 1, importance: "low" },
+  "producer.override.max.request.size": {
+    type: "int",
+    default: 64 * 1024 * 1024,
+    min: 1,
+    importance: "low",
+    doc: "The maximum size of a source's requests, in bytes.",
+  },
 } as const satisfies SettingDefinitions;

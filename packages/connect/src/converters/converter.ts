@@ -25,6 +25,7 @@ export class Unavailable extends Error {
 export interface ConverterPlugin {
   /** The short name, and the Java classes that it replaces. */
   readonly names: readonly [string, ...string[]];
+  readonly doc: string;
   readonly config: SettingDefinitions;
   readonly rules?: SettingRules;
   readonly create: (config: Settings<SettingDefinitions>, use: ConverterUse) => Converter;
@@ -32,6 +33,7 @@ export interface ConverterPlugin {
 
 export function converterPlugin<const Definitions extends SettingDefinitions>(plugin: {
   readonly names: readonly [string, ...string[]];
+  readonly doc: string;
   readonly config: Definitions;
   readonly rules?: SettingRules;
   readonly create: (config: Settings<Definitions>, use: ConverterUse) => Converter;

@@ -14,6 +14,7 @@ export const simpleHeaderConverter: Converter = {
 
 export const headerConverter = converterPlugin({
   names: ["simple", "org.apache.kafka.connect.storage.SimpleHeaderConverter"],
+  doc: "The default for headers: text, from which numbers, lists and objects become values again.",
   config: {},
   create: () => simpleHeaderConverter,
 });

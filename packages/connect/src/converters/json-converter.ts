@@ -81,6 +81,7 @@ function textOfSchema(schema: unknown): string {
 
 export const jsonConverter = converterPlugin({
   names: ["json", "org.apache.kafka.connect.json.JsonConverter"],
+  doc: "JSON, with or without the schema in each record.",
   config: {
     "schemas.enable": {
       type: "boolean",

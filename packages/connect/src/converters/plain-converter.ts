@@ -43,4 +43,9 @@ function textIn(bytes: Buffer): Data {
   }
 }
 
-export const plainConverterPlugin = converterPlugin({ names: ["plain"], config: {}, create: () => plainConverter });
+export const plainConverterPlugin = converterPlugin({
+  names: ["plain"],
+  doc: "The default for keys and values: text and bytes unchanged, and everything else as JSON.",
+  config: {},
+  create: () => plainConverter,
+});

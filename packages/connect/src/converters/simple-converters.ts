@@ -8,6 +8,7 @@ const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 export const textConverter = converterPlugin({
   names: ["text", "org.apache.kafka.connect.storage.StringConverter"],
+  doc: "Text in UTF-8.",
   config: {
     "converter.encoding": {
       type: "string",
@@ -29,6 +30,7 @@ export const textConverter = converterPlugin({
 
 export const bytesConverter = converterPlugin({
   names: ["bytes", "org.apache.kafka.connect.converters.ByteArrayConverter"],
+  doc: "Bytes, unchanged.",
   config: {},
   create: () => ({
     toBytes(_, { value }) {
@@ -88,6 +90,7 @@ const numbers: Readonly<Record<string, NumberFormat & { readonly type: SchemaTyp
 export const numberConverters: readonly ConverterPlugin[] = Object.entries(numbers).map(([name, format]) =>
   converterPlugin({
     names: [name.toLowerCase(), `org.apache.kafka.connect.converters.${name}Converter`],
+    doc: `A single ${format.type} in the binary format of Kafka's serializer.`,
     config: {},
     create: () => numberConverter(format),
   }),

@@ -38,6 +38,7 @@ function caster(type: SchemaType, isWhole: boolean): (data: Data) => Data {
 
 export const cast: TransformPlugin = transformPlugin({
   names: ["Cast", `${kafkaTransforms}Cast`],
+  doc: "Converts fields, or the whole key or value, to other types.",
   hasSides: true,
   config: {
     spec: { type: "list", importance: "high", doc: "field:type, or one type for the whole key or value." },

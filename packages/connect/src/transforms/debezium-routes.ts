@@ -8,6 +8,7 @@ import { transformPlugin } from "./transform.ts";
 
 export const byLogicalTable = transformPlugin({
   names: ["route", "io.debezium.transforms.ByLogicalTableRouter"],
+  doc: "Routes the changes of several tables to one topic.",
   config: {
     "topic.regex": { type: "string", importance: "low", doc: "Matches the whole topic.", check: wrongPattern },
     "topic.replacement": { type: "string", importance: "low", doc: "The new topic; $1 is the first group." },
@@ -73,6 +74,7 @@ function additionalOf(text: string): Additional {
 
 export const outbox = transformPlugin({
   names: ["outbox", "io.debezium.transforms.outbox.EventRouter"],
+  doc: "Turns the rows of an outbox table into events, with a topic for each aggregate type.",
   config: {
     "table.field.event.id": { type: "string", default: "id", importance: "low", doc: "Becomes the header id." },
     "table.field.event.key": { type: "string", default: "aggregateid", importance: "low", doc: "Becomes the key." },

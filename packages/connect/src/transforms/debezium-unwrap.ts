@@ -48,6 +48,7 @@ const oldModes = ["drop", "none", "rewrite"] as const;
 
 export const unwrap = transformPlugin({
   names: ["unwrap", "io.debezium.transforms.ExtractNewRecordState"],
+  doc: "Replaces Debezium's envelope with the row after the change.",
   config: {
     "delete.tombstone.handling.mode": {
       type: "string",

@@ -28,6 +28,7 @@ function pathOf(text: string): string[] {
 
 const extractField = transformPlugin({
   names: ["ExtractField", `${kafkaTransforms}ExtractField`],
+  doc: "Replaces a struct or map with one of its fields.",
   hasSides: true,
   config: {
     field: { type: "string", importance: "high", doc: "The field that replaces the whole key or value." },
@@ -59,6 +60,7 @@ const extractField = transformPlugin({
 
 const hoistField = transformPlugin({
   names: ["HoistField", `${kafkaTransforms}HoistField`],
+  doc: "Wraps the key or value in a struct or map with one field.",
   hasSides: true,
   config: { field: { type: "string", importance: "high", doc: "The only field of the new record." } },
   create({ field }, side) {
@@ -75,6 +77,7 @@ const optionalField = { type: "string", optional: true, importance: "medium" } a
 
 const insertField = transformPlugin({
   names: ["InsertField", `${kafkaTransforms}InsertField`],
+  doc: "Adds fields with the record's metadata or a constant.",
   hasSides: true,
   config: {
     "topic.field": { ...optionalField, doc: "The field for the topic. With ! at its end it is required." },
@@ -115,6 +118,7 @@ const insertField = transformPlugin({
 
 const replaceField = transformPlugin({
   names: ["ReplaceField", `${kafkaTransforms}ReplaceField`],
+  doc: "Removes or renames fields.",
   hasSides: true,
   config: {
     exclude: { type: "list", default: [], importance: "medium", doc: "The fields to remove." },
@@ -138,6 +142,7 @@ const replaceField = transformPlugin({
 
 const valueToKey = transformPlugin({
   names: ["ValueToKey", `${kafkaTransforms}ValueToKey`],
+  doc: "Replaces the key with fields of the value.",
   config: {
     fields: { type: "list", importance: "high", doc: "The fields of the value that become the key." },
     ...nullSetting,
@@ -175,6 +180,7 @@ const flattenedDepthMax = 100;
 
 const flatten = transformPlugin({
   names: ["Flatten", `${kafkaTransforms}Flatten`],
+  doc: "Turns nested fields into top-level fields with joined names.",
   hasSides: true,
   config: { delimiter: { type: "string", default: ".", importance: "medium", doc: "Between the names." } },
   create({ delimiter }, side) {

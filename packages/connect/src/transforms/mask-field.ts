@@ -9,6 +9,7 @@ import { kafkaTransforms, type TransformPlugin, transformPlugin } from "./transf
 
 export const maskField: TransformPlugin = transformPlugin({
   names: ["MaskField", `${kafkaTransforms}MaskField`],
+  doc: "Replaces fields with an empty value or a constant.",
   hasSides: true,
   config: {
     fields: { type: "list", importance: "high", doc: "The fields to mask." },

@@ -7,6 +7,7 @@ const kafkaPredicates = "org.apache.kafka.connect.transforms.predicates.";
 export const predicates: readonly PredicatePlugin[] = [
   predicatePlugin({
     names: ["HasHeaderKey", `${kafkaPredicates}HasHeaderKey`],
+    doc: "Matches records that have a header with this name.",
     config: { name: { type: "string", importance: "medium", doc: "The name of the header." } },
     create:
       ({ name }) =>
@@ -15,6 +16,7 @@ export const predicates: readonly PredicatePlugin[] = [
   }),
   predicatePlugin({
     names: ["RecordIsTombstone", `${kafkaPredicates}RecordIsTombstone`],
+    doc: "Matches records whose value is null.",
     config: {},
     create:
       () =>
@@ -23,6 +25,7 @@ export const predicates: readonly PredicatePlugin[] = [
   }),
   predicatePlugin({
     names: ["TopicNameMatches", `${kafkaPredicates}TopicNameMatches`],
+    doc: "Matches records whose topic matches a regular expression.",
     config: { pattern: { type: "string", importance: "medium", doc: "Matches the whole name.", check: wrongPattern } },
     create({ pattern }) {
       const compiled = patternOf(pattern);

@@ -8,6 +8,7 @@ import { kafkaTransforms, transformPlugin } from "./transform.ts";
 
 const regexRouter = transformPlugin({
   names: ["RegexRouter", `${kafkaTransforms}RegexRouter`],
+  doc: "Renames the topic with a regular expression.",
   config: {
     regex: { type: "string", importance: "high", doc: "Matches the whole name of the topic.", check: wrongPattern },
     replacement: { type: "string", importance: "high", doc: "The new name; $1 is the first group." },
@@ -20,6 +21,7 @@ const regexRouter = transformPlugin({
 
 const timestampRouter = transformPlugin({
   names: ["TimestampRouter", `${kafkaTransforms}TimestampRouter`],
+  doc: "Renames the topic with the record's timestamp.",
   config: {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: Kafka's placeholders.
     "topic.format": { type: "string", default: "${topic}-${timestamp}", importance: "high", doc: "The new name." },
@@ -45,6 +47,7 @@ const timestampRouter = transformPlugin({
 
 const dropHeaders = transformPlugin({
   names: ["DropHeaders", `${kafkaTransforms}DropHeaders`],
+  doc: "Removes headers.",
   config: { headers: { type: "list", importance: "high", doc: "The names of the headers." } },
   create({ headers }) {
     const dropped = new Set(headers);
@@ -54,6 +57,7 @@ const dropHeaders = transformPlugin({
 
 const insertHeader = transformPlugin({
   names: ["InsertHeader", `${kafkaTransforms}InsertHeader`],
+  doc: "Adds a constant header.",
   config: {
     header: { type: "string", importance: "high", doc: "The name of the header." },
     "value.literal": { type: "string", importance: "high", doc: "Its value." },
@@ -66,6 +70,7 @@ const insertHeader = transformPlugin({
 
 const headerFrom = transformPlugin({
   names: ["HeaderFrom", `${kafkaTransforms}HeaderFrom`],
+  doc: "Copies or moves fields to headers.",
   hasSides: true,
   config: {
     fields: { type: "list", importance: "high", doc: "The fields to put into headers." },
@@ -91,12 +96,14 @@ const headerFrom = transformPlugin({
 
 const filter = transformPlugin({
   names: ["Filter", `${kafkaTransforms}Filter`],
+  doc: "Drops records; a predicate selects which.",
   config: {},
   create: () => () => undefined,
 });
 
 const setSchemaMetadata = transformPlugin({
   names: ["SetSchemaMetadata", `${kafkaTransforms}SetSchemaMetadata`],
+  doc: "Sets the name or version of the schema.",
   hasSides: true,
   config: {
     "schema.name": { type: "string", optional: true, importance: "high", doc: "The new name of the schema." },

@@ -60,6 +60,7 @@ function timeMsOf({ schema, logical, value }: Data, { pattern, unit, nowMs }: Ti
 
 export const timestampConverter: TransformPlugin = transformPlugin({
   names: ["TimestampConverter", `${kafkaTransforms}TimestampConverter`],
+  doc: "Converts times between text, Unix time and the types of Connect.",
   hasSides: true,
   config: {
     field: { type: "string", default: "", importance: "high", doc: "The field; without it the whole key or value." },

@@ -21,6 +21,7 @@ export type Side = "key" | "value";
 interface Named<Definitions extends SettingDefinitions> {
   /** The short name, and the Java classes that it replaces. */
   readonly names: readonly [string, ...string[]];
+  readonly doc: string;
   readonly config: Definitions;
 }
 

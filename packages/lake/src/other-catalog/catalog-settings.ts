@@ -1,7 +1,7 @@
 /** The settings of another catalog that has the tables, with the names by which messages call them. */
 
 export const catalogKeys = {
-  url: "samsa.tables.place",
+  url: "samsa.tables.location",
   warehouse: "samsa.tables.catalog.warehouse",
   namespace: "samsa.tables.catalog.namespace",
   loginFile: "samsa.tables.catalog.login.file",

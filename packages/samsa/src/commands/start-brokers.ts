@@ -6,7 +6,7 @@
 import { dirname, join, resolve } from "node:path";
 import { commandForm, StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger } from "@samsa/env";
-import { addressKeys, flagsOf, type ServerRequest, serverTable, tablesPlaceKey } from "@samsa/servers";
+import { addressKeys, flagsOf, type ServerRequest, serverTable, tablesLocationKey } from "@samsa/servers";
 import { startNodeProcess } from "@samsa/servers/node-process";
 import { stopOnSignals } from "@samsa/servers/stop-on-signals";
 import { Supervisor } from "@samsa/servers/supervisor";
@@ -51,7 +51,7 @@ export async function runBrokers(
   const defaultPlace =
     file === undefined ? "tables" : request.names.includes("all") ? join(dirname(file), "tables") : undefined;
   const tablesPlace =
-    new Map(overrides).get(tablesPlaceKey) ?? (common.settings.has(tablesPlaceKey) ? undefined : defaultPlace);
+    new Map(overrides).get(tablesLocationKey) ?? (common.settings.has(tablesLocationKey) ? undefined : defaultPlace);
   const supervisor = new Supervisor({
     clock: world.clock,
     logger,
@@ -92,7 +92,7 @@ function serverArgs(id: number, request: ServerRequest, tablesPlace: string | un
   const isTablesFlag = id === firstNode && request.names.includes("tables");
   const place = tablesPlace === undefined || /^\w+:\/\//.test(tablesPlace) ? tablesPlace : resolve(tablesPlace);
   const tables =
-    place === undefined ? [] : isTablesFlag ? ["--tables", place] : ["--override", `${tablesPlaceKey}=${place}`];
+    place === undefined ? [] : isTablesFlag ? ["--tables", place] : ["--override", `${tablesLocationKey}=${place}`];
   if (id === firstNode) return [...tables, ...flagsOf(request)];
   return [...tables, ...serverTable.flatMap((server) => ["--override", `${addressKeys(server).port}=-1`])];
 }

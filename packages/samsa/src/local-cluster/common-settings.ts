@@ -8,6 +8,7 @@ import { readListeners } from "@samsa/metadata/configuration";
 import { withJaasFile } from "../settings/jaas-file.ts";
 import { nodeConfigOf } from "../settings/node-config.ts";
 import { checkedWithValues } from "../settings/read-server-properties.ts";
+import { withCurrentKeys } from "../settings/renamed-keys.ts";
 import { checkedProperties } from "../settings/server-properties.ts";
 import { controllerListener, host } from "./cluster-file.ts";
 
@@ -55,7 +56,7 @@ export const withoutFile: CommonSettings = {
 
 /** Rejects with `StartError`. */
 export async function commonSettingsOf(file: string): Promise<CommonSettings> {
-  const written = readProperties(file);
+  const written = new Map(withCurrentKeys(readProperties(file)));
   const { config } = await checkedWithValues(written, (all) =>
     checkedProperties(withJaasFile(all, process.env.KAFKA_OPTS)),
   );

@@ -256,7 +256,7 @@ test("a node that joins one whose configuration says one replica tells how new t
   const told = await said(joining, "Node 1 creates new topics with one replica");
   assert(told.includes("--override default.replication.factor=2 --override offsets.topic.replication.factor=2"));
   assert(
-    readFileSync(join(directory, "second/server.properties"), "utf8").includes(`samsa.tables.place=${directory}\n`),
+    readFileSync(join(directory, "second/server.properties"), "utf8").includes(`samsa.tables.location=${directory}\n`),
   );
 });
 

@@ -17,7 +17,7 @@ import {
   parseQuorumVoters,
   readListeners,
 } from "@samsa/metadata/configuration";
-import { tablesPlaceKey } from "@samsa/servers";
+import { tablesLocationKey } from "@samsa/servers";
 import { isOpenToAll } from "@samsa/servers/machine-name";
 import { readTokenKeys } from "../logins/token-keys.ts";
 import { openFilesMax } from "../process/open-files.ts";
@@ -65,7 +65,7 @@ export function nodeConfigOf(config: BrokerConfig, machineName = hostname()): No
 
 function tablesFolderOf(config: BrokerConfig): string | undefined {
   const location = config.layers.fixed
-    .get(tablesPlaceKey)
+    .get(tablesLocationKey)
     ?.trim()
     .replace(/^file:\/\/(?=\/)/i, "");
   return location && !location.includes("://") ? resolve(location) : undefined;

@@ -3,7 +3,7 @@
  * working directory, and topics that need only one replica until other nodes join.
  */
 
-import { tablesPlaceKey } from "@samsa/servers";
+import { tablesLocationKey } from "@samsa/servers";
 import { replicationFactorMaxKey } from "./own-keys.ts";
 
 /** The number of replicas of each partition, once the cluster has enough brokers. */
@@ -31,7 +31,7 @@ export function oneNodeSettingsAt(port: number): ReadonlyMap<string, string> {
     ["controller.listener.names", "CONTROLLER"],
     ["controller.quorum.bootstrap.servers", controller],
     ["log.dirs", "data"],
-    [tablesPlaceKey, "tables"],
+    [tablesLocationKey, "tables"],
     growingReplicationSetting,
     // The replication factor of internal topics is not set: it is the number of brokers when they are created.
     ...[...oneReplicaSettings].filter(([key]) => key.endsWith(".min.isr")),

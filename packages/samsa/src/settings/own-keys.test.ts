@@ -1,10 +1,15 @@
 /** Samsa's own configuration keys are accepted beside Kafka's, validated at the start, and applied to the node. */
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
+import { startSettings } from "../start/start-settings.ts";
 import { nodeConfigOf } from "./node-config.ts";
 import { oneNodeSettings } from "./one-node-defaults.ts";
 import { auditLevelOf } from "./own-keys.ts";
 import { checkedProperties } from "./server-properties.ts";
+import { writeProperties } from "./write-properties.ts";
 
 const settings = (own: Record<string, string>) => new Map([...oneNodeSettings, ...Object.entries(own)]);
 
@@ -43,4 +48,29 @@ test("the audit log may have a level of its own", () => {
     () => levelOf({ "samsa.audit.level": "all" }),
     /samsa\.audit\.level: expected one of debug, info, warn, error/,
   );
+});
+
+test("samsa.tables.place sets samsa.tables.location, and the later source wins under either name", async (context) => {
+  const directory = mkdtempSync(join(tmpdir(), "samsa-keys-"));
+  context.after(() => rmSync(directory, { recursive: true }));
+  const old = settings({ "samsa.tables.place": "/file" });
+  const file = join(directory, "server.properties");
+  await writeProperties(file, "", new Map([...old].filter(([key]) => key !== "samsa.tables.location")));
+  const folderOf = async (request: Partial<Parameters<typeof startSettings>[0]>) => {
+    const { config, warnings } = await startSettings({
+      file: undefined,
+      overrides: [],
+      environment: undefined,
+      ...request,
+    });
+    assert.deepEqual(warnings, []);
+    return nodeConfigOf(config).tablesFolder;
+  };
+  const environment = { KAFKA_SAMSA_TABLES_PLACE: "/variable" };
+  assert.equal(nodeConfigOf(checkedProperties(old, { unknownKeys: "refused" }).config).tablesFolder, "/file");
+  assert.equal(await folderOf({ file }), "/file");
+  assert.equal(await folderOf({ overrides: ["samsa.tables.place=/override"] }), "/override");
+  assert.equal(await folderOf({ environment }), "/variable");
+  assert.equal(await folderOf({ file, environment: { KAFKA_SAMSA_TABLES_LOCATION: "/variable" } }), "/variable");
+  assert.equal(await folderOf({ environment, overrides: ["samsa.tables.location=/override"] }), "/override");
 });

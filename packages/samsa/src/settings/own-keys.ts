@@ -5,30 +5,55 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { defaultScrubConfig, type ScrubConfig } from "@samsa/log";
-import { numberOf, serverKeyNames } from "@samsa/servers";
+import { commonServerKeys, keysOfServer, numberOf, type SettingKey, serverTable } from "@samsa/servers";
 import { type LogLevel, logLevels } from "@samsa/servers/log-lines";
 
-/** -1 disables scrubbing. */
 const scrubIntervalKey = "samsa.log.scrub.interval.ms";
 const scrubRateKey = "samsa.log.scrub.max.bytes.per.second";
-/** -1 disables `sendfile`. */
 const sendfileBytesMinKey = "samsa.sendfile.min.bytes";
-/**
- * The default replication factor is the number of brokers, up to this maximum, unless `default.replication.factor` is
- * set.
- */
 export const replicationFactorMaxKey = "samsa.default.replication.factor.max";
-/** The lowest level of the audit log; by default that of the node's log. */
 const auditLevelKey = "samsa.audit.level";
 
-const keys = new Map([
-  [scrubIntervalKey, { defaultValue: defaultScrubConfig.intervalMs, lowest: -1 }],
-  [scrubRateKey, { defaultValue: defaultScrubConfig.bytesPerSecondMax, lowest: 1 }],
-  [sendfileBytesMinKey, { defaultValue: 64 * 1024, lowest: -1 }],
-  [replicationFactorMaxKey, { defaultValue: 1, lowest: 1 }],
-]);
+const numberKeys = [
+  {
+    key: scrubIntervalKey,
+    defaultValue: defaultScrubConfig.intervalMs,
+    lowest: -1,
+    description:
+      "The pause between two rounds of the background scrub; -1 disables it. The first round begins ten minutes after the start, or after the interval if that is shorter.",
+  },
+  {
+    key: scrubRateKey,
+    defaultValue: defaultScrubConfig.bytesPerSecondMax,
+    lowest: 1,
+    description: "The read rate of the scrub, for all log directories together.",
+  },
+  {
+    key: sendfileBytesMinKey,
+    defaultValue: 64 * 1024,
+    lowest: -1,
+    description: "From this size on, a partition's records in a fetch are sent with `sendfile`; -1 disables it.",
+  },
+  {
+    key: replicationFactorMaxKey,
+    defaultValue: 1,
+    lowest: 1,
+    description:
+      "If `default.replication.factor` is not set, new topics get one replica per broker, up to this number, and internal topics at least as many. It is 3 if `samsa start` creates the configuration.",
+  },
+];
+const keys = new Map(numberKeys.map((definition) => [definition.key, definition]));
 
-export const ownKeyNames: readonly string[] = [...keys.keys(), auditLevelKey, ...serverKeyNames];
+export const nodeKeys: readonly SettingKey[] = [
+  ...numberKeys,
+  { key: auditLevelKey, description: "The minimum level of the audit log; by default that of the node's log." },
+];
+
+export const ownKeyNames: readonly string[] = [
+  ...nodeKeys,
+  ...commonServerKeys,
+  ...serverTable.flatMap(keysOfServer),
+].map(({ key }) => key);
 
 /** Throws `StartError` if a value is not an integer in range. */
 export function scrubConfigOf(settings: ReadonlyMap<string, string>): ScrubConfig {

@@ -1,10 +1,11 @@
 /** Reads a configuration file, applies overrides and validates the result. */
 import { readProperties, withAllowedPlaces, withProvidedValues } from "@samsa/commands/properties";
+import { withCurrentKeys } from "./renamed-keys.ts";
 import { checkedProperties, parseOverrides, type ServerProperties } from "./server-properties.ts";
 
 /** Rejects with `StartError`. */
 export function readServerProperties(file: string, overrides: readonly string[] = []): Promise<ServerProperties> {
-  const written = new Map([...readProperties(file), ...parseOverrides(overrides)]);
+  const written = new Map([...withCurrentKeys(readProperties(file)), ...parseOverrides(overrides)]);
   return checkedWithValues(withAllowedPlaces(written, process.env.KAFKA_OPTS));
 }
 

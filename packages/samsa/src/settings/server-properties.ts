@@ -19,6 +19,7 @@ import {
 } from "@samsa/metadata/configuration";
 import { checkServerSettings } from "@samsa/servers";
 import { ownKeyNames, replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";
+import { withCurrentKeys } from "./renamed-keys.ts";
 
 export interface ServerProperties {
   readonly config: BrokerConfig;
@@ -27,18 +28,20 @@ export interface ServerProperties {
 
 /** Parses `--override key=value`. Throws `StartError`. */
 export function parseOverrides(overrides: readonly string[]): [string, string][] {
-  return overrides.map((override) => {
+  const entries = overrides.map((override): [string, string] => {
     const equals = override.indexOf("=");
     if (equals <= 0) throw new StartError(`--override ${override}: expected key=value`);
     return [override.slice(0, equals).trim(), override.slice(equals + 1)];
   });
+  return withCurrentKeys(entries);
 }
 
 /** Throws `StartError` with the key, the invalid value and the allowed ones. */
 export function checkedProperties(
-  settings: ReadonlyMap<string, string>,
+  written: ReadonlyMap<string, string>,
   options: { readonly unknownKeys?: "warned of" | "refused" } = {},
 ): ServerProperties {
+  const settings = new Map(withCurrentKeys(written));
   const config = BrokerConfig.ofFile(settings);
   const error = config.firstError() ?? unbuilt(config) ?? brokerConfigError(config);
   const unknown = unknownKeys(settings);

@@ -103,7 +103,7 @@ test("a node without a location for tables gets a warning only if a topic is a t
   await joined("without-tables", own);
   assert.doesNotMatch(warnings.join(), /--tables/);
   await kafka.admin().topics.create([{ name: "orders", replicationFactor: 1, configs: { "samsa.table.name": "t" } }]);
-  await joined("fourth", own, [["samsa.tables.place", join(place, "tables")]]);
+  await joined("fourth", own, [["samsa.tables.location", join(place, "tables")]]);
   assert.doesNotMatch(warnings.join(), /--tables/);
   await joined("fifth", own);
   assert.match(warnings.join(), /topic orders.*--tables/);

@@ -2,7 +2,7 @@
 import type { Admin } from "@samsa/client";
 import type { World } from "@samsa/env";
 import { topicSynonyms, unitSynonyms } from "@samsa/metadata/configuration";
-import { tablesPlaceKey } from "@samsa/servers";
+import { tablesLocationKey } from "@samsa/servers";
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -37,13 +37,13 @@ export async function tablesToJoin(
   admin: Admin,
   { broker, isLocal, overrides }: { readonly broker: number; readonly isLocal: boolean; readonly overrides: Settings },
 ): Promise<Settings> {
-  if (overrides.has(tablesPlaceKey)) return new Map();
+  if (overrides.has(tablesLocationKey)) return new Map();
   const [outcome] = await admin.configs.describe([{ type: "broker", name: String(broker) }], {
-    keys: [tablesPlaceKey],
+    keys: [tablesLocationKey],
   });
   const folder = isLocal ? outcome?.configs?.[0]?.value : undefined;
   if (folder && (await files.status(folder).catch(() => undefined))?.isDirectory)
-    return new Map([[tablesPlaceKey, folder]]);
+    return new Map([[tablesLocationKey, folder]]);
   const topics = (await admin.topics.list()).map(({ name }) => ({ type: "topic" as const, name }));
   const described = topics.length === 0 ? [] : await admin.configs.describe(topics, { keys: [tableNameKey] });
   const table = described.find(({ configs }) => configs?.some(({ name, value }) => name === tableNameKey && value));

@@ -8,6 +8,7 @@ import { clusterIdOfEnvironment, type Environment, environmentSettings } from ".
 import { withJaasFile } from "../settings/jaas-file.ts";
 import { oneNodeSettings, oneNodeSettingsAt } from "../settings/one-node-defaults.ts";
 import { checkedWithValues } from "../settings/read-server-properties.ts";
+import { withCurrentKeys } from "../settings/renamed-keys.ts";
 import { secretFileSettings } from "../settings/secret-files.ts";
 import { checkedProperties, parseOverrides, type ServerProperties } from "../settings/server-properties.ts";
 import { parseFormatOptions } from "../storage/format-request.ts";
@@ -33,7 +34,7 @@ export async function startSettings(
 ): Promise<ServerProperties & { readonly prepare: PrepareOptions }> {
   const { environment, overrides } = request;
   const file = request.file ?? (environment !== undefined && existsSync(mountedFile) ? mountedFile : undefined);
-  const ofFile = file === undefined ? undefined : readProperties(file);
+  const ofFile = file === undefined ? undefined : new Map(withCurrentKeys(readProperties(file)));
   const ofOneNode = request.port === undefined ? oneNodeSettings : oneNodeSettingsAt(request.port);
   const settings = environment === undefined ? (ofFile ?? ofOneNode) : settingsOfContainer(environment, ofFile);
   const written = withAllowedPlaces(new Map([...settings, ...parseOverrides(overrides)]), request.javaOptions);
@@ -52,7 +53,7 @@ export async function startSettings(
 
 /** Like Apache Kafka's image, reads keystores only if a listener uses TLS. */
 function settingsOfContainer(environment: Environment, file: ReadonlyMap<string, string> | undefined) {
-  const settings = environmentSettings(environment, file);
+  const settings = new Map(withCurrentKeys(environmentSettings(environment, file)));
   const isEncrypted = ["listeners", "advertised.listeners", "listener.security.protocol.map"].some((key) =>
     settings.get(key)?.includes("SSL"),
   );

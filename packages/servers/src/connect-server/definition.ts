@@ -17,17 +17,17 @@ export interface ConnectSettings {
 const options = {
   files: {
     flags: "--files <folder>",
-    description: "connectors may read and write files here",
+    description: "a folder whose files connectors may read and write",
     ...{ key: "samsa.connect.files", isList: true, isPath: true },
   },
   connectors: {
     flags: "--connectors <folder>",
-    description: "connectors of your own, one in each file",
+    description: "a folder with custom connectors, one in each file",
     ...{ key: "samsa.connect.connectors", isList: true, isPath: true },
   },
   webhooks: {
     flags: "--webhooks <[host:]port>",
-    description: "connectors may listen here for requests; 127.0.0.1 without a host",
+    description: "a port on which webhook connectors may listen; 127.0.0.1 without a host",
     ...{ key: "samsa.connect.webhooks", isList: true },
   },
   secretEnv: {

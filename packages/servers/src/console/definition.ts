@@ -17,7 +17,9 @@ export const consoleServer = defineServer<ConsoleSettings>({
   folder: "console",
   processTitle: "samsa console",
   defaultPort: 9080,
-  keys: [readOnlyKey],
+  keys: [
+    { key: readOnlyKey, defaultValue: false, description: "Whether the console refuses all changes to the cluster." },
+  ],
   uses: ["registry", "connect", "tables"],
   actsAsNode: false,
   settings: (properties) => ({ isReadOnly: flagOf(properties, readOnlyKey) }),

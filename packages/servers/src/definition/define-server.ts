@@ -7,7 +7,7 @@ import type { Node } from "@samsa/broker";
 import type { World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import type { ListenerForPeople } from "../http-security/listener-for-people.ts";
-import type { Properties } from "../settings/setting-values.ts";
+import type { Properties, SettingKey } from "../settings/setting-values.ts";
 import type { WatchOptions } from "../watching/watch-requests.ts";
 
 /** `Settings` is sent to the server's process, so it must be plain data. */
@@ -25,7 +25,7 @@ export interface ServerDefinition<Settings = unknown> {
   /** Further options of `samsa start`. Each sets a key, and starts the server. */
   readonly options?: readonly StartOption[];
   /** Its keys besides `port`, `host`, `hosts` and those of `options`. */
-  readonly keys?: readonly string[];
+  readonly keys?: readonly SettingKey[];
   /** The servers of the same node whose addresses it needs. They are started before it. */
   readonly uses?: readonly string[];
   /** Whether it gets the node's own login for the cluster. */
@@ -44,11 +44,11 @@ export interface ServerDefinition<Settings = unknown> {
   attach?(server: AttachedServer<Settings>): Attachment | Promise<Attachment>;
 }
 
-export interface StartOption {
+export interface StartOption extends SettingKey {
   /** As for commander, such as `--files <folder>`. */
   readonly flags: string;
-  readonly description: string;
-  readonly key: string;
+  /** Further sentences for the reference, which the help omits. */
+  readonly details?: string;
   readonly isPath?: boolean;
   /** Whether the option may be repeated; the key then has a comma-separated list. */
   readonly isList?: boolean;

@@ -45,7 +45,7 @@ test("only the console runs by default, and a flag, a port or samsa.servers adds
 });
 
 test("tables are written without a port, and their catalog is only required at a requested port", () => {
-  const tables = { "samsa.tables.place": "lake", "samsa.console.port": "-1" };
+  const tables = { "samsa.tables.location": "lake", "samsa.console.port": "-1" };
   assert.equal(shown({ ...tables, "samsa.tables.port": "-1" }, "tables"), "tables -1");
   assert.equal(shown(tables, "tables"), "tables 8181");
   assert.equal(shown({ ...tables, "samsa.tables.port": "8182" }), "tables 8182");
@@ -76,7 +76,7 @@ test("an option of a server sets its key and starts the server", () => {
   const request = requestOfOptions(start.opts());
   assert.deepEqual(request, {
     names: ["connect", "sql", "tables", "web"],
-    overrides: ["samsa.connect.secret.env=A,B", "samsa.sql.functions=udf", "samsa.tables.place=s3://lake"],
+    overrides: ["samsa.connect.secret.env=A,B", "samsa.sql.functions=udf", "samsa.tables.location=s3://lake"],
   });
   assert.deepEqual(flagsOf(request), ["--connect", "--sql", "--web"]);
   assert.throws(() => start.parse(["--files", "a,b"], { from: "user" }), /without a comma/);

@@ -4,8 +4,8 @@ import { listOf } from "@samsa/commands/properties";
 import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
 import { addressKeys, type ServerAddress, type ServerDefinition } from "../definition/define-server.ts";
 import { serverTable } from "../server-table.ts";
-import { metricsKeys, metricsSettingsOf } from "../settings/metrics-settings.ts";
-import { type Properties, portOf } from "../settings/setting-values.ts";
+import { metricsKeyDefinitions, metricsSettingsOf } from "../settings/metrics-settings.ts";
+import { type Properties, portOf, type SettingKey } from "../settings/setting-values.ts";
 
 /** The servers to start, as a list of names or `all`. */
 const serversKey = "samsa.servers";
@@ -13,16 +13,39 @@ const serversKey = "samsa.servers";
 const defaultHostKey = "samsa.servers.host";
 export const allServers = "all";
 
-export const serverKeyNames: readonly string[] = [
-  serversKey,
-  defaultHostKey,
-  ...Object.values(metricsKeys),
-  ...serverTable.flatMap((server) => [
-    ...Object.values(addressKeys(server)),
-    ...(server.keys ?? []),
-    ...(server.options ?? []).map(({ key }) => key),
-  ]),
+const defaultHost = "127.0.0.1";
+
+export const commonServerKeys: readonly SettingKey[] = [
+  { key: serversKey, description: "The servers to start besides those of the flags: `all`, or comma-separated names." },
+  {
+    key: defaultHostKey,
+    defaultValue: defaultHost,
+    description: "The address on which all servers listen; `0.0.0.0` for all addresses.",
+  },
+  ...metricsKeyDefinitions,
 ];
+
+export function keysOfServer(server: ServerDefinition): readonly SettingKey[] {
+  const { port, host, hosts } = addressKeys(server);
+  const start = server.flag === undefined ? "" : ` Setting it starts the server, like \`--${server.name}\`.`;
+  return [
+    {
+      key: port,
+      defaultValue: server.defaultPort,
+      description: `The port; 0 selects a free one, and -1 disables it.${start}`,
+    },
+    { key: host, description: `The address on which it listens; by default \`${defaultHostKey}\`.` },
+    {
+      key: hosts,
+      description: "Host names that requests may have besides `localhost` and IP addresses, if the server checks them.",
+    },
+    ...(server.options ?? []).map(({ key, description, details, flags, isList }) => ({
+      key,
+      description: `${description}. ${details ? `${details} ` : ""}${isList ? "The value is a comma-separated list. " : ""}Option: \`${flags}\`.`,
+    })),
+    ...(server.keys ?? []),
+  ];
+}
 
 export interface PlannedServer {
   readonly definition: ServerDefinition;
@@ -89,7 +112,7 @@ function addressOf(definition: ServerDefinition, properties: Properties, isReque
   const keys = addressKeys(definition);
   return {
     port: portOf(properties, keys.port, isRequested || definition.flag === undefined ? definition.defaultPort : -1),
-    host: (properties.get(keys.host) ?? properties.get(defaultHostKey))?.trim() ?? "127.0.0.1",
+    host: (properties.get(keys.host) ?? properties.get(defaultHostKey))?.trim() ?? defaultHost,
     hosts: listOf(properties.get(keys.hosts)),
   };
 }

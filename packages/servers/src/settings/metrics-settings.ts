@@ -1,11 +1,24 @@
 /** The separate port for metrics and health checks, which are also available on the console's port. */
-import { type Properties, portOf, textOf } from "./setting-values.ts";
+import { type Properties, portOf, type SettingKey, textOf } from "./setting-values.ts";
 
 export const metricsKeys = {
   port: "samsa.metrics.port",
   host: "samsa.metrics.host",
   token: "samsa.metrics.token",
 } as const;
+
+export const metricsKeyDefinitions: readonly SettingKey[] = [
+  {
+    key: metricsKeys.port,
+    defaultValue: -1,
+    description: "A separate port for `/metrics`, `/healthz` and `/readyz`. With -1 they are on the console's port.",
+  },
+  { key: metricsKeys.host, defaultValue: "127.0.0.1", description: "The address of that port." },
+  {
+    key: metricsKeys.token,
+    description: "The bearer token for `/metrics`. It is required if the node's listeners require a login.",
+  },
+];
 
 export interface MetricsSettings {
   /** -1: disabled. */

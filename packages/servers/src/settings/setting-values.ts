@@ -3,6 +3,13 @@ import { StartError } from "@samsa/commands/calling";
 
 export type Properties = ReadonlyMap<string, string>;
 
+/** A configuration key, as docs/reference/settings.md lists it. */
+export interface SettingKey {
+  readonly key: string;
+  readonly defaultValue?: string | number | boolean;
+  readonly description: string;
+}
+
 interface NumberRule {
   readonly defaultValue: number;
   readonly lowest: number;

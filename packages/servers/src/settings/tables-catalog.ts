@@ -2,23 +2,41 @@
 import { resolve } from "node:path";
 import { StartError } from "@samsa/commands/calling";
 import { type CatalogSettings, catalogKeys, loginVariable } from "@samsa/lake/catalog-settings";
+import type { SettingKey } from "./setting-values.ts";
 
-const { url: placeKey, ...others } = catalogKeys;
-export const tablesCatalogKeyNames: readonly string[] = Object.values(others);
+const defaults = { namespace: "kafka", scope: "catalog" };
+
+export const tablesCatalogKeys: readonly SettingKey[] = [
+  { key: catalogKeys.warehouse, description: "The warehouse in another catalog." },
+  {
+    key: catalogKeys.namespace,
+    defaultValue: defaults.namespace,
+    description: "The namespace of the tables in that catalog; dots separate its levels.",
+  },
+  {
+    key: catalogKeys.loginFile,
+    description: `A file with the login for that catalog, instead of \`${loginVariable}\`. It may change at any time.`,
+  },
+  {
+    key: catalogKeys.tokenUrl,
+    description: "The URL that issues tokens for `CLIENT_ID:CLIENT_SECRET`; by default the catalog's own.",
+  },
+  { key: catalogKeys.scope, defaultValue: defaults.scope, description: "The scope of these tokens." },
+];
 
 /** Returns undefined if `place` is a folder or a bucket. Throws `StartError`. */
 export function tablesCatalogOf(place: string, settings: ReadonlyMap<string, string>): CatalogSettings | undefined {
   const text = (key: string) => settings.get(key)?.trim() || undefined;
   if (!/^https?:/i.test(place)) {
-    const unused = tablesCatalogKeyNames.find((key) => text(key) !== undefined);
+    const unused = tablesCatalogKeys.find(({ key }) => text(key) !== undefined)?.key;
     if (unused === undefined) return undefined;
     throw new StartError(`${unused} requires --tables https://…, the address of the catalog, but that is ${place}.`);
   }
-  const url = addressIn(placeKey, place);
+  const url = addressIn(catalogKeys.url, place);
   if (url.search !== "")
-    throw new StartError(`${placeKey}=${place}: the warehouse belongs into ${catalogKeys.warehouse}.`);
+    throw new StartError(`${catalogKeys.url}=${place}: the warehouse belongs into ${catalogKeys.warehouse}.`);
   const tokenUrl = text(catalogKeys.tokenUrl);
-  const namespace = text(catalogKeys.namespace) ?? "kafka";
+  const namespace = text(catalogKeys.namespace) ?? defaults.namespace;
   if (namespace.split(".").includes(""))
     throw new StartError(`${catalogKeys.namespace}=${namespace}: a level of the namespace has no name.`);
   const loginFile = text(catalogKeys.loginFile);
@@ -28,7 +46,7 @@ export function tablesCatalogOf(place: string, settings: ReadonlyMap<string, str
     namespace,
     loginFile: loginFile && resolve(loginFile),
     tokenUrl: tokenUrl && addressIn(catalogKeys.tokenUrl, tokenUrl).href,
-    scope: text(catalogKeys.scope) ?? "catalog",
+    scope: text(catalogKeys.scope) ?? defaults.scope,
   };
 }
 

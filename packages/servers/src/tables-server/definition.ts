@@ -5,7 +5,7 @@ import type { CatalogSettings } from "@samsa/lake/catalog-settings";
 import { type AttachedServer, type Attachment, defineServer } from "../definition/define-server.ts";
 import { passwordAccess } from "../definition/password-access.ts";
 import { numberOf, textOf } from "../settings/setting-values.ts";
-import { tablesCatalogKeyNames, tablesCatalogOf } from "../settings/tables-catalog.ts";
+import { tablesCatalogKeys, tablesCatalogOf } from "../settings/tables-catalog.ts";
 import { tablesPlaceOf } from "../settings/tables-place.ts";
 import type { FromTables, TopicsMessage } from "./messages.ts";
 
@@ -22,9 +22,10 @@ export interface TablesSettings {
 }
 
 /** The folder, the bucket or the catalog of the tables. Without it the node writes none. */
-export const tablesPlaceKey = "samsa.tables.place";
+export const tablesLocationKey = "samsa.tables.location";
 const registryKey = "samsa.tables.registry";
 const intervalKey = "samsa.tables.commit.interval.ms";
+const defaultIntervalMs = 120_000;
 
 export const tablesServer = defineServer<TablesSettings>({
   name: "tables",
@@ -34,21 +35,35 @@ export const tablesServer = defineServer<TablesSettings>({
   defaultPort: 8181,
   options: [
     {
-      flags: "--tables <place>",
+      flags: "--tables <location>",
       description:
-        "a folder, s3://BUCKET/PREFIX or the https:// address of an Iceberg catalog, for the tables of topics; ./tables without a file",
-      key: tablesPlaceKey,
+        "a folder, s3://BUCKET/PREFIX or the https:// address of an Iceberg catalog, for the tables of topics; ./tables without a configuration file",
+      details: "A node with a configuration file writes no tables without it, except with `--all`.",
+      key: tablesLocationKey,
       isPath: true,
     },
   ],
-  // The broker reads samsa.tables.topics.
-  keys: [registryKey, intervalKey, "samsa.tables.topics", ...tablesCatalogKeyNames],
+  keys: [
+    {
+      key: intervalKey,
+      defaultValue: defaultIntervalMs,
+      description: "How long records may be missing for readers that do not use the catalog.",
+    },
+    { key: registryKey, description: "The URL of a schema registry; by default that of `--registry`." },
+    // The broker reads this key.
+    {
+      key: "samsa.tables.topics",
+      description:
+        "The topics that are tables, if the cluster's controllers are Apache Kafka's, which refuse `--table`.",
+    },
+    ...tablesCatalogKeys,
+  ],
   uses: ["registry"],
   actsAsNode: true,
   runsWithoutPort: true,
   settings(properties, { folder, logDirectories, isRequested }) {
-    const commitIntervalMs = numberOf(properties, intervalKey, { defaultValue: 120_000, lowest: 100 });
-    const place = textOf(properties, tablesPlaceKey) ?? (isRequested ? join(folder, "tables") : undefined);
+    const commitIntervalMs = numberOf(properties, intervalKey, { defaultValue: defaultIntervalMs, lowest: 100 });
+    const place = textOf(properties, tablesLocationKey) ?? (isRequested ? join(folder, "tables") : undefined);
     if (place === undefined) return undefined;
     const catalog = tablesCatalogOf(place, properties);
     if (catalog === undefined) tablesPlaceOf(place);
@@ -59,7 +74,7 @@ export const tablesServer = defineServer<TablesSettings>({
     const [first] = tablesOf(node);
     return (
       first &&
-      `Topics such as ${first.topic} are tables, but this node writes none, and retention keeps their records. --tables PLACE sets their location`
+      `Topics such as ${first.topic} are tables, but this node writes none, and retention keeps their records. --tables LOCATION sets their location`
     );
   },
   attach,

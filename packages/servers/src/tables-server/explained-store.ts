@@ -3,7 +3,7 @@ import { type ObjectContent, type ObjectStore, ObjectStoreError, type StoredObje
 
 /** S3's error codes, which are in the messages. */
 const settings: readonly (readonly [codes: RegExp, setting: string])[] = [
-  [/\bNoSuchBucket\b|\bInvalidBucketName\b/, "--tables (samsa.tables.place) names a bucket that does not exist"],
+  [/\bNoSuchBucket\b|\bInvalidBucketName\b/, "--tables (samsa.tables.location) names a bucket that does not exist"],
   [/\bInvalidAccessKeyId\b|\bXAdminUserNotFound\b/, "AWS_ACCESS_KEY_ID is wrong"],
   [/\bSignatureDoesNotMatch\b/, "AWS_SECRET_ACCESS_KEY is wrong"],
   [/\bInvalidToken\b|\bExpiredToken\b/, "AWS_SESSION_TOKEN is not valid any more"],

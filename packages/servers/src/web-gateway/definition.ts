@@ -38,11 +38,28 @@ export const webServer = defineServer<WebSettings>({
     {
       flags: "--origins <list>",
       description: "comma-separated origins of the web pages that may connect, such as https://shop.example",
+      details: "By default only pages on this machine may connect. `*` allows every page, and requires logins.",
       key: originsKey,
       isList: true,
     },
   ],
-  keys: [proxyKey, connectionsKey, messageBytesKey],
+  keys: [
+    {
+      key: proxyKey,
+      defaultValue: false,
+      description: "Whether a proxy in front does TLS and forwards pages from other machines.",
+    },
+    {
+      key: connectionsKey,
+      defaultValue: usualLimits.connectionsMax,
+      description: "The maximum number of open connections of pages.",
+    },
+    {
+      key: messageBytesKey,
+      defaultValue: usualLimits.messageBytesMax,
+      description: "The maximum size of a WebSocket message. The client sends messages of 64 KiB.",
+    },
+  ],
   actsAsNode: false,
   settings: (properties) => ({
     origins: readOrigins(listOf(properties.get(originsKey))),

@@ -34,7 +34,7 @@ test("a topic is a table in another catalog, with each record once", { timeout: 
   let daemon = await startCatalog();
   context.after(() => daemon.end("SIGKILL"));
   const broker = await startBroker("samsa", setup, {
-    "samsa.tables.place": catalog,
+    "samsa.tables.location": catalog,
     "samsa.tables.port": String(ownPort),
     "samsa.tables.commit.interval.ms": "500",
   });

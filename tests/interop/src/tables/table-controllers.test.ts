@@ -28,7 +28,7 @@ test("a topic is a table where Apache Kafka's controller leads", { timeout: 600_
   const controller = await startBroker("apache-kafka", founder);
   context.after(() => controller.kill());
   const place = join(joining.directory, "tables");
-  const broker = await startBroker("samsa", joining, { "samsa.tables.place": place });
+  const broker = await startBroker("samsa", joining, { "samsa.tables.location": place });
   context.after(() => broker.kill());
   const [command, args] = samsaCommand([
     "topics",

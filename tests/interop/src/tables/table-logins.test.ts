@@ -26,7 +26,10 @@ test("engines log in with the name and the password of a user", async (context) 
   });
   context.after(() => removeSetup(setup));
   const place = join(setup.directory, "tables");
-  const broker = await startBroker("samsa", setup, { "samsa.tables.place": place, "samsa.tables.port": String(port) });
+  const broker = await startBroker("samsa", setup, {
+    "samsa.tables.location": place,
+    "samsa.tables.port": String(port),
+  });
   context.after(() => broker.kill());
   const sasl = { mechanism: "PLAIN", username: "admin", password: "admin" } as const;
   const kafka = new Kafka({ brokers: `127.0.0.1:${client}`, sasl });

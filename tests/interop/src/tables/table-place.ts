@@ -41,7 +41,7 @@ export class TablePlace implements AsyncDisposable {
     this.store = store;
     this.location = store === undefined ? join(setup.directory, "tables") : "s3://lake/shop";
     this.catalog = `http://127.0.0.1:${port}`;
-    this.#settings = { "samsa.tables.place": this.location, "samsa.tables.port": String(port), ...settings };
+    this.#settings = { "samsa.tables.location": this.location, "samsa.tables.port": String(port), ...settings };
     this.kafka = new Kafka({ brokers: setup.bootstrap, timeoutMs: 60_000 });
   }
 

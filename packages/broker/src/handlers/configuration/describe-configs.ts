@@ -188,7 +188,7 @@ function brokerConfigs(
   }
   // Like all keys that Kafka does not know, it is hidden otherwise: the address of a catalog may have a password.
   const withFolder = (config: DescribedConfig): DescribedConfig =>
-    config.name === "samsa.tables.place" && tablesFolder !== undefined
+    config.name === "samsa.tables.location" && tablesFolder !== undefined
       ? { ...config, value: tablesFolder, isSensitive: false }
       : config;
   return { configs: describeBrokerConfigs(broker).map(withFolder) };

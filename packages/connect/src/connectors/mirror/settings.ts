@@ -127,8 +127,18 @@ export const topicSettings = {
     importance: "medium",
     doc: "read_uncommitted also copies the records of transactions that were aborted.",
   },
-  "source.consumer.auto.offset.reset": { type: "string", optional: true, values: ["earliest", "latest"] },
-  "source.consumer.isolation.level": { type: "string", optional: true, values: ["read_committed", "read_uncommitted"] },
+  "source.consumer.auto.offset.reset": {
+    type: "string",
+    optional: true,
+    values: ["earliest", "latest"],
+    doc: "Where the copy of a partition starts if there is no stored offset.",
+  },
+  "source.consumer.isolation.level": {
+    type: "string",
+    optional: true,
+    values: ["read_committed", "read_uncommitted"],
+    doc: "Whether records of open and aborted transactions are copied, too.",
+  },
 } as const;
 
 export const groupSettings = {

@@ -27,12 +27,14 @@ function converterFor(
 export const registryConverters: readonly ConverterPlugin[] = [
   converterPlugin({
     names: ["avro", "io.confluent.connect.avro.AvroConverter"],
+    doc: "Avro, with the schema in a registry.",
     config: registrySettings,
     rules: registryRules,
     create: (config, use) => converterFor(config, use, { type: "AVRO" }),
   }),
   converterPlugin({
     names: ["json-schema", "io.confluent.connect.json.JsonSchemaConverter"],
+    doc: "JSON, with a JSON Schema in a registry.",
     config: {
       ...registrySettings,
       "decimal.format": {
@@ -57,6 +59,7 @@ export const registryConverters: readonly ConverterPlugin[] = [
   }),
   converterPlugin({
     names: ["protobuf", "io.confluent.connect.protobuf.ProtobufConverter"],
+    doc: "Protobuf, with the schema in a registry.",
     config: registrySettings,
     rules: registryRules,
     create: (config, use) => converterFor(config, use, { type: "PROTOBUF" }),

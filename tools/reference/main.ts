@@ -1,0 +1,34 @@
+/**
+ * Writes the generated parts of the docs. With --check nothing is written, and the exit code is 1 if a page is stale.
+ */
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { enableCompileCache } from "node:module";
+import { join } from "node:path";
+
+// Most of the time goes into stripping the types of the connectors' sources, which the cache keeps.
+enableCompileCache();
+const { settingsPage } = await import("./settings-page.ts");
+const { connectorsPage, convertersPage, transformsPage } = await import("./connect-pages.ts");
+const { withPackageDiagram } = await import("./package-diagram.ts");
+
+const root = join(import.meta.dirname, "../..");
+const read = (path: string) => (existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : "");
+
+const pages = {
+  "docs/reference/settings.md": settingsPage(),
+  "docs/reference/connectors.md": await connectorsPage(),
+  "docs/reference/converters.md": convertersPage(),
+  "docs/reference/transforms.md": transformsPage(),
+  "docs/architecture.md": withPackageDiagram(read("docs/architecture.md")),
+};
+
+for (const [path, content] of Object.entries(pages)) {
+  if (read(path) === content) continue;
+  if (process.argv.includes("--check")) {
+    console.error(`stale: ${path}; run: npm run generate`);
+    process.exitCode = 1;
+  } else {
+    writeFileSync(join(root, path), content);
+    console.log(`written: ${path}`);
+  }
+}
