@@ -57,6 +57,8 @@ export interface DecodedValue {
   readonly isTruncation?: boolean;
   /** Whether it updates or deletes a row that has no key. */
   readonly isUnapplied?: boolean;
+  /** For rows of a database or of SQL in a table with the latest rows. See `keyForm`. */
+  readonly keyForm?: string | undefined;
   /** The whole value, for records without fields; null for a tombstone. */
   readonly text: () => unknown;
 }

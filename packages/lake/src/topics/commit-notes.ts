@@ -2,6 +2,7 @@
 import { isNested, mapMembers, type Type } from "@samsa/values";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { declaredTypes } from "../columns/grown-columns.ts";
+import { isTruncated, truncationsIn } from "../latest/truncations.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 
 /** A JSON list of the columns with times whose source has nanoseconds. */
@@ -9,6 +10,9 @@ const cutProperty = "samsa.cut.columns";
 const unappliedProperty = "samsa.unapplied.changes";
 /** The time of the last truncate record in a topic with several partitions. */
 const truncationProperty = "samsa.truncation.ms";
+/** A JSON list of the first form of the keys since the last truncate record, and of the first other one. */
+const keyFormsProperty = "samsa.key.forms";
+const keyFormLengthMax = 2000;
 
 /** The properties that a commit of these records sets. */
 export function noteProperties(
@@ -21,11 +25,23 @@ export function noteProperties(
     for (const [name, type] of types) if (names.has(name) && hasNanoseconds(type)) cut.add(name);
   const unapplied = records.reduce((sum, { isUnapplied }) => sum + Number(isUnapplied === true), 0);
   const truncation = partitions > 1 ? records.findLast(({ isTruncation }) => isTruncation === true) : undefined;
+  const keyForms = keyFormsAfter(properties[keyFormsProperty] ?? "[]", records);
   return {
+    ...(keyForms !== (properties[keyFormsProperty] ?? "[]") && { [keyFormsProperty]: keyForms }),
     ...(cut.size > 0 && { [cutProperty]: JSON.stringify([...cut]) }),
     ...(unapplied > 0 && { [unappliedProperty]: String(Number(properties[unappliedProperty] ?? 0) + unapplied) }),
     ...(truncation && { [truncationProperty]: String(truncation.timestampMs) }),
   };
+}
+
+function keyFormsAfter(stored: string, records: readonly DecodedRecord[]): string {
+  const truncations = truncationsIn(records);
+  const forms = new Set<string>(truncations.length > 0 ? [] : JSON.parse(stored));
+  // Partitions are read one after the other, and the earlier form must come first.
+  const keyed = records.filter((record) => record.keyForm !== undefined && !isTruncated(truncations, record));
+  for (const { keyForm = "" } of keyed.sort((one, other) => one.timestampMs - other.timestampMs))
+    if (forms.size < 2) forms.add(keyForm.slice(0, keyFormLengthMax));
+  return JSON.stringify([...forms]);
 }
 
 function hasNanoseconds(type: Type, seen = new Set<Type>()): boolean {
@@ -42,7 +58,10 @@ function hasNanoseconds(type: Type, seen = new Set<Type>()): boolean {
 
 export function notesOf({ properties }: TableMetadata): readonly string[] {
   const { [cutProperty]: cut, [unappliedProperty]: unapplied, [truncationProperty]: truncatedMs } = properties;
+  const [firstKey, laterKey] = JSON.parse(properties[keyFormsProperty] ?? "[]") as readonly string[];
   return [
+    laterKey &&
+      `The records' key has changed from ${firstKey} to ${laterKey}. New records do not replace or delete rows with the earlier key, so rows can be in the table twice. When the source has sent all rows again, delete those with the earlier kafka_key in an engine.`,
     cut && `Times are cut from nanoseconds to microseconds in: ${(JSON.parse(cut) as string[]).join(", ")}.`,
     unapplied &&
       `${unapplied} updates or deletions have no key, so they changed no row. Each is a row with the change in kafka_unfit. The source table needs a primary key.`,

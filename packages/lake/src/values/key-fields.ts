@@ -1,5 +1,6 @@
 /** The fields of a key whose types are in the header `samsa.types`, as in the results of SQL. */
-import { JsonScanner, type RecordTypes, type StructType, type Type, withDeclaredTypes } from "@samsa/values";
+import { isIntegerKind, JsonScanner, type RecordTypes, type StructType, type Type, withDeclaredTypes } from "@samsa/values";
+import { JsonText } from "../columns/decoded-record.ts";
 import { jsonFields, textOrBytes } from "./json-values.ts";
 import { fieldsIn } from "./typed-fields.ts";
 import type { SchemaValue } from "./value-reader.ts";
@@ -46,6 +47,28 @@ export function keyFields(key: Buffer, header: RecordTypes, value: SchemaValue |
   for (const [index, name] of (header.window === undefined ? [] : windowNames[header.window]).entries())
     fields.set(name, key.readBigInt64BE(bytes.length + index * boundBytes));
   return fields;
+}
+
+/**
+ * Describes how a key without a registry's schema is written. Keys of different forms differ in their bytes even if they
+ * mean the same row. Wider integers are written alike, so they have the same form.
+ */
+export function keyForm(key: Buffer | null, header: RecordTypes | undefined): string {
+  if (key === null) return "no key";
+  const declared = header?.key?.kind === "struct" ? header.key.fields : undefined;
+  const mayHaveSchema = key.includes('"payload"');
+  const fields = declared === undefined || mayHaveSchema ? jsonFields(key) : undefined;
+  const schema = mayHaveSchema && fields?.size === 2 ? fields.get("schema") : undefined;
+  if (schema instanceof JsonText) return schema.text;
+  const members =
+    declared?.map(({ name, type }) => `${name}${typeForm(type)}`) ??
+    Array.from(fields ?? [], ([name, value]) => `${name}${typeof value === "string" ? " string" : ""}`);
+  return members.length === 0 ? "a single value" : `(${members.join(", ")})`;
+}
+
+function typeForm(type: Type): string {
+  if (type.kind === "decimal") return ` decimal with scale ${type.scale}`;
+  return isIntegerKind(type.kind) ? "" : ` ${type.kind}`;
 }
 
 /** A single field may be written without an object around it, and Connect may put the fields into `payload`. */

@@ -175,3 +175,33 @@ test("a record with a key, op t and a source that names no table is a row, and t
   await table.send({ key: "1", value: '{"n":1}' }, { key: "2", value: '{"op":"t","source":{"app":"x"}}' });
   assert.deepEqual(await table.rows(), [{ n: 1 }, { op: "t", source: '{"app":"x"}' }]);
 });
+
+test("a table with the latest rows warns if the source's key gets another form, until a truncate record", async () => {
+  const keyed = (key: string | Buffer | null, type?: string): SentRecord => ({
+    ...change("r", { id: 1 }),
+    ...{ key, headers: type === undefined ? {} : typesHeader({ envelope: "debezium", key: `struct<${type}>`, value }) },
+  });
+  const notesAfter = async (table: MemoryTable, ...records: readonly SentRecord[]) => {
+    for (const record of records) await table.send(record);
+    return notesOf(await table.metadata()).join();
+  };
+  const latest = () => new MemoryTable({ isLatest: true });
+  const withSchema = (type: string) => `{"schema":{"fields":[{"field":"id","type":"${type}"}]},"payload":{"id":1}}`;
+  const first = keyed('{"id":1}', "id int32");
+  const changes = [
+    [first, keyed('{"oid":1}', "oid int32")],
+    [first, keyed('{"id":"1"}', "id string")],
+    [keyed('{"id":"1.0"}', "id decimal(5,1) as text"), keyed('{"id":"1.00"}', "id decimal(5,2) as text")],
+    [keyed(null), first],
+    [keyed('{"id":1}'), keyed('{"t":1,"id":1}')],
+    [keyed(withSchema("int32")), keyed(withSchema("int64"))],
+  ];
+  for (const records of changes) assert.match(await notesAfter(latest(), ...records), /key has changed from/);
+  const table = latest();
+  const avroKey = (type: string) =>
+    keyed(table.encoder("AVRO", { type: "record", name: "Key", fields: [{ name: "id", type }] })({ id: 1 }), "id int64");
+  assert.match(await notesAfter(table, avroKey("int"), avroKey("long")), /from schema 1 to schema 2\./);
+  assert.equal(await notesAfter(table, truncation, first), "");
+  assert.equal(await notesAfter(latest(), first, keyed('{"id":1}', "id int64"), keyed('{"id":2}')), "");
+  assert.equal(await notesAfter(latest(), { key: '{"a":1}', value: "{}" }, { key: '{"b":1}', value: "{}" }), "");
+});

@@ -27,7 +27,7 @@ import {
 import type { Mapping } from "../table/table-metadata.ts";
 import { firstMappingValue } from "./first-mapping.ts";
 import { headerOf, headersText, jsonValue, keyText, textOrBytes } from "./json-values.ts";
-import { keyBytes, keyFields, keyType } from "./key-fields.ts";
+import { keyBytes, keyFields, keyForm, keyType } from "./key-fields.ts";
 import {
   type FieldPlan,
   fieldPlan,
@@ -146,7 +146,8 @@ export class RecordDecoder {
     if (isLatest && (operation === "t" || isMarked)) return { fields: undefined, text, hasSchema, isTruncation: true };
     if (isRow && record.key === null && (operation === "u" || operation === "d"))
       return { fields: undefined, text, hasSchema, isUnapplied: true };
-    if (isRow && operation === "d") return { fields: undefined, text, hasSchema, isTombstone: true };
+    const keyForm = isRow || (isLatest && header !== undefined) ? keyFormOf(record, header, hasSchema) : undefined;
+    if (isRow && operation === "d") return { fields: undefined, text, hasSchema, isTombstone: true, keyForm };
     const key = header?.envelope !== undefined && !isLatest ? undefined : this.#keyOf(record, header);
     const declared = header ?? (operation && this.#ofSourceColumns(value.fields as Fields));
     const { struct, types } = this.#plans.get([schema, declared, key?.type, isRow], () =>
@@ -159,7 +160,7 @@ export class RecordDecoder {
     const isPlaceholder = canHavePlaceholder
       ? this.#placeholderTests.get([header?.placeholder], () => placeholderTest(header?.placeholder))
       : undefined;
-    return { fields, types, text, hasSchema, isTombstone, isPlaceholder };
+    return { fields, types, text, hasSchema, isTombstone, isPlaceholder, keyForm };
   }
 
   /** A key that does not match its types is only in `kafka_key`. */
@@ -191,6 +192,16 @@ export class RecordDecoder {
 
 function keyReferenceOf(record: RawRecord, header: RecordTypes | undefined): SchemaReference | undefined {
   return header?.keyFormat === "kafka" ? undefined : schemaReferenceOf(record, "key", keyBytes(record.key, header));
+}
+
+/**
+ * Returns undefined for a record without a value, and for keys of SQL that are null. Binary keys can look as if they had
+ * a schema, so without a header that counts only if the value has one.
+ */
+function keyFormOf(record: RawRecord, header: RecordTypes | undefined, hasSchema: boolean): string | undefined {
+  if (record.value === null || (record.key === null && header?.key !== undefined)) return undefined;
+  const reference = header?.key ? keyReferenceOf(record, header) : hasSchema && schemaReferenceOf(record, "key");
+  return reference ? `schema ${reference.key}` : keyForm(record.key, header);
 }
 
 /** Returns undefined if the fields are not those of Debezium's envelope. */
