@@ -1,5 +1,12 @@
 /** The fields of a key whose types are in the header `samsa.types`, as in the results of SQL. */
-import { isIntegerKind, JsonScanner, type RecordTypes, type StructType, type Type, withDeclaredTypes } from "@samsa/values";
+import {
+  isIntegerKind,
+  JsonScanner,
+  type RecordTypes,
+  type StructType,
+  type Type,
+  withDeclaredTypes,
+} from "@samsa/values";
 import { JsonText } from "../columns/decoded-record.ts";
 import { jsonFields, textOrBytes } from "./json-values.ts";
 import { fieldsIn } from "./typed-fields.ts";

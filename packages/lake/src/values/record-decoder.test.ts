@@ -199,7 +199,10 @@ test("a table with the latest rows warns if the source's key gets another form, 
   for (const records of changes) assert.match(await notesAfter(latest(), ...records), /key has changed from/);
   const table = latest();
   const avroKey = (type: string) =>
-    keyed(table.encoder("AVRO", { type: "record", name: "Key", fields: [{ name: "id", type }] })({ id: 1 }), "id int64");
+    keyed(
+      table.encoder("AVRO", { type: "record", name: "Key", fields: [{ name: "id", type }] })({ id: 1 }),
+      "id int64",
+    );
   assert.match(await notesAfter(table, avroKey("int"), avroKey("long")), /from schema 1 to schema 2\./);
   assert.equal(await notesAfter(table, truncation, first), "");
   assert.equal(await notesAfter(latest(), first, keyed('{"id":1}', "id int64"), keyed('{"id":2}')), "");

@@ -222,3 +222,14 @@ test("a JSON Schema that the registry accepts validates values", () => {
     assert.throws(() => write(source, "along"), /must/, source.schema);
   }
 });
+
+test("an Avro value that is larger than a slab is whole, also if its prefix does not fit into the rest of one", () => {
+  const source = avro("string");
+  const { encoder, prefix } = writingOf({ id: 1, guid: undefined, source });
+  const slab = new Slab();
+  for (const length of [70_000, 70_000, 10, 200_000, 10]) {
+    const value = { a: "x".repeat(length) };
+    const bytes = encoder.encode(value, prefix, slab);
+    assert.equal(read(source, bytes.subarray(prefix.length)), printJson(value));
+  }
+});

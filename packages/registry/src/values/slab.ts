@@ -11,11 +11,11 @@ export class Slab {
 
   /**
    * `write` writes a value at a position and returns its end. If there is not enough space, it returns the number of
-   * missing bytes as a negative number.
+   * missing bytes as a negative number. That may be too few: Avro's size is unknown while not even its prefix fits.
    */
   write(write: (bytes: Buffer, at: number) => number): Buffer {
     let end = write(this.#bytes, this.#at);
-    if (end < 0) {
+    while (end < 0) {
       const needed = this.#bytes.length - this.#at - end;
       this.#bytes = Buffer.allocUnsafeSlow(Math.max(slabBytes, needed));
       this.#at = 0;
