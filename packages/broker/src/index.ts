@@ -1,4 +1,4 @@
-/** One node that answers Kafka's requests from logs, metadata and its controller. */
+/** One node that serves Kafka's requests from logs, metadata and its controller. */
 
 export type {
   AdvertisedListener,
@@ -17,6 +17,6 @@ export type {
   TopicsConfig,
 } from "./configuration/node-config.ts";
 export { NodeRefusedError } from "./configuration/node-refused-error.ts";
-export type { ProcessFigures } from "./metrics/families/node-families.ts";
+export type { ProcessMetrics } from "./metrics/families/node-families.ts";
 export { createNode, type Node, type NodeListener } from "./node/node.ts";
 export type { TopicTable } from "./topics/topic-tables.ts";

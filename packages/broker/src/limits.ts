@@ -32,7 +32,7 @@ export const otherRequestBytesMax = 16 * 1024 * 1024;
  * processes them in one turn of the event loop.
  */
 export const requestElementsMax = 100_000;
-/** The number of fetches that may wait for records, over all connections; any further one is answered at once. */
+/** The number of fetches that may wait for records, over all connections; any further one returns at once. */
 export const parkedFetchesMax = 100_000;
 /**
  * The number of partitions over all waiting fetches. The state of each takes memory, which no bound on requests counts
@@ -42,10 +42,10 @@ export const parkedPartitionsMax = 2_000_000;
 /** The maximum time that a fetch waits, whatever it requests. */
 export const fetchWaitMsMax = 600_000;
 /**
- * A fetch is answered when one partition has this many bytes, however high its `min.bytes`. One read of the log returns
- * at most twice as much.
+ * A fetch returns when one partition has this many bytes, however high its `min.bytes`. One read of the log returns at
+ * most twice as much.
  */
-export const partitionBytesEnough = 2 * 1024 * 1024;
+export const partitionMinBytesMax = 2 * 1024 * 1024;
 /**
  * Records read for fetches and not yet received by their clients, over all connections. Above it a fetch gets one
  * batch, and clients that read nothing are disconnected.
@@ -72,18 +72,18 @@ export const producerIdPrefetchShare = 0.9;
 export const producerIdWaitersMax = 10_000;
 /** The number of partitions in one request with transaction markers to their leader. */
 export const markersPerRequestMax = 10_000;
-/** The number of transactions in one request in which a broker asks another one to verify or add partitions. */
+/** The number of transactions in one request that verifies or adds partitions at another broker. */
 export const transactionsPerRequestMax = 1000;
 /** The number of share partitions whose state is read or written in one request to another broker. */
 export const sharePartitionsPerRequestMax = 1000;
 /** How long a stopping node waits for requests in progress and their responses. */
 export const drainMsMax = 5000;
 /** How long a client may take from connecting until it is authenticated. */
-export const strangerMsMax = 30_000;
+export const authenticationTimeoutMs = 30_000;
 /** The memory that is allocated for a frame of an unauthenticated client when its length is known. */
-export const strangerFrameBytesAtOnce = 1024;
+export const unauthenticatedFrameInitialBytes = 1024;
 /** The memory of frames beyond that, over all unauthenticated clients; the oldest is closed first. */
-export const strangerBytesMax = 16 * 1024 * 1024;
+export const unauthenticatedBytesMax = 16 * 1024 * 1024;
 /** The minimum time between reads of the token keys that are caused by unknown key ids. */
 export const unknownKeyReadsMsMin = 10_000;
 /** The minimum time between two re-authentications of a client. */

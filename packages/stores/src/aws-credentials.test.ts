@@ -1,4 +1,4 @@
-/** Credentials from a profile. No test asks for others, which come from addresses outside this machine. */
+/** Credentials from a profile. No test requests others, which come from addresses outside this machine. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +17,7 @@ Object.assign(process.env, {
   AWS_CONFIG_FILE: join(folder, "config"),
 });
 
-test("the keys of a profile are found, and without any the error says what to set", async () => {
+test("credentials are read from an AWS profile, and without any the error names the variables to set", async () => {
   writeFileSync(file, "[shop]\naws_access_key_id = key\naws_secret_access_key = secret\naws_session_token = token\n");
   process.env.AWS_PROFILE = "nothing";
   await assert.rejects(findCredentials(), (error: unknown) => {

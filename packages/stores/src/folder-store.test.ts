@@ -54,7 +54,7 @@ test("several callers that delete the same object all succeed", async () => {
   }
 });
 
-test("a failed write leaves nothing, and can be repeated", async () => {
+test("a failed write leaves no file, and can be retried", async () => {
   const simulation = createSimulation({ seed: 1 });
   const settle = <T>(work: Promise<T>) => simulation.settle(work, { eventsMax: 1000 });
   const store = new FolderStore(simulation.world("host").files, "/store");

@@ -102,15 +102,15 @@ export class FolderStore implements ObjectStore {
     return this.#attempt(async () => {
       for (const key of keys) {
         const path = this.#path(key);
-        await this.#removeIfThere(path);
+        await this.#removeIfExists(path);
         // What a crash has left behind.
-        for (let number = 1; await this.#removeIfThere(unfinishedPath(path, number)); ) number++;
+        for (let number = 1; await this.#removeIfExists(unfinishedPath(path, number)); ) number++;
       }
     });
   }
 
   /** Resolves to false if there is no such file. */
-  async #removeIfThere(path: string): Promise<boolean> {
+  async #removeIfExists(path: string): Promise<boolean> {
     try {
       await this.#files.remove(path);
       return true;

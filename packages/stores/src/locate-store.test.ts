@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { resolve } from "node:path";
 import { test } from "node:test";
 import { locateStore } from "./locate-store.ts";
-import { s3PlaceOf } from "./s3-place.ts";
+import { s3LocationOf } from "./s3-location.ts";
 
 test("the scheme of a URL chooses a folder or a bucket, and other schemes are refused", () => {
   const locate = (text: string) => {
@@ -23,20 +23,20 @@ test("an endpoint without http:// or https:// is refused", () => {
 
 test("an empty variable counts as not set", () => {
   const environment = { AWS_ENDPOINT_URL_S3: "", AWS_REGION: "", AWS_ENDPOINT_URL: "http://127.0.0.1:9000" };
-  const { endpoint, region } = s3PlaceOf("events", {}, environment);
+  const { endpoint, region } = s3LocationOf("events", {}, environment);
   assert.deepEqual([endpoint, region], ["http://127.0.0.1:9000", "us-east-1"]);
 });
 
 test("the session token of the environment is only sent with its own key", async () => {
   const environment = { AWS_ACCESS_KEY_ID: "key", AWS_SECRET_ACCESS_KEY: "secret", AWS_SESSION_TOKEN: "token" };
-  assert.equal((await s3PlaceOf("events", {}, environment).credentials()).sessionToken, "token");
+  assert.equal((await s3LocationOf("events", {}, environment).credentials()).sessionToken, "token");
   assert.equal(
-    (await s3PlaceOf("events", { accessKeyId: "other" }, environment).credentials()).sessionToken,
+    (await s3LocationOf("events", { accessKeyId: "other" }, environment).credentials()).sessionToken,
     undefined,
   );
 });
 
 test("a bucket with a dot in its name is addressed by path", () => {
-  assert.equal(s3PlaceOf("events", {}, {}).isPathStyle, false);
-  assert.equal(s3PlaceOf("shop.events", {}, {}).isPathStyle, true);
+  assert.equal(s3LocationOf("events", {}, {}).isPathStyle, false);
+  assert.equal(s3LocationOf("shop.events", {}, {}).isPathStyle, true);
 });

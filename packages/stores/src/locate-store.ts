@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { FolderStore } from "./folder-store.ts";
-import { type Environment, type S3Settings, s3PlaceOf } from "./s3-place.ts";
+import { type Environment, type S3Settings, s3LocationOf } from "./s3-location.ts";
 import { S3Store } from "./s3-store.ts";
 
 export interface StoreLocation {
@@ -37,12 +37,12 @@ export function locateStore(text: string, { environment, s3 = () => ({}) }: Loca
   if (scheme !== "s3" || bucket === "")
     throw new ObjectStoreError("refused", `${text}: only folders and s3://BUCKET/PREFIX are supported`);
   const folders = path.filter((folder) => folder !== "");
-  const place = s3PlaceOf(bucket, s3(), environment);
-  const credentials = () => s3PlaceOf(bucket, s3(), environment).credentials();
+  const location = s3LocationOf(bucket, s3(), environment);
+  const credentials = () => s3LocationOf(bucket, s3(), environment).credentials();
   return {
     url: ["s3:/", bucket, ...folders].join("/"),
     bucket,
     prefix: folders.map((folder) => `${folder}/`).join(""),
-    open: (world) => new S3Store(world, { ...place, credentials }),
+    open: (world) => new S3Store(world, { ...location, credentials }),
   };
 }

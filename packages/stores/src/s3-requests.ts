@@ -16,7 +16,7 @@ export interface S3Credentials {
   readonly sessionToken?: string | undefined;
 }
 
-export interface S3Place {
+export interface S3Location {
   readonly bucket: string;
   readonly region: string;
   /** Undefined for AWS itself. */
@@ -34,7 +34,7 @@ export interface S3Request {
   readonly query?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Buffer;
-  /** A status that is an answer and no failure, besides 2xx. */
+  /** A status that is an expected result and no failure, besides 2xx. */
   readonly accepts?: number;
 }
 
@@ -47,27 +47,27 @@ const connectionsMax = 32;
 
 export class S3Requests {
   readonly #world: World;
-  readonly #place: S3Place;
+  readonly #location: S3Location;
   readonly #base: URL;
   readonly #pool: HttpPool = { connectionsMax };
   /** The signing keys of the last days. */
   readonly #keys = new Map<string, ArrayBuffer>();
 
-  constructor(world: World, place: S3Place) {
+  constructor(world: World, location: S3Location) {
     this.#world = world;
-    this.#place = place;
-    this.#base = baseOf(place);
+    this.#location = location;
+    this.#base = baseOf(location);
   }
 
   /** Rejects with `ObjectStoreError` unless the status is 2xx or accepted. */
   async send(request: S3Request): Promise<HttpResponse> {
     checkObjectKey(request.key);
-    const credentials = await this.#place.credentials();
+    const credentials = await this.#location.credentials();
     for (let tries = 1; ; tries++) {
       const problem = await this.#sendOnce(request, credentials).catch((error: unknown) => errorOf(error));
       if (!Error.isError(problem)) {
         if (problem.status < 300 || problem.status === request.accepts) return problem;
-        const failure = failureOf(problem, request, this.#place);
+        const failure = failureOf(problem, request, this.#location);
         if (failure.problem !== "unavailable" || tries === triesMax) throw failure;
       } else if (tries === triesMax) {
         throw new ObjectStoreError("unavailable", `${this.#base.host}: ${problem.message}`, { cause: problem });
@@ -84,7 +84,7 @@ export class S3Requests {
     const url = new URL(this.#base);
     url.pathname += key.split("/").map(encodeURIComponent).join("/");
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
-    const { region } = this.#place;
+    const { region } = this.#location;
     const signer = new AwsV4Signer({
       ...{ method, url: url.href, headers: { ...headers }, region, service: "s3", cache: this.#keys },
       accessKeyId: credentials.accessKeyId,
@@ -100,7 +100,7 @@ export class S3Requests {
   }
 }
 
-function baseOf({ bucket, region, endpoint, isPathStyle }: S3Place): URL {
+function baseOf({ bucket, region, endpoint, isPathStyle }: S3Location): URL {
   const url = new URL(endpoint ?? `https://s3.${region}.amazonaws.com`);
   if (!url.pathname.endsWith("/")) url.pathname += "/";
   if (isPathStyle) url.pathname += `${bucket}/`;
@@ -108,25 +108,25 @@ function baseOf({ bucket, region, endpoint, isPathStyle }: S3Place): URL {
   return url;
 }
 
-/** The second is the answer while another conditional request changes the same object. */
+/** The second is the status while another conditional request changes the same object. */
 const passingCodes: ReadonlySet<string> = new Set(["RequestTimeout", "ConditionalRequestConflict"]);
 
-/** The store's own words, which name the wrong setting. */
-function failureOf({ status, body }: HttpResponse, { method, key }: S3Request, place: S3Place): ObjectStoreError {
+/** The store's error message, which names the wrong setting. */
+function failureOf({ status, body }: HttpResponse, { method, key }: S3Request, location: S3Location): ObjectStoreError {
   const text = body.toString("utf8", 0, 10_000);
-  const code = elementsOf(text, "Code")[0] ?? "";
-  const message = elementsOf(text, "Message")[0] ?? "";
-  const answer = [`HTTP ${status}`, code, message].filter((part) => part !== "").join(" ");
-  const target = `${method} ${key === "" ? "" : `${key} in `}bucket ${place.bucket}`;
-  if (status === 404 && code !== "NoSuchBucket") return new ObjectStoreError("missing", `${target}: ${answer}`);
+  const code = xmlElementTexts(text, "Code")[0] ?? "";
+  const message = xmlElementTexts(text, "Message")[0] ?? "";
+  const response = [`HTTP ${status}`, code, message].filter((part) => part !== "").join(" ");
+  const target = `${method} ${key === "" ? "" : `${key} in `}bucket ${location.bucket}`;
+  if (status === 404 && code !== "NoSuchBucket") return new ObjectStoreError("missing", `${target}: ${response}`);
   const isPassing = status >= 500 || status === 408 || status === 429 || passingCodes.has(code);
-  return new ObjectStoreError(isPassing ? "unavailable" : "refused", `${target}: ${answer}`);
+  return new ObjectStoreError(isPassing ? "unavailable" : "refused", `${target}: ${response}`);
 }
 
 const entities: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
 
-/** Returns the texts of the elements with this name. S3's answers have neither attributes there nor comments. */
-export function elementsOf(xml: string, name: string): string[] {
+/** Returns the texts of the elements with this name. S3's responses have neither attributes there nor comments. */
+export function xmlElementTexts(xml: string, name: string): string[] {
   const matches = xml.matchAll(new RegExp(`<${name}(?:\\s[^>]*)?>([^<]*)</${name}>`, "g"));
   return Array.from(matches, ([, text = ""]) =>
     text.replace(/&(?:#(\d+)|#x([0-9a-fA-F]+)|(\w+));/g, (whole, decimal, hex, entity) => {

@@ -16,11 +16,11 @@ const megabyte = 1024 * 1024;
 class MemoryS3 {
   readonly objects = new Map<string, Buffer>();
   readonly uploads = new Map<string, Map<number, Buffer>>();
-  /** The number of requests that are answered with 503. */
+  /** The number of requests that get 503. */
   busy = 0;
   requests = 0;
 
-  async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = Buffer.concat(await request.toArray());
     const url = new URL(request.url ?? "", "http://s3");
     const [, bucket, ...path] = url.pathname.split("/").map(decodeURIComponent);
@@ -91,7 +91,7 @@ async function withServer(
   body: (server: MemoryS3, storeOf: (bucket: string) => S3Store) => Promise<void>,
 ): Promise<void> {
   const memory = new MemoryS3();
-  const server = createServer((request, response) => void memory.answer(request, response));
+  const server = createServer((request, response) => void memory.respond(request, response));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const credentials = async () => ({ accessKeyId: "key", secretAccessKey: "secret" });
@@ -130,7 +130,7 @@ test("objects are written whole or in parts, read in ranges, listed and deleted"
     assert.deepEqual([...server.objects.keys()], ["shop/a b+c/1.log", "shop/empty", "other"]);
   }));
 
-test("a busy server is asked again; missing objects and refusals are named", () =>
+test("S3 requests are retried on 503, and missing objects and denied access get specific errors", () =>
   withServer(async (server, storeOf) => {
     server.busy = 2;
     await storeOf("events").put("a", contentOf(Buffer.from("a")));

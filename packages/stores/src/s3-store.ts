@@ -4,7 +4,7 @@
  */
 import { type ObjectContent, type ObjectStore, ObjectStoreError, type StoredObject, type World } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
-import { elementsOf, type S3Place, S3Requests } from "./s3-requests.ts";
+import { type S3Location, S3Requests, xmlElementTexts } from "./s3-requests.ts";
 
 /** S3 requires at least 5 MiB, and at most 10,000 parts. */
 const partBytes = 16 * 1024 * 1024;
@@ -15,9 +15,9 @@ export class S3Store implements ObjectStore {
   readonly location: string;
   readonly #requests: S3Requests;
 
-  constructor(world: World, place: S3Place) {
-    this.location = `s3://${place.bucket}`;
-    this.#requests = new S3Requests(world, place);
+  constructor(world: World, location: S3Location) {
+    this.location = `s3://${location.bucket}`;
+    this.#requests = new S3Requests(world, location);
   }
 
   async put(key: string, content: ObjectContent): Promise<void> {
@@ -40,8 +40,9 @@ export class S3Store implements ObjectStore {
   async #putParts(key: string, content: ObjectContent): Promise<void> {
     const headers = { "x-amz-checksum-algorithm": "CRC32C" };
     const created = await this.#requests.send({ method: "POST", key, query: { uploads: "" }, headers });
-    const [uploadId] = elementsOf(created.body.toString(), "UploadId");
-    if (uploadId === undefined) throw new ObjectStoreError("unavailable", `${this.location} began no upload of ${key}`);
+    const [uploadId] = xmlElementTexts(created.body.toString(), "UploadId");
+    if (uploadId === undefined)
+      throw new ObjectStoreError("unavailable", `${this.location} returned no upload id for ${key}`);
     try {
       const parts: string[] = [];
       const buffer = Buffer.allocUnsafe(partBytes);
@@ -51,18 +52,18 @@ export class S3Store implements ObjectStore {
         const partNumber = String(parts.length + 1);
         const checksum = checksumOf(body);
         const query = { partNumber, uploadId };
-        const { headers: answer } = await this.#requests.send({ method: "PUT", key, query, body, headers: checksum });
+        const { headers: response } = await this.#requests.send({ method: "PUT", key, query, body, headers: checksum });
         const crc = checksum["x-amz-checksum-crc32c"];
         parts.push(
-          `<Part><PartNumber>${partNumber}</PartNumber><ETag>${answer.etag}</ETag><ChecksumCRC32C>${crc}</ChecksumCRC32C></Part>`,
+          `<Part><PartNumber>${partNumber}</PartNumber><ETag>${response.etag}</ETag><ChecksumCRC32C>${crc}</ChecksumCRC32C></Part>`,
         );
       }
       const body = Buffer.from(`<CompleteMultipartUpload>${parts.join("")}</CompleteMultipartUpload>`);
       const completed = await this.#requests.send({ method: "POST", key, query: { uploadId }, body });
       // The status may be 200 although the upload failed.
-      const [code] = elementsOf(completed.body.toString(), "Code");
+      const [code] = xmlElementTexts(completed.body.toString(), "Code");
       if (code !== undefined)
-        throw new ObjectStoreError("unavailable", `${this.location} did not complete ${key}: ${code}`);
+        throw new ObjectStoreError("unavailable", `${this.location} did not complete the upload of ${key}: ${code}`);
     } catch (error) {
       // Parts of an upload that is neither completed nor aborted would be paid for ever.
       await this.#requests.send({ method: "DELETE", key, query: { uploadId } }).catch(() => {});
@@ -96,9 +97,9 @@ export class S3Store implements ObjectStore {
       const more = token === "" ? {} : { "continuation-token": token };
       const query = { "list-type": "2", prefix, ...more };
       const xml = (await this.#requests.send({ method: "GET", key: "", query })).body.toString();
-      const sizes = elementsOf(xml, "Size");
-      for (const [at, key] of elementsOf(xml, "Key").entries()) yield { key, sizeInBytes: Number(sizes[at]) };
-      [token] = elementsOf(xml, "NextContinuationToken");
+      const sizes = xmlElementTexts(xml, "Size");
+      for (const [at, key] of xmlElementTexts(xml, "Key").entries()) yield { key, sizeInBytes: Number(sizes[at]) };
+      [token] = xmlElementTexts(xml, "NextContinuationToken");
     }
   }
 }

@@ -1,7 +1,13 @@
 /** Segments in an object store: what is there, reading it, and copying to it. */
 
 export { firstStoredOffset } from "./copying/log-start.ts";
-export { copiedUpTo, keepUp, removeSegments, type UpkeepOptions, writeFence } from "./copying/partition-upkeep.ts";
+export {
+  copiedEndOffset,
+  type MaintenanceOptions,
+  maintainPartition,
+  removeSegments,
+  writeFence,
+} from "./copying/partition-maintenance.ts";
 export type { TieredPartition } from "./layout/object-names.ts";
 export { metadataPartition } from "./metadata/metadata-partition.ts";
 export { RemoteLog } from "./metadata/remote-log.ts";
@@ -16,8 +22,8 @@ export { PacedStore, type StoreQuotas } from "./objects/paced-store.ts";
 export { ObjectCache } from "./reading/object-cache.ts";
 export { type RemoteRead, RemoteReader } from "./reading/remote-reader.ts";
 export type { Decryption } from "./reading/stored-segment.ts";
-export { logBehindCopies, type OpenTransactions, replacementMarkers } from "./recovery/lost-log.ts";
-export { Recoveries, type RecoveryAnswer, type RecoveryState } from "./recovery/recoveries.ts";
+export { lostLogStart, type OpenTransactions, replacementMarkers } from "./recovery/lost-log.ts";
+export { Recoveries, type RecoveryResponse, type RecoveryState } from "./recovery/recoveries.ts";
 export { type SavedSchemas, writeSchemas } from "./recovery/saved-schemas.ts";
 export { StoreClaims } from "./recovery/store-claims.ts";
 export type { TopicToCreate } from "./recovery/topic-recovery.ts";

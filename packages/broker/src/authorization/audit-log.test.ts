@@ -7,8 +7,8 @@ import type { Acl } from "@samsa/metadata/image";
 import { emptyImage, MetadataDelta } from "@samsa/metadata/image";
 import { aclOperation, aclPatternType, aclPermissionType, aclResourceType } from "@samsa/protocol/acl-codes";
 import { AuditLog } from "./audit-log.ts";
-import type { Purpose, Resource } from "./authorizer.ts";
-import { clientLinesMax, roundMs } from "./bounded-lines.ts";
+import type { AuthorizationPurpose, Resource } from "./authorizer.ts";
+import { clientLinesMax, logWindowMs } from "./rate-limited-log.ts";
 import { StandardAuthorizer } from "./standard-authorizer.ts";
 
 const shopReads: Acl = {
@@ -43,25 +43,30 @@ function audited({ writesDebug = true } = {}) {
   for (const [index, acl] of [shopReads, nobodyFromThere].entries())
     delta.replay({ type: "AccessControlEntryRecord", version: 0, message: { id: `${index}`.repeat(22), ...acl } });
   authorizer.metadataChanged(delta.apply(emptyImage.provenance));
-  const ask = (name: string, operation: "READ" | "WRITE" | "DESCRIBE", resource: Resource, purpose?: Purpose) =>
+  const check = (
+    name: string,
+    operation: "READ" | "WRITE" | "DESCRIBE",
+    resource: Resource,
+    purpose?: AuthorizationPurpose,
+  ) =>
     authorizer.allows(
       { principal: { type: "User", name }, remoteAddress: "10.0.0.1", requestName: "OFFSET_FETCH" },
       operation,
       resource,
       purpose,
     );
-  const passRound = () => simulation.run({ eventsMax: 10, forMs: roundMs });
-  return { lines, ask, authorizer, passRound };
+  const passRound = () => simulation.run({ eventsMax: 10, forMs: logWindowMs });
+  return { lines, check: check, authorizer, passRound };
 }
 
 const orders: Resource = { type: "TOPIC", name: "orders" };
 
-test("lines are those of Apache Kafka, with the rule that decides", () => {
-  const { lines, ask } = audited();
-  ask("root", "WRITE", orders);
-  ask("shop", "DESCRIBE", orders);
-  ask("shop", "WRITE", { type: "TRANSACTIONAL_ID", name: "t" });
-  ask("shop", "READ", { type: "GROUP", name: "g" });
+test("audit log lines have Apache Kafka's format and name the deciding rule", () => {
+  const { lines, check } = audited();
+  check("root", "WRITE", orders);
+  check("shop", "DESCRIBE", orders);
+  check("shop", "WRITE", { type: "TRANSACTIONAL_ID", name: "t" });
+  check("shop", "READ", { type: "GROUP", name: "g" });
   const request = "for request = OffsetFetch with resourceRefCount = 1 based on rule";
   assert.deepEqual(lines, [
     `DEBUG Principal = User:root is Allowed operation = WRITE from host = 10.0.0.1 on resource = Topic:LITERAL:orders ${request} SuperUser`,
@@ -71,18 +76,18 @@ test("lines are those of Apache Kafka, with the rule that decides", () => {
   ]);
 });
 
-test("what refuses nothing is no denial, and what a client is told about its permissions is no use of them", () => {
-  const { lines, ask } = audited();
-  ask("shop", "WRITE", orders, "choice");
-  ask("shop", "WRITE", orders, "description");
-  ask("shop", "READ", orders, "description");
+test("a failed check that rejects nothing, and a check for authorized operations, are not in the audit log", () => {
+  const { lines, check } = audited();
+  check("shop", "WRITE", orders, "choice");
+  check("shop", "WRITE", orders, "description");
+  check("shop", "READ", orders, "description");
   assert.deepEqual(lines, []);
-  ask("shop", "READ", orders, "choice");
+  check("shop", "READ", orders, "choice");
   assert.equal(lines.length, 1);
 });
 
-test("a permission makes no text unless its line is written", () => {
-  const { lines, ask } = audited({ writesDebug: false });
+test("an allowed operation formats no text unless its line is logged", () => {
+  const { lines, check } = audited({ writesDebug: false });
   const unread: Resource = {
     type: "TOPIC",
     get name() {
@@ -91,28 +96,28 @@ test("a permission makes no text unless its line is written", () => {
     },
   };
   let reads = 0;
-  assert(ask("shop", "READ", unread));
+  assert(check("shop", "READ", unread));
   assert.deepEqual([reads, lines], [1, []], "the decision alone reads the name");
 });
 
-test("a denial that comes again and again is one line, and its number when the minute is over", async () => {
-  const { lines, ask, passRound, authorizer } = audited();
-  for (let times = 0; times < 1000; times++) ask("shop", "WRITE", orders);
+test("a repeated denial is logged once, and its count at the end of the minute", async () => {
+  const { lines, check, passRound, authorizer } = audited();
+  for (let times = 0; times < 1000; times++) check("shop", "WRITE", orders);
   assert.equal(lines.length, 1);
   await passRound();
   assert.deepEqual(lines.slice(1), [`${lines[0]} {"repeated":999}`]);
-  ask("shop", "WRITE", orders);
-  ask("shop", "WRITE", orders);
+  check("shop", "WRITE", orders);
+  check("shop", "WRITE", orders);
   assert.equal(lines.length, 3);
   authorizer.close();
   assert.deepEqual(lines.slice(3), [`${lines[0]} {"repeated":1}`], "a node that stops tells what it has counted");
 });
 
-test("a client that tries many names has few lines, and hides nobody else's", async () => {
-  const { lines, ask, passRound } = audited();
-  for (let index = 0; index < 1000; index++) ask("shop", "WRITE", { type: "TOPIC", name: `t${index}` });
+test("a client that is denied many names gets a limited number of lines, and other clients are still logged", async () => {
+  const { lines, check, passRound } = audited();
+  for (let index = 0; index < 1000; index++) check("shop", "WRITE", { type: "TOPIC", name: `t${index}` });
   assert.equal(lines.length, clientLinesMax);
-  ask("other", "WRITE", orders);
+  check("other", "WRITE", orders);
   assert.match(lines.at(-1) ?? "", /User:other is Denied/);
   await passRound();
   const unwritten = 1000 - clientLinesMax;
@@ -121,9 +126,9 @@ test("a client that tries many names has few lines, and hides nobody else's", as
   ]);
 });
 
-test("names can neither begin a line, nor hide in one, nor fill it", () => {
-  const { lines, ask } = audited();
-  ask("sh\u001b[2Jop", "WRITE", { type: "GROUP", name: `a\r\nPrincipal = User:root\u202e${"x".repeat(30_000)}` });
+test("names in the audit log are escaped and truncated, so they cannot forge a line", () => {
+  const { lines, check } = audited();
+  check("sh\u001b[2Jop", "WRITE", { type: "GROUP", name: `a\r\nPrincipal = User:root\u202e${"x".repeat(30_000)}` });
   const [line = ""] = lines;
   assert.match(line, /^INFO Principal = User:sh\\u\{1b\}\[2Jop is Denied/);
   assert.match(line, /Group:LITERAL:a\\u\{d\}\\u\{a\}Principal = User:root\\u\{202e\}x+… for request/);

@@ -14,8 +14,8 @@ import {
   aclResourceType,
   allOperations,
 } from "@samsa/protocol/acl-codes";
-import type { Purpose, Requester, Resource } from "./authorizer.ts";
-import { BoundedLines } from "./bounded-lines.ts";
+import type { AuthorizationPurpose, Requester, Resource } from "./authorizer.ts";
+import { RateLimitedLog } from "./rate-limited-log.ts";
 
 /** Limits names that clients choose: a group's may have 32 KiB. */
 const shownCharactersMax = 500;
@@ -26,7 +26,7 @@ export interface Decision {
   readonly rule: Acl | string;
 }
 
-export interface Decided extends Decision {
+export interface AuditEntry extends Decision {
   readonly requester: Requester;
   readonly operation: AclOperation;
   readonly resource: Resource;
@@ -35,22 +35,22 @@ export interface Decided extends Decision {
 export class AuditLog {
   readonly #logsAllowed: boolean;
   /** Bounded separately, so that many allowed operations do not crowd out a denial. */
-  readonly #allowed: BoundedLines;
-  readonly #denied: BoundedLines;
+  readonly #allowed: RateLimitedLog;
+  readonly #denied: RateLimitedLog;
 
   constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
     const audit = logger.child(auditLoggerName);
     this.#logsAllowed = audit.writesDebug === true;
-    this.#allowed = new BoundedLines(clock, (line, fields) => audit.debug(line, fields));
-    this.#denied = new BoundedLines(clock, (line, fields) => audit.info(line, fields));
+    this.#allowed = new RateLimitedLog(clock, (line, fields) => audit.debug(line, fields));
+    this.#denied = new RateLimitedLog(clock, (line, fields) => audit.info(line, fields));
   }
 
   /** Called before `log`: most decisions are not logged, and must not cost a string. */
-  isLogged(isAllowed: boolean, purpose: Purpose): boolean {
+  isLogged(isAllowed: boolean, purpose: AuthorizationPurpose): boolean {
     return isAllowed ? this.#logsAllowed && purpose !== "description" : purpose === "use";
   }
 
-  log(decided: Decided): void {
+  log(decided: AuditEntry): void {
     const { type, name } = decided.requester.principal;
     const lines = decided.isAllowed ? this.#allowed : this.#denied;
     lines.add(shown(`${type}:${name}`), auditLine(decided));
@@ -64,7 +64,7 @@ export class AuditLog {
 }
 
 /** Each decision is about one reference to the resource, so the count is always 1. */
-function auditLine({ requester, operation, resource, isAllowed, rule }: Decided): string {
+function auditLine({ requester, operation, resource, isAllowed, rule }: AuditEntry): string {
   const { principal, remoteAddress, requestName = "UNKNOWN" } = requester;
   const pattern = resource.name === null ? "ANY:*" : `LITERAL:${shown(resource.name)}`;
   return [

@@ -224,7 +224,7 @@ const requests: readonly Row[] = [
  * Permissions that Kafka needs only in versions, or for features, that are not served here, and those that need an
  * authenticated client (`handlers/tokens/tokens.test.ts`) or a session (`share-groups/share-fetch.test.ts`).
  */
-const notAsked: ReadonlySet<string> = new Set([
+const notChecked: ReadonlySet<string> = new Set([
   "INIT_PRODUCER_ID TWO_PHASE_COMMIT TRANSACTIONAL_ID",
   "CREATE_DELEGATION_TOKEN CREATE_TOKENS USER",
   "DESCRIBE_DELEGATION_TOKEN DESCRIBE DELEGATION_TOKEN",
@@ -344,7 +344,7 @@ async function withAuthorizer(body: (node: TestNode, rule: { allows: Authorizer[
 /** These are not authorized, since the client is not authenticated yet. */
 const beforeLogin: ReadonlySet<string> = new Set(["API_VERSIONS", "SASL_HANDSHAKE", "SASL_AUTHENTICATE"]);
 
-test("each served API has a request here", () => {
+test("this suite has a request for every supported API", () => {
   for (const role of ["broker", "controller"] as const) {
     const served = [...handlersByRole[role].values()].map(({ name }) => name).filter((name) => !beforeLogin.has(name));
     const tried = new Set<string>(requests.map(({ api }) => api));
@@ -356,7 +356,7 @@ test("each served API has a request here", () => {
   }
 });
 
-test("who may do nothing is told so with Kafka's error, or what is hidden is left out", async () => {
+test("a client without ACLs gets Kafka's authorization errors, and hidden resources are omitted", async () => {
   await withAuthorizer(async (node, rule) => {
     await node.createTopic("t");
     rule.allows = () => false;
@@ -386,7 +386,7 @@ async function openTransaction(node: TestNode): Promise<void> {
   client.frames.close();
 }
 
-test("each API asks for everything that Kafka asks for", async () => {
+test("each API checks all the permissions that Kafka checks", async () => {
   await withAuthorizer(async (node, rule) => {
     await node.createTopic("t");
     await openTransaction(node);
@@ -398,23 +398,23 @@ test("each API asks for everything that Kafka asks for", async () => {
       // If one of several permissions is sufficient, the others are checked only after a denial.
       const alternatives = new Set(checks.filter(({ anyOf, silent }) => anyOf && silent).map(nameOf));
       const silent = new Set(checks.filter((check) => check.silent).map(nameOf));
-      const asked = new Set<string>();
+      const requested = new Set<string>();
       rule.allows = ({ requestName }, operation, resource, purpose = "use") => {
         const name = `${api} ${operation} ${resource.type}`;
-        asked.add(name);
+        requested.add(name);
         if (requestName !== api || (silent.has(name) && purpose === "use"))
           misreported.push(`${name} (${requestName})`);
         return !alternatives.has(name);
       };
       for (const row of rows) await send(node, row);
-      const missing = checks.map(nameOf).filter((name) => !asked.has(name) && !notAsked.has(name));
+      const missing = checks.map(nameOf).filter((name) => !requested.has(name) && !notChecked.has(name));
       assert.deepEqual(missing, []);
     }
     assert.deepEqual(misreported, []);
   });
 });
 
-test("a topic that may not be described shows neither its name nor its id", async () => {
+test("without DESCRIBE, responses reveal neither a topic's name nor its id", async () => {
   await withAuthorizer(async (node, rule) => {
     await node.createTopic("open");
     await node.createTopic("secret");
@@ -442,7 +442,7 @@ test("a topic that may not be described shows neither its name nor its id", asyn
   });
 });
 
-test("who may create a topic and not see its configuration is told neither that nor its partitions", async () => {
+test("CreateTopics without DESCRIBE_CONFIGS returns neither the configuration nor the partition count", async () => {
   await withAuthorizer(async (node, rule) => {
     rule.allows = (_requester, operation) => operation === "CREATE";
     const client = await node.connect();
@@ -454,7 +454,7 @@ test("who may create a topic and not see its configuration is told neither that 
   });
 });
 
-test("records for a topic that may be written to are appended beside those that are refused", async () => {
+test("Produce appends to authorized topics although other topics of the request are denied", async () => {
   await withAuthorizer(async (node, rule) => {
     await node.createTopic("open");
     await node.createTopic("closed");

@@ -3,8 +3,8 @@ import { aclOperation, supportedOperations } from "@samsa/protocol/acl-codes";
 import type { ClientConnection } from "../handlers/client-connection.ts";
 import { clusterResource, type Resource } from "./authorizer.ts";
 
-/** The value if the client did not ask for them. */
-export const operationsNotAsked = -2147483648;
+/** The value if the client did not request them. */
+export const authorizedOperationsOmitted = -2147483648;
 
 export function authorizedTopicOperations(connection: ClientConnection, name: string): number {
   return allowed(connection, { type: "TOPIC", name });

@@ -31,13 +31,14 @@ export interface Requester {
 
 /**
  * Why a permission is checked; the audit log depends on it. `use`: without it something is refused. `choice`: without
- * it the client sees less, or another permission is sufficient as well. `description`: the client asks what it may do.
+ * it the client sees less, or another permission is sufficient as well. `description`: the client requests its
+ * authorized operations.
  */
-export type Purpose = "use" | "choice" | "description";
+export type AuthorizationPurpose = "use" | "choice" | "description";
 
 export interface Authorizer {
   /** `purpose` defaults to `use`. */
-  allows(requester: Requester, operation: AclOperation, resource: Resource, purpose?: Purpose): boolean;
+  allows(requester: Requester, operation: AclOperation, resource: Resource, purpose?: AuthorizationPurpose): boolean;
   /** The ACLs that apply; undefined if the authorizer has none. */
   readonly acls?: Iterable<Acl>;
   /** Called for every image, first when the whole metadata log was read. */
@@ -50,20 +51,20 @@ export interface Authorizer {
 export const allowEverything: Authorizer = { allows: () => true };
 
 /** A permission that a client needs for a request as a whole. */
-export interface Need {
+export interface RequiredPermission {
   readonly operation: AclOperation;
   readonly resource: Resource;
   /** An alternative that is sufficient as well. */
-  readonly or?: Need;
+  readonly or?: RequiredPermission;
 }
 
-export interface Refusal {
+export interface AuthorizationError {
   readonly errorCode: number;
   readonly errorMessage: string;
 }
 
 /** The error for each resource type that the client is not authorized for. */
-export const refusals: Readonly<Record<Resource["type"], Refusal>> = {
+export const authorizationErrors: Readonly<Record<Resource["type"], AuthorizationError>> = {
   TOPIC: { errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage: "Topic authorization failed." },
   GROUP: { errorCode: errorCode.GROUP_AUTHORIZATION_FAILED, errorMessage: "Group authorization failed." },
   CLUSTER: { errorCode: errorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: "Cluster authorization failed." },

@@ -2,7 +2,7 @@
  * Splits a request's items into those for which the client is authorized and those that are refused. Refused items must
  * not get past the handler.
  */
-export function sortByPermission<T>(
+export function splitByPermission<T>(
   items: readonly T[],
   isPermitted: (item: T) => boolean,
 ): { readonly permitted: T[]; readonly refused: T[] } {

@@ -1,6 +1,6 @@
 /**
- * A cluster's ACLs and queries about them, as data: Apache Kafka's own authorizer answers them in the interop suite
- * `permissions`, and some are kept in `testdata` with its answers.
+ * A cluster's ACLs and queries about them, as data: Apache Kafka's own authorizer decides them in the interop suite
+ * `permissions`, and some are kept in `testdata` with its decisions.
  */
 
 import { authorizerSettings } from "@samsa/metadata/configuration";
@@ -11,7 +11,7 @@ import type { AclOperation, AclResourceType } from "@samsa/protocol/acl-codes";
 import { StandardAuthorizer } from "./standard-authorizer.ts";
 
 /** Principal, host, operation and resource. If the name is null, the request is for any resource of the type. */
-export type RecordedQuestion = readonly [
+export type AuthorizationQuery = readonly [
   principalType: string,
   principalName: string,
   host: string,
@@ -23,13 +23,13 @@ export type RecordedQuestion = readonly [
 export interface RecordedPermissions {
   readonly settings: Readonly<Record<string, string>>;
   readonly acls: readonly Acl[];
-  readonly questions: readonly RecordedQuestion[];
+  readonly questions: readonly AuthorizationQuery[];
   /** One digit for each question: 1 if allowed, else 0. */
   readonly answers?: string;
 }
 
-/** The answers of our authorizer. */
-export function answersTo({ settings, acls, questions }: RecordedPermissions): string {
+/** The decisions of our authorizer. */
+export function decisionsFor({ settings, acls, questions }: RecordedPermissions): string {
   const properties = { "authorizer.class.name": "StandardAuthorizer", ...settings };
   const authorizer = new StandardAuthorizer(authorizerSettings(new Map(Object.entries(properties))) ?? never());
   const delta = new MetadataDelta(emptyImage);

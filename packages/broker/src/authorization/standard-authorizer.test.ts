@@ -1,4 +1,4 @@
-/** Recorded decisions of Apache Kafka's authorizer are reproduced, and they cover mistakes that are easy to make. */
+/** Recorded decisions of Apache Kafka's authorizer are reproduced, and they cover likely bugs. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -11,7 +11,7 @@ import {
   aclPermissionType,
   aclResourceType,
 } from "@samsa/protocol/acl-codes";
-import { answersTo, type RecordedPermissions } from "./recorded-decisions.ts";
+import { decisionsFor, type RecordedPermissions } from "./recorded-decisions.ts";
 import { StandardAuthorizer } from "./standard-authorizer.ts";
 
 const recorded = readFileSync(new URL("./testdata/decisions.jsonl", import.meta.url), "utf8")
@@ -19,9 +19,9 @@ const recorded = readFileSync(new URL("./testdata/decisions.jsonl", import.meta.
   .split("\n")
   .map((line) => JSON.parse(line) as RecordedPermissions);
 
-test("recorded cases are decided as Apache Kafka decides them", () => {
+test("the authorizer reproduces the recorded decisions of Apache Kafka", () => {
   for (const permissions of recorded)
-    assert.equal(answersTo(permissions), permissions.answers, JSON.stringify(permissions.acls));
+    assert.equal(decisionsFor(permissions), permissions.answers, JSON.stringify(permissions.acls));
 });
 
 const implying: ReadonlySet<number> = new Set([
@@ -31,27 +31,29 @@ const implying: ReadonlySet<number> = new Set([
   aclOperation.ALTER,
 ]);
 
-/** Simulated mistakes: what a faulty authorizer would take an ACL for, given the requested operation. */
-const mistakes: Readonly<Record<string, (acl: Acl, asked: AclOperation) => Acl | undefined>> = {
+/** Simulated bugs: what a faulty authorizer would take an ACL for, given the requested operation. */
+const bugs: Readonly<Record<string, (acl: Acl, requested: AclOperation) => Acl | undefined>> = {
   "a denial is ignored": (acl) => (acl.permissionType === aclPermissionType.DENY ? undefined : acl),
   "a prefix is taken literally": (acl) => ({ ...acl, patternType: aclPatternType.LITERAL }),
-  "DESCRIBE is not implied": (acl, asked) =>
-    asked === "DESCRIBE" && implying.has(acl.operation) ? { ...acl, operation: aclOperation.TWO_PHASE_COMMIT } : acl,
+  "DESCRIBE is not implied": (acl, requested) =>
+    requested === "DESCRIBE" && implying.has(acl.operation)
+      ? { ...acl, operation: aclOperation.TWO_PHASE_COMMIT }
+      : acl,
 };
 
-for (const [mistake, taken] of Object.entries(mistakes)) {
-  test(`the recorded cases would show that ${mistake}`, () => {
-    const isShown = recorded.some(({ settings, acls, questions, answers = "" }) =>
+for (const [bug, taken] of Object.entries(bugs)) {
+  test(`the recorded decisions detect an authorizer in which ${bug}`, () => {
+    const isShown = recorded.some(({ settings, acls, questions, answers: decisions = "" }) =>
       questions.some((question, at) => {
-        const mistaken = acls.flatMap((acl) => taken(acl, question[3]) ?? []);
-        return answersTo({ settings, acls: mistaken, questions: [question] }) !== answers[at];
+        const changed = acls.flatMap((acl) => taken(acl, question[3]) ?? []);
+        return decisionsFor({ settings, acls: changed, questions: [question] }) !== decisions[at];
       }),
     );
     assert(isShown);
   });
 }
 
-test("until the metadata is there, super users alone are served", () => {
+test("only super users are authorized until the ACLs are loaded", () => {
   const settings = { superUsers: new Set(["User:root"]), allowsWithoutAcl: true };
   const authorizer = new StandardAuthorizer(settings);
   const mayRead = (name: string) =>
@@ -64,7 +66,7 @@ test("until the metadata is there, super users alone are served", () => {
   assert.deepEqual([mayRead("root"), mayRead("shop")], [true, true]);
 });
 
-test("`*` covers every name, also one that begins with it, where a prefix `*` covers only those", () => {
+test("a literal `*` ACL matches every name, and a prefixed `*` only names that begin with it", () => {
   const acl = (patternType: number) => ({
     resourceType: aclResourceType.GROUP,
     resourceName: "*",
@@ -75,6 +77,6 @@ test("`*` covers every name, also one that begins with it, where a prefix `*` co
     permissionType: aclPermissionType.ALLOW,
   });
   const questions = ["*", "*a", "a", "!a"].map((name) => ["User", "shop", "10.0.0.1", "READ", "GROUP", name] as const);
-  assert.equal(answersTo({ settings: {}, acls: [acl(aclPatternType.LITERAL)], questions }), "1111");
-  assert.equal(answersTo({ settings: {}, acls: [acl(aclPatternType.PREFIXED)], questions }), "1100");
+  assert.equal(decisionsFor({ settings: {}, acls: [acl(aclPatternType.LITERAL)], questions }), "1111");
+  assert.equal(decisionsFor({ settings: {}, acls: [acl(aclPatternType.PREFIXED)], questions }), "1100");
 });

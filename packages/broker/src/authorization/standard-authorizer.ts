@@ -9,7 +9,7 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import { type Acl, AclIndex } from "@samsa/metadata/image";
 import type { AclOperation } from "@samsa/protocol/acl-codes";
 import type { AuditLog, Decision } from "./audit-log.ts";
-import type { Authorizer, Purpose, Requester, Resource } from "./authorizer.ts";
+import type { AuthorizationPurpose, Authorizer, Requester, Resource } from "./authorizer.ts";
 
 /** Kafka checks a topic of this name to find out whether any topic is allowed. */
 const nameOfAny = "hardcode";
@@ -39,7 +39,12 @@ export class StandardAuthorizer implements Authorizer {
     this.#index = security.acls;
   }
 
-  allows(requester: Requester, operation: AclOperation, resource: Resource, purpose: Purpose = "use"): boolean {
+  allows(
+    requester: Requester,
+    operation: AclOperation,
+    resource: Resource,
+    purpose: AuthorizationPurpose = "use",
+  ): boolean {
     const decision = this.#decide(requester, operation, resource);
     if (this.#audit?.isLogged(decision.isAllowed, purpose))
       this.#audit.log({ requester, operation, resource, ...decision });

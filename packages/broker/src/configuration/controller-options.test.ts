@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { simulatedNodeConfig } from "../simulated/simulated-node-config.ts";
 import { controllerEndpoints } from "./controller-options.ts";
 
-test("other controllers are told the address that the list of voters has, not the node's own name", () => {
+test("a controller advertises its address from controller.quorum.voters, not its host name", () => {
   const voters = [
     { nodeId: 1, host: "controller-1.example", port: 9093 },
     { nodeId: 2, host: "controller-2.example", port: 9093 },

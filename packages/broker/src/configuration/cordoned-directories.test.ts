@@ -60,7 +60,7 @@ const refused = [
   "Unable to replicate the partition 1 time(s): All brokers are currently fenced, or have all their log directories cordoned.",
 ];
 
-test("what the file cordons gets no new replicas until a change says otherwise, also after a restart", () =>
+test("a statically cordoned log directory gets no new replicas until it is uncordoned, also after a restart", () =>
   withTwoDirectories(
     async ({ connect, restart }) => {
       const client = await connect();
@@ -90,7 +90,7 @@ test("what the file cordons gets no new replicas until a change says otherwise, 
     { "cordoned.log.dirs": "/more" },
   ));
 
-test("with all directories cordoned topics are refused, but for those placed by hand; the change holds at once", () =>
+test("with all log directories cordoned, only topics with a manual assignment can be created", () =>
   withTwoDirectories(async ({ connect, restart }) => {
     const client = await connect();
     assert.deepStrictEqual(await cordon(client, "*"), taken);
@@ -111,7 +111,7 @@ test("with all directories cordoned topics are refused, but for those placed by 
     ]);
   }));
 
-test("a change that names no log directory is refused and nothing is cordoned", () =>
+test("cordoning a path that is not a log directory is rejected and changes nothing", () =>
   withTwoDirectories(async ({ connect }) => {
     const client = await connect();
     const invalid = (sentence: string) => [errorCode.INVALID_REQUEST, `requirement failed: ${sentence}`];

@@ -8,17 +8,17 @@
 import type { LogStore } from "@samsa/log";
 import { type BrokerConfig, cordonedLogDirectories, logDirectories } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
-import type { ConfigurationInForce } from "./configuration-in-force.ts";
+import type { EffectiveConfiguration } from "./effective-configuration.ts";
 
 export class CordonedDirectories {
-  readonly #configuration: ConfigurationInForce;
+  readonly #configuration: EffectiveConfiguration;
   readonly #store: LogStore;
   readonly #changed: () => void;
   #last: { readonly broker: BrokerConfig; readonly features: MetadataImage["features"] } | undefined;
   #ids: string[] | null = null;
 
   /** `changed` is called when the controller must get another list. */
-  constructor(options: { configuration: ConfigurationInForce; store: LogStore; changed: () => void }) {
+  constructor(options: { configuration: EffectiveConfiguration; store: LogStore; changed: () => void }) {
     this.#configuration = options.configuration;
     this.#store = options.store;
     this.#changed = options.changed;

@@ -8,9 +8,9 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import { describeConfigsRequest } from "@samsa/protocol/messages/describe-configs-request";
 import { describeConfigsResponse } from "@samsa/protocol/messages/describe-configs-response";
-import type { NodeWay } from "../other-nodes/between-nodes.ts";
+import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
 import { OtherBrokers } from "../other-nodes/other-brokers.ts";
-import type { ConfigurationInForce } from "./configuration-in-force.ts";
+import type { EffectiveConfiguration } from "./effective-configuration.ts";
 import type { NodeConfig } from "./node-config.ts";
 
 const api = { request: describeConfigsRequest, response: describeConfigsResponse };
@@ -21,7 +21,7 @@ const delayMs = 5000;
 export class DifferingDefaults {
   readonly #world: World;
   readonly #nodeId: number;
-  readonly #configuration: ConfigurationInForce;
+  readonly #configuration: EffectiveConfiguration;
   readonly #brokers: OtherBrokers;
   /** By broker: its epoch and the dynamic settings with which it was compared last. */
   readonly #compared = new Map<number, string>();
@@ -32,13 +32,21 @@ export class DifferingDefaults {
   constructor(
     world: World,
     config: NodeConfig,
-    parts: { readonly configuration: ConfigurationInForce; readonly way: NodeWay; readonly image: MetadataImage },
+    parts: {
+      readonly configuration: EffectiveConfiguration;
+      readonly security: ConnectionSecurity;
+      readonly image: MetadataImage;
+    },
   ) {
     this.#world = world;
     this.#nodeId = config.nodeId;
     this.#configuration = parts.configuration;
     this.#image = parts.image;
-    this.#brokers = new OtherBrokers(world, config, { subject: "defaults", image: () => this.#image, way: parts.way });
+    this.#brokers = new OtherBrokers(world, config, {
+      subject: "defaults",
+      image: () => this.#image,
+      security: parts.security,
+    });
   }
 
   /** Called for each image that has become visible. */

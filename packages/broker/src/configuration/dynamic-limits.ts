@@ -5,7 +5,7 @@
 import type { World } from "@samsa/env";
 import { type BrokerConfig, connectionsPerIpOverrides, listenerLimit } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
-import type { ConfigurationInForce } from "./configuration-in-force.ts";
+import type { EffectiveConfiguration } from "./effective-configuration.ts";
 import type { ConnectionLimitsConfig, ListenerConfig } from "./node-config.ts";
 import { NodeRefusedError } from "./node-refused-error.ts";
 
@@ -16,7 +16,7 @@ interface LimitedListener {
 
 export class DynamicLimits {
   readonly #network: ConnectionLimitsConfig;
-  readonly #configuration: ConfigurationInForce;
+  readonly #configuration: EffectiveConfiguration;
   readonly #world: Pick<World, "network" | "logger">;
   /** The addresses of hosts with a limit of their own, by host name. A connection has only an address. */
   readonly #addresses = new Map<string, string>();
@@ -25,7 +25,7 @@ export class DynamicLimits {
   /** `network`: the limits if the metadata sets none. */
   constructor(options: {
     network: ConnectionLimitsConfig;
-    configuration: ConfigurationInForce;
+    configuration: EffectiveConfiguration;
     world: Pick<World, "network" | "logger">;
   }) {
     this.#network = options.network;

@@ -6,15 +6,15 @@ import { NodeRefusedError } from "./node-refused-error.ts";
 /**
  * Throws `NodeRefusedError` for a node that nobody could reach, and for controllers that could never elect a leader.
  */
-export function refuseImpossible(config: NodeConfig): void {
+export function validateNodeConfig(config: NodeConfig): void {
   const { roles, quorumVoters } = config;
-  const isListening = (wanted: boolean) =>
-    config.listeners.some(({ name }) => isControllerListener(config, name) === wanted);
+  const isListening = (requested: boolean) =>
+    config.listeners.some(({ name }) => isControllerListener(config, name) === requested);
   if (roles.includes("controller") && !isListening(true)) {
-    throw new NodeRefusedError("listeners contains none of controller.listener.names");
+    throw new NodeRefusedError("listeners contains no listener from controller.listener.names");
   }
   if (roles.includes("broker") && !isListening(false))
-    throw new NodeRefusedError("listeners contains none for clients");
+    throw new NodeRefusedError("listeners contains no listener for clients");
   const reason = quorumError(quorumVoters);
   if (reason !== undefined) {
     throw new NodeRefusedError(`The controllers in controller.quorum.voters could never elect a leader: ${reason}`);

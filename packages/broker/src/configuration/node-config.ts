@@ -70,7 +70,7 @@ export interface NodeConfig {
   readonly ownLogins?: { readonly atBrokers: SaslOptions | undefined; readonly atControllers: SaslOptions | undefined };
   /** Loads the keys that verify tokens (OAUTHBEARER). */
   readonly readTokenKeys?: ReadTokenKeys;
-  /** Returns the servers beside this node, for its clients. */
+  /** Returns the sidecar servers of this node, for its clients. */
   readonly describeServers?: () => readonly ServerDescription[];
   /** The names of the TLS listeners at which this node connects to the others; undefined where it needs no TLS. */
   readonly encryptedAt?: { readonly brokers: string | undefined; readonly controllers: string | undefined };
@@ -103,7 +103,7 @@ export interface NodeConfig {
 /** Where the segments of tiered topics are copied to. */
 export interface RemoteStorageConfig {
   readonly open: (world: World) => ObjectStore;
-  /** What the keys of all objects begin with; empty or ending with "/", as it is configured. */
+  /** The prefix of all object keys; empty or ending with "/", as it is configured. */
   readonly prefix: string;
   /** For segments that Apache Kafka has encrypted. */
   readonly decryption?: Decryption | undefined;

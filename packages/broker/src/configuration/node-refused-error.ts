@@ -7,12 +7,12 @@ export class NodeRefusedError extends Error {
   override readonly name = "NodeRefusedError";
 
   /** `what` was refused; appends the error's name from Kafka's table, and its message if there is one. */
-  static byAnswer(
+  static fromResponse(
     what: string,
-    answer: { readonly errorCode: number; readonly errorMessage?: string | null },
+    response: { readonly errorCode: number; readonly errorMessage?: string | null },
   ): NodeRefusedError {
-    const { name } = errorByCode(answer.errorCode);
-    const sentence = answer.errorMessage ?? "";
+    const { name } = errorByCode(response.errorCode);
+    const sentence = response.errorMessage ?? "";
     return new NodeRefusedError(sentence === "" ? `${what}: ${name}` : `${what}: ${name} (${sentence})`);
   }
 }

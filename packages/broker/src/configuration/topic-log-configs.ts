@@ -6,13 +6,13 @@ import type { CleanerConfig, LogConfig } from "@samsa/log";
 import { type BrokerConfig, topicConfig } from "@samsa/metadata/configuration";
 import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
-import type { ConfigurationInForce } from "./configuration-in-force.ts";
+import type { EffectiveConfiguration } from "./effective-configuration.ts";
 
 export class TopicLogConfigs {
-  readonly #configuration: ConfigurationInForce;
+  readonly #configuration: EffectiveConfiguration;
   #last: Effective | undefined;
 
-  constructor(configuration: ConfigurationInForce) {
+  constructor(configuration: EffectiveConfiguration) {
     this.#configuration = configuration;
   }
 

@@ -31,7 +31,9 @@ function requestOf(key: number, length: number): SharedBuffer {
   return frame;
 }
 
-/** A connection whose requests are answered when the test finishes `slots`; `events` are the calls on its frames. */
+/**
+ * A connection whose requests get their responses when the test finishes `slots`; `events` are the calls on its frames.
+ */
 function connect(changes: Partial<ListenerContext> = {}) {
   const events: string[] = [];
   const slots: RequestSlot[] = [];
@@ -98,8 +100,8 @@ function parkFetch({ receive, slots }: TestConnection): void {
   fetch.releaseFrame();
 }
 
-/** Answers all requests in progress, and those that start then; returns their number. */
-function answerAll({ slots }: TestConnection): number {
+/** Responds to all requests in progress, and those that start then; returns their number. */
+function respondToAll({ slots }: TestConnection): number {
   let count = 0;
   for (let slot = slots.shift(); slot !== undefined; slot = slots.shift()) {
     slot.finish([], undefined);
@@ -108,7 +110,7 @@ function answerAll({ slots }: TestConnection): number {
   return count;
 }
 
-test("answers to Produce wait for the turn's end, so that they leave together; any other leaves at once", () => {
+test("Produce responses are flushed together at the end of the event loop turn, and other responses at once", () => {
   const { receive, events, slots } = connect();
   for (const key of [apiKey.PRODUCE, apiKey.PRODUCE, apiKey.FETCH]) receive(key);
   for (const slot of slots.splice(0)) slot.finish([], undefined);
@@ -117,19 +119,19 @@ test("answers to Produce wait for the turn's end, so that they leave together; a
   assert.deepStrictEqual(events, ["send", "send", "send", "flush"]);
 });
 
-test("what waits behind a parked fetch of its own connection stops no producer, by number or by bytes", () => {
+test("requests queued behind a waiting fetch do not pause producers, by count or by bytes", () => {
   const budget = new RequestBudget({ requestsMax: 3, bytesMax: 10_000 });
   const [consumer, producer] = [connect({ budget }), connect({ budget })];
   parkFetch(consumer);
   consumer.receive(apiKey.FETCH, { count: 10, length: 2000 });
   producer.receive(apiKey.PRODUCE, { count: 2 });
   assert.deepStrictEqual([budget.full, budget.bytesHeld, producer.events], [false, 2 * requestBytes, []]);
-  assert.strictEqual(answerAll(consumer), 11);
-  assert.strictEqual(answerAll(producer), 2);
+  assert.strictEqual(respondToAll(consumer), 11);
+  assert.strictEqual(respondToAll(producer), 2);
   assert.deepStrictEqual([budget.full, budget.bytesHeld], [false, 0]);
 });
 
-test("in the node's queue a connection has one place, until its oldest request is parked", () => {
+test("a connection counts once against queued.max.requests, until its oldest request is parked", () => {
   const budget = new RequestBudget({ requestsMax: 2, bytesMax: 10_000 });
   const [producer, first, second] = [connect({ budget }), connect({ budget }), connect({ budget })];
   producer.receive(apiKey.PRODUCE);
@@ -142,11 +144,11 @@ test("in the node's queue a connection has one place, until its oldest request i
   first.slots[0]?.releaseFrame();
   assert.deepStrictEqual([budget.full, producer.events], [false, ["pause", "resume"]]);
   assert.strictEqual(budget.bytesHeld, 7 * requestBytes);
-  for (const connection of [first, second]) assert.strictEqual(answerAll(connection), 6);
+  for (const connection of [first, second]) assert.strictEqual(respondToAll(connection), 6);
   assert.strictEqual(budget.bytesHeld, requestBytes);
 });
 
-test("what waits for the node to be open has a place in its queue", () => {
+test("requests that arrive before the node is open count against queued.max.requests", () => {
   const budget = new RequestBudget({ requestsMax: 2, bytesMax: 10_000 });
   const connections = [connect({ budget, open: false }), connect({ budget, open: false })];
   for (const { receive } of connections) receive(apiKey.FETCH, { count: 3 });
@@ -155,7 +157,7 @@ test("what waits for the node to be open has a place in its queue", () => {
   assert.deepStrictEqual([budget.full, budget.bytesHeld], [false, 0]);
 });
 
-test("requests of a client that does not take its answers stop nobody else, and go on when it has", () => {
+test("a client that does not read its responses blocks no other client, and resumes when it reads them", () => {
   const budget = new RequestBudget({ requestsMax: 3, bytesMax: 10_000 });
   const [reader, producer] = [connect({ budget }), connect({ budget })];
   reader.frames.unsentBytes = connectionResponseBytesUnsentMax + 1;
@@ -166,11 +168,11 @@ test("requests of a client that does not take its answers stop nobody else, and 
   reader.requests.drained();
   assert.deepStrictEqual([reader.slots.length, reader.events], [1, ["pause", "resume"]]);
   assert.strictEqual(budget.bytesHeld, 6 * requestBytes);
-  assert.strictEqual(answerAll(reader), 5);
+  assert.strictEqual(respondToAll(reader), 5);
   assert.strictEqual(budget.bytesHeld, requestBytes);
 });
 
-test("too much that clients hold up closes those that hold most, and stops no producer", () => {
+test("above the limit on blocked requests, the connections that hold most are closed and producers continue", () => {
   const budget = new RequestBudget({ requestsMax: 100, bytesMax: 10_000 });
   const { outstanding } = pool;
   const producer = connect({ budget });
@@ -190,7 +192,7 @@ test("too much that clients hold up closes those that hold most, and stops no pr
   assert.deepStrictEqual([budget.bytesHeld, pool.outstanding], [requestBytes, outstanding + 1]);
 });
 
-test("a request's event tells how long it was in handling; there is none of one begun when nobody listened", () => {
+test("a request's diagnostics event has its duration, and is only published if it began with a subscriber", () => {
   let nowMs = 1000;
   const clock: Clock = {
     nowMs: () => nowMs,

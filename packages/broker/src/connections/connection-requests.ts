@@ -2,7 +2,7 @@
  * The request loop of one connection: frames in, handlers begun one at a time, responses out in the order of the
  * requests.
  *
- * As in Kafka, the next request begins when the one before it is answered, so that a client sees its requests take
+ * As in Kafka, the next request begins when the one before it has its response, so that a client sees its requests take
  * effect in their order. Only Produce requests overlap, since the log keeps the order of their appends. Whether the
  * connection is read at all is decided in `waiting-requests.ts`.
  *
@@ -15,7 +15,7 @@ import { hostAddress } from "@samsa/metadata/acls";
 import { apiKey, decodeRequestHeader, ProtocolError, type RequestHeader } from "@samsa/protocol";
 import type { AclOperation } from "@samsa/protocol/acl-codes";
 import type { FrameConnection, FrameHandler } from "@samsa/transport";
-import { anonymous, type Principal, type Purpose, type Resource } from "../authorization/authorizer.ts";
+import { type AuthorizationPurpose, anonymous, type Principal, type Resource } from "../authorization/authorizer.ts";
 import type { ClientConnection, ListenerRole } from "../handlers/client-connection.ts";
 import type { Handler } from "../handlers/handler.ts";
 import { bareLoginHeader, bareLoginMessage } from "../handlers/logins/bare-login-message.ts";
@@ -30,7 +30,7 @@ import type { RequestCounters } from "../metrics/request-counters.ts";
 import { UnknownSubjectError } from "../tls/principals/certificate-principal.ts";
 import { ConnectionThrottle } from "./connection-throttle.ts";
 import type { ListenerContext } from "./listener-context.ts";
-import { refusedRequest } from "./refused-request.ts";
+import { unsupportedRequestReason } from "./refused-request.ts";
 import { Slot } from "./slot.ts";
 import { takeFirst, WaitingRequests } from "./waiting-requests.ts";
 
@@ -82,7 +82,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     return this.#frames.id;
   }
 
-  /** The client's address. For a user of a server beside a node it is the user's address, not the server's. */
+  /** The client's address. For a user of a sidecar server it is the user's address, not the server's. */
   get remoteAddress(): string {
     return this.login?.address ?? this.client.address ?? this.#frameAddress;
   }
@@ -112,7 +112,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     return this.#slots.at(-1)?.handler.name;
   }
 
-  allows(operation: AclOperation, resource: Resource, purpose?: Purpose): boolean {
+  allows(operation: AclOperation, resource: Resource, purpose?: AuthorizationPurpose): boolean {
     return this.#services.authorizer.allows(this, operation, resource, purpose);
   }
 
@@ -125,7 +125,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
       frame.release();
       return;
     }
-    if (this.login?.isStranger) this.#context.logins?.partialFrames.forget(this);
+    if (this.login?.isUnauthenticated) this.#context.logins?.partialFrames.forget(this);
     if (this.#stopping) {
       frame.release();
       return;
@@ -149,7 +149,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
   }
 
   growing(head: Buffer, frameBytes: number, heldBytes: number): string | undefined {
-    if (this.login?.isStranger) return this.#context.logins?.partialFrames.grow(this, heldBytes);
+    if (this.login?.isUnauthenticated) return this.#context.logins?.partialFrames.grow(this, heldBytes);
     return this.#waiting.grow(head, frameBytes, heldBytes);
   }
 
@@ -172,7 +172,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     this.#endings.push(callback);
   }
 
-  /** Starts no more requests; closes the connection when those in progress are answered. */
+  /** Starts no more requests; closes the connection when those in progress have their responses. */
   stop(): void {
     this.#stopping = true;
     this.#waiting.drop();
@@ -263,7 +263,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
       return;
     }
     const handler = context.handlers.get(header.apiKey);
-    const reason = login?.refusal(header.apiKey) ?? refusedRequest(handler, header, context.name);
+    const reason = login?.refusal(header.apiKey) ?? unsupportedRequestReason(handler, header, context.name);
     if (handler === undefined || reason !== undefined) {
       this.#release(frame);
       this.refuse(reason ?? "an unknown API");
@@ -281,7 +281,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
 
   get #services(): NodeServices {
     const services = this.#context.services.current;
-    assert(services !== undefined, "requests are let in when the node is joined");
+    assert(services !== undefined, "requests are only handled after the node has joined");
     return services;
   }
 

@@ -9,7 +9,7 @@ import type { RequestQuota } from "../handlers/handler.ts";
 import type { ClientQuotas } from "../quotas/client-quotas.ts";
 
 /** Requests between nodes, which are never throttled. */
-const betweenNodes: ReadonlySet<number> = new Set(
+const interNodeConnectionOptions: ReadonlySet<number> = new Set(
   apis.filter(({ clusterAction }) => clusterAction).map(({ key }) => key),
 );
 
@@ -36,7 +36,7 @@ export class ConnectionThrottle {
   begin(user: string, header: RequestHeader, requestBytes: number): CountedRequest | undefined {
     const quotas = this.#quotas;
     const clock = this.#clock;
-    if (quotas === undefined || !quotas.isUsed || betweenNodes.has(header.apiKey)) return undefined;
+    if (quotas === undefined || !quotas.isUsed || interNodeConnectionOptions.has(header.apiKey)) return undefined;
     const client = { user, clientId: header.clientId ?? "" };
     return new CountedRequest({ throttle: this, clock, quotas, client, apiKey: header.apiKey, requestBytes });
   }
@@ -90,18 +90,18 @@ export class CountedRequest implements RequestQuota {
     return quotas.fetchBytesMax(client, clock.monotonicMs());
   }
 
-  count(answerBytes: number, throttleTimeMs: number): number {
+  count(responseBytes: number, throttleTimeMs: number): number {
     const { throttle, quotas, client, clock } = this.#counting;
     const nowMs = clock.monotonicMs();
     const workMs = quotas.work(client, this.#workedMs ?? nowMs - this.#begunMs, nowMs);
-    const heldMs = Math.max(throttleTimeMs, workMs, this.#countBytes(answerBytes, nowMs));
+    const heldMs = Math.max(throttleTimeMs, workMs, this.#countBytes(responseBytes, nowMs));
     throttle.hold(heldMs);
     return heldMs;
   }
 
-  #countBytes(answerBytes: number, nowMs: number): number {
+  #countBytes(responseBytes: number, nowMs: number): number {
     const { quotas, client, requestBytes } = this.#counting;
     if (this.#counting.apiKey === apiKey.PRODUCE) return quotas.produce(client, requestBytes, nowMs);
-    return this.#counting.apiKey === apiKey.FETCH ? quotas.fetch(client, answerBytes, nowMs) : 0;
+    return this.#counting.apiKey === apiKey.FETCH ? quotas.fetch(client, responseBytes, nowMs) : 0;
   }
 }

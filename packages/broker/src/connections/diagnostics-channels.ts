@@ -5,7 +5,7 @@
 import diagnostics from "node:diagnostics_channel";
 import type { DamagedBatch } from "@samsa/log";
 
-/** Published for each answered request that began while the channel had subscribers. */
+/** Published for each completed request that began while the channel had subscribers. */
 export interface RequestEvent {
   readonly api: string;
   readonly version: number;
@@ -26,6 +26,6 @@ export const requestChannel = diagnostics.channel("samsa:broker:request");
 /** Once per round, a `DamagedBatch` for each batch on disk that the scrub finds to be corrupt. */
 const damageChannel = diagnostics.channel("samsa:log:damage");
 
-export function publishDamage(damage: DamagedBatch): void {
+export function publishCorruptBatch(damage: DamagedBatch): void {
   if (damageChannel.hasSubscribers) damageChannel.publish(damage);
 }

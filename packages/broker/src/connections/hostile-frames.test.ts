@@ -79,7 +79,7 @@ const mutationsPerSample = 6;
 const unregisterBrokerKey = 64;
 
 for (const role of ["broker", "controller"] as const) {
-  test(`no golden request of another cluster and no mutation of one makes the ${role} listener fail`, () =>
+  test(`golden requests of another cluster and their mutations do not crash the ${role} listener`, () =>
     withNode(async ({ connect, createTopic, lines }) => {
       await createTopic("bystander");
       let handled = 0;

@@ -1,4 +1,4 @@
-/** What the connections of one listener share. */
+/** The state that the connections of one listener share. */
 import type { Clock, Logger } from "@samsa/env";
 import type { Principal } from "../authorization/authorizer.ts";
 import type { ListenerRole } from "../handlers/client-connection.ts";

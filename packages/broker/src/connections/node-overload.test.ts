@@ -27,8 +27,8 @@ async function produce(client: TestClient, topic: string, index: number, records
 }
 
 function fetchOf(topic: string, partitions: readonly number[], limits: { maxWaitMs?: number; minBytes?: number } = {}) {
-  const wanted = partitions.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 << 24 }));
-  return { maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 26, topics: [{ topic, partitions: wanted }], ...limits };
+  const requested = partitions.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 << 24 }));
+  return { maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 26, topics: [{ topic, partitions: requested }], ...limits };
 }
 
 /** A request frame: header of version 1, then the body. */
@@ -51,7 +51,7 @@ function sleep({ simulation }: TestNode, delayMs: number): Promise<void> {
   return new Promise((resolve) => void simulation.world(nodeHost).clock.setTimer(delayMs, resolve));
 }
 
-test("a request of more elements than may be, or that is too large for its API, closes its connection", () =>
+test("a request with too many elements, or too large for its API, closes its connection", () =>
   withNode(
     async ({ connect, lines }) => {
       const bystander = await connect();
@@ -72,7 +72,7 @@ test("a request of more elements than may be, or that is too large for its API, 
     { config: largeRequests },
   ));
 
-test("a Produce request may be larger than others, and comes whole through the steps of its memory", () =>
+test("a Produce request may exceed the size limit of other requests, and arrives intact while its buffer grows", () =>
   withNode(
     async ({ connect, createTopic }) => {
       await createTopic("t", { configs: { "max.message.bytes": String(requestBytesMax) } });
@@ -85,7 +85,7 @@ test("a Produce request may be larger than others, and comes whole through the s
     { config: largeRequests },
   ));
 
-test("a fetch of more partitions than a session may have is served without one", () =>
+test("a fetch that exceeds the partition limit of a session is served without a session", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("t");
     const client = await connect();
@@ -99,7 +99,7 @@ test("a fetch of more partitions than a session may have is served without one",
     assert.strictEqual(responses[0]?.partitions.length, fetchSessionPartitionsMax + 1);
   }));
 
-test("while the disk stands still producers are held up, not taken in; consumers are served", () => {
+test("while the disk stalls, producers are paused and consumers are served", () => {
   const queuedRequestBytesMax = 8 << 20;
   const batch = batchOf("x".repeat(poolBytes + 100_000));
   return withNode(
@@ -111,10 +111,10 @@ test("while the disk stands still producers are held up, not taken in; consumers
       conditions.slowProbability = 1;
       conditions.slowMs = { min: 100_000, max: 100_000 };
       const producers = await Promise.all(Array.from({ length: 8 }, () => connect()));
-      const answers = producers.flatMap((client, index) =>
+      const responses = producers.flatMap((client, index) =>
         Array.from({ length: 10 }, () => produce(client, "t", index, batch)),
       );
-      const settled = Promise.all(answers);
+      const settled = Promise.all(responses);
       settled.catch(() => {});
       await sleep(whole, 50_000);
       // Each connection may have had one more request in progress.
@@ -130,7 +130,7 @@ test("while the disk stands still producers are held up, not taken in; consumers
   );
 });
 
-test("however much a client sends behind a fetch of its own that waits, producers are served", () =>
+test("producers are served however much a client pipelines behind its waiting fetch", () =>
   withNode(async (whole) => {
     const { connect, createTopic, node, simulation } = whole;
     await createTopic("t", { partitions: 2 });
@@ -159,7 +159,7 @@ async function slowToRead(whole: TestNode): Promise<void> {
   conditions.slowMs = { min: 1000, max: 1000 };
 }
 
-test("a client that goes while its fetch is reading leaves no parked fetch and no buffer behind", () =>
+test("a client that disconnects during a fetch's read leaks no waiting fetch and no buffer", () =>
   withNode(
     async (whole) => {
       await slowToRead(whole);
@@ -177,7 +177,7 @@ test("a client that goes while its fetch is reading leaves no parked fetch and n
     { config: largeRequests },
   ));
 
-test("what comes to one partition while a fetch reads another one wakes it", () =>
+test("a fetch wakes for records that arrive in one partition while it reads another", () =>
   withNode(
     async (whole) => {
       await slowToRead(whole);

@@ -44,4 +44,4 @@ export class PartialRequests {
   }
 }
 
-const tooMuch = "an incomplete large request, because there are too many";
+const tooMuch = "an incomplete large request, because incomplete requests exceed their memory limit";

@@ -2,8 +2,8 @@
 import { apiKey, type RequestHeader } from "@samsa/protocol";
 import type { Handler } from "../handlers/handler.ts";
 
-/** Returns why the request is not served here. ApiVersions answers for every version itself. */
-export function refusedRequest(
+/** Returns why the request is not served here. ApiVersions handles every version itself. */
+export function unsupportedRequestReason(
   handler: Handler | undefined,
   header: RequestHeader,
   listenerName: string,

@@ -25,7 +25,7 @@ class Connection {
   }
 }
 
-test("producers are paused when the bytes reach the bound, and resumed a quarter below it", () => {
+test("producers are paused at queued.max.request.bytes, and resumed 25% below it", () => {
   const budget = new RequestBudget({ requestsMax: 100, bytesMax: 1000 });
   const [producer, gone] = [new Connection(budget), new Connection(budget)];
   budget.joinProducers(producer);
@@ -45,7 +45,7 @@ test("producers are paused when the bytes reach the bound, and resumed a quarter
   assert.deepStrictEqual([producer.resumedTimes, budget.full, budget.bytesHeld], [1, false, 700]);
 });
 
-test("producers are paused when requests wait on as many connections as may be, and resumed a quarter below it", () => {
+test("producers are paused at queued.max.requests, and resumed 25% below it", () => {
   const budget = new RequestBudget({ requestsMax: 8, bytesMax: 1000 });
   const producer = new Connection(budget);
   budget.joinProducers(producer);
@@ -63,7 +63,7 @@ test("producers are paused when requests wait on as many connections as may be, 
   assert.deepStrictEqual([producer.resumedTimes, budget.full], [1, false]);
 });
 
-test("the bound on waiting requests may be one", () => {
+test("queued.max.requests may be 1", () => {
   const budget = new RequestBudget({ requestsMax: 1, bytesMax: 1000 });
   const connection = new Connection(budget);
   budget.enterQueue();
@@ -73,7 +73,7 @@ test("the bound on waiting requests may be one", () => {
   assert.deepStrictEqual([connection.resumedTimes, budget.full], [1, false]);
 });
 
-test("over the bound on what is held up the connections that hold most are closed, but not the one that passes it", () => {
+test("above the limit on blocked requests, the largest connections are closed, except the one that exceeded it", () => {
   const budget = new RequestBudget({ requestsMax: 1, bytesMax: 10_000 });
   const connections = [
     new Connection(budget),

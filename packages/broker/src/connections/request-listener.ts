@@ -1,8 +1,8 @@
 /**
  * One listener: its socket, its table of handlers, and the connections on it.
  *
- * Invariants: requests are kept waiting until `open`; after `drain` no request is begun, every one begun is answered
- * and its connection closed.
+ * Invariants: requests are kept waiting until `open`; after `drain` no request is begun, every one begun gets its
+ * response and its connection closed.
  */
 import type { BufferPool, TlsListenerOptions, World } from "@samsa/env";
 import {
@@ -113,7 +113,7 @@ export class RequestListener {
     for (const connection of this.#connections) connection.beginRequests();
   }
 
-  /** Stops accepting; resolves when every request in progress is answered and every connection closed. */
+  /** Stops accepting; resolves when every request in progress has its response and every connection closed. */
   async drain(): Promise<void> {
     const closed = this.#frames?.close();
     const empty = new Promise<void>((resolve) => {

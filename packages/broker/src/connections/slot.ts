@@ -6,7 +6,7 @@
 import type { SharedBuffer, WritePart } from "@samsa/env";
 import type { RequestHeader } from "@samsa/protocol";
 import type { FrameConnection } from "@samsa/transport";
-import type { Handler, RequestSlot, Sent } from "../handlers/handler.ts";
+import type { Handler, RequestSlot, SentCallback } from "../handlers/handler.ts";
 import { type ApiCounters, RequestTimer } from "../metrics/request-counters.ts";
 import type { ConnectionRequests } from "./connection-requests.ts";
 import type { CountedRequest } from "./connection-throttle.ts";
@@ -30,7 +30,7 @@ export class Slot implements RequestSlot {
   #timer: RequestTimer | undefined;
   #held: SharedBuffer | undefined;
   #response: readonly WritePart[] | undefined;
-  #sent: Sent | undefined;
+  #sent: SentCallback | undefined;
 
   constructor(connection: ConnectionRequests, handler: Handler, header: RequestHeader, frame: SharedBuffer) {
     this.connection = connection;
@@ -40,7 +40,7 @@ export class Slot implements RequestSlot {
     this.requestBytes = frame.bytes.length;
     this.#counters = connection.counters.of(handler.name);
     // Unauthenticated clients share a name, and must not throttle each other's logins.
-    if (!connection.login?.isStranger)
+    if (!connection.login?.isUnauthenticated)
       this.quota = connection.throttle.begin(connection.principal.name, header, this.requestBytes);
     this.#begunMs = requestChannel.hasSubscribers ? connection.nowMs() : undefined;
   }
@@ -49,7 +49,7 @@ export class Slot implements RequestSlot {
     if (this.#counters.begins()) this.#timer = new RequestTimer(arrivedMs, this.connection.nowMs());
   }
 
-  noteAnswer(response: unknown): void {
+  recordResponse(response: unknown): void {
     this.#counters.countErrors(response);
   }
 
@@ -70,7 +70,7 @@ export class Slot implements RequestSlot {
     return this.#held;
   }
 
-  finish(response: readonly WritePart[] | undefined, sent: Sent | undefined): void {
+  finish(response: readonly WritePart[] | undefined, sent: SentCallback | undefined): void {
     this.releaseRequest();
     this.onAbandoned = undefined;
     if (this.abandoned) {
@@ -78,7 +78,7 @@ export class Slot implements RequestSlot {
       return;
     }
     this.finished = true;
-    this.#timer?.answered(this.connection.nowMs());
+    this.#timer?.responded(this.connection.nowMs());
     this.#response = response;
     this.#sent = sent;
     this.connection.sendFinished();
@@ -89,13 +89,13 @@ export class Slot implements RequestSlot {
     const response = this.#response;
     const begunMs = this.#begunMs;
     const sent = this.#timer === undefined ? this.#sent : this.#timedSending(this.#timer);
-    this.#counters.answered(header.apiVersion);
+    this.#counters.responded(header.apiVersion);
     if (requestChannel.hasSubscribers && begunMs !== undefined) this.#publish(begunMs);
     if (response !== undefined) frames.send(response, sent);
     else sent?.();
   }
 
-  #timedSending(timer: RequestTimer): Sent {
+  #timedSending(timer: RequestTimer): SentCallback {
     const { connection } = this;
     const sent = this.#sent;
     const counters = this.#counters;

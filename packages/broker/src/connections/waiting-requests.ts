@@ -4,9 +4,9 @@
  *
  * They wait either for the node or for their own client. A client holds its requests up when a fetch before them waits
  * for records, when it does not read its responses, or when it is throttled.
- * - The requests that wait for the node take one place in its queue, however many they are: in Kafka the others would
+ * - The requests that wait for the node take one slot in its queue, however many they are: in Kafka the others would
  *   wait in the socket.
- * - Those that wait for their client take no place there, and their bytes are not in the budget. Otherwise one client
+ * - Those that wait for their client take no slot there, and their bytes are not in the budget. Otherwise one client
  *   could stop every producer for as long as its fetch waits.
  *
  * Invariant: a frame's bytes are in the budget from its arrival until whoever took it releases them, except while its
@@ -149,13 +149,13 @@ export class WaitingRequests implements BudgetedConnection, PartialRequestOwner 
    * Pauses or resumes reading, as `pauseReason` says.
    *
    * While a socket is not read, the platform does not report that its client has disconnected. So requests that such a
-   * client leaves behind its own fetch are held until that is answered, after `fetchWaitMsMax` at the latest. The
+   * client leaves behind its own fetch are held until that fetch returns, after `fetchWaitMsMax` at the latest. The
    * bounds on requests that are held up apply to them too.
    */
   pauseOrResume(): void {
     if (this.#isOver) return;
     const reason = this.#pauseReason();
-    if (reason === "node is full") this.#budget.waitForRoom(this);
+    if (reason === "queue full") this.#budget.waitForRoom(this);
     const isPaused = reason !== undefined;
     if (isPaused === this.#isPaused) return;
     this.#isPaused = isPaused;
@@ -164,21 +164,21 @@ export class WaitingRequests implements BudgetedConnection, PartialRequestOwner 
   }
 
   /** Returns why the connection must not be read; undefined if it may be. */
-  #pauseReason(): "node is full" | "too much waits" | "answers are not taken" | "over its limits" | undefined {
-    if (this.#client.isThrottled()) return "over its limits";
-    if ((this.#produces || !this.isEmpty) && this.#budget.full) return "node is full";
-    if (this.#frames.length >= connectionRequestsQueuedMax) return "too much waits";
-    if (this.#bytes >= connectionRequestBytesQueuedMax) return "too much waits";
-    if (!this.isEmpty && this.#areAnswersNotTaken()) return "answers are not taken";
+  #pauseReason(): "queue full" | "connection queue full" | "unread responses" | "throttled" | undefined {
+    if (this.#client.isThrottled()) return "throttled";
+    if ((this.#produces || !this.isEmpty) && this.#budget.full) return "queue full";
+    if (this.#frames.length >= connectionRequestsQueuedMax) return "connection queue full";
+    if (this.#bytes >= connectionRequestBytesQueuedMax) return "connection queue full";
+    if (!this.isEmpty && this.#hasUnreadResponses()) return "unread responses";
     return undefined;
   }
 
-  #areAnswersNotTaken(): boolean {
+  #hasUnreadResponses(): boolean {
     return this.#connection.unsentBytes > connectionResponseBytesUnsentMax;
   }
 
   #isHeldUpByClient(): boolean {
-    return this.#client.isThrottled() || this.#client.isOldestParked() || this.#areAnswersNotTaken();
+    return this.#client.isThrottled() || this.#client.isOldestParked() || this.#hasUnreadResponses();
   }
 
   #count(): void {

@@ -1,6 +1,6 @@
 /**
- * How far the metadata log is committed, according to its leader (DescribeQuorum). Whatever was answered before is
- * committed below this offset.
+ * How far the metadata log is committed, according to its leader (DescribeQuorum). Every change that was acknowledged
+ * before is committed below this offset.
  */
 import type { BrokerConnection } from "@samsa/client/connections";
 import { errorCode } from "@samsa/protocol";

@@ -14,7 +14,7 @@ import type { Endpoint } from "../configuration/node-config.ts";
 import { nodeHost, withNode } from "../node/test-node.ts";
 import { ControllerChannel, type ControllerChannelOptions } from "./controller-channel.ts";
 import { addressBytes, principalBytes, principalOf } from "./forwarded-client.ts";
-import { ownQuorum } from "./quorum-administration.ts";
+import { localQuorum } from "./quorum-administration.ts";
 
 const leader: Endpoint = { host: nodeHost, port: 9093 };
 const alice: ForwardedClient = { principal: { type: "User", name: "alice" }, remoteAddress: "10.1.2.3" };
@@ -24,7 +24,7 @@ function channelOf(simulation: Simulation, options: Partial<ControllerChannelOpt
   return new ControllerChannel(simulation.world("other"), {
     nodeId: 2,
     controller: { isActive: false } as ControllerChannelOptions["controller"],
-    quorum: ownQuorum(() => assert.fail("its replica is not asked")),
+    quorum: localQuorum(() => assert.fail("its replica is not asked")),
     leaderEndpoint: () => leader,
     knows: async () => {},
     requestTimeoutMs: 5000,
@@ -38,7 +38,7 @@ function creationOf(name: string, timeoutMs = 0) {
   return { topics: [topic], timeoutMs, validateOnly: false };
 }
 
-test("what a client asked travels in its name, and is answered when this node knows of it", async () => {
+test("a client's request is forwarded with its principal, and completes when this node has the metadata", async () => {
   const requesters: Requester[] = [];
   const authorizer = {
     allows(requester: Requester) {
@@ -64,19 +64,19 @@ test("what a client asked travels in its name, and is answered when this node kn
   );
 });
 
-test("what a broker itself asks goes without an envelope", () =>
+test("a broker's own request to the controller is sent without an envelope", () =>
   withNode(async ({ simulation }) => {
     const channel = channelOf(simulation, {});
     const heartbeat = { brokerId: 2, brokerEpoch: 1, currentMetadataOffset: 1, wantFence: false, wantShutDown: false };
-    const answer = await channel.controller.brokerHeartbeat(
+    const response = await channel.controller.brokerHeartbeat(
       { ...heartbeat, offlineLogDirs: [], cordonedLogDirs: null },
       { apiVersion: 2 },
     );
-    assert.strictEqual(answer.errorCode, errorCode.STALE_BROKER_EPOCH);
+    assert.strictEqual(response.errorCode, errorCode.STALE_BROKER_EPOCH);
     await channel.close();
   }));
 
-test("while nobody leads a request waits for a leader, up to its time", () =>
+test("without an active controller, a request waits for one until its timeout", () =>
   withNode(async ({ simulation }) => {
     const { clock } = simulation.world("other");
     let known: Endpoint | undefined;
@@ -95,7 +95,7 @@ test("while nobody leads a request waits for a leader, up to its time", () =>
     await channel.close();
   }));
 
-test("a request to a machine that is gone is asked of the next leader as soon as it is known", () =>
+test("a request to an unreachable controller is retried at the next leader as soon as that is known", () =>
   withNode(async ({ simulation }) => {
     const { clock } = simulation.world("other");
     let known: Endpoint = { host: "gone", port: 9093 };
@@ -116,7 +116,7 @@ test("a request to a machine that is gone is asked of the next leader as soon as
     await channel.close();
   }));
 
-test("behind its close the channel answers at once", () =>
+test("after close, requests on the controller channel fail at once", () =>
   withNode(async ({ simulation }) => {
     const channel = channelOf(simulation, { leaderEndpoint: () => undefined });
     const waiting = channel.controller.createTopics(creationOf("a"), { apiVersion: 7 });
@@ -124,7 +124,7 @@ test("behind its close the channel answers at once", () =>
     assert.strictEqual((await waiting).topics[0]?.errorCode, errorCode.NOT_CONTROLLER);
   }));
 
-test("an envelope that cannot be opened is refused by itself", () =>
+test("an undecodable envelope fails only its own request", () =>
   withNode(async ({ connect }) => {
     const client = await connect("controller");
     const requestData = Buffer.concat(encodeRequestFrame(createTopicsRequest, 7, 0, null, creationOf("a"))).subarray(4);
@@ -146,7 +146,7 @@ test("an envelope that cannot be opened is refused by itself", () =>
     client.frames.close();
   }));
 
-test("principals and addresses come out as they went in", () => {
+test("principals and addresses round-trip through an envelope", () => {
   assert.deepStrictEqual(principalOf(principalBytes(alice.principal)), alice.principal);
   const shown: Readonly<Record<string, string>> = {
     "192.168.0.7": "192.168.0.7",

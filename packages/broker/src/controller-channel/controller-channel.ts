@@ -7,9 +7,8 @@
  * until its timeout, as Kafka's brokers do. The lost response may have been a success: a client that creates a topic
  * may then get the error that it exists.
  *
- * Invariants: every request is answered: with REQUEST_TIMED_OUT after its timeout, with NOT_CONTROLLER after `close`;
- * this node has the metadata of a client's change when the client gets the response, unless this node is too far
- * behind.
+ * Invariants: every request gets a response: REQUEST_TIMED_OUT after its timeout, NOT_CONTROLLER after `close`; this
+ * node has the metadata of a client's change when the client gets the response, unless this node is too far behind.
  */
 import { type BrokerConnection, type ConnectionPurpose, KafkaError } from "@samsa/client/connections";
 import type { Timer, World } from "@samsa/env";
@@ -26,12 +25,12 @@ import { type Encodable, errorCode } from "@samsa/protocol";
 import { envelopeRequest } from "@samsa/protocol/messages/envelope-request";
 import { envelopeResponse } from "@samsa/protocol/messages/envelope-response";
 import type { Endpoint } from "../configuration/node-config.ts";
-import { betweenNodes, type NodeWay } from "../other-nodes/between-nodes.ts";
+import { type ConnectionSecurity, interNodeConnectionOptions } from "../other-nodes/connection-options.ts";
 import { committedOffset } from "./committed-offset.ts";
-import { inEnvelope, outOfEnvelope } from "./envelope.ts";
+import { unwrapEnvelopeResponse, wrapInEnvelope } from "./envelope.ts";
 import { type ForwardedApi, forwardedApi } from "./forwarded-api.ts";
 import { LeaderConnections } from "./leader-connections.ts";
-import { saysNotController } from "./not-controller.ts";
+import { isNotControllerResponse } from "./not-controller.ts";
 import { type QuorumAdministration, quorumApis } from "./quorum-administration.ts";
 
 /** The delay between retries, unless there is a new leader before. */
@@ -56,10 +55,10 @@ export interface ControllerChannelOptions {
   readonly knows: (endOffset: number, waitMsMax: number) => Promise<void>;
   readonly requestTimeoutMs: number;
   readonly heartbeatTimeoutMs: number;
-  readonly way?: NodeWay;
+  readonly security?: ConnectionSecurity;
 }
 
-interface Asked<Request, Response> {
+interface PendingRequest<Request, Response> {
   readonly api: ForwardedApi<Request, Response>;
   readonly request: Request;
   readonly context: RequestContext;
@@ -72,10 +71,10 @@ export class ControllerChannel {
     <Request extends object, Response>(api: ControllerApi<Request, Response>, name: ControllerApiName) => {
       // The function with that name has the types of its table row.
       const own = () => this.#options.controller.requests[name] as unknown as SendRequest<Request, Response>;
-      return this.#asking(forwardedApi(api, (request, context) => own()(request, context)));
+      return this.#sender(forwardedApi(api, (request, context) => own()(request, context)));
     },
   );
-  /** Requests about the quorum, which its leader answers. */
+  /** Requests about the quorum, which its leader handles. */
   readonly quorum: QuorumAdministration;
   readonly #world: World;
   readonly #options: ControllerChannelOptions;
@@ -86,14 +85,14 @@ export class ControllerChannel {
   constructor(world: World, options: ControllerChannelOptions) {
     this.#world = world;
     this.#options = options;
-    const { nodeId, requestTimeoutMs, way = {} } = options;
-    const settings = betweenNodes(`node-${nodeId}`, { connectTimeoutMs, requestTimeoutMs }, way);
+    const { nodeId, requestTimeoutMs, security = {} } = options;
+    const settings = interNodeConnectionOptions(`node-${nodeId}`, { connectTimeoutMs, requestTimeoutMs }, security);
     this.#connections = new LeaderConnections(world, settings);
     const { describeQuorum, addRaftVoter, removeRaftVoter } = quorumApis(options.quorum);
     this.quorum = {
-      describeQuorum: this.#asking(describeQuorum),
-      addRaftVoter: this.#asking(addRaftVoter),
-      removeRaftVoter: this.#asking(removeRaftVoter),
+      describeQuorum: this.#sender(describeQuorum),
+      addRaftVoter: this.#sender(addRaftVoter),
+      removeRaftVoter: this.#sender(removeRaftVoter),
     };
   }
 
@@ -111,28 +110,28 @@ export class ControllerChannel {
     await this.#connections.close();
   }
 
-  #asking<Request extends object, Response>(api: ForwardedApi<Request, Response>) {
+  #sender<Request extends object, Response>(api: ForwardedApi<Request, Response>) {
     return (request: Request, context: RequestContext): Promise<Response> =>
-      this.#ask({ api, request, context, deadlineMs: this.#deadlineMs(api.purpose, request) });
+      this.#request({ api, request, context, deadlineMs: this.#deadlineMs(api.purpose, request) });
   }
 
   #deadlineMs(purpose: ConnectionPurpose, request: object): number {
-    const askedMs = "timeoutMs" in request && typeof request.timeoutMs === "number" ? request.timeoutMs : 0;
+    const requestedMs = "timeoutMs" in request && typeof request.timeoutMs === "number" ? request.timeoutMs : 0;
     const timeoutMs = this.#timeoutMs(purpose);
-    return this.#world.clock.monotonicMs() + (askedMs > 0 ? Math.min(askedMs, timeoutMs) : timeoutMs);
+    return this.#world.clock.monotonicMs() + (requestedMs > 0 ? Math.min(requestedMs, timeoutMs) : timeoutMs);
   }
 
   #timeoutMs(purpose: ConnectionPurpose): number {
     return purpose === "heartbeats" ? this.#options.heartbeatTimeoutMs : this.#options.requestTimeoutMs;
   }
 
-  async #ask<Request, Response>(asked: Asked<Request, Response>): Promise<Response> {
-    const { api, request } = asked;
+  async #request<Request, Response>(requested: PendingRequest<Request, Response>): Promise<Response> {
+    const { api, request } = requested;
     for (;;) {
-      const answer = await this.#askOnce(asked);
-      if (answer !== undefined && !saysNotController(answer)) return answer;
+      const response = await this.#requestOnce(requested);
+      if (response !== undefined && !isNotControllerResponse(response)) return response;
       if (this.#isClosed) return api.refuse(request, closed);
-      const leftMs = this.#leftMs(asked.deadlineMs);
+      const leftMs = this.#leftMs(requested.deadlineMs);
       if (leftMs === 0) return api.refuse(request, timedOut);
       await this.#pause(Math.min(retryMs, leftMs));
     }
@@ -143,8 +142,8 @@ export class ControllerChannel {
   }
 
   /** Returns undefined if there is no known leader, or no response. */
-  async #askOnce<Request, Response>(asked: Asked<Request, Response>): Promise<Response | undefined> {
-    const { api, request, context, deadlineMs } = asked;
+  async #requestOnce<Request, Response>(requested: PendingRequest<Request, Response>): Promise<Response | undefined> {
+    const { api, request, context, deadlineMs } = requested;
     const { controller, leaderEndpoint } = this.#options;
     if (controller.isActive) return api.own(request, context);
     const leader = leaderEndpoint();
@@ -152,9 +151,9 @@ export class ControllerChannel {
     try {
       const connection = await this.#inTime(this.#connections.of(leader).to(leader, api.purpose), deadlineMs);
       if (connection === undefined) return undefined;
-      const answer = await this.#inTime(this.#send(connection, asked), deadlineMs);
-      if (api.isForClients && answer !== undefined) await this.#catchUp(connection, deadlineMs);
-      return answer;
+      const response = await this.#inTime(this.#send(connection, requested), deadlineMs);
+      if (api.isForClients && response !== undefined) await this.#catchUp(connection, deadlineMs);
+      return response;
     } catch (error) {
       if (!KafkaError.is(error)) throw error;
       if (error.code === "UNSUPPORTED_VERSION")
@@ -180,7 +179,7 @@ export class ControllerChannel {
 
   async #send<Request, Response>(
     connection: BrokerConnection,
-    { api, request, context: { apiVersion, client, clientId } }: Asked<Request, Response>,
+    { api, request, context: { apiVersion, client, clientId } }: PendingRequest<Request, Response>,
   ): Promise<Response | undefined> {
     // The compiler cannot see for a generic message that it is encodable.
     const message = request as Encodable<Request>;
@@ -188,11 +187,11 @@ export class ControllerChannel {
     const inVersion = { ...api, highestVersion: apiVersion, lowestVersion: apiVersion };
     if (client === undefined) return connection.call(inVersion, () => message, { timeoutMs });
     connection.versionOf(inVersion);
-    const envelope = inEnvelope(api.request, apiVersion, message, client, clientId);
+    const envelope = wrapInEnvelope(api.request, apiVersion, message, client, clientId);
     const { responseData, errorCode: code } = await connection.call(envelopeApi, () => envelope, { timeoutMs });
     if (code === errorCode.NOT_CONTROLLER) return undefined;
     if (code !== errorCode.NONE || responseData === null) return api.refuse(request, refusedEnvelope);
-    return outOfEnvelope(api.response, apiVersion, responseData);
+    return unwrapEnvelopeResponse(api.response, apiVersion, responseData);
   }
 
   /** Waits for the metadata of the change, so that a client can use a new topic as soon as it gets the response. */

@@ -11,7 +11,7 @@ const lengthBytes = 4;
 /** Each envelope has a single request. */
 const correlationId = 0;
 
-export function inEnvelope<Request>(
+export function wrapInEnvelope<Request>(
   codec: MessageCodec<Request>,
   version: number,
   request: Encodable<Request>,
@@ -27,7 +27,11 @@ export function inEnvelope<Request>(
 }
 
 /** Decodes the response to the inner request. Throws ProtocolError. */
-export function outOfEnvelope<Response>(codec: MessageCodec<Response>, version: number, bytes: Buffer): Response {
+export function unwrapEnvelopeResponse<Response>(
+  codec: MessageCodec<Response>,
+  version: number,
+  bytes: Buffer,
+): Response {
   const { bodyStart } = decodeResponseHeader(codec, version, bytes);
   return codec.decode(new Reader(bytes, bodyStart), version);
 }

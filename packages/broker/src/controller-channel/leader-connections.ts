@@ -7,7 +7,7 @@ import { type BrokerAddress, type ConnectionSettings, Connections } from "@samsa
 import type { World } from "@samsa/env";
 
 /** A leader that has resigned is still sending its last responses. */
-const lastAnswersMs = 500;
+const lastResponsesMs = 500;
 
 export class LeaderConnections {
   readonly #world: World;
@@ -37,6 +37,6 @@ export class LeaderConnections {
   #closeLater(connections: Connections): void {
     this.#closing.add(connections);
     const close = () => void connections.close().then(() => this.#closing.delete(connections));
-    this.#world.clock.setTimer(lastAnswersMs, close, { background: true });
+    this.#world.clock.setTimer(lastResponsesMs, close, { background: true });
   }
 }

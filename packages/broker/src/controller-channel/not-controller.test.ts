@@ -2,13 +2,13 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
-import { saysNotController } from "./not-controller.ts";
+import { isNotControllerResponse } from "./not-controller.ts";
 
-test("a node that leads no more says so of the request, of an item, or of the quorum's partition", () => {
+test("NOT_CONTROLLER is detected for a whole response, for one item, and for the quorum's partition", () => {
   const quorum = (code: number) => ({ errorCode: 0, topics: [{ partitions: [{ errorCode: code, leaderId: 0 }] }] });
-  assert(saysNotController({ errorCode: errorCode.NOT_CONTROLLER }));
-  assert(saysNotController({ topics: [{ errorCode: 0 }, { errorCode: errorCode.NOT_CONTROLLER }] }));
-  assert(saysNotController(quorum(errorCode.NOT_LEADER_OR_FOLLOWER)));
-  assert(!saysNotController(quorum(errorCode.NONE)));
-  assert(!saysNotController({ errorCode: errorCode.TOPIC_ALREADY_EXISTS, data: Buffer.alloc(2) }));
+  assert(isNotControllerResponse({ errorCode: errorCode.NOT_CONTROLLER }));
+  assert(isNotControllerResponse({ topics: [{ errorCode: 0 }, { errorCode: errorCode.NOT_CONTROLLER }] }));
+  assert(isNotControllerResponse(quorum(errorCode.NOT_LEADER_OR_FOLLOWER)));
+  assert(!isNotControllerResponse(quorum(errorCode.NONE)));
+  assert(!isNotControllerResponse({ errorCode: errorCode.TOPIC_ALREADY_EXISTS, data: Buffer.alloc(2) }));
 });

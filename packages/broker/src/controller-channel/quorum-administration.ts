@@ -1,5 +1,5 @@
 /**
- * Administrative requests about the controllers themselves. The active controller answers them, whichever node receives
+ * Administrative requests about the controllers themselves. The active controller handles them, whichever node receives
  * them.
  */
 import type { SendRequest } from "@samsa/metadata";
@@ -25,8 +25,8 @@ export interface QuorumAdministration {
   readonly removeRaftVoter: SendRequest<RemoveRaftVoterRequest, RemoveRaftVoterResponse>;
 }
 
-/** This node's own replica answers, whether it leads or not. `requests` works only after the replica has started. */
-export function ownQuorum(requests: () => QuorumRequests): QuorumAdministration {
+/** This node's own replica responds, whether it leads or not. `requests` works only after the replica has started. */
+export function localQuorum(requests: () => QuorumRequests): QuorumAdministration {
   return {
     describeQuorum: (request, { apiVersion }) => requests().describeQuorum(request, apiVersion),
     addRaftVoter: (request) => requests().addRaftVoter(request),

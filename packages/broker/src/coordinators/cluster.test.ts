@@ -30,7 +30,7 @@ import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-reques
 import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 import { syncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { syncGroupResponse } from "@samsa/protocol/messages/sync-group-response";
-import { combined, type Roles, TestCluster } from "../node/test-cluster.ts";
+import { combinedRoles, type Roles, TestCluster } from "../node/test-cluster.ts";
 import { nameOf, TransactionalClient, transactionalId } from "./transactions/test-transactional-client.ts";
 
 const brokers = [1, 2, 3];
@@ -78,8 +78,8 @@ async function take(consumer: Consumer<Buffer | null, string>, count: number): P
   return values;
 }
 
-test("a transaction over partitions of three leaders is read as a whole", () =>
-  withCluster({ 1: combined, 2: combined, 3: combined }, async (cluster, kafka) => {
+test("a transaction over partitions of three leaders is read atomically", () =>
+  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
     await kafka.admin().topics.create([{ name: "t", partitions: 3, replicationFactor: 3 }]);
     await cluster.until(() => new Set(partitions.map((partition) => leaderOf(cluster, "t", partition))).size === 3);
     const producer = kafka.producer({ transactionalId });
@@ -90,7 +90,7 @@ test("a transaction over partitions of three leaders is read as a whole", () =>
     assert.deepEqual(await committed(kafka, "t", 6), ["a0", "a1", "a2", "b0", "b1", "b2"]);
   }));
 
-test("what was decided is done by the next coordinator, when the one that decided is killed before a partition has its marker", () =>
+test("the next coordinator completes a transaction whose coordinator was killed before all markers were written", () =>
   withCluster({ 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] }, async (cluster, kafka) => {
     const producer = kafka.producer({ transactionalId });
     await producer.transaction(() => {});
@@ -113,8 +113,8 @@ test("what was decided is done by the next coordinator, when the one that decide
   }));
 
 for (const protocol of ["classic", "consumer"] as const) {
-  test(`a group of protocol ${protocol} goes on where it was when its coordinator is killed and the next one stops, with offsets that transactions have committed`, () =>
-    withCluster({ 1: combined, 2: combined, 3: combined }, async (cluster, kafka) => {
+  test(`a ${protocol} group keeps its transactional offsets when one coordinator is killed and the next one stops`, () =>
+    withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
       await kafka.admin().topics.create(["in", "out"].map((name) => ({ name, partitions: 3, replicationFactor: 3 })));
       const source = kafka.producer();
       const write = (round: string) =>
@@ -155,15 +155,15 @@ for (const protocol of ["classic", "consumer"] as const) {
     }));
 }
 
-test("all brokers name the same coordinator, also those that are asked while its topic is created, and no other broker does its work", () =>
-  withCluster({ 1: combined, 2: combined, 3: combined }, async (cluster, kafka) => {
+test("all brokers return the same coordinator, also while its topic is created, and only that broker serves it", () =>
+  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
     const clients = await Promise.all(brokers.map((id) => cluster.client(id)));
     for (const keyType of [0, 1]) {
       const find = { keyType, coordinatorKeys: [transactionalId] };
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         clients.map((client) => client.call(findCoordinatorRequest, findCoordinatorResponse, 6, find)),
       );
-      const named = answers.flatMap(({ coordinators }) => coordinators.map(({ nodeId }) => nodeId));
+      const named = responses.flatMap(({ coordinators }) => coordinators.map(({ nodeId }) => nodeId));
       const topic = keyType === 0 ? "__consumer_offsets" : "__transaction_state";
       assert.deepEqual(named, Array(3).fill(coordinatorOf(cluster, topic, transactionalId)));
     }
@@ -178,8 +178,8 @@ test("all brokers name the same coordinator, also those that are asked while its
       const fetched = await client.call(offsetFetchRequest, offsetFetchResponse, 9, {
         groups: [{ groupId: transactionalId, topics: null }],
       });
-      const heard = await client.call(heartbeatRequest, heartbeatResponse, 4, member);
-      const ofGroups = [groups[0]?.errorCode, fetched.groups[0]?.errorCode, heard.errorCode].map(nameOf);
+      const received = await client.call(heartbeatRequest, heartbeatResponse, 4, member);
+      const ofGroups = [groups[0]?.errorCode, fetched.groups[0]?.errorCode, received.errorCode].map(nameOf);
       const there = ["GROUP_ID_NOT_FOUND", "NONE", "UNKNOWN_MEMBER_ID"];
       assert.deepEqual(ofGroups, isGroups ? there : Array(3).fill("NOT_COORDINATOR"));
       const described = await client.call(describeTransactionsRequest, describeTransactionsResponse, 0, {
@@ -198,8 +198,8 @@ test("all brokers name the same coordinator, also those that are asked while its
     }
   }));
 
-test("every broker names what is wrong with a request by itself, whoever coordinates the group or the transaction", () =>
-  withCluster({ 1: combined, 2: combined, 3: combined }, async (cluster, kafka) => {
+test("every broker rejects an invalid group or transaction request itself, whichever broker is the coordinator", () =>
+  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
     await kafka.producer({ transactionalId }).transaction(() => {});
     const find = { keyType: 0, coordinatorKeys: ["g"] };
     for (const id of brokers) {
@@ -210,7 +210,7 @@ test("every broker names what is wrong with a request by itself, whoever coordin
       const begin = (transactionTimeoutMs: number) =>
         client.call(initProducerIdRequest, initProducerIdResponse, 5, { transactionalId, transactionTimeoutMs });
       const member = { groupId: "", memberId: "m", generationId: 1 };
-      const answers = [
+      const responses = [
         await join("", 1),
         await client.call(syncGroupRequest, syncGroupResponse, 5, {
           ...member,
@@ -230,7 +230,7 @@ test("every broker names what is wrong with a request by itself, whoever coordin
         transactionalIds: [""],
       });
       assert.deepEqual(
-        [...answers, ...transactionStates].map(({ errorCode }) => nameOf(errorCode)),
+        [...responses, ...transactionStates].map(({ errorCode }) => nameOf(errorCode)),
         [
           ...Array(5).fill("INVALID_GROUP_ID"),
           ...Array(2).fill("INVALID_SESSION_TIMEOUT"),
@@ -242,8 +242,8 @@ test("every broker names what is wrong with a request by itself, whoever coordin
     }
   }));
 
-test("a leader asks the coordinator at another broker what gets into a transaction", () =>
-  withCluster({ 1: combined, 2: combined, 3: combined }, async (cluster, kafka) => {
+test("a partition leader verifies transactional writes with the coordinator on another broker", () =>
+  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
     await kafka.producer({ transactionalId }).transaction(() => {});
     const coordinator = coordinatorOf(cluster, "__transaction_state", transactionalId);
     const [leader = 0, third = 0] = brokers.filter((id) => id !== coordinator);

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import type { ControllerRequests, MetadataRecord } from "@samsa/metadata";
 import { emptyImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
-import type { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
+import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { Endpoint, QuorumVoter } from "../configuration/node-config.ts";
 import { testNodeConfig } from "../node/test-node.ts";
 import type { Partitions } from "../partitions/partitions.ts";
@@ -54,12 +54,12 @@ function imageOf(brokerEpoch: number): MetadataImage {
   return delta.apply(emptyImage.provenance);
 }
 
-test("one node gets one replica of its topics, however its only controller is named", () => {
+test("a single node creates its internal topics with one replica, however its controller is configured", () => {
   const controller = { host: "127.0.0.1", port: 9093 };
   const factorWith = (quorumVoters: readonly QuorumVoter[], quorumBootstrapServers: readonly Endpoint[]) =>
     internalReplicationFactor("offsets.topic.replication.factor", {
       config: { ...testNodeConfig, roles: ["broker", "controller"], quorumVoters, quorumBootstrapServers },
-      configuration: { current: { isSet: () => false, number: () => 3 } } as unknown as ConfigurationInForce,
+      configuration: { current: { isSet: () => false, number: () => 3 } } as unknown as EffectiveConfiguration,
       partitions: { visible: imageOf(1) } as Partitions,
     });
   const voter = { nodeId, ...controller };
@@ -68,7 +68,7 @@ test("one node gets one replica of its topics, however its only controller is na
   assert.equal(factorWith([voter, { ...voter, nodeId: 2, port: 9094 }], []), 3);
 });
 
-test("what the broker led before its start is coordinated here only when the controller says so to this start", () => {
+test("a restarted broker loads no coordinator until the controller confirms its leadership", () => {
   const { clock, logger } = createSimulation({ seed: 1 }).world("broker");
   const begun: number[] = [];
   let brokerEpoch = -1;

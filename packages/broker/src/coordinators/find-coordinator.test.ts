@@ -11,16 +11,16 @@ import { nodeHost, withNode } from "../node/test-node.ts";
 
 const group = 0;
 
-test("the first client that asks for a group's coordinator gets one, and so does everybody after it", async () => {
+test("the first FindCoordinator for a group returns a coordinator, and so do later ones", async () => {
   await withNode(async ({ connect, node }) => {
     const client = await connect();
-    const ask = async (version: number) => {
+    const send = async (version: number) => {
       const message = version < 4 ? { key: "a", keyType: group } : { keyType: group, coordinatorKeys: ["a", "b"] };
-      const answer = await client.call(findCoordinatorRequest, findCoordinatorResponse, version, message);
-      return version < 4 ? [answer] : answer.coordinators;
+      const response = await client.call(findCoordinatorRequest, findCoordinatorResponse, version, message);
+      return version < 4 ? [response] : response.coordinators;
     };
     for (const version of [6, 4, 3, 0]) {
-      for (const { errorCode: error, nodeId, host, port } of await ask(version)) {
+      for (const { errorCode: error, nodeId, host, port } of await send(version)) {
         assert.deepStrictEqual({ error, nodeId, host, port }, { error: 0, nodeId: 1, host: nodeHost, port: 9092 });
       }
     }
@@ -31,7 +31,7 @@ test("the first client that asks for a group's coordinator gets one, and so does
   });
 });
 
-test("a key of no known kind is refused", async () => {
+test("FindCoordinator with an unknown key type is rejected", async () => {
   await withNode(async ({ connect }) => {
     const client = await connect();
     const message = { keyType: 7, coordinatorKeys: ["a"] };

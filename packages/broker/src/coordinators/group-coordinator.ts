@@ -15,7 +15,7 @@ import type { World } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import { compression } from "@samsa/protocol/records";
-import type { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
+import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { Partitions } from "../partitions/partitions.ts";
 import { internalReplicationFactor } from "../topics/internal-replication-factor.ts";
@@ -27,7 +27,7 @@ const offsetsTopic = "__consumer_offsets";
 export interface CoordinatorOptions {
   readonly world: World;
   readonly config: NodeConfig;
-  readonly configuration: ConfigurationInForce;
+  readonly configuration: EffectiveConfiguration;
   readonly controller: ControllerRequests;
   readonly partitions: Partitions;
   /** The broker epoch of this start's registration; -1 before it. */

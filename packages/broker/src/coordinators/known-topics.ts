@@ -4,8 +4,8 @@
  */
 import type { TopicResponse } from "@samsa/coordinator";
 import { errorCode, zeroUuid } from "@samsa/protocol";
-import { refusals } from "../authorization/authorizer.ts";
-import { sortByPermission } from "../authorization/permitted-items.ts";
+import { authorizationErrors } from "../authorization/authorizer.ts";
+import { splitByPermission } from "../authorization/permitted-items.ts";
 import type { ClientConnection } from "../handlers/client-connection.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 
@@ -24,21 +24,21 @@ export interface KnownTopic<Partition> extends NamedTopic<Partition> {
   readonly topicId: string;
 }
 
-export interface SortedTopics<Partition> {
+export interface ValidatedTopics<Partition> {
   readonly known: readonly KnownTopic<Partition>[];
   readonly refused: readonly TopicResponse[];
 }
 
-export interface WhoAsks {
+export interface OffsetsRequester {
   readonly connection: ClientConnection;
   readonly usesTopicIds: boolean;
 }
 
-export function sortTopics<Partition extends NamedPartition>(
+export function validateTopics<Partition extends NamedPartition>(
   topics: readonly NamedTopic<Partition>[],
   { partitions: { visible } }: NodeServices,
-  { connection, usesTopicIds }: WhoAsks,
-): SortedTopics<Partition> {
+  { connection, usesTopicIds }: OffsetsRequester,
+): ValidatedTopics<Partition> {
   const known: KnownTopic<Partition>[] = [];
   const refused: TopicResponse[] = [];
   for (const { name: givenName, topicId: givenId = zeroUuid, partitions } of topics) {
@@ -46,13 +46,13 @@ export function sortTopics<Partition extends NamedPartition>(
     const name = topic?.name ?? givenName;
     const topicId = topic?.id ?? givenId;
     const isForbidden = name !== "" && !connection.allows("READ", { type: "TOPIC", name });
-    const { permitted: there, refused: others } = sortByPermission(
+    const { permitted: there, refused: others } = splitByPermission(
       partitions,
       ({ partitionIndex }) => !isForbidden && topic?.partitions.has(partitionIndex) === true,
     );
     const unknown =
       usesTopicIds && topic === undefined ? errorCode.UNKNOWN_TOPIC_ID : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    const error = isForbidden ? refusals.TOPIC.errorCode : unknown;
+    const error = isForbidden ? authorizationErrors.TOPIC.errorCode : unknown;
     if (there.length > 0) known.push({ name, topicId, partitions: there });
     if (others.length > 0)
       refused.push({ name, topicId, partitions: others.map((each) => refusedPartition(each, error)) });
@@ -63,13 +63,13 @@ export function sortTopics<Partition extends NamedPartition>(
 /**
  * Merges the refused partitions and the coordinator's results into one response, the refused ones first in each topic.
  */
-export function joinAnswers(
+export function mergeResults(
   refused: readonly TopicResponse[],
-  answered: readonly TopicResponse[],
+  results: readonly TopicResponse[],
 ): readonly TopicResponse[] {
-  if (refused.length === 0) return answered;
+  if (refused.length === 0) return results;
   const joined = new Map<string, TopicResponse & { readonly partitions: TopicResponse["partitions"][number][] }>();
-  for (const { name, topicId, partitions } of [...refused, ...answered]) {
+  for (const { name, topicId, partitions } of [...refused, ...results]) {
     // Topics with an unknown id have no name.
     const key = name || topicId;
     const topic = joined.get(key) ?? { name, topicId, partitions: [] };

@@ -1,4 +1,4 @@
-/** What a coordinator gets to know about the client of a request. */
+/** The context of a request that is passed to a coordinator. */
 import type { RequestContext } from "@samsa/coordinator";
 import type { Exchange } from "../handlers/handler.ts";
 

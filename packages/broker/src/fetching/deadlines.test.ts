@@ -62,7 +62,7 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant("go on" as const), amount: fc.integer({ min: 0, max: 20 }) }),
 );
 
-test("each is told at its time, and who has left is not told", () => {
+test("each deadline fires at its time, and a removed one does not fire", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 80, size: "max" }), (steps) => {
       const clock = new TestClock();
@@ -87,7 +87,7 @@ test("each is told at its time, and who has left is not told", () => {
   );
 });
 
-test("those who come and go before their time share a timer", () => {
+test("deadlines that are added and removed before their time share one timer", () => {
   const clock = new TestClock();
   const deadlines = new Deadlines<number>(clock, () => assert.fail("nobody stays for so long"));
   for (let count = 0; count < 1000; count++) {
@@ -98,59 +98,59 @@ test("those who come and go before their time share a timer", () => {
   assert(clock.timersSet <= 3, `${clock.timersSet} timers in a second, for waits of half a second`);
 });
 
-test("an earlier time is not missed for a later one that was there first", () => {
+test("an earlier deadline fires on time although a later one was added first", () => {
   const clock = new TestClock();
-  const told: string[] = [];
-  const deadlines = new Deadlines<string>(clock, (member) => told.push(`${member} at ${clock.monotonicMs()}`));
+  const notified: string[] = [];
+  const deadlines = new Deadlines<string>(clock, (member) => notified.push(`${member} at ${clock.monotonicMs()}`));
   deadlines.add("late", 1500);
   deadlines.add("early", 1010);
   clock.goOn(600);
-  assert.deepEqual(told, ["early at 1010", "late at 1500"]);
+  assert.deepEqual(notified, ["early at 1010", "late at 1500"]);
 });
 
-test("who comes back when its time is up waits for a time of its own", () => {
+test("a deadline that is added again when it fires waits for its new time", () => {
   const clock = new TestClock();
-  const told: string[] = [];
+  const notified: string[] = [];
   const deadlines = new Deadlines<string>(clock, (member) => {
-    told.push(member);
+    notified.push(member);
     if (member === "b") deadlines.add("b again", clock.monotonicMs() + 5);
   });
   deadlines.add("b", 1020);
   deadlines.add("a", 1010);
   clock.goOn(20);
-  assert.deepEqual(told, ["a", "b"]);
+  assert.deepEqual(notified, ["a", "b"]);
   clock.goOn(5);
-  assert.deepEqual(told, ["a", "b", "b again"]);
+  assert.deepEqual(notified, ["a", "b", "b again"]);
 });
 
-/** `told` lists the notified members. The member "bad" throws instead. */
-function withMistakes(clock: Clock): { readonly deadlines: Deadlines<string>; readonly told: string[] } {
-  const told: string[] = [];
+/** `notified` lists the notified members. The member "bad" throws instead. */
+function withThrowingCallback(clock: Clock): { readonly deadlines: Deadlines<string>; readonly notified: string[] } {
+  const notified: string[] = [];
   const deadlines = new Deadlines<string>(clock, (member) => {
     if (member === "bad") throw new Error("a mistake");
-    told.push(member);
+    notified.push(member);
   });
-  return { deadlines, told };
+  return { deadlines, notified };
 }
 
-test("at the end everybody is told at once, and no timer is left; after a mistake the others have theirs", () => {
+test("expiring all deadlines fires them at once and leaves no timer, also if one callback throws", () => {
   const clock = new TestClock();
-  const { deadlines, told } = withMistakes(clock);
+  const { deadlines, notified } = withThrowingCallback(clock);
   for (const [at, member] of ["a", "bad", "b"].entries()) deadlines.add(member, 1010 + at);
   assert.throws(() => deadlines.notifyAll(), /a mistake/);
-  assert.deepEqual(told, ["a"]);
+  assert.deepEqual(notified, ["a"]);
   clock.goOn(12);
-  assert.deepEqual(told, ["a", "b"]);
+  assert.deepEqual(notified, ["a", "b"]);
   deadlines.add("c", 1100);
   deadlines.notifyAll();
-  assert.deepEqual([told, deadlines.size, clock.timersLeft], [["a", "b", "c"], 0, 0]);
+  assert.deepEqual([notified, deadlines.size, clock.timersLeft], [["a", "b", "c"], 0, 0]);
 });
 
-test("a mistake of one does not take the others' time from them", () => {
+test("a deadline callback that throws does not prevent the others from firing", () => {
   const clock = new TestClock();
-  const { deadlines, told } = withMistakes(clock);
+  const { deadlines, notified } = withThrowingCallback(clock);
   for (const member of ["a", "bad", "b"]) deadlines.add(member, 1010);
   assert.throws(() => clock.goOn(10), /a mistake/);
   clock.goOn(10);
-  assert.deepEqual(told.sort(), ["a", "b"]);
+  assert.deepEqual(notified.sort(), ["a", "b"]);
 });

@@ -43,12 +43,12 @@ type Limits = Pick<FetchRequest, "minBytes"> & Partial<FetchRequest> & { readonl
 /** Fetches from offset 0; returns the number of whole values from each partition. */
 async function fetch(client: TestClient, partitions: readonly number[], limits: Limits): Promise<number[]> {
   const { partitionMaxBytes, ...rest } = limits;
-  const asked = partitions.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes }));
+  const requested = partitions.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes }));
   const request = {
     maxWaitMs: longMs,
     maxBytes: 1 << 24,
     sessionEpoch: -1,
-    topics: [{ topic: "t", partitions: asked }],
+    topics: [{ topic: "t", partitions: requested }],
   };
   const { responses } = await client.call(fetchRequest, fetchResponse, 12, { ...request, ...rest });
   return (responses[0]?.partitions ?? []).map(({ records }) => Math.floor((records?.length ?? 0) / valueBytes));
@@ -64,7 +64,7 @@ function withTopic(partitions: number, body: (client: TestClient, test: TestNode
   });
 }
 
-test("what the limit of a partition cuts counts up to that limit, as where the last batch is cut", () =>
+test("a partition's bytes count toward min.bytes up to its limit, as if the last batch were truncated", () =>
   withTopic(1, async (client, { simulation }) => {
     await produce(client, 0, 3);
     assert.deepStrictEqual(await fetch(client, [0], { partitionMaxBytes: 700_000, minBytes: 650_000 }), [2]);
@@ -77,7 +77,7 @@ test("what the limit of a partition cuts counts up to that limit, as where the l
     assert.ok(simulation.nowMs >= before + 500);
   }));
 
-test("a batch that has no room left in the request counts", () =>
+test("a batch that exceeds the remaining max.bytes counts toward min.bytes", () =>
   withTopic(2, async (client) => {
     await produce(client, 0, 2);
     await produce(client, 1, 1);
@@ -85,13 +85,13 @@ test("a batch that has no room left in the request counts", () =>
     assert.deepStrictEqual(await fetch(client, [0, 1], limits), [2, 0]);
   }));
 
-test("who reads an older segment than the log ends in does not wait", () =>
+test("a fetch from an older segment does not wait for min.bytes", () =>
   withTopic(1, async (client) => {
     await produce(client, 0, 4);
     assert.deepStrictEqual(await fetch(client, [0], { partitionMaxBytes: 1 << 22, minBytes: 1_700_000 }), [3]);
   }));
 
-test("what is there to its end and too little waits for more", () =>
+test("a fetch that reaches the log end with less than min.bytes waits for more", () =>
   withTopic(1, async (client, { connect }) => {
     await produce(client, 0, 1);
     const waiting = fetch(client, [0], { partitionMaxBytes: 1 << 20, minBytes: 500_000 });
@@ -99,7 +99,7 @@ test("what is there to its end and too little waits for more", () =>
     assert.deepStrictEqual(await waiting, [2]);
   }));
 
-test("a transaction that was open when the fetch began counts when it has ended", () =>
+test("a transaction that was open when a fetch began counts toward min.bytes when it ends", () =>
   withNode(
     async ({ createTopic, connect, simulation }) => {
       await createTopic("t", { partitions: 2, configs });
@@ -118,7 +118,7 @@ test("a transaction that was open when the fetch began counts when it has ended"
     { config: { properties: new Map([...testNodeConfig.properties, [verification, "false"]]) } },
   ));
 
-test("what comes while the fetch waits counts as it is stored, under the topic's codec", () =>
+test("records that arrive during a fetch count toward min.bytes with their stored, compressed size", () =>
   withNode(async ({ createTopic, connect, simulation }) => {
     await createTopic("t", { configs: { ...configs, "compression.type": "uncompressed" } });
     const [reader, writer] = [await connect(), await connect()];

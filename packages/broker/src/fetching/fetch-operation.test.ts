@@ -72,7 +72,7 @@ function heldBytes(named: readonly number[]): [number, number] {
     version: 12,
     abandoned: false,
     connection: { listenerName: "PLAINTEXT", allows: () => true },
-    answer: (_: unknown, sent: () => void) => (leave = sent),
+    respond: (_: unknown, sent: () => void) => (leave = sent),
   };
   const context: FetchContext = {
     error: errorCode.NONE,
@@ -91,7 +91,7 @@ function heldBytes(named: readonly number[]): [number, number] {
   return [held, unsentFetchBytes.held];
 }
 
-test("only what an answer names is held until it has left", () => {
+test("a fetch holds only the buffers that its response includes, until the response is sent", () => {
   assert.deepEqual(heldBytes([0, 1, 2]), [30, 0]);
   assert.deepEqual(heldBytes([1]), [10, 0]);
   assert.deepEqual(heldBytes([0, 2]), [20, 0]);

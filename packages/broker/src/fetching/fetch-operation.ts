@@ -1,7 +1,7 @@
 /**
  * One fetch from its resolved session to its response. It reads; if that is not enough, it waits and reads again.
  *
- * Invariants: the exchange is answered once; what was read is released once, when the response was sent or when it was
+ * Invariants: the exchange gets one response; what was read is released once, when the response was sent or when it was
  * not worth sending; a waiting fetch holds neither records nor its request, only the state of its partitions, whose
  * number `ParkedFetches` bounds.
  */
@@ -11,7 +11,7 @@ import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { clusterResource } from "../authorization/authorizer.ts";
 import type { Exchange } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import { fetchWaitMsMax, partitionBytesEnough } from "../limits.ts";
+import { fetchWaitMsMax, partitionMinBytesMax } from "../limits.ts";
 import { missingPartitionError } from "../topics/missing-partition.ts";
 import {
   type FetchedPartition,
@@ -29,7 +29,7 @@ import { type FetchContext, replicaIdOf } from "./sessions/fetch-sessions.ts";
 
 const topicIdVersion = 13;
 /** With these errors the client cannot read the partition; the fetch still waits for the other partitions. */
-export const notToBeRead: ReadonlySet<number> = new Set([
+export const unreadablePartitionErrors: ReadonlySet<number> = new Set([
   errorCode.UNKNOWN_TOPIC_OR_PARTITION,
   errorCode.UNKNOWN_TOPIC_ID,
   errorCode.TOPIC_AUTHORIZATION_FAILED,
@@ -65,12 +65,12 @@ export class FetchOperation {
   }
 
   begin(): void {
-    if ((this.#failed?.length ?? 0) === this.#context.size) this.#answer([]);
+    if ((this.#failed?.length ?? 0) === this.#context.size) this.#respond([]);
     else this.#read({ isLast: this.#exchange.request.maxWaitMs <= 0 || this.#hasFailedHere, before: [] });
   }
 
   get #hasFailedHere(): boolean {
-    return this.#failed?.some(({ errorCode: error }) => !notToBeRead.has(error)) ?? false;
+    return this.#failed?.some(({ errorCode: error }) => !unreadablePartitionErrors.has(error)) ?? false;
   }
 
   /**
@@ -134,7 +134,7 @@ export class FetchOperation {
     const reader = this.#reader;
     const bytesMax = Math.min(this.#bytesMax, this.#exchange.fetchBytesMax);
     if (bytesMax === 0 && this.#bytesMax > 0) {
-      this.#answerLater();
+      this.#respondLater();
       return;
     }
     const { unsentFetchBytes: unsent, config } = this.#services;
@@ -146,7 +146,7 @@ export class FetchOperation {
       before,
       (results) => {
         if (this.#exchange.abandoned) this.#abort(results);
-        else if (isLast || this.#isEnough(results) || !this.#park(results)) this.#answer(results);
+        else if (isLast || this.#isEnough(results) || !this.#park(results)) this.#respond(results);
       },
     );
   }
@@ -155,7 +155,7 @@ export class FetchOperation {
     let bytes = 0;
     for (const result of results) {
       if (result.errorCode !== errorCode.NONE || result.sendsElsewhere) return true;
-      if (result.bytesThere >= partitionBytesEnough) return true;
+      if (result.bytesThere >= partitionMinBytesMax) return true;
       bytes += result.bytesThere;
     }
     return bytes >= this.#bytesMin;
@@ -174,8 +174,8 @@ export class FetchOperation {
       dueMs: this.#deadlineMs,
       wake: (timeUp) => {
         this.#exchange.whenAbandoned(undefined);
-        const isGone = this.#findTargetsAgain();
-        this.#read({ isLast: timeUp || isGone, before: waitedFor });
+        const isRemoved = this.#findTargetsAgain();
+        this.#read({ isLast: timeUp || isRemoved, before: waitedFor });
       },
     });
     if (this.#parked === undefined) return false;
@@ -183,7 +183,7 @@ export class FetchOperation {
     this.#exchange.releaseFrame();
     this.#exchange.whenAbandoned(() => {
       this.#parked?.cancel();
-      this.#exchange.answerNothing();
+      this.#exchange.finishWithoutResponse();
     });
     return true;
   }
@@ -191,21 +191,21 @@ export class FetchOperation {
   /** The connection closed during the read. */
   #abort(results: readonly FetchedPartition[]): void {
     releaseResults(results);
-    this.#exchange.answerNothing();
+    this.#exchange.finishWithoutResponse();
   }
 
   /**
    * The client is over its quota, so the response only has the throttle time. Nothing was read for it, so nothing is
    * lost: new data in its session stays new, and no session is created.
    */
-  #answerLater(): void {
+  #respondLater(): void {
     const { session } = this.#context;
     const { error, sessionId } =
       session === undefined ? { error: errorCode.NONE, sessionId: 0 } : this.#context.finish([]);
-    this.#exchange.answer({ errorCode: error, sessionId });
+    this.#exchange.respond({ errorCode: error, sessionId });
   }
 
-  #answer(read: readonly FetchedPartition[]): void {
+  #respond(read: readonly FetchedPartition[]): void {
     const results = this.#failed === undefined ? read : [...read, ...this.#failed];
     const outcome = this.#context.finish(results);
     releaseUnnamed(results, outcome.named);
@@ -215,7 +215,7 @@ export class FetchOperation {
       listenerName: this.#exchange.connection.listenerName,
       services: this.#services,
     });
-    this.#exchange.answer(response, (error) => {
+    this.#exchange.respond(response, (error) => {
       const isSent = error === undefined && !this.#exchange.abandoned;
       for (const { read } of outcome.named)
         if (isSent && read !== undefined) this.#services.unsentFetchBytes.countSent(read);

@@ -104,13 +104,13 @@ export function readPartitions(
   let minOneBatch = true;
   let next = 0;
   let looping = false;
-  let answeredAtOnce = false;
+  let returnedAtOnce = false;
 
   function take(result: FetchedPartition): void {
     results.push(result);
     if (result.sizeInBytes > 0) minOneBatch = false;
     bytesLeft = Math.max(0, bytesLeft - result.sizeInBytes);
-    if (looping) answeredAtOnce = true;
+    if (looping) returnedAtOnce = true;
     else readOn();
   }
 
@@ -125,10 +125,10 @@ export function readPartitions(
         results.push(known);
         continue;
       }
-      answeredAtOnce = false;
+      returnedAtOnce = false;
       const bytesMax = Math.min(readable.target.maxBytes, bytesLeft, limits.unsent.room);
       readOne(readable, limits, { bytesMax, minOneBatch }, take);
-      if (!answeredAtOnce) {
+      if (!returnedAtOnce) {
         looping = false;
         return;
       }

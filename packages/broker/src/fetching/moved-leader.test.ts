@@ -2,10 +2,10 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
-import { combined, TestCluster } from "../node/test-cluster.ts";
+import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
 
-test("a reader gets each record once, also where the last leader answers it beside the next one", async () => {
-  const cluster = new TestCluster({ 1: combined, 2: combined, 3: combined });
+test("a consumer gets each record once, also if both the old and the new leader respond", async () => {
+  const cluster = new TestCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles });
   await cluster.settle(async () => {
     await cluster.start();
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });

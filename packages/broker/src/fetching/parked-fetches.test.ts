@@ -6,7 +6,7 @@ import { errorCode } from "@samsa/protocol";
 import type { Partition, PartitionWaiter } from "../partitions/partition.ts";
 import { WaiterList } from "../partitions/waiter-list.ts";
 import { ParkedFetches } from "./parked-fetches.ts";
-import type { FetchSession, SessionWaiter, WaitedFor } from "./sessions/fetch-session.ts";
+import type { FetchSession, PartitionWaitState, SessionWaiter } from "./sessions/fetch-session.ts";
 
 /** A session with two earlier changes, and its waiters. */
 class FakeSession {
@@ -17,9 +17,9 @@ class FakeSession {
 
   /** Appends bytes to a partition that had no more to read. */
   append(partition: FakePartition, sizeInBytes: number): void {
-    const { told } = partition;
+    const { notified } = partition;
     partition.append(sizeInBytes);
-    this.waiters.notifyEach((waiter) => waiter.sessionChanged(told));
+    this.waiters.notifyEach((waiter) => waiter.sessionChanged(notified));
   }
 }
 
@@ -33,12 +33,12 @@ class FakePartition {
   removeWaiter = this.waiters.remove.bind(this.waiters);
   checkReplica = () => this.error;
 
-  get told(): WaitedFor {
+  get notified(): PartitionWaitState {
     const target = { maxBytes: 1000 };
     const { appendedBytes } = this;
     const upTo = this.log.highWatermark;
     const state = { partition: this, target, upTo, logEndOffset: upTo, appendedBytes, bytesThere: 0 };
-    return state as unknown as WaitedFor;
+    return state as unknown as PartitionWaitState;
   }
 
   append(sizeInBytes: number): void {
@@ -71,12 +71,12 @@ async function isWoken(happen: (session: FakeSession) => void, changesSeen = 2):
   return !isUp;
 }
 
-test("what came while the fetch read wakes it at once", async () => {
+test("records that arrived during a fetch's read wake it at once", async () => {
   assert.strictEqual(await isWoken(() => {}, 1), true);
   assert.strictEqual(await isWoken(() => {}, 2), false);
 });
 
-test("the bytes of all that changes are counted together, and wake when they are enough", async () => {
+test("a waiting fetch sums the new bytes of all partitions, and wakes at min.bytes", async () => {
   const [one, other] = [new FakePartition(), new FakePartition()];
   assert.strictEqual(await isWoken((session) => session.append(one, 60)), false);
   const together = (session: FakeSession) => {
@@ -92,14 +92,14 @@ test("the bytes of all that changes are counted together, and wake when they are
   assert.deepStrictEqual([one.waiters.size, other.waiters.size], [0, 0]);
 });
 
-test("a partition that is led here no more, and the end of the session, wake at once", async () => {
+test("a waiting fetch wakes at once when a partition's leadership is lost or its session ends", async () => {
   const partition = new FakePartition();
   partition.error = errorCode.NOT_LEADER_OR_FOLLOWER;
   assert.strictEqual(await isWoken((session) => session.append(partition, 0)), true);
   assert.strictEqual(await isWoken((session) => session.waiters.notifyEach((waiter) => waiter.sessionOver())), true);
 });
 
-test("fetches wait with so many partitions together, those that failed among them; one more is answered at once", () => {
+test("waiting fetches share a partition limit that includes failed partitions, and a fetch above it returns at once", () => {
   const { clock } = createSimulation({ seed: 1 }).world("node");
   const fetches = new ParkedFetches(clock, 10);
   const park = (failedCount: number) =>

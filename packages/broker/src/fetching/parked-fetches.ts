@@ -8,16 +8,16 @@
  * cancelled exactly once; a waiting fetch holds no record bytes and no frame.
  */
 import type { Clock } from "@samsa/env";
-import { parkedFetchesMax, parkedPartitionsMax, partitionBytesEnough } from "../limits.ts";
+import { parkedFetchesMax, parkedPartitionsMax, partitionMinBytesMax } from "../limits.ts";
 import type { Partition, PartitionWaiter } from "../partitions/partition.ts";
-import type { Place } from "../partitions/waiter-list.ts";
+import type { WaiterEntry } from "../partitions/waiter-list.ts";
 import { type Deadline, Deadlines } from "./deadlines.ts";
 import { isolationBound } from "./fetch-read.ts";
 import type { FetchIsolation } from "./fetch-reader.ts";
-import type { FetchSession, SessionWaiter, WaitedFor } from "./sessions/fetch-session.ts";
+import type { FetchSession, PartitionWaitState, SessionWaiter } from "./sessions/fetch-session.ts";
 
 export interface ParkOptions {
-  readonly waitedFor: readonly WaitedFor[];
+  readonly waitedFor: readonly PartitionWaitState[];
   /** The number of failed partitions of the same fetch. They are kept for its response, so they count too. */
   readonly failedCount: number;
   /** If given, any other change of the session wakes the fetch as well. */
@@ -55,7 +55,7 @@ export class ParkedFetches {
     return this.#parked.size;
   }
 
-  /** Returns undefined if there is no room: the fetch is then answered with what was read. */
+  /** Returns undefined if there is no room: the fetch then returns what was read. */
   park(options: ParkOptions): ParkedFetch | undefined {
     const partitions = options.waitedFor.length + options.failedCount;
     const isFull = this.#parked.size >= parkedFetchesMax || this.#partitions + partitions > this.#partitionsMax;
@@ -97,10 +97,10 @@ class Parked implements PartitionWaiter, SessionWaiter, ParkedFetch {
   readonly #options: ParkOptions;
   #deadline: Deadline<Parked> | undefined;
   /** The partitions from the options, and those of the session that have changed since. */
-  readonly #waitedFor: WaitedFor[];
-  /** Places in the partitions' waiter lists, in the order of `waitedFor`. */
-  readonly #waits: (Place<PartitionWaiter> | undefined)[] = [];
-  #sessionWait: Place<SessionWaiter> | undefined;
+  readonly #waitedFor: PartitionWaitState[];
+  /** Entries in the partitions' waiter lists, in the order of `waitedFor`. */
+  readonly #waits: (WaiterEntry<PartitionWaiter> | undefined)[] = [];
+  #sessionWait: WaiterEntry<SessionWaiter> | undefined;
   #isReady = false;
   #isOver = false;
 
@@ -124,7 +124,7 @@ class Parked implements PartitionWaiter, SessionWaiter, ParkedFetch {
   }
 
   /** From now on its bytes count. */
-  sessionChanged(before: WaitedFor): void {
+  sessionChanged(before: PartitionWaitState): void {
     const { partition } = before;
     if (this.#isReady || this.#isOver || partition === undefined) return;
     this.#waitedFor.push(before);
@@ -192,7 +192,7 @@ class Parked implements PartitionWaiter, SessionWaiter, ParkedFetch {
       if (moved && upTo < waited.logEndOffset) return true;
       const more = moved ? partition.appendedBytes - appendedBytes : 0;
       const there = Math.min(target.maxBytes, bytesThere + more);
-      if (more > 0 && there >= partitionBytesEnough) return true;
+      if (more > 0 && there >= partitionMinBytesMax) return true;
       bytes += there;
     }
     return bytes >= bytesMin;

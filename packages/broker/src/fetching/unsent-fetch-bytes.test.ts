@@ -14,7 +14,7 @@ function readOf(sizeInBytes: number) {
   return { error: 0, parts: [], sizeInBytes, cutShort: undefined, abortedTransactions: [], release() {} };
 }
 
-test("what is held takes room, and gives it back when it is released", () => {
+test("unsent fetch bytes count against the limit until they are released", () => {
   const { clock } = createSimulation({ seed: 1 }).world("node");
   const unsent = new UnsentFetchBytes({ clock, readers: [], bytesMax: 100 });
   const [first, second] = [unsent.hold(readOf(60)), unsent.hold(readOf(70))];
@@ -25,28 +25,28 @@ test("what is held takes room, and gives it back when it is released", () => {
   assert.strictEqual(unsent.room, 100);
 });
 
-test("over the bound stalled readers are closed on every listener, as far as needed and not at every fetch", async () => {
+test("above the limit on unsent fetch bytes, only as many stalled consumers as needed are disconnected", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("node");
-  const asked: number[][] = [];
+  const requested: number[][] = [];
   const closing = (closes: number) => ({
     closeStalled(stalledMs: number, bytes: number) {
-      asked.push([stalledMs, bytes]);
+      requested.push([stalledMs, bytes]);
       return closes;
     },
   });
   const unsent = new UnsentFetchBytes({ clock, readers: [closing(30), closing(50), closing(0)], bytesMax: 100 });
   unsent.hold(readOf(100));
-  assert.deepStrictEqual(asked, []);
+  assert.deepStrictEqual(requested, []);
   unsent.hold(readOf(50));
-  assert.deepStrictEqual(asked, [
+  assert.deepStrictEqual(requested, [
     [stalledReaderMs, 50],
     [stalledReaderMs, 20],
   ]);
   unsent.hold(readOf(1));
-  assert.strictEqual(asked.length, 2);
+  assert.strictEqual(requested.length, 2);
   const later = sleep(clock, stalledReaderMs);
   await simulation.settle(later, { eventsMax: 100 });
   unsent.hold(readOf(1));
-  assert.strictEqual(asked.length, 4);
+  assert.strictEqual(requested.length, 4);
 });

@@ -11,9 +11,9 @@ import { stalledReaderMs } from "../limits.ts";
 /**
  * Stalled readers are looked for this many times within the stall limit: the first check records when a reader stopped.
  */
-const looksPerStall = 4;
+const checksPerStall = 4;
 
-export interface Readers {
+export interface ConsumerConnections {
   /**
    * Closes connections that have read nothing for `stalledMs`, until `bytes` are released; returns how many were
    * closed.
@@ -25,12 +25,12 @@ export class UnsentFetchBytes {
   /** The bytes of records that Fetch responses have sent, by their path to the socket. */
   readonly sent = { sendfile: 0, copy: 0 };
   readonly #clock: Clock;
-  readonly #readers: readonly Readers[];
+  readonly #readers: readonly ConsumerConnections[];
   readonly #bytesMax: number;
   #bytes = 0;
   #lookedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: { clock: Clock; readers: readonly Readers[]; bytesMax: number }) {
+  constructor(options: { clock: Clock; readers: readonly ConsumerConnections[]; bytesMax: number }) {
     this.#clock = options.clock;
     this.#readers = options.readers;
     this.#bytesMax = options.bytesMax;
@@ -67,7 +67,7 @@ export class UnsentFetchBytes {
 
   #closeStalled(): void {
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - this.#lookedMs < stalledReaderMs / looksPerStall) return;
+    if (nowMs - this.#lookedMs < stalledReaderMs / checksPerStall) return;
     this.#lookedMs = nowMs;
     let over = this.#bytes - this.#bytesMax;
     for (const readers of this.#readers) over -= over > 0 ? readers.closeStalled(stalledReaderMs, over) : 0;

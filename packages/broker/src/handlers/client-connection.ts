@@ -1,6 +1,6 @@
 /** What handlers may know about the connection of a request. */
 import type { AclOperation } from "@samsa/protocol/acl-codes";
-import type { Purpose, Requester, Resource } from "../authorization/authorizer.ts";
+import type { AuthorizationPurpose, Requester, Resource } from "../authorization/authorizer.ts";
 import type { ConnectionLogin } from "../logins/connection-login.ts";
 
 export interface ClientConnection extends Requester {
@@ -23,7 +23,7 @@ export interface ClientConnection extends Requester {
   /** Calls `callback` once when the connection has closed. Undefined if a broker forwarded the request. */
   whenOver?(callback: () => void): void;
   /** Whether the client's principal is authorized for the operation. */
-  allows(operation: AclOperation, resource: Resource, purpose?: Purpose): boolean;
+  allows(operation: AclOperation, resource: Resource, purpose?: AuthorizationPurpose): boolean;
 }
 
 /** Which table of handlers a listener serves. */

@@ -5,14 +5,14 @@
  */
 import { type ControllerApi, type ControllerApiName, controllerApis, type SendRequest } from "@samsa/metadata";
 import type { ApiName } from "@samsa/protocol";
-import { clusterResource, type Need } from "../authorization/authorizer.ts";
+import { clusterResource, type RequiredPermission } from "../authorization/authorizer.ts";
 import { defineHandler, type Handler } from "./handler.ts";
 
 interface ControllerHandler {
   readonly name: ApiName;
   readonly versions: { readonly lowest: number; readonly highest: number };
   /** The operation on the cluster for which the client must be authorized. */
-  readonly operation: Need["operation"];
+  readonly operation: RequiredPermission["operation"];
 }
 
 export function controllerHandler(api: ControllerApiName, definition: ControllerHandler): Handler {
@@ -28,8 +28,8 @@ export function controllerHandler(api: ControllerApiName, definition: Controller
     refuse: (exchange, { errorCode: code, errorMessage: message }) =>
       operation.refuse(exchange.request, { code, message }),
     async handle(exchange, { controller }) {
-      const ask = controller[api] as unknown as SendRequest<object, object>;
-      exchange.answer(await ask(exchange.request, exchange.context));
+      const send = controller[api] as unknown as SendRequest<object, object>;
+      exchange.respond(await send(exchange.request, exchange.context));
     },
   });
 }

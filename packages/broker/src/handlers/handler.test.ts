@@ -33,9 +33,9 @@ function slotNoting(events: string[]): RequestSlot {
   };
 }
 
-test("an answer that its version cannot say fails the request and still counts as sent", () => {
+test("a response that cannot be encoded in its version fails the request and still runs the sent callback", () => {
   const events: string[] = [];
   const exchange = new Exchange<object, MetadataResponse>(slotNoting(events), {}, metadataResponse);
-  exchange.answer({ brokers: [{ nodeId: 2 ** 40, host: "h", port: 1 }] }, () => void events.push("sent"));
+  exchange.respond({ brokers: [{ nodeId: 2 ** 40, host: "h", port: 1 }] }, () => void events.push("sent"));
   assert.deepStrictEqual(events, ["failed", "sent"]);
 });

@@ -5,8 +5,8 @@
  * A handler file declares its API with `defineHandler`. `handler-tables.ts` lists the handlers, and ApiVersions is
  * derived from it.
  *
- * Invariants: each exchange is finished exactly once: answered, finished without a response (Produce with `acks=0`), or
- * its connection closed; `version` is one of the handler's.
+ * Invariants: each exchange is finished exactly once: with a response, without one (Produce with `acks=0`), or by
+ * closing its connection; `version` is one of the handler's.
  */
 import assert from "node:assert";
 import type { FileRange, SharedBuffer, WritePart } from "@samsa/env";
@@ -21,7 +21,7 @@ import {
   Reader,
   type RequestHeader,
 } from "@samsa/protocol";
-import { type Need, type Refusal, refusals } from "../authorization/authorizer.ts";
+import { type AuthorizationError, authorizationErrors, type RequiredPermission } from "../authorization/authorizer.ts";
 import { requestElementsMax } from "../limits.ts";
 import type { ClientConnection } from "./client-connection.ts";
 import type { NodeServices } from "./node-services.ts";
@@ -59,9 +59,9 @@ interface AuthorizedAsAWhole<Q, R> {
    * The permissions that the client needs before `handle` is called; it needs all of them. `handle` checks single items
    * itself, with `connection.allows`.
    */
-  authorize(exchange: Exchange<Q, R>): readonly Need[];
+  authorize(exchange: Exchange<Q, R>): readonly RequiredPermission[];
   /** The response if one of the permissions is missing. */
-  refuse(exchange: Exchange<Q, R>, refusal: Refusal): Encodable<R>;
+  refuse(exchange: Exchange<Q, R>, refusal: AuthorizationError): Encodable<R>;
 }
 
 interface AuthorizedOtherwise {
@@ -88,18 +88,18 @@ export function defineHandler<Q, R>(definition: HandlerDefinition<Q, R>): Handle
       const exchange = new Exchange(slot, message, response);
       const refusal = whole === undefined ? undefined : refusalOf(slot.connection, whole.authorize(exchange));
       if (whole === undefined || refusal === undefined) return definition.handle(exchange, services);
-      exchange.answer(whole.refuse(exchange, refusal));
+      exchange.respond(whole.refuse(exchange, refusal));
     },
   };
 }
 
 /** The refusal for the first permission that is missing. */
-function refusalOf(connection: ClientConnection, needs: readonly Need[]): Refusal | undefined {
+function refusalOf(connection: ClientConnection, needs: readonly RequiredPermission[]): AuthorizationError | undefined {
   const unmet = needs.find((need) => !isMet(connection, need));
-  return unmet === undefined ? undefined : refusals[unmet.resource.type];
+  return unmet === undefined ? undefined : authorizationErrors[unmet.resource.type];
 }
 
-function isMet(connection: ClientConnection, { operation, resource, or }: Need): boolean {
+function isMet(connection: ClientConnection, { operation, resource, or }: RequiredPermission): boolean {
   if (or === undefined) return connection.allows(operation, resource);
   return connection.allows(operation, resource, "choice") || isMet(connection, or);
 }
@@ -121,14 +121,14 @@ function requestReader({ frame, header }: RequestSlot, fromCopy: boolean): Reade
 }
 
 /** Called when a response has left, or never will. `error`: the connection closed while it was being sent. */
-export type Sent = (error?: Error) => void;
+export type SentCallback = (error?: Error) => void;
 
-/** One request's place in the order of its connection. */
+/** One request's position in the order of its connection. */
 export interface RequestSlot {
   readonly header: RequestHeader;
   readonly frame: SharedBuffer;
   readonly connection: ClientConnection;
-  finish(response: readonly WritePart[] | undefined, sent: Sent | undefined): void;
+  finish(response: readonly WritePart[] | undefined, sent: SentCallback | undefined): void;
   close(reason: string): void;
   /** Reports a bug: logs one line and closes the connection. */
   fail(error: unknown): void;
@@ -140,8 +140,8 @@ export interface RequestSlot {
   readonly abandoned: boolean;
   onAbandoned: (() => void) | undefined;
   /** Counts the errors in a response. Undefined, as the next three, if the request is not measured. */
-  noteAnswer?(response: unknown): void;
-  /** The client was told to wait for this time. */
+  recordResponse?(response: unknown): void;
+  /** The client was throttled for this time. */
   noteThrottle?(ms: number): void;
   /** From now on the request is counted under this name. */
   countAs?(api: string): void;
@@ -157,7 +157,7 @@ export interface RequestQuota {
    * Counts the request and its response. Returns the throttle time, at least `throttleTimeMs`, which the response
    * contains; the connection is not read for that long.
    */
-  count(answerBytes: number, throttleTimeMs: number): number;
+  count(responseBytes: number, throttleTimeMs: number): number;
   /** The maximum size of a fetch response; 0 if the client is over its quota. */
   readonly fetchBytesMax: number;
 }
@@ -228,14 +228,14 @@ export class Exchange<Q, R> {
   }
 
   /** `sent` is called exactly once: when the response was sent, or when it never will be. */
-  answer(response: Encodable<R> | Encodable<R, FileRange>, sent?: Sent): void {
-    this.answerInVersion(this.version, response, sent);
+  respond(response: Encodable<R> | Encodable<R, FileRange>, sent?: SentCallback): void {
+    this.respondInVersion(this.version, response, sent);
   }
 
-  /** Answers with a body that is shared with other requests of this version; `body` is called synchronously. */
-  answerEncoded(body: () => Buffer): void {
+  /** Responds with a body that is shared with other requests of this version; `body` is called synchronously. */
+  respondEncoded(body: () => Buffer): void {
     this.#finish();
-    this.#slot.noteAnswer?.(undefined);
+    this.#slot.recordResponse?.(undefined);
     const { version, correlationId } = this;
     const codec = this.#codec;
     const parts = this.#unlessFailed(() => {
@@ -246,10 +246,10 @@ export class Exchange<Q, R> {
     if (parts !== undefined) this.#slot.finish(parts, undefined);
   }
 
-  /** Only ApiVersions answers in another version than that of the request. */
-  answerInVersion(version: number, response: Encodable<R> | Encodable<R, FileRange>, sent?: Sent): void {
+  /** Only ApiVersions responds in another version than that of the request. */
+  respondInVersion(version: number, response: Encodable<R> | Encodable<R, FileRange>, sent?: SentCallback): void {
     this.#finish();
-    this.#slot.noteAnswer?.(response);
+    this.#slot.recordResponse?.(response);
     const parts = this.#unlessFailed(() => {
       const frame = this.#encode(version, response);
       return this.#counted(frame, version, throttleTimeOf(response), () => response);
@@ -296,7 +296,7 @@ export class Exchange<Q, R> {
     }
   }
 
-  answerNothing(): void {
+  finishWithoutResponse(): void {
     this.#finish();
     this.#slot.quota?.count(0, 0);
     this.#slot.finish(undefined, undefined);
@@ -327,7 +327,7 @@ export class Exchange<Q, R> {
   }
 
   #finish(): void {
-    assert(!this.#finished, "a request is answered once");
+    assert(!this.#finished, "a request gets one response");
     this.#finished = true;
   }
 }

@@ -1,11 +1,11 @@
-/** The parts of the node that request handlers use, put together in `join-services.ts`. */
+/** The parts of the node that request handlers use, put together in `create-services.ts`. */
 import type { ShareGroupRequests } from "@samsa/coordinator";
 import type { World } from "@samsa/env";
 import type { ControllerRequests, MetadataRecord } from "@samsa/metadata";
 import type { RaftClient } from "@samsa/raft";
 import type { Recoveries } from "@samsa/tiered";
 import type { Authorizer } from "../authorization/authorizer.ts";
-import type { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
+import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { QuorumAdministration } from "../controller-channel/quorum-administration.ts";
 import type { GroupCoordinator } from "../coordinators/group-coordinator.ts";
@@ -30,7 +30,7 @@ export interface NodeServices {
   readonly world: World;
   readonly config: NodeConfig;
   /** `config` with the dynamic configuration applied. */
-  readonly configuration: ConfigurationInForce;
+  readonly configuration: EffectiveConfiguration;
   readonly clusterId: string;
   /** Handlers use `connection.allows` instead, which calls it. */
   readonly authorizer: Authorizer;

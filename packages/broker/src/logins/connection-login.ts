@@ -3,7 +3,7 @@
  * authenticated.
  *
  * Before that it may request the API versions once, and log in. It has a time limit from connecting, may send only
- * small frames, and their memory grows only as they arrive (`strangerFrames`).
+ * small frames, and their memory grows only as they arrive.
  *
  * An authenticated client may authenticate again before its session expires (KIP-368), as the same user with the same
  * mechanism. Requests in progress are not affected.
@@ -13,8 +13,8 @@ import type { SaslMechanism } from "@samsa/metadata/configuration";
 import { apiKey } from "@samsa/protocol";
 import type { FrameConnection } from "@samsa/transport";
 import { anonymous, type Principal } from "../authorization/authorizer.ts";
-import { reauthenticationMsMin, strangerFrameBytesAtOnce, strangerMsMax } from "../limits.ts";
-import { type Conversation, LoginRefusedError } from "./conversation.ts";
+import { authenticationTimeoutMs, reauthenticationMsMin, unauthenticatedFrameInitialBytes } from "../limits.ts";
+import { LoginRefusedError, type SaslConversation } from "./conversation.ts";
 
 /** The number of logins at a listener since the start. */
 export interface LoginCounts {
@@ -36,7 +36,7 @@ export interface ConnectionLoginOptions {
 
 interface Attempt {
   readonly mechanism: SaslMechanism;
-  readonly conversation: Conversation;
+  readonly conversation: SaslConversation;
   /** The client sends its login messages without a request header (version 0 of SaslHandshake). */
   readonly isBare: boolean;
 }
@@ -57,7 +57,7 @@ export class ConnectionLogin {
     this.#options = options;
     options.connection.limitFrames({
       bytesMax: options.frameBytesMax,
-      bytesAtOnce: strangerFrameBytesAtOnce,
+      bytesAtOnce: unauthenticatedFrameInitialBytes,
       setting: "sasl.server.max.receive.size",
     });
     this.#limitTime();
@@ -67,12 +67,12 @@ export class ConnectionLogin {
     return this.#user;
   }
 
-  /** The user's address, if a web server beside a node has logged in for them; else undefined. */
+  /** The user's address, if a sidecar web server has logged in for them; else undefined. */
   get address(): string | undefined {
     return this.#forwardedAddress;
   }
 
-  get isStranger(): boolean {
+  get isUnauthenticated(): boolean {
     return this.#mechanism === undefined;
   }
 
@@ -81,7 +81,7 @@ export class ConnectionLogin {
     return this.#attempt?.isBare === true;
   }
 
-  get isUnderWay(): boolean {
+  get isInProgress(): boolean {
     return this.#attempt !== undefined;
   }
 
@@ -91,7 +91,7 @@ export class ConnectionLogin {
       return key === apiKey.SASL_AUTHENTICATE ? undefined : `a request of API key ${key} during authentication`;
     }
     if (key === apiKey.SASL_HANDSHAKE) return undefined;
-    if (this.isStranger) {
+    if (this.isUnauthenticated) {
       return key === apiKey.API_VERSIONS && !this.#hasVersions
         ? undefined
         : `a request of API key ${key} before authentication; is the client configured for SASL?`;
@@ -100,14 +100,14 @@ export class ConnectionLogin {
     return "a request after its session had expired";
   }
 
-  /** ApiVersions was answered, without an error after which newer clients send it again. */
-  versionsWereAnswered(): void {
+  /** ApiVersions has succeeded, without an error after which newer clients send it again. */
+  versionsWereSent(): void {
     this.#hasVersions = true;
   }
 
   /** Whether the client may start a login now. */
   get mayBegin(): boolean {
-    if (this.isStranger) return true;
+    if (this.isUnauthenticated) return true;
     const nowMs = this.#options.clock.monotonicMs();
     return Number.isFinite(this.#endsMs) && nowMs - this.#begunMs >= reauthenticationMsMin;
   }
@@ -126,7 +126,7 @@ export class ConnectionLogin {
     message: Buffer,
     reauthMsMax: ReadonlyMap<SaslMechanism, number>,
     addressOf?: (name: string) => string | undefined,
-  ): Promise<{ answer: Buffer; sessionMs: number }> {
+  ): Promise<{ response: Buffer; sessionMs: number }> {
     const attempt = this.#attempt;
     if (attempt === undefined) throw new LoginRefusedError("SaslAuthenticate without SaslHandshake");
     const { mechanism, conversation } = attempt;
@@ -135,8 +135,8 @@ export class ConnectionLogin {
         "the mechanism changed during re-authentication",
         `SASL mechanism '${mechanism}' requested by client is not supported for re-authentication of mechanism '${this.#mechanism}'`,
       );
-    const { answer, user: name, endsMs = Number.POSITIVE_INFINITY, isToken = false } = await conversation(message);
-    if (name === undefined) return { answer, sessionMs: 0 };
+    const { response, user: name, endsMs = Number.POSITIVE_INFINITY, isToken = false } = await conversation(message);
+    if (name === undefined) return { response, sessionMs: 0 };
     const address = addressOf?.(name);
     this.#completeLogin({ type: "User", name, ...(isToken && { isTokenAuthenticated: true }) }, mechanism);
     this.#forwardedAddress = address;
@@ -144,12 +144,12 @@ export class ConnectionLogin {
     const reauthMs = reauthMsMax.get(mechanism) ?? 0;
     const sessionMs = Math.min(reauthMs > 0 ? reauthMs : Number.POSITIVE_INFINITY, Math.max(1, endsMs - clock.nowMs()));
     this.#endsMs = clock.monotonicMs() + sessionMs;
-    return { answer, sessionMs: Number.isFinite(sessionMs) ? sessionMs : 0 };
+    return { response, sessionMs: Number.isFinite(sessionMs) ? sessionMs : 0 };
   }
 
   /** The default error message for a refused client. */
   get failure(): string {
-    const what = this.isStranger ? "authentication" : "re-authentication";
+    const what = this.isUnauthenticated ? "authentication" : "re-authentication";
     return `Authentication failed during ${what} due to invalid credentials with SASL mechanism ${this.#attempt?.mechanism}`;
   }
 
@@ -165,7 +165,7 @@ export class ConnectionLogin {
   }
 
   #completeLogin(user: Principal, mechanism: SaslMechanism): void {
-    if (!this.isStranger && user.name !== this.#user.name)
+    if (!this.isUnauthenticated && user.name !== this.#user.name)
       throw new LoginRefusedError(
         "the user changed during re-authentication",
         `Cannot change principals during re-authentication from User.${this.#user.name}: User.${user.name}`,
@@ -182,8 +182,8 @@ export class ConnectionLogin {
     const expire = () => {
       // Nobody can log in before the node is ready, so the time limit starts again.
       if (!this.#options.isOpen()) this.#limitTime();
-      else this.#options.connection.refuse(`no authentication within ${strangerMsMax} ms`);
+      else this.#options.connection.refuse(`no authentication within ${authenticationTimeoutMs} ms`);
     };
-    this.#timer = this.#options.clock.setTimer(strangerMsMax, expire, { background: true });
+    this.#timer = this.#options.clock.setTimer(authenticationTimeoutMs, expire, { background: true });
   }
 }

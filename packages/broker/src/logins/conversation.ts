@@ -1,7 +1,7 @@
 /** The node's side of a login with one mechanism. */
 
-export interface LoginAnswer {
-  readonly answer: Buffer;
+export interface SaslStep {
+  readonly response: Buffer;
   /** The name of the user, once authenticated. */
   readonly user?: string;
   /** When the credentials expire (`Clock.nowMs`); never if undefined. */
@@ -11,7 +11,7 @@ export interface LoginAnswer {
 }
 
 /** Handles the client's next message. Throws `LoginRefusedError`, or rejects with it. */
-export type Conversation = (message: Buffer) => LoginAnswer | Promise<LoginAnswer>;
+export type SaslConversation = (message: Buffer) => SaslStep | Promise<SaslStep>;
 
 /**
  * The login has failed.
@@ -31,8 +31,8 @@ export class LoginRefusedError extends Error {
 }
 
 /** A client may request an authorization identity other than its own, which nobody may use here. */
-export function refuseOtherIdentity(wanted: string, user: string): void {
-  if (wanted === "" || wanted === user) return;
+export function checkAuthorizationId(requested: string, user: string): void {
+  if (requested === "" || requested === user) return;
   throw new LoginRefusedError(
     "the authorization id differs from the user name",
     "Authentication failed: Client requested an authorization id that is different from username",

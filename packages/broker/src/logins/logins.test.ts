@@ -24,7 +24,7 @@ import { saslAuthenticateResponse } from "@samsa/protocol/messages/sasl-authenti
 import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-request";
 import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-response";
 import type { Authorizer, Principal } from "../authorization/authorizer.ts";
-import { strangerMsMax } from "../limits.ts";
+import { authenticationTimeoutMs } from "../limits.ts";
 import { nodeHost, type TestClient, type TestNode, testNodeConfig, withNode } from "../node/test-node.ts";
 import { clientPort } from "../simulated/index.ts";
 
@@ -77,7 +77,7 @@ async function refusal(work: Promise<void>): Promise<string> {
   return assert.fail("it was let in");
 }
 
-test("a web server beside a node says where its user is, and nobody else can", async () => {
+test("only a sidecar web server can forward its user's address", async () => {
   const seen = new Set<string>();
   const authorizer: Authorizer = { allows: ({ remoteAddress }) => seen.add(remoteAddress) !== undefined };
   await withLogins(
@@ -104,27 +104,27 @@ async function addScramUser({ connect }: TestNode, name: string, password: strin
   });
   for (const upsertion of upsertions) {
     const request = { upsertions: [upsertion], deletions: [] };
-    const answer = await controller.call(
+    const response = await controller.call(
       alterUserScramCredentialsRequest,
       alterUserScramCredentialsResponse,
       0,
       request,
     );
-    assert.deepStrictEqual(answer.results, [{ user: name, errorCode: 0, errorMessage: null }]);
+    assert.deepStrictEqual(response.results, [{ user: name, errorCode: 0, errorMessage: null }]);
   }
   controller.frames.close();
 }
 
 const handshake = (client: TestClient, mechanism: string, version = 1) =>
   client.call(saslHandshakeRequest, saslHandshakeResponse, version, { mechanism });
-const say = (client: TestClient, text: string) =>
+const send = (client: TestClient, text: string) =>
   client.call(saslAuthenticateRequest, saslAuthenticateResponse, 2, { authBytes: Buffer.from(text) });
-const askForVersions = (client: TestClient, version = 3) => {
+const requestVersions = (client: TestClient, version = 3) => {
   const software = { clientSoftwareName: "test", clientSoftwareVersion: "1" };
   return client.call(apiVersionsRequest, apiVersionsResponse, version, version < 3 ? {} : software);
 };
 
-test("whoever proves a user is that user; a wrong password and an unknown user are refused alike", () => {
+test("valid credentials authenticate the user, and a wrong password and an unknown user get the same error", () => {
   const seen = new Set<string>();
   const authorizer: Authorizer = {
     allows({ principal }: { principal: Principal }) {
@@ -146,14 +146,14 @@ test("whoever proves a user is that user; a wrong password and an unknown user a
   );
 });
 
-test("who does not exist has a salt like the others, the same each time, and is refused in the second round", () =>
+test("SCRAM gives an unknown user a stable salt, and fails only in the second round", () =>
   withLogins(async (node) => {
     await addScramUser(node, "mia", "pencil");
     const offers = new Map<string, string>();
     for (const name of ["mia", "joe", "zoe", "joe"]) {
       const client = await node.connect();
       await handshake(client, "SCRAM-SHA-256");
-      const first = await say(client, `n,,n=${name},r=nonce`);
+      const first = await send(client, `n,,n=${name},r=nonce`);
       assert.strictEqual(first.errorCode, errorCode.NONE);
       const [, nonce = "", salt = "", iterations = ""] =
         /^r=(.*),s=(.*),i=(.*)$/.exec(first.authBytes.toString()) ?? [];
@@ -162,7 +162,7 @@ test("who does not exist has a salt like the others, the same each time, and is 
       offers.set(name, salt);
       const proof = Buffer.alloc(32).toString("base64");
       assert.strictEqual(
-        (await say(client, `c=biws,r=${nonce},p=${proof}`)).errorCode,
+        (await send(client, `c=biws,r=${nonce},p=${proof}`)).errorCode,
         errorCode.SASL_AUTHENTICATION_FAILED,
       );
       await client.frames.over;
@@ -170,11 +170,11 @@ test("who does not exist has a salt like the others, the same each time, and is 
     assert.strictEqual(new Set(offers.values()).size, 3);
   }));
 
-test("a stranger may ask for the versions once and log in; anything else closes its connection", () =>
+test("an unauthenticated client may send ApiVersions once and log in; any other request closes its connection", () =>
   withLogins(async ({ connect, lines }) => {
     const client = await connect();
-    assert.strictEqual((await askForVersions(client, 0)).errorCode, errorCode.NONE);
-    await assert.rejects(askForVersions(client));
+    assert.strictEqual((await requestVersions(client, 0)).errorCode, errorCode.NONE);
+    await assert.rejects(requestVersions(client));
     const other = await connect();
     await assert.rejects(other.call(listGroupsRequest, listGroupsResponse, 0, {}));
     const third = await connect();
@@ -193,31 +193,31 @@ test("a stranger may ask for the versions once and log in; anything else closes 
     assert.match(lines.join("\n"), /above the limit of 524288 \(sasl.server.max.receive.size\)/);
   }));
 
-test("a stranger who is silent, or slow with a request, is closed in time", () =>
+test("an unauthenticated client that is idle or sends slowly is disconnected after a timeout", () =>
   withLogins(async ({ connect, simulation }) => {
     const startedMs = simulation.nowMs;
     const [silent, slow] = [await connect(), await connect()];
     slow.frames.sendRaw([Buffer.from([0, 7, 0, 0, 1])]);
     await Promise.all([silent.frames.over, slow.frames.over]);
     const waitedMs = simulation.nowMs - startedMs;
-    assert(waitedMs >= strangerMsMax && waitedMs < strangerMsMax + 1000, String(waitedMs));
+    assert(waitedMs >= authenticationTimeoutMs && waitedMs < authenticationTimeoutMs + 1000, String(waitedMs));
   }));
 
-test("hundreds who never log in are gone in time, and who is in goes on", () =>
+test("hundreds of unauthenticated connections time out, and authenticated clients are unaffected", () =>
   withLogins(async ({ connect, simulation }) => {
     const client = await connect();
     await handshake(client, "PLAIN");
-    await say(client, "\0shop\0secret");
+    await send(client, "\0shop\0secret");
     const startedMs = simulation.nowMs;
-    const strangers = await Promise.all(Array.from({ length: 200 }, () => connect()));
+    const unauthenticated = await Promise.all(Array.from({ length: 200 }, () => connect()));
     await client.call(listGroupsRequest, listGroupsResponse, 0, {});
-    await Promise.all(strangers.map(({ frames }) => frames.over));
+    await Promise.all(unauthenticated.map(({ frames }) => frames.over));
     const waitedMs = simulation.nowMs - startedMs;
-    assert(waitedMs >= strangerMsMax && waitedMs < strangerMsMax + 1000, String(waitedMs));
+    assert(waitedMs >= authenticationTimeoutMs && waitedMs < authenticationTimeoutMs + 1000, String(waitedMs));
     await client.call(listGroupsRequest, listGroupsResponse, 0, {});
   }));
 
-test("the messages of a login may come without headers, as in Kafka 0.10", () =>
+test("SASL messages without request headers are accepted, as in Kafka 0.10", () =>
   withLogins(async ({ connect }) => {
     const client = await connect();
     assert.strictEqual((await handshake(client, "PLAIN", 0)).errorCode, errorCode.NONE);
@@ -227,18 +227,18 @@ test("the messages of a login may come without headers, as in Kafka 0.10", () =>
     assert.match(String(await client.frames.over), /a response does not match any request/);
   }));
 
-test("a login runs out, and is renewed in time by the same user", () =>
+test("a SASL session expires unless the same user re-authenticates in time", () =>
   withLogins(
     async ({ connect, simulation, lines }) => {
       const client = await connect();
       const wait = (ms: number) => sleep(simulation.world("client").clock, ms);
       const list = () => client.call(listGroupsRequest, listGroupsResponse, 0, {});
       await handshake(client, "PLAIN");
-      assert.strictEqual((await say(client, "\0shop\0secret")).sessionLifetimeMs, 3000);
+      assert.strictEqual((await send(client, "\0shop\0secret")).sessionLifetimeMs, 3000);
       assert.strictEqual((await handshake(client, "PLAIN")).errorCode, errorCode.ILLEGAL_SASL_STATE);
       await wait(2000);
       await handshake(client, "PLAIN");
-      assert.strictEqual((await say(client, "\0shop\0secret")).errorCode, errorCode.NONE);
+      assert.strictEqual((await send(client, "\0shop\0secret")).errorCode, errorCode.NONE);
       await wait(2000);
       await list();
       await wait(2000);
@@ -246,10 +246,10 @@ test("a login runs out, and is renewed in time by the same user", () =>
       assert.match(lines.join("\n"), /a request after its session had expired/);
       const changed = await connect();
       await handshake(changed, "PLAIN");
-      await say(changed, "\0shop\0secret");
+      await send(changed, "\0shop\0secret");
       await wait(2000);
       await handshake(changed, "SCRAM-SHA-256");
-      assert.match(String((await say(changed, "n,,n=shop,r=x")).errorMessage), /not supported for re-authentication/);
+      assert.match(String((await send(changed, "n,,n=shop,r=x")).errorMessage), /not supported for re-authentication/);
       await changed.frames.over;
     },
     { settings: { "listener.name.plaintext.plain.connections.max.reauth.ms": "3000" } },
@@ -261,7 +261,7 @@ const unsignedTokens = {
   "listener.name.plaintext.oauthbearer.sasl.server.callback.handler.class": `${tokens}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`,
 };
 
-test("a login by token ends with the token, or before, and is renewed by another one of the same user", () =>
+test("a token's SASL session expires no later than the token, and another token of the same user renews it", () =>
   withLogins(
     async ({ connect, simulation, lines }) => {
       const { clock } = simulation.world("client");
@@ -274,7 +274,7 @@ test("a login by token ends with the token, or before, and is renewed by another
       };
       const logIn = async (client: TestClient, sub: string, forSeconds: number) => {
         assert.strictEqual((await handshake(client, "OAUTHBEARER")).errorCode, errorCode.NONE);
-        return say(client, token(sub, forSeconds));
+        return send(client, token(sub, forSeconds));
       };
       const client = await connect();
       const list = () => client.call(listGroupsRequest, listGroupsResponse, 0, {});
@@ -310,12 +310,12 @@ test("a login by token ends with the token, or before, and is renewed by another
     { settings: { ...unsignedTokens, "listener.name.plaintext.oauthbearer.connections.max.reauth.ms": "5000" } },
   ));
 
-test("a request that is under way when its login runs out is answered", () =>
+test("a request in progress gets its response although its SASL session expires", () =>
   withLogins(
     async ({ connect, simulation }) => {
       const client = await connect();
       await handshake(client, "PLAIN");
-      await say(client, "\0shop\0secret");
+      await send(client, "\0shop\0secret");
       const topic = { name: "t", numPartitions: 1, replicationFactor: 1 };
       await client.call(createTopicsRequest, createTopicsResponse, 7, { topics: [topic], timeoutMs: 1000 });
       const startedMs = simulation.nowMs;

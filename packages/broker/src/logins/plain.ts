@@ -1,10 +1,10 @@
 /** Logins with PLAIN (RFC 4616): the client sends its name and its password in clear text. */
 import { createHash, timingSafeEqual } from "node:crypto";
-import { type Conversation, LoginRefusedError, refuseOtherIdentity } from "./conversation.ts";
+import { checkAuthorizationId, LoginRefusedError, type SaslConversation } from "./conversation.ts";
 
 const parts = 3;
 
-export function plain(passwords: ReadonlyMap<string, string>): Conversation {
+export function plainConversation(passwords: ReadonlyMap<string, string>): SaslConversation {
   return (message) => {
     const texts = message.toString("utf8").split("\0");
     const [identity = "", user = "", password = ""] = texts;
@@ -19,8 +19,8 @@ export function plain(passwords: ReadonlyMap<string, string>): Conversation {
         expected === undefined ? "unknown user" : `wrong password for ${user}`,
         "Authentication failed: Invalid username or password",
       );
-    refuseOtherIdentity(identity, user);
-    return { answer: Buffer.alloc(0), user };
+    checkAuthorizationId(identity, user);
+    return { response: Buffer.alloc(0), user };
   };
 }
 

@@ -20,7 +20,7 @@ import {
 } from "@samsa/metadata";
 import type { SecurityImage } from "@samsa/metadata/image";
 import type { DelegationTokenRecord } from "@samsa/protocol/messages/delegation-token-record";
-import { type Conversation, LoginRefusedError, refuseOtherIdentity } from "./conversation.ts";
+import { checkAuthorizationId, LoginRefusedError, type SaslConversation } from "./conversation.ts";
 import { tokenCredential } from "./token-credential.ts";
 
 type Credential = Exclude<ReturnType<SecurityImage["scramCredential"]>, undefined>;
@@ -40,7 +40,7 @@ interface Offer {
   readonly nonce: string;
   readonly header: string;
   /** The messages so far, as both sides sign them. */
-  readonly said: string;
+  readonly transcript: string;
 }
 
 export interface KnownUsers {
@@ -50,10 +50,10 @@ export interface KnownUsers {
   readonly world: Pick<World, "random" | "clock">;
 }
 
-export function scram(
+export function scramConversation(
   mechanism: "SCRAM-SHA-256" | "SCRAM-SHA-512",
   { security, secretKey, world: { random, clock } }: KnownUsers,
-): Conversation {
+): SaslConversation {
   const [code = 0, hash] = [...scramHashes].find(([, { name }]) => name === mechanism) ?? [];
   if (hash === undefined) throw new TypeError(`${mechanism} is not a SCRAM mechanism`);
   let offer: Offer | undefined;
@@ -66,12 +66,12 @@ export function scram(
     return { token, credential };
   };
 
-  const begin = (heard: string): Buffer => {
+  const begin = (received: string): Buffer => {
     const [, header = "", identity = "", bare = "", name = "", clientNonce = "", extensions = ""] =
-      clientFirst.exec(heard) ?? [];
+      clientFirst.exec(received) ?? [];
     if (header === "") throw unreadable();
     const user = userOf(name);
-    refuseOtherIdentity(userOf(identity), user);
+    checkAuthorizationId(userOf(identity), user);
     const isToken = extensions.split(",").includes("tokenauth=true");
     const { token, credential: known } = isToken
       ? tokenAt(user)
@@ -79,23 +79,23 @@ export function scram(
     const missing = isToken ? "unknown delegation token" : "unknown user";
     const credential = known ?? imagined(security, code, user, hash);
     const nonce = clientNonce + random.bytes(nonceBytes).toString("base64");
-    const answer = `r=${nonce},s=${credential.salt.toString("base64")},i=${credential.iterations}`;
+    const response = `r=${nonce},s=${credential.salt.toString("base64")},i=${credential.iterations}`;
     offer = {
       credential,
       missing: known === undefined ? missing : undefined,
       token,
       nonce,
       header,
-      said: `${bare},${answer}`,
+      transcript: `${bare},${response}`,
     };
-    return Buffer.from(answer);
+    return Buffer.from(response);
   };
 
-  const finish = (heard: string, { credential, missing, token, nonce, header, said }: Offer) => {
-    const [, unproved = "", binding = "", theirNonce, proof = ""] = clientFinal.exec(heard) ?? [];
+  const finish = (received: string, { credential, missing, token, nonce, header, transcript }: Offer) => {
+    const [, unproved = "", binding = "", theirNonce, proof = ""] = clientFinal.exec(received) ?? [];
     const isBound = Buffer.from(binding, "base64").equals(Buffer.from(header));
     if (theirNonce !== nonce || !isBound) throw unreadable();
-    const signed = `${said},${unproved}`;
+    const signed = `${transcript},${unproved}`;
     const signature = scramHmac(hash, credential.storedKey, signed);
     const given = Buffer.from(proof, "base64");
     if (given.length !== signature.length) throw unreadable();
@@ -104,17 +104,17 @@ export function scram(
     if (missing !== undefined) throw new LoginRefusedError(missing);
     if (!isRight) throw new LoginRefusedError(`wrong password for ${credential.name}`);
     const proved = scramHmac(hash, credential.serverKey, signed).toString("base64");
-    const answer = Buffer.from(`v=${proved}`);
-    if (token === undefined) return { answer, user: credential.name };
+    const response = Buffer.from(`v=${proved}`);
+    if (token === undefined) return { response, user: credential.name };
     if (isTokenExpired(token, clock.nowMs()))
       throw new LoginRefusedError(`delegation token ${token.tokenId} has expired`);
     const { principalName: user } = principalParts(token.owner);
-    return { answer, user, endsMs: Number(token.expirationTimestamp), isToken: true };
+    return { response, user, endsMs: Number(token.expirationTimestamp), isToken: true };
   };
 
-  return (heard) => {
-    const text = heard.toString("utf8");
-    return offer === undefined ? { answer: begin(text) } : finish(text, offer);
+  return (received) => {
+    const text = received.toString("utf8");
+    return offer === undefined ? { response: begin(text) } : finish(text, offer);
   };
 }
 

@@ -10,13 +10,13 @@ import type { Partitions } from "../partitions/partitions.ts";
 import type { Replication } from "../replication/replication.ts";
 
 /** How long a page waits for other nodes. */
-const patienceMs = 1000;
+const timeoutMs = 1000;
 const partitionsPerRequestMax = 10_000;
 const latestTimestamp = -1;
 const consumer = -1;
 const listOffsetsApi = { request: listOffsetsRequest, response: listOffsetsResponse, lowestVersion: 4 };
 
-export interface WantedEnd {
+export interface RequestedLogEnd {
   readonly topic: string;
   readonly partition: number;
   end: number | undefined;
@@ -36,10 +36,10 @@ export class LogEnds {
   }
 
   /** Sets each `end` that is known in time. */
-  find(wanted: readonly WantedEnd[]): Promise<void> {
+  find(requested: readonly RequestedLogEnd[]): Promise<void> {
     const { partitions, clock } = this.#options;
-    const elsewhere = new Map<number, WantedEnd[]>();
-    for (const each of wanted) {
+    const elsewhere = new Map<number, RequestedLogEnd[]>();
+    for (const each of requested) {
       const here = partitions.get(each.topic, each.partition);
       if (here?.isLeader === true) {
         each.end = here.log.highWatermark;
@@ -51,26 +51,26 @@ export class LogEnds {
       elsewhere.set(leader, ofLeader);
       ofLeader.push(each);
     }
-    const answers = Array.from(elsewhere, ([leader, ofLeader]) => this.#ask(leader, ofLeader).catch(() => {}));
+    const responses = Array.from(elsewhere, ([leader, ofLeader]) => this.#request(leader, ofLeader).catch(() => {}));
     return new Promise((resolve) => {
-      const timer = clock.setTimer(patienceMs, resolve, { background: true });
-      void Promise.all(answers).then(() => {
+      const timer = clock.setTimer(timeoutMs, resolve, { background: true });
+      void Promise.all(responses).then(() => {
         timer.cancel();
         resolve();
       });
     });
   }
 
-  async #ask(leader: number, wanted: readonly WantedEnd[]): Promise<void> {
+  async #request(leader: number, requested: readonly RequestedLogEnd[]): Promise<void> {
     const { replication } = this.#options;
     const address = replication.addressOf(leader);
     if (address === undefined) return;
     const connection = await replication.connections.to(address, "requests");
-    for (let first = 0; first < wanted.length; first += partitionsPerRequestMax) {
-      const asked = Map.groupBy(wanted.slice(first, first + partitionsPerRequestMax), ({ topic }) => topic);
+    for (let first = 0; first < requested.length; first += partitionsPerRequestMax) {
+      const byTopic = Map.groupBy(requested.slice(first, first + partitionsPerRequestMax), ({ topic }) => topic);
       const request = {
         replicaId: consumer,
-        topics: Array.from(asked, ([name, ends]) => ({
+        topics: Array.from(byTopic, ([name, ends]) => ({
           name,
           partitions: [...new Set(ends.map(({ partition }) => partition))].map((partitionIndex) => ({
             partitionIndex,
@@ -86,7 +86,7 @@ export class LogEnds {
             .filter((partition) => partition.errorCode === errorCode.NONE)
             .map(({ partitionIndex, offset }) => [partitionIndex, Number(offset)]),
         );
-        for (const each of asked.get(name) ?? []) each.end = found.get(each.partition);
+        for (const each of byTopic.get(name) ?? []) each.end = found.get(each.partition);
       }
     }
   }

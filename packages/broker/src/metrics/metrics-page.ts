@@ -1,17 +1,20 @@
 /** A page of metrics in chunks, written in time slices so that clients are not delayed. */
 import type { Clock } from "@samsa/env";
 import { TimeSlice } from "@samsa/log";
-import { MetricsText, type Steps } from "./metrics-text.ts";
+import { type MetricsPageSteps, MetricsText } from "./metrics-text.ts";
 
 /** The number of samples between two readings of the clock, which is as expensive as several samples. */
-const samplesPerLook = 50;
+const samplesPerCheck = 50;
 
-export async function* metricsPage(clock: Clock, write: (text: MetricsText) => Steps): AsyncGenerator<string> {
+export async function* metricsPage(
+  clock: Clock,
+  write: (text: MetricsText) => MetricsPageSteps,
+): AsyncGenerator<string> {
   const slice = new TimeSlice(clock);
   const text = new MetricsText();
   let samples = 0;
   for (const waits of write(text)) {
-    if (waits === undefined && (++samples % samplesPerLook !== 0 || !slice.isOver)) continue;
+    if (waits === undefined && (++samples % samplesPerCheck !== 0 || !slice.isOver)) continue;
     yield text.take();
     await waits;
     await slice.pause();

@@ -2,7 +2,7 @@
  * Writes metrics in Prometheus' text format, version 0.0.4. All samples of a name are adjacent, after its description.
  */
 
-export interface Family<Subject> {
+export interface MetricFamily<Subject> {
   readonly name: string;
   /** Quantiles of durations have the type `summary`. */
   readonly type: "counter" | "gauge" | "summary";
@@ -13,13 +13,21 @@ export interface Family<Subject> {
 }
 
 /** The work on a page in small steps; after a yielded promise it resumes when that is settled. */
-export type Steps = Generator<Promise<void> | undefined>;
+export type MetricsPageSteps = Generator<Promise<void> | undefined>;
 
-export function gauge<Subject>(name: string, help: string, value: Family<Subject>["value"]): Family<Subject> {
+export function gauge<Subject>(
+  name: string,
+  help: string,
+  value: MetricFamily<Subject>["value"],
+): MetricFamily<Subject> {
   return { name, type: "gauge", help, value };
 }
 
-export function counter<Subject>(name: string, help: string, value: Family<Subject>["value"]): Family<Subject> {
+export function counter<Subject>(
+  name: string,
+  help: string,
+  value: MetricFamily<Subject>["value"],
+): MetricFamily<Subject> {
   return { name, type: "counter", help, value };
 }
 
@@ -34,7 +42,10 @@ export class MetricsText {
   #family = "";
 
   /** Yields after each sample, since there may be many. */
-  *write<Subject>(families: readonly Family<Subject>[], subjects: readonly Labelled<Subject>[]): Steps {
+  *write<Subject>(
+    families: readonly MetricFamily<Subject>[],
+    subjects: readonly Labelled<Subject>[],
+  ): MetricsPageSteps {
     for (const family of families) {
       for (const { labels, subject } of subjects) {
         const value = family.value(subject);
@@ -51,7 +62,7 @@ export class MetricsText {
     return text;
   }
 
-  #sample({ name, type, help }: Omit<Family<never>, "value">, labels: string, value: number): void {
+  #sample({ name, type, help }: Omit<MetricFamily<never>, "value">, labels: string, value: number): void {
     if (name !== this.#family) this.#text += `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
     this.#family = name;
     this.#text += labels === "" ? `${name} ${value}\n` : `${name}{${labels}} ${value}\n`;

@@ -14,7 +14,7 @@ import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import type { Node } from "../node/node.ts";
 import { batchOf, type TestClient, withNode } from "../node/test-node.ts";
 
-const processFigures = {
+const processMetrics = {
   idleShare: 0.75,
   cpuSeconds: 12.5,
   residentBytes: 1000,
@@ -25,7 +25,7 @@ const processFigures = {
 /** The samples by name and labels. */
 async function samplesOf(node: Node): Promise<ReadonlyMap<string, number>> {
   let page = "";
-  for await (const piece of node.metrics(processFigures) ?? []) page += piece;
+  for await (const piece of node.metrics(processMetrics) ?? []) page += piece;
   const lines = page.split("\n");
   const samples = lines.filter((line) => line !== "" && !line.startsWith("#"));
   return new Map(samples.map((line) => [line.slice(0, line.lastIndexOf(" ")), Number(line.split(" ").at(-1))]));
@@ -33,8 +33,8 @@ async function samplesOf(node: Node): Promise<ReadonlyMap<string, number>> {
 
 async function produce(client: TestClient, name: string, records: Buffer): Promise<number | undefined> {
   const topicData = [{ name, partitionData: [{ index: 0, records }] }];
-  const answer = await client.call(produceRequest, produceResponse, 9, { acks: -1, timeoutMs: 1000, topicData });
-  return answer.responses[0]?.partitionResponses[0]?.errorCode;
+  const response = await client.call(produceRequest, produceResponse, 9, { acks: -1, timeoutMs: 1000, topicData });
+  return response.responses[0]?.partitionResponses[0]?.errorCode;
 }
 
 async function deleteTopic(client: TestClient, name: string): Promise<void> {
@@ -90,7 +90,7 @@ test("records, bytes, requests and their errors are counted by topic and by API"
     client.frames.close();
   }));
 
-test("a fetch that waits for records counts as the others' time", () =>
+test("the time that a fetch waits for records counts as remote time", () =>
   withNode(async ({ node, connect, createTopic }) => {
     await createTopic("quiet");
     const client = await connect();
@@ -106,7 +106,7 @@ test("a fetch that waits for records counts as the others' time", () =>
     client.frames.close();
   }));
 
-test("a group's lag is what it has not committed", () =>
+test("a group's lag metric is the log end offset minus its committed offset", () =>
   withNode(async ({ node, connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
@@ -115,12 +115,12 @@ test("a group's lag is what it has not committed", () =>
     let code = -1;
     for (let tries = 0; code !== 0 && tries < 1000; tries++) {
       await client.call(findCoordinatorRequest, findCoordinatorResponse, 3, { key: 'a "group"' });
-      const answer = await client.call(offsetCommitRequest, offsetCommitResponse, 8, {
+      const response = await client.call(offsetCommitRequest, offsetCommitResponse, 8, {
         groupId: 'a "group"',
         generationIdOrMemberEpoch: -1,
         topics,
       });
-      code = answer.topics[0]?.partitions[0]?.errorCode ?? -1;
+      code = response.topics[0]?.partitions[0]?.errorCode ?? -1;
     }
     assert.equal(code, 0);
     const samples = await samplesOf(node);
@@ -131,7 +131,7 @@ test("a group's lag is what it has not committed", () =>
     client.frames.close();
   }));
 
-test("sums stay when a topic goes, and its own samples do not", () =>
+test("when a topic is deleted, its metrics disappear and the totals keep their values", () =>
   withNode(async ({ node, connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
@@ -143,12 +143,12 @@ test("sums stay when a topic goes, and its own samples do not", () =>
     client.frames.close();
   }));
 
-test("a node is ready while it runs, and says why when it stops", async () => {
+test("a node is ready while it runs, and reports the reason when it is stopping", async () => {
   let stopped: Node | undefined;
   await withNode(async ({ node }) => {
     assert.deepEqual(node.reasonsAgainstReadiness(), []);
     stopped = node;
   });
   assert.deepEqual(stopped?.reasonsAgainstReadiness(), ["The node is shutting down."]);
-  assert.equal(stopped?.metrics(processFigures), undefined);
+  assert.equal(stopped?.metrics(processMetrics), undefined);
 });

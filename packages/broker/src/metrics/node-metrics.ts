@@ -11,14 +11,14 @@ import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
 import { clientFamilies } from "./families/client-families.ts";
 import { controllerFamilies, QuorumFamilies } from "./families/controller-families.ts";
 import { groupFamilies } from "./families/group-families.ts";
-import { NodeFamilies, type ProcessFigures } from "./families/node-families.ts";
+import { NodeFamilies, type ProcessMetrics } from "./families/node-families.ts";
 import { partitionFamilies } from "./families/partition-families.ts";
 import { remoteStorageFamilies } from "./families/remote-storage-families.ts";
 import { requestFamilies } from "./families/request-families.ts";
 import { topicFamilies } from "./families/topic-families.ts";
 import { LogEnds } from "./log-ends.ts";
 import { metricsPage } from "./metrics-page.ts";
-import type { MetricsText, Steps } from "./metrics-text.ts";
+import type { MetricsPageSteps, MetricsText } from "./metrics-text.ts";
 
 export interface NodeMetricsParts {
   readonly services: NodeServices;
@@ -46,7 +46,7 @@ export class NodeMetrics {
   }
 
   /** Writes the page, in chunks. */
-  write(process: ProcessFigures): AsyncGenerator<string> {
+  write(process: ProcessMetrics): AsyncGenerator<string> {
     return metricsPage(this.#world.clock, (text) => this.#families(text, process));
   }
 
@@ -56,7 +56,7 @@ export class NodeMetrics {
     return metricsPage(this.#world.clock, (text) => clientFamilies(text, clientMetrics.pushing()));
   }
 
-  *#families(text: MetricsText, process: ProcessFigures): Steps {
+  *#families(text: MetricsText, process: ProcessMetrics): MetricsPageSteps {
     const { clock } = this.#world;
     const { services, listeners, ownController: own } = this.#parts;
     const { roles } = services.config;

@@ -2,7 +2,7 @@
 import type { NodeServices } from "../handlers/node-services.ts";
 
 /** Returns one sentence for each reason; empty if the node is ready. */
-export function reasonsAgainstReadiness({ config, partitions, raft }: NodeServices): string[] {
+export function notReadyReasons({ config, partitions, raft }: NodeServices): string[] {
   const reasons: string[] = [];
   const { cluster, provenance } = partitions.visible;
   if (raft.leader.leaderId < 0) reasons.push("This node knows of no active controller.");

@@ -5,27 +5,27 @@
 
 const periodMs = 60_000;
 /** Readings that follow each other more closely are not stored. */
-const betweenLooksMs = 1000;
+const sampleIntervalMs = 1000;
 
-interface Look {
+interface Sample {
   readonly atMs: number;
   readonly count: number;
 }
 
 export class RecentRate {
-  #looks: Look[];
+  #samples: Sample[];
 
   /** `nowMs`: `Clock.monotonicMs`. */
   constructor(nowMs: number, count = 0) {
-    this.#looks = [{ atMs: nowMs, count }];
+    this.#samples = [{ atMs: nowMs, count }];
   }
 
   /** Per second. */
   at(count: number, nowMs: number): number {
     // Keeps the last reading before the period: otherwise infrequent readings would have nothing to compare with.
-    while ((this.#looks[1]?.atMs ?? Number.POSITIVE_INFINITY) <= nowMs - periodMs) this.#looks.shift();
-    const [first = { atMs: nowMs, count }] = this.#looks;
-    if (nowMs - (this.#looks.at(-1)?.atMs ?? 0) >= betweenLooksMs) this.#looks.push({ atMs: nowMs, count });
+    while ((this.#samples[1]?.atMs ?? Number.POSITIVE_INFINITY) <= nowMs - periodMs) this.#samples.shift();
+    const [first = { atMs: nowMs, count }] = this.#samples;
+    if (nowMs - (this.#samples.at(-1)?.atMs ?? 0) >= sampleIntervalMs) this.#samples.push({ atMs: nowMs, count });
     return nowMs > first.atMs ? Math.max(0, (count - first.count) / ((nowMs - first.atMs) / 1000)) : 0;
   }
 }

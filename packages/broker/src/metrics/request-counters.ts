@@ -5,7 +5,7 @@
  * of each API, and then one in sixteen.
  */
 import { errorCode } from "@samsa/protocol";
-import { Durations } from "./durations.ts";
+import { DurationHistogram } from "./duration-histogram.ts";
 
 /** The first requests of each API are all timed. */
 const timedAtFirst = 256;
@@ -49,9 +49,9 @@ export class ApiCounters {
     return order < timedAtFirst || order % timedEach === 0;
   }
 
-  answered(version: number): void {
+  responded(version: number): void {
     this.requests[version] = (this.requests[version] ?? 0) + 1;
-    this.#whole?.answered(version);
+    this.#whole?.responded(version);
   }
 
   timed(timer: RequestTimer, nowMs: number): void {
@@ -60,8 +60,8 @@ export class ApiCounters {
   }
 
   /** Counts each error code in the response; a response without any counts as a success. */
-  countErrors(answer: unknown): void {
-    if (!this.#countErrorsIn(answer)) this.#countError(errorCode.NONE);
+  countErrors(response: unknown): void {
+    if (!this.#countErrorsIn(response)) this.#countError(errorCode.NONE);
   }
 
   #countError(code: number): void {
@@ -95,17 +95,17 @@ export class ApiCounters {
 /** The phases of a request's time, as in Kafka. */
 export class RequestTimes {
   /** From the request's arrival until the response was sent. */
-  readonly total = new Durations();
+  readonly total = new DurationHistogram();
   /** The wait behind other requests. */
-  readonly queue = new Durations();
+  readonly queue = new DurationHistogram();
   /** The node's own processing. */
-  readonly local = new Durations();
+  readonly local = new DurationHistogram();
   /** The wait for something else than the node: new records, replicas, members of a group. */
-  readonly remote = new Durations();
+  readonly remote = new DurationHistogram();
   /** The wait of the response behind those to earlier requests. */
-  readonly responseQueue = new Durations();
-  readonly send = new Durations();
-  readonly throttle = new Durations();
+  readonly responseQueue = new DurationHistogram();
+  readonly send = new DurationHistogram();
+  readonly throttle = new DurationHistogram();
 }
 
 /** One timed request. All times are `Clock.monotonicMs`. */
@@ -113,7 +113,7 @@ export class RequestTimer {
   readonly #arrivedMs: number;
   readonly #begunMs: number;
   #waitsMs: number | undefined;
-  #answeredMs = 0;
+  #respondedMs = 0;
   #sendsMs = 0;
   throttleMs = 0;
 
@@ -127,8 +127,8 @@ export class RequestTimer {
     this.#waitsMs ??= nowMs;
   }
 
-  answered(nowMs: number): void {
-    this.#answeredMs = nowMs;
+  responded(nowMs: number): void {
+    this.#respondedMs = nowMs;
   }
 
   sends(nowMs: number): void {
@@ -137,12 +137,12 @@ export class RequestTimer {
 
   /** The response was sent. */
   sent(times: RequestTimes, nowMs: number): void {
-    const waitsMs = this.#waitsMs ?? this.#answeredMs;
+    const waitsMs = this.#waitsMs ?? this.#respondedMs;
     times.total.add(nowMs - this.#arrivedMs);
     times.queue.add(this.#begunMs - this.#arrivedMs);
     times.local.add(waitsMs - this.#begunMs);
-    times.remote.add(this.#answeredMs - waitsMs);
-    times.responseQueue.add(this.#sendsMs - this.#answeredMs);
+    times.remote.add(this.#respondedMs - waitsMs);
+    times.responseQueue.add(this.#sendsMs - this.#respondedMs);
     times.send.add(nowMs - this.#sendsMs);
     times.throttle.add(this.throttleMs);
   }

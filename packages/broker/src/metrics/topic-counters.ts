@@ -45,7 +45,7 @@ export class TopicCounters {
 export class TrafficCounters {
   readonly #byTopic = new Map<string, TopicCounters>();
   /** The counts of topics that are no longer here, so that totals never decrease. */
-  readonly #gone = new TopicCounters();
+  readonly #deleted = new TopicCounters();
 
   of(topic: string): TopicCounters {
     let counters = this.#byTopic.get(topic);
@@ -60,7 +60,7 @@ export class TrafficCounters {
   forget(topic: string): void {
     const counters = this.#byTopic.get(topic);
     if (counters === undefined) return;
-    this.#gone.add(counters);
+    this.#deleted.add(counters);
     this.#byTopic.delete(topic);
   }
 
@@ -70,7 +70,7 @@ export class TrafficCounters {
 
   sum(): TopicCounters {
     const sum = new TopicCounters();
-    sum.add(this.#gone);
+    sum.add(this.#deleted);
     for (const counters of this.#byTopic.values()) sum.add(counters);
     return sum;
   }

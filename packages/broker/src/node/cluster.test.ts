@@ -8,7 +8,7 @@ import { createTopicsResponse } from "@samsa/protocol/messages/create-topics-res
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { hostOf } from "../simulated/index.ts";
-import { combined, type Roles, TestCluster } from "./test-cluster.ts";
+import { combinedRoles, type Roles, TestCluster } from "./test-cluster.ts";
 
 /** Creates a topic through that node, which has it at once. */
 async function createTopic(cluster: TestCluster, id: number, name: string, replicationFactor: number): Promise<void> {
@@ -43,8 +43,8 @@ async function withCluster(roles: Roles, body: (cluster: TestCluster) => Promise
   assert.deepStrictEqual(cluster.errors, []);
 }
 
-test("three nodes that are broker and controller: topics made on any of them can be used there at once, and the controller's successor goes on", () =>
-  withCluster({ 1: combined, 2: combined, 3: combined }, async (cluster) => {
+test("in three combined nodes, a new topic is usable at once on any node, also after a controller failover", () =>
+  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster) => {
     for (const id of [1, 2, 3]) await createTopic(cluster, id, `by${id}`, 3);
     const killed = controllerOf(cluster, 1);
     const others = [1, 2, 3].filter((id) => id !== killed);
@@ -54,7 +54,7 @@ test("three nodes that are broker and controller: topics made on any of them can
     await createTopic(cluster, killed, "again", 3);
   }));
 
-test("three controllers and two brokers: the brokers go on when the controller that leads is killed, and a third one joins", () =>
+test("with separate controllers, brokers survive the loss of the active controller, and a new broker joins", () =>
   withCluster(
     { 1: ["controller"], 2: ["controller"], 3: ["controller"], 4: ["broker"], 5: ["broker"] },
     async (cluster) => {
@@ -72,8 +72,8 @@ test("three controllers and two brokers: the brokers go on when the controller t
     },
   ));
 
-test("a controller votes while the logs of its broker are still loaded", () =>
-  withCluster({ 1: combined, 2: combined, 3: combined }, async (cluster) => {
+test("a combined node votes while its broker's logs are still loading", () =>
+  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster) => {
     await createTopic(cluster, 1, "t", 3);
     for (const id of [2, 3]) cluster.kill(id);
     let isStarted = false;
@@ -102,8 +102,8 @@ function loadingLate(world: World): World {
   return { ...world, files: late };
 }
 
-test("a broker that was cut off is fenced, and serves again when it is back", () =>
-  withCluster({ 1: ["controller"], 2: combined, 3: ["broker"] }, async (cluster) => {
+test("a broker that is cut off from the network is fenced, and serves again when it reconnects", () =>
+  withCluster({ 1: ["controller"], 2: combinedRoles, 3: ["broker"] }, async (cluster) => {
     await createTopic(cluster, 2, "t", 2);
     const isFenced = (seenBy: number) => cluster.imageOf(seenBy).cluster.broker(3)?.fenced;
     const epoch = cluster.imageOf(2).cluster.broker(3)?.epoch;
@@ -117,8 +117,8 @@ test("a broker that was cut off is fenced, and serves again when it is back", ()
     assert.strictEqual(cluster.imageOf(2).cluster.broker(3)?.epoch, epoch, "it is the same registration");
   }));
 
-test("a node that stops hands its leaderships over before it closes", () =>
-  withCluster({ 1: combined, 2: combined, 3: combined }, async (cluster) => {
+test("a controlled shutdown moves the node's leaderships before it closes", () =>
+  withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster) => {
     await createTopic(cluster, 1, "t", 3);
     for (const id of [1, 2, 3]) {
       const watching = (id % 3) + 1;
@@ -138,8 +138,8 @@ test("a node that stops hands its leaderships over before it closes", () =>
     }
   }));
 
-test("a node with the id of one that lives, and one of another cluster, are refused, and the cluster does not notice", () =>
-  withCluster({ 1: ["controller"], 2: combined, 3: ["broker"] }, async (cluster) => {
+test("a node with a duplicate node id or another cluster id is rejected without affecting the cluster", () =>
+  withCluster({ 1: ["controller"], 2: combinedRoles, 3: ["broker"] }, async (cluster) => {
     const before = cluster.imageOf(2).cluster;
     const epoch = before.broker(3)?.epoch;
     await assert.rejects(

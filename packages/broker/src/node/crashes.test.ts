@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
 import { hostOf } from "../simulated/index.ts";
-import { combined, type Roles, TestCluster } from "./test-cluster.ts";
+import { combinedRoles, type Roles, TestCluster } from "./test-cluster.ts";
 
 const count = 20;
 const partitions = 3;
@@ -49,11 +49,11 @@ async function readAll(kafka: Kafka): Promise<void> {
 const separate: Roles = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] };
 
 for (const [name, roles] of Object.entries({
-  "a controller that lives": separate,
-  "all controllers": { 1: combined, 2: combined, 3: combined },
+  "while the controller stays up": separate,
+  "together with all controllers": { 1: combinedRoles, 2: combinedRoles, 3: combinedRoles },
 })) {
   for (const lost of [1, 2, 3]) {
-    test(`brokers lose their power together with ${name}, and ${lost} stays away, then has an empty disk`, () =>
+    test(`no record is lost when all brokers lose power ${name}, and broker ${lost} returns late with an empty disk`, () =>
       withRecords(roles, async (cluster, kafka) => {
         for (const id of [1, 2, 3]) cluster.losePower(id);
         await cluster.start([1, 2, 3].filter((id) => id !== lost));
@@ -66,7 +66,7 @@ for (const [name, roles] of Object.entries({
   }
 }
 
-test("a broker with an empty disk comes back first", () =>
+test("no committed record is lost when a broker with an empty disk restarts first", () =>
   withRecords(separate, async (cluster, kafka) => {
     for (const id of [1, 2, 3]) cluster.losePower(id);
     cluster.loseDisk(1);
@@ -77,7 +77,7 @@ test("a broker with an empty disk comes back first", () =>
     await readAll(kafka);
   }));
 
-test("a broker with an older copy of its disk comes back first", () =>
+test("no committed record is lost when a broker with an outdated copy of its disk restarts first", () =>
   withRecords(separate, async (cluster, kafka) => {
     const restore = cluster.simulation.files(hostOf(1)).copy();
     const producer = kafka.producer({ value: text });
@@ -93,8 +93,8 @@ test("a broker with an older copy of its disk comes back first", () =>
       if (value.startsWith("later") && ++later === count) break;
   }));
 
-test("brokers that were killed are back at once, as if they had only paused", () =>
-  withRecords({ 1: combined, 2: combined, 3: combined }, async (cluster, kafka) => {
+test("killed brokers rejoin at once, without waiting for their sessions to expire", () =>
+  withRecords({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
     const epochs = () => [1, 2, 3].map((id) => cluster.imageOf(1).cluster.broker(id)?.epoch);
     const leaders = () =>
       [...(cluster.imageOf(1).topics.topic("t")?.partitions.values() ?? [])].map(({ leader, leaderEpoch, isr }) => [
@@ -112,8 +112,8 @@ test("brokers that were killed are back at once, as if they had only paused", ()
     await readAll(kafka);
   }));
 
-test("a broker without company is back at once after a loss of power", () => {
-  const cluster = new TestCluster({ 1: combined });
+test("a single broker restarts at once after a power failure", () => {
+  const cluster = new TestCluster({ 1: combinedRoles });
   return cluster.settle(async () => {
     await cluster.start();
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
@@ -129,7 +129,7 @@ test("a broker without company is back at once after a loss of power", () => {
   });
 });
 
-test("the last leader comes back with an empty disk and does not lead", () =>
+test("the last leader does not lead again if it returns with an empty disk", () =>
   withRecords(separate, async (cluster, kafka) => {
     const isr = () => [...(cluster.imageOf(1).topics.topic("t")?.partitions.values() ?? [])].map((each) => each.isr);
     // For a moment broker 1 is the only in-sync replica, and the partitions wait for it alone.

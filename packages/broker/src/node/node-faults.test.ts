@@ -20,7 +20,7 @@ async function produceError(client: TestClient, topic: string): Promise<number |
   return response.responses[0]?.partitionResponses[0]?.errorCode;
 }
 
-test("a metadata log that cannot be made durable stops the node, which says why", () =>
+test("a failed fsync of the metadata log stops the node and logs the reason", () =>
   withNode(
     async ({ simulation, node, connect }) => {
       await connect();
@@ -31,7 +31,7 @@ test("a metadata log that cannot be made durable stops the node, which says why"
     { expectFault: true },
   ));
 
-test("a metadata disk that stands still for longer than a session costs the broker nothing that it leads", () =>
+test("a metadata disk that stalls longer than the broker session costs the broker no leadership", () =>
   withNode(async ({ simulation, node, connect, createTopic, lines }) => {
     await createTopic("orders");
     const { clock } = simulation.world(nodeHost);
@@ -53,7 +53,7 @@ test("a metadata disk that stands still for longer than a session costs the brok
     assert.strictEqual(await produceError(await connect(), "orders"), errorCode.NONE);
   }));
 
-test("the only log directory failing is answered with a storage error, and the node stops", () =>
+test("when the only log directory fails, clients get KAFKA_STORAGE_ERROR and the node stops", () =>
   withNode(
     async ({ simulation, node, connect, createTopic }) => {
       await createTopic("orders");
@@ -66,7 +66,7 @@ test("the only log directory failing is answered with a storage error, and the n
     { expectFault: true },
   ));
 
-test("a second node on the directory is refused while the first one runs, and the first goes on", () =>
+test("a second node cannot use the directory of a running node, which is unaffected", () =>
   withNode(async ({ simulation, connect }) => {
     const listeners = testNodeConfig.listeners.map((listener) => ({ ...listener, port: 0 }));
     const twin = await createNode(simulation.world(nodeHost), { ...testNodeConfig, listeners });
@@ -77,8 +77,8 @@ test("a second node on the directory is refused while the first one runs, and th
     assert.strictEqual(brokers.length, 1);
   }));
 
-/** Returns how a start on the node's directory ends if `meddle` interferes after `afterMs`. */
-async function meddledStart({ simulation, pool }: TestNode, afterMs: number, meddle: (node: Node) => void) {
+/** Returns how a start on the node's directory ends if `interfere` interferes after `afterMs`. */
+async function meddledStart({ simulation, pool }: TestNode, afterMs: number, interfere: (node: Node) => void) {
   const world = simulation.world(nodeHost);
   const node = await createNode(world, testNodeConfig, { pool });
   const starting = node.start().then(
@@ -86,7 +86,7 @@ async function meddledStart({ simulation, pool }: TestNode, afterMs: number, med
     (error: unknown) => String(error),
   );
   await sleep(world.clock, afterMs);
-  meddle(node);
+  interfere(node);
   const outcome = await starting;
   return { outcome, node };
 }
@@ -100,7 +100,7 @@ function slowStarts({ simulation }: TestNode): void {
 
 const startMoments = Array.from({ length: 60 }, (_, index) => index * 50 + 10);
 
-test("a stop at any moment of a start ends both, and leaves the directory for the next start", () =>
+test("stopping a node at any point of its startup aborts it, and the next start succeeds", () =>
   withNode(async (whole) => {
     await whole.node.stop();
     slowStarts(whole);
@@ -115,7 +115,7 @@ test("a stop at any moment of a start ends both, and leaves the directory for th
     assert.deepStrictEqual([...outcomes], ["Error: The node was stopped during its startup", "started"]);
   }));
 
-test("a metadata log that fails at any moment of a start ends it with the reason", () =>
+test("a metadata log failure at any point of the startup fails it with the reason", () =>
   withNode(async (whole) => {
     await whole.node.stop();
     slowStarts(whole);
@@ -137,7 +137,7 @@ test("a metadata log that fails at any moment of a start ends it with the reason
     assert.ok(failed > 0);
   }));
 
-test("what could never run, is not formatted or is formatted for another node is refused with its reason", () =>
+test("an invalid configuration, an unformatted directory and another node's directory fail the start with a reason", () =>
   withNode(async ({ simulation }) => {
     const world = simulation.world(nodeHost);
     const refused = (changes: object, reason: RegExp) =>

@@ -4,17 +4,17 @@ import type { LogStore } from "@samsa/log";
 import type { Controller } from "@samsa/metadata";
 import { emptyImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
-import { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
 import { CordonedDirectories } from "../configuration/cordoned-directories.ts";
 import { DifferingDefaults } from "../configuration/differing-defaults.ts";
 import { DynamicLimits } from "../configuration/dynamic-limits.ts";
+import { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { RegisteredListener } from "../configuration/node-config.ts";
 import { advertisedListeners, isControllerListener } from "../configuration/node-config-check.ts";
 import { TopicLogConfigs } from "../configuration/topic-log-configs.ts";
 import type { RequestListener } from "../connections/request-listener.ts";
-import { ownQuorum } from "../controller-channel/quorum-administration.ts";
+import { localQuorum } from "../controller-channel/quorum-administration.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import { nodeWays } from "../other-nodes/node-ways.ts";
+import { interNodeSecurityOf } from "../other-nodes/inter-node-security.ts";
 import { FullDisks } from "../partitions/directories/full-disks.ts";
 import { ChannelTraffic } from "../quorum/channel-traffic.ts";
 import { openRaft } from "../quorum/open-raft.ts";
@@ -24,14 +24,14 @@ import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
 import { NodeTls } from "../tls/node-tls.ts";
 import { TopicTables } from "../topics/topic-tables.ts";
 import { BrokerLifecycle } from "./joining/broker-lifecycle.ts";
-import { refuseForeignController } from "./joining/identity-check.ts";
+import { checkControllerIdentity } from "./joining/identity-check.ts";
 import { registerBroker, registerController, waitForMetadata } from "./joining/join-cluster.ts";
-import { joinServices } from "./opening/join-services.ts";
+import { createNodeServices } from "./opening/create-services.ts";
+import { type Closeable, NodeStartup, type OpenNodeOptions } from "./opening/node-startup.ts";
 import { openController } from "./opening/open-controller.ts";
 import { openListeners, type ServicesByRole } from "./opening/open-listeners.ts";
 import { LoadingLogs } from "./opening/open-log-store.ts";
 import { openPartitions } from "./opening/open-partitions.ts";
-import { type Closing, Opening, type OpenNodeOptions } from "./opening/opening.ts";
 import { drainListeners, stopServing } from "./stop-serving.ts";
 
 export interface NodeParts {
@@ -46,23 +46,23 @@ export interface NodeParts {
   readonly quotas: NodeQuotas;
   readonly remoteStorage: RemoteStorage | undefined;
   readonly tables: TopicTables;
-  close(closing: Closing): Promise<void>;
+  close(closing: Closeable): Promise<void>;
 }
 
 /** On failure, closes everything that was opened before it rejects. */
 export async function openNode(world: World, options: OpenNodeOptions): Promise<NodeParts> {
   const { config } = options;
-  const configuration = new ConfigurationInForce({ config, logger: world.logger.child("ConfigurationInForce") });
+  const configuration = new EffectiveConfiguration({ config, logger: world.logger.child("ConfigurationInForce") });
   const tls = await NodeTls.open(world, { config, configuration });
-  const opening = new Opening(world, { ...options, tls, ways: nodeWays(config, tls) });
+  const startup = new NodeStartup(world, { ...options, tls, interNodeSecurity: interNodeSecurityOf(config, tls) });
   try {
-    await opening.unlessBroken(refuseForeignController(world, opening.options));
-    const parts = await openParts(opening, configuration);
-    await join(opening, parts);
-    opening.started();
-    return { ...parts, tls, close: (closing) => opening.close(closing) };
+    await startup.unlessBroken(checkControllerIdentity(world, startup.options));
+    const parts = await openParts(startup, configuration);
+    await join(startup, parts);
+    startup.started();
+    return { ...parts, tls, close: (closing) => startup.close(closing) };
   } catch (error) {
-    await opening.close({ waitMsMax: 0 });
+    await startup.close({ waitMsMax: 0 });
     throw error;
   }
 }
@@ -70,65 +70,65 @@ export async function openNode(world: World, options: OpenNodeOptions): Promise<
 type OpenedParts = Awaited<ReturnType<typeof openParts>>;
 
 /** Opens the parts that need no other node. */
-async function openParts(opening: Opening, configuration: ConfigurationInForce) {
-  const { world } = opening;
-  const { config, tls } = opening.options;
+async function openParts(startup: NodeStartup, configuration: EffectiveConfiguration) {
+  const { world } = startup;
+  const { config, tls } = startup.options;
   const logConfigs = new TopicLogConfigs(configuration);
   const limits = new DynamicLimits({ network: config.network, configuration, world });
   await limits.findHosts();
   const servicesByRole: ServicesByRole = { broker: { current: undefined }, controller: { current: undefined } };
   const quotas = new NodeQuotas(world.clock);
-  const listeners = await openListeners(opening, servicesByRole, quotas);
+  const listeners = await openListeners(startup, servicesByRole, quotas);
   limits.update(emptyImage, listeners);
   quotas.update(emptyImage, configuration.at(emptyImage));
   tls.follow(listeners);
-  opening.closeWith(async () => tls.close());
+  startup.closeWith(async () => tls.close());
   const bound = listeners.map((listener) => ({ ...listener.config, port: listener.port }));
   const advertised = advertisedListeners(config, bound);
   const broker: { current: BrokerLifecycle | undefined } = { current: undefined };
-  const logs = new LoadingLogs(opening, logConfigs, broker);
+  const logs = new LoadingLogs(startup, logConfigs, broker);
   const directoryId = await logs.metadataDirectoryId();
-  const closeLater = (part: { close(): Promise<void> }) => opening.closeWith(() => part.close());
+  const closeLater = (part: { close(): Promise<void> }) => startup.closeWith(() => part.close());
   const quorumTraffic = new ChannelTraffic();
   const raft = await openRaft(world, {
-    ...opening.options,
+    ...startup.options,
     advertised,
     directoryId,
     logOpened: closeLater,
     connected: closeLater,
     traffic: quorumTraffic,
   });
-  opening.closeWith(() => raft.shutdown());
-  const opened = openPartitions(opening, { configuration, logConfigs, limits, listeners, logs });
+  startup.closeWith(() => raft.shutdown());
+  const opened = openPartitions(startup, { configuration, logConfigs, limits, listeners, logs });
   const { partitions, replication } = opened;
   opened.whenVisible((image) => tls.update(image));
   opened.whenVisible((image) => quotas.update(image, configuration.at(image)));
-  const { controller, channel, loader } = await openController(opening, raft);
+  const { controller, channel, loader } = await openController(startup, raft);
   loader.addPublisher({ name: "logs", onMetadataUpdate: (_, image) => logs.metadataChanged(image) });
   const brokerEpoch = () => broker.current?.brokerEpoch ?? -1;
-  const asked = { controller: channel.controller, quorum: channel.quorum };
-  const joined = { configuration, listeners, raft, ...asked, partitions, replication, brokerEpoch };
+  const requested = { controller: channel.controller, quorum: channel.quorum };
+  const joined = { configuration, listeners, raft, ...requested, partitions, replication, brokerEpoch };
   const remoteStorage = openRemoteStorage(world, {
-    ...{ config, clusterId: opening.options.clusterId, ...joined, watch: opened.watch },
-    way: opening.options.ways.atBrokers,
+    ...{ config, clusterId: startup.options.clusterId, ...joined, watch: opened.watch },
+    security: startup.options.interNodeSecurity.atBrokers,
   });
   if (remoteStorage !== undefined) {
     replication.remoteRecords = remoteStorage;
     opened.whenVisible((image) => remoteStorage.update(image));
-    opening.closeWith(() => remoteStorage.close());
+    startup.closeWith(() => remoteStorage.close());
   }
   if (config.comparesDefaults === true && config.roles.includes("broker")) {
-    const way = opening.options.ways.atBrokers;
-    const defaults = new DifferingDefaults(world, config, { configuration, way, image: partitions.visible });
+    const security = startup.options.interNodeSecurity.atBrokers;
+    const defaults = new DifferingDefaults(world, config, { configuration, security, image: partitions.visible });
     opened.whenVisible((image) => defaults.update(image));
-    opening.closeWith(() => defaults.close());
+    startup.closeWith(() => defaults.close());
   }
   const tables = new TopicTables(config, partitions);
   opened.whenVisible((image) => tables.update(image));
-  const services = joinServices(opening, { ...joined, recoveries: remoteStorage?.recoveries });
+  const services = createNodeServices(startup, { ...joined, recoveries: remoteStorage?.recoveries });
   servicesByRole.broker.current = services;
   // A request to a controller's listener is for that controller, even if it is not the active one.
-  const own = { controller: controller.requests, quorum: ownQuorum(() => raft.requests) };
+  const own = { controller: controller.requests, quorum: localQuorum(() => raft.requests) };
   servicesByRole.controller.current = { ...services, ...own };
   return {
     ...opened,
@@ -147,29 +147,29 @@ async function openParts(opening: Opening, configuration: ConfigurationInForce) 
 }
 
 /** The logs are loaded: from now on the partitions follow the metadata, and the broker can register. */
-function followMetadata(opening: Opening, parts: OpenedParts, store: LogStore): BrokerLifecycle {
+function followMetadata(startup: NodeStartup, parts: OpenedParts, store: LogStore): BrokerLifecycle {
   const { configuration, broker, loader, partitions, whenVisible } = parts;
   const changed = () => broker.current?.directoriesChanged();
   const cordoned = new CordonedDirectories({ configuration, store, changed });
   cordoned.update(emptyImage);
   whenVisible((image) => cordoned.update(image));
-  const fullDisks = new FullDisks({ world: opening.world, nodeId: opening.options.config.nodeId, ...parts });
+  const fullDisks = new FullDisks({ world: startup.world, nodeId: startup.options.config.nodeId, ...parts });
   parts.logs.foundNoRoom = (partition) => fullDisks.foundNoRoom(partition);
   whenVisible(() => fullDisks.metadataChanged());
-  opening.closeWith(async () => fullDisks.close());
-  broker.current = brokerLifecycle(opening, parts, { store, cordoned });
+  startup.closeWith(async () => fullDisks.close());
+  broker.current = brokerLifecycle(startup, parts, { store, cordoned });
   loader.addPublisher(partitions);
   return broker.current;
 }
 
 function brokerLifecycle(
-  { world, options }: Opening,
+  { world, options }: NodeStartup,
   { partitions, controller, advertised }: OpenedParts,
   { store, cordoned }: { readonly store: LogStore; readonly cordoned: CordonedDirectories },
 ): BrokerLifecycle {
   const { config, clusterId } = options;
-  const directoriesThatAre = (wanted: "online" | "offline") =>
-    store.directories.filter(({ state }) => state === wanted).map(({ id }) => id);
+  const directoriesThatAre = (requested: "online" | "offline") =>
+    store.directories.filter(({ state }) => state === requested).map(({ id }) => id);
   return new BrokerLifecycle({
     clock: world.clock,
     logger: world.logger.child("BrokerLifecycle"),
@@ -190,8 +190,8 @@ function brokerLifecycle(
 }
 
 /** Makes this node a member of its cluster, according to its roles. */
-async function join(opening: Opening, parts: OpenedParts): Promise<void> {
-  const { world, options } = opening;
+async function join(startup: NodeStartup, parts: OpenedParts): Promise<void> {
+  const { world, options } = startup;
   const { roles } = options.config;
   const { raft, logs, listeners, services, partitions, replication, whenVisible } = parts;
   const isForControllers = (listener: RequestListener) => isControllerListener(options.config, listener.config.name);
@@ -199,21 +199,21 @@ async function join(opening: Opening, parts: OpenedParts): Promise<void> {
     listeners.filter(isForControllers),
     listeners.filter((each) => !isForControllers(each)),
   ];
-  opening.closeWith((closing) => drainListeners(world, forControllers, closing));
-  await opening.unlessBroken(raft.start());
+  startup.closeWith((closing) => drainListeners(world, forControllers, closing));
+  await startup.unlessBroken(raft.start());
   // The others may need this node's vote to elect a leader, and everything below needs one.
   for (const listener of forControllers) listener.open();
-  const lifecycle = followMetadata(opening, parts, await opening.unlessBroken(logs.loaded));
-  await opening.unlessBroken(waitForMetadata(opening, parts));
-  if (roles.includes("controller")) await opening.unlessBroken(registerController(opening, parts));
-  opening.closeWith((closing) => stopServing(world, forClients, services, closing));
+  const lifecycle = followMetadata(startup, parts, await startup.unlessBroken(logs.loaded));
+  await startup.unlessBroken(waitForMetadata(startup, parts));
+  if (roles.includes("controller")) await startup.unlessBroken(registerController(startup, parts));
+  startup.closeWith((closing) => stopServing(world, forClients, services, closing));
   if (!roles.includes("broker")) return;
   const { groups, transactions, shareCoordinator } = services;
   for (const { topic } of [groups, transactions, shareCoordinator]) whenVisible((image) => topic.update(image));
-  opening.closeWith(() => lifecycle.stop());
-  opening.closeWith(() => replication.close());
-  await opening.unlessBroken(registerBroker(opening, { ...parts, lifecycle }));
-  opening.closeWith(({ waitMsMax }) => lifecycle.leave(waitMsMax));
+  startup.closeWith(() => lifecycle.stop());
+  startup.closeWith(() => replication.close());
+  await startup.unlessBroken(registerBroker(startup, { ...parts, lifecycle }));
+  startup.closeWith(({ waitMsMax }) => lifecycle.leave(waitMsMax));
   await partitions.setStrayLogsAside();
   await parts.remoteStorage?.begin();
   for (const listener of forClients) listener.open();

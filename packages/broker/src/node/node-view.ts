@@ -3,7 +3,7 @@ import { type BufferPool, FileSystemError } from "@samsa/env";
 import type { PartitionLog, SegmentDescription } from "@samsa/log";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { NodeServices } from "../handlers/node-services.ts";
-import type { StoredPart } from "../partitions/partition.ts";
+import type { RemoteLogSummary } from "../partitions/partition.ts";
 
 export interface PartitionView {
   readonly topic: string;
@@ -72,11 +72,11 @@ export async function inspectSegments(
 }
 
 /** What remote storage has of the topic's partitions on this node, by partition index. */
-export function inspectStored(
+export function inspectRemoteSegments(
   { partitions, replication }: NodeServices,
   topic: string,
-): ReadonlyMap<number, StoredPart> {
-  const byPartition = new Map<number, StoredPart>();
+): ReadonlyMap<number, RemoteLogSummary> {
+  const byPartition = new Map<number, RemoteLogSummary>();
   for (const partition of partitions.ofTopic(topic)) {
     const stored = partition.log.isTiered ? replication.remoteRecords?.storedPart(partition) : undefined;
     if (stored !== undefined) byPartition.set(partition.index, stored);
@@ -85,7 +85,7 @@ export function inspectStored(
 }
 
 /** The number of records that members of a share group are working on, in each partition that this node leads. */
-export function inspectAcquired(
+export function inspectAcquiredRecords(
   { partitions, shareGroups }: NodeServices,
   groupId: string,
   topic: string,

@@ -54,7 +54,7 @@ function valuesIn(records: Buffer): string[] {
   return values;
 }
 
-test("what is produced is fetched, on a node that starts and stops without holding a buffer", () =>
+test("produced records are fetched, and the stopped node leaks no buffer", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
@@ -64,7 +64,7 @@ test("what is produced is fetched, on a node that starts and stops without holdi
     assert.deepStrictEqual(await fetchValues(client, fetchFrom("orders", 2)), ["c"]);
   }));
 
-test("a fetch waits for records and is woken by them, long before its time is up", () =>
+test("a waiting fetch returns as soon as records arrive, before max.wait.ms", () =>
   withNode(async ({ connect, createTopic, simulation, node }) => {
     await createTopic("orders");
     const [consumer, producer] = [await connect(), await connect()];
@@ -76,7 +76,7 @@ test("a fetch waits for records and is woken by them, long before its time is up
     assert.strictEqual(node.inspect()?.parkedFetches, 0);
   }));
 
-test("a fetch that asks for more bytes than there are is answered with what there is when its time is up", () =>
+test("a fetch below min.bytes returns the available records after max.wait.ms", () =>
   withNode(async ({ connect, createTopic, simulation }) => {
     await createTopic("orders");
     const client = await connect();
@@ -87,7 +87,7 @@ test("a fetch that asks for more bytes than there are is answered with what ther
     assert.ok(simulation.nowMs - begunMs >= 700);
   }));
 
-test("a client that goes while its fetch waits leaves nothing behind", () =>
+test("a client that disconnects while its fetch waits leaks nothing", () =>
   withNode(async ({ connect, createTopic, node, simulation }) => {
     await createTopic("orders");
     const [leaver, other] = [await connect(), await connect()];
@@ -101,7 +101,7 @@ test("a client that goes while its fetch waits leaves nothing behind", () =>
     assert.ok(simulation.nowMs < 60_000);
   }));
 
-test("a stop answers the fetches that wait", () => {
+test("a stopping node responds to waiting fetches", () => {
   let waiting: Promise<string[]> | undefined;
   return withNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
@@ -111,7 +111,7 @@ test("a stop answers the fetches that wait", () => {
   }).then(async () => assert.deepStrictEqual(await waiting, []));
 });
 
-test("a fetch that waits is told when its topic is deleted", () =>
+test("a waiting fetch gets an error when its topic is deleted", () =>
   withNode(async ({ connect, createTopic, simulation }) => {
     await createTopic("orders");
     const [consumer, admin] = [await connect(), await connect()];
@@ -123,7 +123,7 @@ test("a fetch that waits is told when its topic is deleted", () =>
     assert.ok(simulation.nowMs - begunMs < 1000);
   }));
 
-test("a node that was stopped comes back with its topics and records, and goes on", () =>
+test("a restarted node has its topics and records, and accepts new ones", () =>
   withNode(async (test) => {
     await test.createTopic("orders", { partitions: 3 });
     await produce(await test.connect(), "orders", batchOf("before"));
@@ -137,7 +137,7 @@ test("a node that was stopped comes back with its topics and records, and goes o
     assert.deepStrictEqual(await fetchValues(client, fetchFrom("orders", 0)), ["before", "after"]);
   }));
 
-test("the segments of a topic's partitions can be looked at", () =>
+test("the segments of a topic's partitions can be inspected", () =>
   withNode(async ({ connect, createTopic, node }) => {
     await createTopic("orders", { partitions: 2, configs: { "segment.bytes": "1048576" } });
     const client = await connect();
@@ -151,7 +151,7 @@ test("the segments of a topic's partitions can be looked at", () =>
     assert.strictEqual((await node.inspectSegments("nothing")).size, 0);
   }));
 
-test("a changed topic configuration holds for the next append", () =>
+test("a changed topic configuration applies to the next append", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
@@ -165,7 +165,7 @@ test("a changed topic configuration holds for the next append", () =>
     assert.strictEqual((await produce(client, "orders", large))?.errorCode, errorCode.MESSAGE_TOO_LARGE);
   }));
 
-test("a bound on connections that is set while the node runs holds for the next connection", () =>
+test("a dynamically set connection limit applies to the next connection", () =>
   withNode(async ({ connect }) => {
     const client = await connect();
     const configs = [{ name: "max.connections.per.ip", configOperation: 0, value: "1" }];
@@ -178,79 +178,79 @@ test("a bound on connections that is set while the node runs holds for the next 
     assert.deepStrictEqual(await fetchValues(client, fetchFrom("nothing", 0)), []);
   }));
 
-test("producer ids differ, also across a restart and over the end of a block", () =>
+test("producer ids are unique across restarts and across blocks", () =>
   withNode(async (test) => {
     const ids = new Set<unknown>();
-    const ask = async (client: TestClient) => {
+    const send = async (client: TestClient) => {
       const request = { transactionalId: null, transactionTimeoutMs: 1000 };
       const response = await client.call(initProducerIdRequest, initProducerIdResponse, 4, request);
       assert.strictEqual(response.errorCode, 0);
       ids.add(response.producerId);
     };
     const client = await test.connect();
-    for (let count = 0; count < 1100; count++) await ask(client);
+    for (let count = 0; count < 1100; count++) await send(client);
     await test.restart();
-    await ask(await test.connect());
+    await send(await test.connect());
     assert.strictEqual(ids.size, 1101);
   }));
 
-test("a client that sends a thousand requests at once and reads late is answered all of them in order", () =>
+test("a client that pipelines 1,000 requests and reads late gets all responses in order", () =>
   withNode(async ({ connect, createTopic, node }) => {
     for (const name of ["a", "b", "c"]) await createTopic(name, { partitions: 50 });
     const client = await connect();
-    const asked = Array.from({ length: 900 }, () =>
+    const requested = Array.from({ length: 900 }, () =>
       client.call(metadataRequest, metadataResponse, 12, { topics: null, includeTopicAuthorizedOperations: true }),
     );
-    const answers = await Promise.all(asked);
-    assert.ok(answers.every(({ topics }) => topics.length === 3));
+    const responses = await Promise.all(requested);
+    assert.ok(responses.every(({ topics }) => topics.length === 3));
     assert.strictEqual(node.inspect()?.connections, 1);
   }));
 
-test("who asks for all topics is told of each change, and in its own version and with the operations it asked for", () =>
+test("cached Metadata for all topics reflects each change, the request's version and its authorized operations", () =>
   withNode(async ({ connect, createTopic }) => {
     const client = await connect();
-    const ask = (version = 12, includeTopicAuthorizedOperations = false) =>
+    const send = (version = 12, includeTopicAuthorizedOperations = false) =>
       client.call(metadataRequest, metadataResponse, version, { topics: null, includeTopicAuthorizedOperations });
     await createTopic("a", { partitions: 100 });
-    const first = await ask();
-    assert.deepStrictEqual(await ask(), first);
+    const first = await send();
+    assert.deepStrictEqual(await send(), first);
     assert.strictEqual(first.topics[0]?.partitions.length, 100);
-    const old = await ask(1);
+    const old = await send(1);
     assert.deepStrictEqual([old.topics[0]?.partitions.length, old.clusterId], [100, null]);
-    assert.notDeepStrictEqual(await ask(12, true), first);
+    assert.notDeepStrictEqual(await send(12, true), first);
     await createTopic("b");
     assert.deepStrictEqual(
-      (await ask()).topics.map(({ name }) => name),
+      (await send()).topics.map(({ name }) => name),
       ["a", "b"],
     );
   }));
 
-test("pipelined requests of one connection are answered in order, the appends in the order they were sent", () =>
+test("pipelined requests of one connection get responses in order, and append in order", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
-    const answers = Array.from({ length: 100 }, (_, index) => produce(client, "orders", batchOf(`v${index}`)));
-    const offsets = (await Promise.all(answers)).map((answer) => answer?.baseOffset);
+    const responses = Array.from({ length: 100 }, (_, index) => produce(client, "orders", batchOf(`v${index}`)));
+    const offsets = (await Promise.all(responses)).map((response) => response?.baseOffset);
     assert.deepStrictEqual(
       offsets,
       Array.from({ length: 100 }, (_, index) => index),
     );
   }));
 
-test("topics appear when a client asks about them, with what the broker's defaults say", () =>
+test("a Metadata request auto-creates topics with the broker's defaults", () =>
   withNode(async ({ connect }) => {
     const client = await connect();
-    const ask = () =>
+    const send = () =>
       client.call(metadataRequest, metadataResponse, 12, { topics: [{ name: "fresh" }], allowAutoTopicCreation: true });
-    assert.strictEqual((await ask()).topics[0]?.errorCode, 3);
+    assert.strictEqual((await send()).topics[0]?.errorCode, 3);
     await fetchValues(client, fetchFrom("fresh", 0));
-    let answer = await ask();
-    for (let tries = 0; tries < 20 && answer.topics[0]?.errorCode !== 0; tries++) answer = await ask();
-    assert.strictEqual(answer.topics[0]?.partitions.length, 1);
+    let response = await send();
+    for (let tries = 0; tries < 20 && response.topics[0]?.errorCode !== 0; tries++) response = await send();
+    assert.strictEqual(response.topics[0]?.partitions.length, 1);
     assert.strictEqual((await produce(client, "fresh", batchOf("x")))?.errorCode, 0);
   }));
 
-test("garbage, unknown APIs and unsupported versions close their connection with one line each; others go on", () =>
+test("garbage, an unknown API or an unsupported version closes only that connection, with one log line", () =>
   withNode(async ({ connect, createTopic, lines }) => {
     await createTopic("orders");
     const bystander = await connect();
@@ -289,7 +289,7 @@ test("garbage, unknown APIs and unsupported versions close their connection with
     assert.strictEqual((await produce(bystander, "orders", batchOf("x")))?.errorCode, 0);
   }));
 
-test("half a frame and then nothing costs nobody anything", () =>
+test("a client that stalls in the middle of a frame does not affect other clients", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
     const [half, other] = [await connect(), await connect()];
@@ -298,7 +298,7 @@ test("half a frame and then nothing costs nobody anything", () =>
     half.frames.close();
   }));
 
-test("produce with acks 0 gets no answer, and an error closes the connection", () =>
+test("Produce with acks=0 gets no response, and an error closes the connection", () =>
   withNode(async ({ connect, createTopic, lines }) => {
     await createTopic("orders");
     const client = await connect();
@@ -313,7 +313,7 @@ test("produce with acks 0 gets no answer, and an error closes the connection", (
     assert.match(lines.at(-1) ?? "", /acks 0 \(nowhere-0: UNKNOWN_TOPIC_OR_PARTITION\)/);
   }));
 
-test("ApiVersions shows exactly the handlers, each with all stable versions of Kafka 4.4", () =>
+test("ApiVersions lists exactly the handled APIs, each with all stable versions of Kafka 4.4", () =>
   withNode(async ({ connect }) => {
     for (const role of ["broker", "controller"] as const) {
       const client = await connect(role);
@@ -341,7 +341,7 @@ test("ApiVersions shows exactly the handlers, each with all stable versions of K
     }
   }));
 
-test("an ApiVersions request of an unknown version is answered in version 0 with its own row", () =>
+test("ApiVersions with an unknown version gets a version 0 response with its supported versions", () =>
   withNode(async ({ connect }) => {
     const client = await connect();
     const frame = await client.frames.request((id) => {

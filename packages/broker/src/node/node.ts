@@ -5,7 +5,7 @@
  * directories. From then on the node follows the metadata log, and as a controller votes and serves the others, while
  * its logs are still loading. When there is a leader and the metadata has arrived, controller and broker register, the
  * broker catches up and is unfenced, and clients are served. It stops in the reverse order: the broker gives up its
- * leaderships, waiting fetches are answered, connections close, the metadata log is closed, logs are flushed and
+ * leaderships, waiting fetches get their responses, connections close, the metadata log is closed, logs are flushed and
  * checkpointed.
  *
  * Every node has the same parts. A role only changes what is registered and which listeners there are: without the
@@ -24,16 +24,22 @@ import { AuditLog } from "../authorization/audit-log.ts";
 import { type Authorizer, allowEverything } from "../authorization/authorizer.ts";
 import { StandardAuthorizer } from "../authorization/standard-authorizer.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
-import { refuseImpossible } from "../configuration/node-config-check.ts";
+import { validateNodeConfig } from "../configuration/node-config-check.ts";
 import { NodeRefusedError } from "../configuration/node-refused-error.ts";
 import { drainMsMax, pooledBytesMax } from "../limits.ts";
-import type { ProcessFigures } from "../metrics/families/node-families.ts";
+import type { ProcessMetrics } from "../metrics/families/node-families.ts";
 import { NodeMetrics } from "../metrics/node-metrics.ts";
-import { reasonsAgainstReadiness } from "../metrics/readiness.ts";
-import type { StoredPart } from "../partitions/partition.ts";
+import { notReadyReasons } from "../metrics/readiness.ts";
+import type { RemoteLogSummary } from "../partitions/partition.ts";
 import type { TopicTables } from "../topics/topic-tables.ts";
 import { type NodeParts, openNode } from "./node-parts.ts";
-import { inspectAcquired, inspectNode, inspectSegments, inspectStored, type NodeView } from "./node-view.ts";
+import {
+  inspectAcquiredRecords,
+  inspectNode,
+  inspectRemoteSegments,
+  inspectSegments,
+  type NodeView,
+} from "./node-view.ts";
 
 export interface NodeListener {
   readonly name: string;
@@ -50,7 +56,7 @@ export interface Node {
   /** Resolves when the broker is unfenced and serves clients; on failure everything is closed again. */
   start(): Promise<void>;
   /**
-   * In Kafka's order: answers fetches, closes connections, flushes logs, writes checkpoints. A start in progress is
+   * In Kafka's order: responds to fetches, closes connections, flushes logs, writes checkpoints. A start in progress is
    * aborted and rejects. Idempotent.
    */
   stop(): Promise<void>;
@@ -61,7 +67,7 @@ export interface Node {
   /** The current state of the node; undefined unless it runs. */
   inspect(): NodeView | undefined;
   /** Metrics in Prometheus' text format, in chunks; undefined unless the node runs. */
-  metrics(process: ProcessFigures): AsyncIterable<string> | undefined;
+  metrics(process: ProcessMetrics): AsyncIterable<string> | undefined;
   /** The metrics that clients push (KIP-714), in the same format. */
   clientMetrics(): AsyncIterable<string> | undefined;
   /** Why clients cannot use the node now; empty if it is ready. */
@@ -69,7 +75,7 @@ export interface Node {
   /** The segments of the topic's partitions on this node, by partition index; empty unless the node runs. */
   inspectSegments(topic: string): Promise<ReadonlyMap<number, readonly SegmentDescription[]>>;
   /** What remote storage has of the topic's partitions on this node, by partition index; empty unless the node runs. */
-  inspectStored(topic: string): ReadonlyMap<number, StoredPart>;
+  inspectStored(topic: string): ReadonlyMap<number, RemoteLogSummary>;
   /**
    * The number of records that members of a share group are working on, in each of the topic's partitions that this
    * node leads, by partition index; empty unless the node runs.
@@ -78,8 +84,8 @@ export interface Node {
   /** The topics that are tables. Requires a running node. */
   readonly tables: Pick<TopicTables, "follow" | "written">;
   /**
-   * Returns the certificate of a listener, for a server beside the node; `renewed` gets each later one. Undefined if
-   * the listener does not use TLS, or if the node does not run.
+   * Returns the certificate of a listener, for a sidecar server; `renewed` gets each later one. Undefined if the
+   * listener does not use TLS, or if the node does not run.
    */
   shareCertificate(
     listener: string,
@@ -96,7 +102,7 @@ export interface NodeOptions {
 
 /** Rejects with `NodeRefusedError` if the configuration cannot be served or the metadata directory is not formatted. */
 export async function createNode(world: World, config: NodeConfig, options: NodeOptions = {}): Promise<Node> {
-  refuseImpossible(config);
+  validateNodeConfig(config);
   const directory = config.metadataLogDirectory;
   const properties = await readMetaProperties(world, directory);
   if (properties === undefined) {
@@ -183,7 +189,7 @@ class RunningNode implements Node {
     return inspectNode(parts.services, this.#identity.pool, connections);
   }
 
-  metrics(process: ProcessFigures): AsyncIterable<string> | undefined {
+  metrics(process: ProcessMetrics): AsyncIterable<string> | undefined {
     return this.#watch()?.write(process);
   }
 
@@ -200,7 +206,7 @@ class RunningNode implements Node {
   reasonsAgainstReadiness(): readonly string[] {
     if (this.#stopping !== undefined) return ["The node is shutting down."];
     const services = this.#parts?.services;
-    return services === undefined ? ["The node is starting."] : reasonsAgainstReadiness(services);
+    return services === undefined ? ["The node is starting."] : notReadyReasons(services);
   }
 
   async inspectSegments(topic: string): Promise<ReadonlyMap<number, readonly SegmentDescription[]>> {
@@ -208,14 +214,14 @@ class RunningNode implements Node {
     return services === undefined ? new Map() : inspectSegments(services, topic);
   }
 
-  inspectStored(topic: string): ReadonlyMap<number, StoredPart> {
+  inspectStored(topic: string): ReadonlyMap<number, RemoteLogSummary> {
     const services = this.#parts?.services;
-    return services === undefined ? new Map() : inspectStored(services, topic);
+    return services === undefined ? new Map() : inspectRemoteSegments(services, topic);
   }
 
   inspectAcquired(groupId: string, topic: string): ReadonlyMap<number, number> {
     const services = this.#parts?.services;
-    return services === undefined ? new Map() : inspectAcquired(services, groupId, topic);
+    return services === undefined ? new Map() : inspectAcquiredRecords(services, groupId, topic);
   }
 
   get tables(): Pick<TopicTables, "follow" | "written"> {

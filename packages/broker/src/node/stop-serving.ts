@@ -1,14 +1,14 @@
-/** The clients' side of a stop: no new requests, waiting ones are answered, connections close. */
+/** The clients' side of a stop: no new requests, waiting ones get their responses, connections close. */
 import type { World } from "@samsa/env";
 import type { RequestListener } from "../connections/request-listener.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import type { Closing } from "./opening/opening.ts";
+import type { Closeable } from "./opening/node-startup.ts";
 
 export async function stopServing(
   world: World,
   listeners: readonly RequestListener[],
   { parkedFetches, groups, transactions, shareCoordinator }: NodeServices,
-  closing: Closing,
+  closing: Closeable,
 ): Promise<void> {
   const drained = drainListeners(world, listeners, closing);
   parkedFetches.stop();
@@ -21,7 +21,7 @@ export async function stopServing(
 export async function drainListeners(
   { clock }: World,
   listeners: readonly RequestListener[],
-  { waitMsMax }: Closing,
+  { waitMsMax }: Closeable,
 ): Promise<void> {
   const drained = Promise.all(listeners.map((listener) => listener.drain()));
   await new Promise<void>((resolve) => {

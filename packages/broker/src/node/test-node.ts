@@ -164,9 +164,9 @@ export class TestClient {
     version: number,
     message: Encodable<Q>,
   ): Promise<R> {
-    const answer = await this.frames.call({ request, response }, version, message);
+    const result = await this.frames.call({ request, response }, version, message);
     // The decoded responses refer to this pool's buffers, which are therefore never released.
-    return answer.message;
+    return result.message;
   }
 }
 

@@ -4,36 +4,36 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { BrokerBatches } from "./broker-batches.ts";
 
-test("what is added in a turn, or while the last request is under way, goes in one request; brokers do not wait for each other", async () => {
+test("items for one broker are batched while a request is in flight, and brokers do not wait for each other", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("broker");
   const sent: string[] = [];
-  const answers: (() => void)[] = [];
+  const responses: (() => void)[] = [];
   const batches = new BrokerBatches<string>({
     clock,
     itemsMax: 3,
     send(brokerId, items) {
       sent.push(`${brokerId}: ${items.join(" ")}`);
-      return new Promise((resolve) => answers.push(resolve));
+      return new Promise((resolve) => responses.push(resolve));
     },
   });
-  const told = async () => {
+  const reported = async () => {
     await simulation.run({ forMs: 1, eventsMax: 1000 });
     return sent.splice(0);
   };
-  const answer = () => answers.shift()?.();
+  const respond = () => responses.shift()?.();
   for (const item of ["a", "b"]) batches.add(1, item);
   batches.add(2, "c");
-  assert.deepEqual(await told(), ["1: a b", "2: c"]);
+  assert.deepEqual(await reported(), ["1: a b", "2: c"]);
   for (const item of ["d", "e", "f", "g"]) batches.add(1, item);
-  assert.deepEqual(await told(), []);
-  answer();
-  assert.deepEqual(await told(), ["1: d e f"]);
-  answer();
-  answer();
-  assert.deepEqual(await told(), ["1: g"]);
-  answer();
-  await told();
+  assert.deepEqual(await reported(), []);
+  respond();
+  assert.deepEqual(await reported(), ["1: d e f"]);
+  respond();
+  respond();
+  assert.deepEqual(await reported(), ["1: g"]);
+  respond();
+  await reported();
   batches.add(1, "h");
-  assert.deepEqual(await told(), ["1: h"]);
+  assert.deepEqual(await reported(), ["1: h"]);
 });

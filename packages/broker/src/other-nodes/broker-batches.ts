@@ -9,7 +9,7 @@ export interface BrokerBatchesOptions<Item> {
   readonly clock: Clock;
   /** The number of items in one request. */
   readonly itemsMax: number;
-  /** Resolves when the broker has answered, or never will. Never rejects. */
+  /** Resolves when the broker has responded, or never will. Never rejects. */
   readonly send: (brokerId: number, items: readonly Item[]) => Promise<void>;
 }
 

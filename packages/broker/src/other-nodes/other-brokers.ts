@@ -9,7 +9,7 @@ import type { World } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { Encodable, Int64 } from "@samsa/protocol";
 import type { NodeConfig } from "../configuration/node-config.ts";
-import { betweenNodes, type NodeWay } from "./between-nodes.ts";
+import { type ConnectionSecurity, interNodeConnectionOptions } from "./connection-options.ts";
 
 const connectTimeoutMs = 10_000;
 
@@ -24,7 +24,7 @@ export interface OtherBrokersOptions {
   /** The purpose of the connections, for the client id in the other broker's log. */
   readonly subject: string;
   readonly image: () => MetadataImage;
-  readonly way: NodeWay;
+  readonly security: ConnectionSecurity;
 }
 
 export class OtherBrokers {
@@ -36,12 +36,12 @@ export class OtherBrokers {
   constructor(
     world: World,
     { nodeId, interBrokerListenerName, requestTimeoutMs }: NodeConfig,
-    { subject, image, way }: OtherBrokersOptions,
+    { subject, image, security }: OtherBrokersOptions,
   ) {
     this.#listenerName = interBrokerListenerName;
     this.#image = image;
     const timeouts = { connectTimeoutMs, requestTimeoutMs };
-    const settings = betweenNodes(`broker-${nodeId}-${subject}`, timeouts, way);
+    const settings = interNodeConnectionOptions(`broker-${nodeId}-${subject}`, timeouts, security);
     this.#connections = new Connections(world, settings);
   }
 
@@ -54,13 +54,13 @@ export class OtherBrokers {
   ): Promise<Response> {
     const broker = this.#image().cluster.broker(brokerId);
     const address = broker?.endPoints.find(({ name }) => name === this.#listenerName);
-    if (broker === undefined || broker.fenced || address === undefined) throw goneError(brokerId);
+    if (broker === undefined || broker.fenced || address === undefined) throw offlineError(brokerId);
     const gone = Promise.withResolvers<never>();
     const waiting = { brokerId, brokerEpoch: broker.epoch, giveUp: gone.reject };
     this.#waiting.add(waiting);
-    const answer = this.#connections.to(address, purpose).then((connection) => connection.call(api, () => message));
+    const response = this.#connections.to(address, purpose).then((connection) => connection.call(api, () => message));
     try {
-      return await Promise.race([gone.promise, answer]);
+      return await Promise.race([gone.promise, response]);
     } finally {
       this.#waiting.delete(waiting);
     }
@@ -70,7 +70,7 @@ export class OtherBrokers {
     const { cluster } = this.#image();
     for (const { brokerId, brokerEpoch, giveUp } of this.#waiting) {
       const broker = cluster.broker(brokerId);
-      if (broker === undefined || broker.fenced || broker.epoch !== brokerEpoch) giveUp(goneError(brokerId));
+      if (broker === undefined || broker.fenced || broker.epoch !== brokerEpoch) giveUp(offlineError(brokerId));
     }
   }
 
@@ -80,6 +80,6 @@ export class OtherBrokers {
   }
 }
 
-function goneError(brokerId: number): KafkaError {
+function offlineError(brokerId: number): KafkaError {
   return new KafkaError("CONNECTION_FAILED", `Broker ${brokerId} is offline`);
 }

@@ -8,13 +8,13 @@
 import { errorCode } from "@samsa/protocol";
 
 /** `error`: 0, or why the offset can no longer be reached here. */
-export type OffsetDone = (error: number) => void;
+export type OffsetWaitCallback = (error: number) => void;
 
 export interface OffsetWait {
   /** The offset that the caller waits for. */
   readonly offset: number;
   /** Undefined once the caller was notified or forgotten. */
-  done: OffsetDone | undefined;
+  done: OffsetWaitCallback | undefined;
 }
 
 export class OffsetWaits {
@@ -24,10 +24,10 @@ export class OffsetWaits {
     return this.#waits.length;
   }
 
-  add(offset: number, done: OffsetDone): OffsetWait {
+  add(offset: number, done: OffsetWaitCallback): OffsetWait {
     const wait: OffsetWait = { offset, done };
     let at = this.#waits.length;
-    // Searches from the end, because appends are answered in order and nearly all waits go there.
+    // Searches from the end, because appends complete in order and nearly all waits go there.
     while (at > 0 && (this.#waits[at - 1] as OffsetWait).offset > offset) at--;
     if (at === this.#waits.length) this.#waits.push(wait);
     else this.#waits.splice(at, 0, wait);

@@ -13,7 +13,7 @@ import { type BrokerRegistration, directoryOf, type PartitionImage } from "@sams
 import { errorCode, type Int64 } from "@samsa/protocol";
 
 /** What a leader needs to know of its node. */
-export interface LeaderSurroundings {
+export interface LeaderContext {
   readonly nodeId: number;
   /** -1 if the broker is not registered yet. */
   readonly brokerEpoch: number;
@@ -45,7 +45,7 @@ export interface InSyncSetChange {
 }
 
 /** The controller's response to a change. */
-export interface InSyncSetAnswer {
+export interface InSyncSetResponse {
   readonly errorCode: number;
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
@@ -53,7 +53,7 @@ export interface InSyncSetAnswer {
 }
 
 /** The fetch session of a follower. */
-export interface FollowerVisits {
+export interface FollowerSessionUse {
   readonly lastUsedMs: number;
 }
 
@@ -64,13 +64,13 @@ class Follower {
   readonly id: number;
   endOffset = unknownOffset;
   startOffset = unknownOffset;
-  /** When the follower was last known to have all of the leader's records, not counting `rest`. */
+  /** When the follower was last known to have all of the leader's records, not counting `idleSession`. */
   #knownCaughtUpMs: number;
   /**
    * Set while the follower has everything and will be notified of new records: until then each fetch of the session
    * counts, although it does not name the partition.
    */
-  #rest: FollowerVisits | undefined;
+  #idleSession: FollowerSessionUse | undefined;
   #lastFetchMs = never;
   /** The leader's log end offset at that time. */
   #endAtLastFetch = unknownOffset;
@@ -84,22 +84,24 @@ class Follower {
   }
 
   get caughtUpMs(): number {
-    return this.#rest === undefined ? this.#knownCaughtUpMs : Math.max(this.#knownCaughtUpMs, this.#rest.lastUsedMs);
+    return this.#idleSession === undefined
+      ? this.#knownCaughtUpMs
+      : Math.max(this.#knownCaughtUpMs, this.#idleSession.lastUsedMs);
   }
 
-  get lastVisitMs(): number {
-    return Math.max(this.#lastFetchMs, this.#rest?.lastUsedMs ?? never);
+  get lastSeenMs(): number {
+    return Math.max(this.#lastFetchMs, this.#idleSession?.lastUsedMs ?? never);
   }
 
-  rests(visits: FollowerVisits): void {
-    this.#rest = visits;
+  becomeIdle(session: FollowerSessionUse): void {
+    this.#idleSession = session;
   }
 
-  stirs(visits: FollowerVisits): void {
-    if (this.#rest !== visits) return;
-    this.#lastFetchMs = Math.max(this.#lastFetchMs, visits.lastUsedMs);
+  becomeActive(session: FollowerSessionUse): void {
+    if (this.#idleSession !== session) return;
+    this.#lastFetchMs = Math.max(this.#lastFetchMs, session.lastUsedMs);
     this.#knownCaughtUpMs = this.caughtUpMs;
-    this.#rest = undefined;
+    this.#idleSession = undefined;
   }
 
   fetched({ endOffset, startOffset, leaderEndOffset, brokerEpoch }: FollowerFetch, nowMs: number): void {
@@ -116,19 +118,19 @@ class Follower {
 }
 
 export class PartitionLeadership {
-  readonly #surroundings: LeaderSurroundings;
+  readonly #context: LeaderContext;
   #followers: Follower[] = [];
   #leaderEpoch = -1;
   #partitionEpoch = -1;
   #image: PartitionImage | undefined;
   /** The committed in-sync set. */
   #inSync: readonly number[] = [];
-  #asked: InSyncSetChange | undefined;
+  #pendingChange: InSyncSetChange | undefined;
   /** The leader's log end offset when its epoch began. */
   epochStartOffset = 0;
 
-  constructor(surroundings: LeaderSurroundings) {
-    this.#surroundings = surroundings;
+  constructor(context: LeaderContext) {
+    this.#context = context;
   }
 
   get inSyncCount(): number {
@@ -137,7 +139,7 @@ export class PartitionLeadership {
 
   /** The size of the in-sync set, including a replica that is about to join it. */
   get inSyncCountMax(): number {
-    return this.#asked?.kind === "more" ? this.#asked.inSync.length : this.#inSync.length;
+    return this.#pendingChange?.kind === "more" ? this.#pendingChange.inSync.length : this.#inSync.length;
   }
 
   isInSync(replicaId: number): boolean {
@@ -147,9 +149,9 @@ export class PartitionLeadership {
   /** Applies the metadata, unless it is older than the controller's last response. */
   update(image: PartitionImage, logEndOffset: number): void {
     if (image.partitionEpoch < this.#partitionEpoch) return;
-    // Metadata with the same partition epoch does not answer the pending request.
-    if (image.partitionEpoch > this.#partitionEpoch) this.#asked = undefined;
-    const { nodeId } = this.#surroundings;
+    // Metadata with the same partition epoch does not complete the pending request.
+    if (image.partitionEpoch > this.#partitionEpoch) this.#pendingChange = undefined;
+    const { nodeId } = this.#context;
     const others = image.replicas.filter((id) => id !== nodeId);
     this.#followers = others.map((id) => this.#follower(id) ?? new Follower(id, never));
     this.#image = image;
@@ -164,7 +166,7 @@ export class PartitionLeadership {
    * log.
    */
   #beginEpoch(leaderEpoch: number, logEndOffset: number): void {
-    const nowMs = this.#surroundings.nowMs();
+    const nowMs = this.#context.nowMs();
     this.#leaderEpoch = leaderEpoch;
     this.epochStartOffset = logEndOffset;
     this.#followers = this.#followers.map(({ id }) => new Follower(id, this.isInSync(id) ? nowMs : never));
@@ -174,23 +176,23 @@ export class PartitionLeadership {
   fetched(fetch: FollowerFetch): number {
     const follower = this.#follower(fetch.replicaId);
     if (follower === undefined) return errorCode.UNKNOWN_LEADER_EPOCH;
-    const broker = this.#surroundings.broker(fetch.replicaId);
+    const broker = this.#context.broker(fetch.replicaId);
     const isStale = broker !== undefined && !broker.fenced && broker.epoch > fetch.brokerEpoch;
     if (isStale && fetch.brokerEpoch !== -1) return errorCode.NOT_LEADER_OR_FOLLOWER;
-    follower.fetched(fetch, this.#surroundings.nowMs());
+    follower.fetched(fetch, this.#context.nowMs());
     return errorCode.NONE;
   }
 
   /**
    * The follower has everything: until it is notified of new records, each fetch of its session counts as caught up.
    */
-  rests(replicaId: number, visits: FollowerVisits): void {
-    this.#follower(replicaId)?.rests(visits);
+  becomeIdle(replicaId: number, session: FollowerSessionUse): void {
+    this.#follower(replicaId)?.becomeIdle(session);
   }
 
   /** The follower was notified of new records, or its session no longer includes the partition. */
-  stirs(replicaId: number, visits: FollowerVisits): void {
-    this.#follower(replicaId)?.stirs(visits);
+  becomeActive(replicaId: number, session: FollowerSessionUse): void {
+    this.#follower(replicaId)?.becomeActive(session);
   }
 
   /** -1 if unknown. */
@@ -200,7 +202,7 @@ export class PartitionLeadership {
 
   /** The in-sync replicas that have the record at `offset` or wait for it, and how long each has been behind. */
   readersOf(offset: Int64): { readonly id: number; readonly endOffset: number; readonly behindMs: number }[] {
-    const nowMs = this.#surroundings.nowMs();
+    const nowMs = this.#context.nowMs();
     return this.#followers
       .filter(({ id, endOffset, startOffset }) => this.isInSync(id) && endOffset >= offset && startOffset <= offset)
       .map(({ id, endOffset, caughtUpMs }) => ({ id, endOffset, behindMs: nowMs - caughtUpMs }));
@@ -224,63 +226,63 @@ export class PartitionLeadership {
   lowWatermark(logStartOffset: number): number {
     let lowest = logStartOffset;
     for (const { id, startOffset } of this.#followers) {
-      const isAlive = this.#surroundings.broker(id)?.fenced === false;
+      const isAlive = this.#context.broker(id)?.fenced === false;
       if (isAlive && startOffset < lowest) lowest = startOffset;
     }
     return lowest;
   }
 
   /** Requests to add a follower that has caught up and still fetches, if no other change is pending. */
-  more(highWatermark: number): InSyncSetChange | undefined {
-    if (this.#asked !== undefined || this.#inSync.length > this.#followers.length) return undefined;
+  expandInSyncSet(highWatermark: number): InSyncSetChange | undefined {
+    if (this.#pendingChange !== undefined || this.#inSync.length > this.#followers.length) return undefined;
     const enough = Math.max(highWatermark, this.epochStartOffset);
-    const surroundings = this.#surroundings;
-    const sinceMs = surroundings.nowMs() - surroundings.lagTimeMaxMs;
-    const isThere = (each: Follower) => each.endOffset >= enough && each.lastVisitMs >= sinceMs;
+    const context = this.#context;
+    const sinceMs = context.nowMs() - context.lagTimeMaxMs;
+    const isThere = (each: Follower) => each.endOffset >= enough && each.lastSeenMs >= sinceMs;
     const isDue = (each: Follower) => isThere(each) && !this.isInSync(each.id) && this.#isEligible(each);
     const follower = this.#followers.find(isDue);
     if (follower === undefined) return undefined;
     // If the controller refuses this one, the others have their turn first.
     this.#followers = [...this.#followers.filter((each) => each !== follower), follower];
-    return this.#ask("more", [...this.#inSync, follower.id]);
+    return this.#request("more", [...this.#inSync, follower.id]);
   }
 
   /** Requests to remove the replicas that have been behind for too long. */
-  fewer(logEndOffset: number): InSyncSetChange | undefined {
-    if (this.#asked !== undefined) return undefined;
-    const { nodeId } = this.#surroundings;
+  shrinkInSyncSet(logEndOffset: number): InSyncSetChange | undefined {
+    if (this.#pendingChange !== undefined) return undefined;
+    const { nodeId } = this.#context;
     const kept = this.#inSync.filter((id) => {
       const follower = this.#follower(id);
       return id === nodeId || (follower !== undefined && this.#isCaughtUp(follower, logEndOffset));
     });
-    return kept.length === this.#inSync.length ? undefined : this.#ask("fewer", kept);
+    return kept.length === this.#inSync.length ? undefined : this.#request("fewer", kept);
   }
 
   /**
    * Returns true if the same change must be requested again. A response to a change that is no longer pending is
    * ignored.
    */
-  answered(change: InSyncSetChange, answer: InSyncSetAnswer): boolean {
-    if (change !== this.#asked) return false;
-    if (answer.errorCode === errorCode.NONE) {
-      const isCurrent = answer.leaderEpoch === this.#leaderEpoch && answer.partitionEpoch >= this.#partitionEpoch;
+  onResponse(change: InSyncSetChange, response: InSyncSetResponse): boolean {
+    if (change !== this.#pendingChange) return false;
+    if (response.errorCode === errorCode.NONE) {
+      const isCurrent = response.leaderEpoch === this.#leaderEpoch && response.partitionEpoch >= this.#partitionEpoch;
       if (!isCurrent) return false;
-      this.#asked = undefined;
-      this.#inSync = answer.isr;
-      this.#partitionEpoch = answer.partitionEpoch;
+      this.#pendingChange = undefined;
+      this.#inSync = response.isr;
+      this.#partitionEpoch = response.partitionEpoch;
       return false;
     }
     // The controller has refused the change and changed nothing.
-    if (notDone.has(answer.errorCode)) this.#asked = undefined;
-    return !notDone.has(answer.errorCode) && !metadataTells.has(answer.errorCode);
+    if (notDone.has(response.errorCode)) this.#pendingChange = undefined;
+    return !notDone.has(response.errorCode) && !awaitsMetadata.has(response.errorCode);
   }
 
-  #ask(kind: InSyncSetChange["kind"], ids: readonly number[]): InSyncSetChange {
+  #request(kind: InSyncSetChange["kind"], ids: readonly number[]): InSyncSetChange {
     const leaderEpoch = this.#leaderEpoch;
     const partitionEpoch = this.#partitionEpoch;
     const inSync = ids.map((brokerId) => ({ brokerId, brokerEpoch: this.#brokerEpochOf(brokerId) }));
-    this.#asked = { kind, leaderEpoch, partitionEpoch, inSync };
-    return this.#asked;
+    this.#pendingChange = { kind, leaderEpoch, partitionEpoch, inSync };
+    return this.#pendingChange;
   }
 
   /**
@@ -288,7 +290,7 @@ export class PartitionLeadership {
    * changed the partition, and would refuse the request.
    */
   #brokerEpochOf(brokerId: number): Int64 {
-    const { nodeId, brokerEpoch } = this.#surroundings;
+    const { nodeId, brokerEpoch } = this.#context;
     return brokerId === nodeId ? brokerEpoch : (this.#follower(brokerId)?.brokerEpoch ?? -1);
   }
 
@@ -302,14 +304,17 @@ export class PartitionLeadership {
    */
   #isWaitedFor(follower: Follower, logEndOffset: number): boolean {
     if (this.isInSync(follower.id)) return true;
-    if (this.#asked?.kind === "more" && this.#asked.inSync.some(({ brokerId }) => brokerId === follower.id))
+    if (
+      this.#pendingChange?.kind === "more" &&
+      this.#pendingChange.inSync.some(({ brokerId }) => brokerId === follower.id)
+    )
       return true;
     return this.#isCaughtUp(follower, logEndOffset) && this.#isEligible(follower);
   }
 
   #isCaughtUp({ endOffset, caughtUpMs }: Follower, logEndOffset: number): boolean {
-    const surroundings = this.#surroundings;
-    return endOffset === logEndOffset || surroundings.nowMs() - caughtUpMs <= surroundings.lagTimeMaxMs;
+    const context = this.#context;
+    return endOffset === logEndOffset || context.nowMs() - caughtUpMs <= context.lagTimeMaxMs;
   }
 
   /**
@@ -317,7 +322,7 @@ export class PartitionLeadership {
    * up.
    */
   #isEligible({ id, brokerEpoch }: Follower): boolean {
-    const broker = this.#surroundings.broker(id);
+    const broker = this.#context.broker(id);
     if (broker === undefined || broker.fenced || broker.inControlledShutdown) return false;
     const directory = this.#image === undefined ? undefined : directoryOf(this.#image, id);
     if (directory !== undefined && !isOnlineDirectory(broker, directory)) return false;
@@ -328,7 +333,7 @@ export class PartitionLeadership {
 /** The controller has the same partition epoch as the leader, but did not make the change. */
 const notDone: ReadonlySet<number> = new Set([errorCode.OPERATION_NOT_ATTEMPTED, errorCode.INELIGIBLE_REPLICA]);
 /** The controller has newer metadata, which will arrive here too. */
-const metadataTells: ReadonlySet<number> = new Set([
+const awaitsMetadata: ReadonlySet<number> = new Set([
   errorCode.UNKNOWN_TOPIC_OR_PARTITION,
   errorCode.UNKNOWN_TOPIC_ID,
   errorCode.FENCED_LEADER_EPOCH,

@@ -8,7 +8,7 @@ import type { PartitionImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, compression } from "@samsa/protocol/records";
 import { batchOf } from "../node/test-node.ts";
-import { TestSurroundings } from "../replication/test-surroundings.ts";
+import { TestPartitionContext } from "../replication/test-partition-context.ts";
 import { Partition } from "./partition.ts";
 import { openTestLogStore } from "./test-log-store.ts";
 
@@ -29,10 +29,10 @@ const image: PartitionImage = {
 };
 
 for (const leader of [nodeId, 2, -1]) {
-  test(`what is being inflated is refused when the leader epoch ends, and ${leader} leads`, async () => {
+  test(`an append that is being decompressed is rejected when the leader epoch ends and ${leader} leads`, async () => {
     const { store, settle, world } = await openTestLogStore(nodeId);
     const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
-    const partition = new Partition({ log, surroundings: new TestSurroundings(nodeId, world.clock), image });
+    const partition = new Partition({ log, context: new TestPartitionContext(nodeId, world.clock), image });
     const append = (records: Buffer): Promise<AppendResult> =>
       new Promise((resolve) => partition.append({ records, owner: undefined, origin: "client" }, resolve));
     const record = { timestamp: 1000, key: null, value: Buffer.alloc(1 << 20) };
@@ -54,17 +54,17 @@ for (const leader of [nodeId, 2, -1]) {
   });
 }
 
-test("who waits for a commit is told once and never at once: when it is there, or when the leadership ends", async () => {
+test("a commit waiter is notified once and asynchronously, at the commit or when the leadership ends", async () => {
   const { store, settle, world } = await openTestLogStore(nodeId);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
   const partition = new Partition({
     log,
-    surroundings: new TestSurroundings(nodeId, world.clock),
+    context: new TestPartitionContext(nodeId, world.clock),
     image: { ...image, isr: [1, 2] },
   });
-  const told: [string, number][] = [];
+  const reported: [string, number][] = [];
   const wait = (name: string, endOffset: number) =>
-    partition.whenCommitted(endOffset, (error) => void told.push([name, error]));
+    partition.whenCommitted(endOffset, (error) => void reported.push([name, error]));
   const append = (): Promise<AppendResult> =>
     new Promise((resolve) =>
       partition.append({ records: batchOf("value"), owner: undefined, origin: "client" }, resolve),
@@ -73,72 +73,72 @@ test("who waits for a commit is told once and never at once: when it is there, o
   wait("second", 2);
   wait("first", 1);
   partition.forgetWait(wait("forgotten", 1));
-  assert.deepStrictEqual(told, []);
+  assert.deepStrictEqual(reported, []);
   partition.update({ ...image, isr: [1] });
-  assert.deepStrictEqual(told, [["first", errorCode.NONE]]);
+  assert.deepStrictEqual(reported, [["first", errorCode.NONE]]);
   wait("late", 1);
-  assert.strictEqual(told.length, 1);
+  assert.strictEqual(reported.length, 1);
   await settle(append());
-  assert.deepStrictEqual(told.slice(1).sort(), [
+  assert.deepStrictEqual(reported.slice(1).sort(), [
     ["late", errorCode.NONE],
     ["second", errorCode.NONE],
   ]);
   wait("never", 3);
   partition.update({ ...image, leader: 2, leaderEpoch: 4 });
-  assert.deepStrictEqual(told.slice(3), [["never", errorCode.NOT_LEADER_OR_FOLLOWER]]);
+  assert.deepStrictEqual(reported.slice(3), [["never", errorCode.NOT_LEADER_OR_FOLLOWER]]);
   await settle(store.close());
 });
 
-test("what is being written when the leadership ends does not count as committed", async () => {
+test("a write in progress when the leadership ends is not reported as committed", async () => {
   const { store, settle, world } = await openTestLogStore(nodeId);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
-  const surroundings = new TestSurroundings(nodeId, world.clock);
-  const partition = new Partition({ log, surroundings, image: { ...image, isr: [1, 2] } });
+  const context = new TestPartitionContext(nodeId, world.clock);
+  const partition = new Partition({ log, context, image: { ...image, isr: [1, 2] } });
   const appended = new Promise<AppendResult>((resolve) =>
     partition.append({ records: batchOf("value"), owner: undefined, origin: "client" }, resolve),
   );
   partition.update({ ...image, isr: [1, 2], leader: 2, leaderEpoch: 4 });
   const { error, lastOffset } = await settle(appended);
   assert.deepStrictEqual([error, lastOffset, log.highWatermark], [errorCode.NONE, 0, 0]);
-  const told = new Promise((resolve) => partition.whenCommitted(lastOffset + 1, resolve));
-  assert.strictEqual(await settle(told), errorCode.NOT_LEADER_OR_FOLLOWER);
+  const reported = new Promise((resolve) => partition.whenCommitted(lastOffset + 1, resolve));
+  assert.strictEqual(await settle(reported), errorCode.NOT_LEADER_OR_FOLLOWER);
   await settle(store.close());
 });
 
-test("what is being written when the replica leaves this node does not count as committed", async () => {
+test("a write in progress when the replica is removed from this node is not reported as committed", async () => {
   const { store, settle, world } = await openTestLogStore(nodeId);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
-  const surroundings = new TestSurroundings(nodeId, world.clock);
-  const partition = new Partition({ log, surroundings, image: { ...image, isr: [1, 2] } });
+  const context = new TestPartitionContext(nodeId, world.clock);
+  const partition = new Partition({ log, context, image: { ...image, isr: [1, 2] } });
   const appended = new Promise<AppendResult>((resolve) =>
     partition.append({ records: batchOf("value"), owner: undefined, origin: "client" }, resolve),
   );
   partition.remove(errorCode.NOT_LEADER_OR_FOLLOWER);
   const { error, lastOffset } = await settle(appended);
   assert.deepStrictEqual([error, lastOffset, log.highWatermark], [errorCode.NONE, 0, 0]);
-  const told = new Promise((resolve) => partition.whenCommitted(lastOffset + 1, resolve));
-  assert.strictEqual(await settle(told), errorCode.NOT_LEADER_OR_FOLLOWER);
+  const reported = new Promise((resolve) => partition.whenCommitted(lastOffset + 1, resolve));
+  assert.strictEqual(await settle(reported), errorCode.NOT_LEADER_OR_FOLLOWER);
   await settle(store.close());
 });
 
-test("a replica that was too slow is not taken in again for having what was committed with it", async () => {
+test("a replica that left the ISR for lag does not rejoin just because it is at the high watermark", async () => {
   const { store, settle, world } = await openTestLogStore(nodeId);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
-  const surroundings = new TestSurroundings(nodeId, world.clock);
-  const partition = new Partition({ log, surroundings, image: { ...image, isr: [1, 2] } });
+  const context = new TestPartitionContext(nodeId, world.clock);
+  const partition = new Partition({ log, context, image: { ...image, isr: [1, 2] } });
   await settle(
     new Promise<AppendResult>((resolve) =>
       partition.append({ records: batchOf("value"), owner: undefined, origin: "client" }, resolve),
     ),
   );
   const wait = (forMs: number) => settle(sleep(world.clock, forMs));
-  await wait(surroundings.lagTimeMaxMs + 1);
+  await wait(context.lagTimeMaxMs + 1);
   partition.followerFetched({ replicaId: 2, brokerEpoch: 102, endOffset: 0, startOffset: 0, leaderEndOffset: 1 });
   partition.checkInSyncSet();
-  const [change, ...others] = surroundings.asked;
+  const [change, ...others] = context.requested;
   assert(change !== undefined && others.length === 0);
   assert.strictEqual(change.kind, "fewer");
-  partition.inSyncSetAnswered(change, { errorCode: errorCode.NONE, leaderEpoch: 3, partitionEpoch: 1, isr: [1] });
-  assert.deepStrictEqual([surroundings.asked.length, log.highWatermark], [1, 1]);
+  partition.onInSyncSetResponse(change, { errorCode: errorCode.NONE, leaderEpoch: 3, partitionEpoch: 1, isr: [1] });
+  assert.deepStrictEqual([context.requested.length, log.highWatermark], [1, 1]);
   await settle(store.close());
 });

@@ -22,16 +22,16 @@ import { emptyRead } from "@samsa/log";
 import type { PartitionImage } from "@samsa/metadata/image";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { TopicCounters, TrafficCounters } from "../metrics/topic-counters.ts";
-import { type OffsetDone, type OffsetWait, OffsetWaits } from "./offset-waits.ts";
+import { type OffsetWait, type OffsetWaitCallback, OffsetWaits } from "./offset-waits.ts";
 import {
   type FollowerFetch,
-  type FollowerVisits,
-  type InSyncSetAnswer,
+  type FollowerSessionUse,
   type InSyncSetChange,
-  type LeaderSurroundings,
+  type InSyncSetResponse,
+  type LeaderContext,
   PartitionLeadership,
 } from "./partition-leadership.ts";
-import { type Place, WaiterList } from "./waiter-list.ts";
+import { type WaiterEntry, WaiterList } from "./waiter-list.ts";
 
 /**
  * Notified when a partition has more to read, and when it changes otherwise: another leader, another log start offset,
@@ -60,34 +60,34 @@ export interface RemoteRecords {
   /** Never rejects; errors are returned as error codes. */
   offsetForTimestamp(partition: Partition, timestamp: Int64 | SpecialTimestamp): Promise<OffsetForTimestampResult>;
   /** Describes what is in remote storage; undefined if that is not known here. */
-  storedPart(partition: Partition): StoredPart | undefined;
+  storedPart(partition: Partition): RemoteLogSummary | undefined;
   /**
    * Whether the partition's log is empty and may have to continue behind its copies. This node was elected, and leads when
    * `partition.lead` is called.
    */
   holdsBack(partition: Partition): boolean;
   /**
-   * Returns how a log continues behind the remote segment with this record. Rejects if it is not known yet, or cannot be
+   * Returns how a log continues after the remote segment with this record. Rejects if it is not known yet, or cannot be
    * read now.
    */
-  beginningBehind(partition: Partition, record: RecordPlace): Promise<Omit<RemoteStartState, "logStartOffset">>;
+  beginningBehind(partition: Partition, record: RecordPosition): Promise<Omit<RemoteStartState, "logStartOffset">>;
 }
 
 /** The copied segments of a partition. */
-export interface StoredPart {
+export interface RemoteLogSummary {
   readonly sizeInBytes: number;
   /** The newest timestamp; -1 if there is none. */
   readonly maxTimestamp: Int64;
 }
 
-export interface RecordPlace {
+export interface RecordPosition {
   readonly offset: number;
   /** The leader epoch of the record. */
   readonly epoch: number;
 }
 
 /** What partitions need from the node; all of them share one object. */
-export interface PartitionSurroundings extends LeaderSurroundings {
+export interface PartitionContext extends LeaderContext {
   /** Undefined if the node has no remote storage. */
   readonly remoteRecords?: RemoteRecords | undefined;
   readonly traffic: TrafficCounters;
@@ -109,7 +109,7 @@ export interface PartitionSurroundings extends LeaderSurroundings {
 export class Partition {
   readonly log: PartitionLog;
   /** 0, or the error code once the partition was removed. */
-  #gone = 0;
+  #removedError = 0;
   // Copied from the image:
   #leads = false;
   #epoch = -1;
@@ -128,7 +128,7 @@ export class Partition {
   readonly topic: string;
   readonly topicId: string;
   readonly index: number;
-  readonly #surroundings: PartitionSurroundings;
+  readonly #context: PartitionContext;
   #image: PartitionImage;
   /** Callers that wait until every replica's log starts at an offset. */
   #startWaits: OffsetWaits | undefined;
@@ -137,23 +137,23 @@ export class Partition {
   /** The leadership changes as soon as `#following` is done. */
   #isChanging = false;
 
-  constructor(options: { log: PartitionLog; surroundings: PartitionSurroundings; image: PartitionImage }) {
+  constructor(options: { log: PartitionLog; context: PartitionContext; image: PartitionImage }) {
     const { log } = options;
     this.topic = log.topic;
     this.topicId = log.topicId;
     this.index = log.partition;
     this.log = log;
-    this.#surroundings = options.surroundings;
-    this.traffic = this.#surroundings.traffic.of(log.topic);
+    this.#context = options.context;
+    this.traffic = this.#context.traffic.of(log.topic);
     this.#image = options.image;
     this.#noteImage();
     if (this.isLeader) this.#lead({ isNewEpoch: true });
-    if (this.#replicaCount > 1) this.#surroundings.leadershipChanged(this);
+    if (this.#replicaCount > 1) this.#context.leadershipChanged(this);
   }
 
   #noteImage(): void {
     const image = this.#image;
-    const isElected = image.leader === this.#surroundings.nodeId;
+    const isElected = image.leader === this.#context.nodeId;
     this.#epoch = image.leaderEpoch;
     this.#leads = isElected && (this.#leads || !this.#isHeldBack());
     this.#inSyncCount = image.isr.length;
@@ -161,15 +161,15 @@ export class Partition {
   }
 
   #isHeldBack(): boolean {
-    return this.log.isTiered && this.#surroundings.remoteRecords?.holdsBack(this) === true;
+    return this.log.isTiered && this.#context.remoteRecords?.holdsBack(this) === true;
   }
 
   get isLeader(): boolean {
-    return this.#leads && this.#gone === 0;
+    return this.#leads && this.#removedError === 0;
   }
 
-  get isGone(): boolean {
-    return this.#gone !== 0;
+  get isRemoved(): boolean {
+    return this.#removedError !== 0;
   }
 
   get leaderId(): number {
@@ -209,24 +209,24 @@ export class Partition {
     const hasOthers = this.#replicaCount > 1;
     // Another replica does not start a new epoch, but from then on its progress has to be checked.
     const isOtherRole = hasOthers !== before.replicas.length > 1;
-    if (isOtherRole || (isNewEpoch && hasOthers)) this.#surroundings.leadershipChanged(this);
+    if (isOtherRole || (isNewEpoch && hasOthers)) this.#context.leadershipChanged(this);
     if (isNewEpoch) this.#wakeWaiters();
   }
 
   /** Begins the leadership that `RemoteRecords.holdsBack` has delayed. */
   lead(): void {
-    if (this.#leads || this.isGone || this.#image.leader !== this.#surroundings.nodeId) return;
+    if (this.#leads || this.isRemoved || this.#image.leader !== this.#context.nodeId) return;
     this.#leads = true;
     this.#lead({ isNewEpoch: true });
-    if (this.#replicaCount > 1) this.#surroundings.leadershipChanged(this);
+    if (this.#replicaCount > 1) this.#context.leadershipChanged(this);
     this.#wakeWaiters();
   }
 
   /** The topic was deleted, or the replica moved to another node. Ends all waits with `error`. */
   remove(error: number): void {
-    this.#gone = error;
+    this.#removedError = error;
     this.#endLeadership(error);
-    if (this.#replicaCount > 1) this.#surroundings.leadershipChanged(this);
+    if (this.#replicaCount > 1) this.#context.leadershipChanged(this);
     this.#wakeWaiters();
   }
 
@@ -258,7 +258,7 @@ export class Partition {
   }
 
   #epochError(currentLeaderEpoch: number): number {
-    if (this.#gone !== 0) return this.#gone;
+    if (this.#removedError !== 0) return this.#removedError;
     if (currentLeaderEpoch < 0) return errorCode.NONE;
     if (currentLeaderEpoch < this.#epoch) return errorCode.FENCED_LEADER_EPOCH;
     return currentLeaderEpoch > this.#epoch ? errorCode.UNKNOWN_LEADER_EPOCH : errorCode.NONE;
@@ -269,7 +269,7 @@ export class Partition {
    * error code. A broker that sends the epoch may know of a reassignment before this node.
    */
   checkFollower(replicaId: number, currentLeaderEpoch: number): number {
-    const follows = replicaId !== this.#surroundings.nodeId && this.#image.replicas.includes(replicaId);
+    const follows = replicaId !== this.#context.nodeId && this.#image.replicas.includes(replicaId);
     if (follows) return errorCode.NONE;
     return currentLeaderEpoch >= 0 ? errorCode.UNKNOWN_LEADER_EPOCH : errorCode.NOT_LEADER_OR_FOLLOWER;
   }
@@ -292,7 +292,7 @@ export class Partition {
    * `done` is called once and never synchronously: with 0 when the high watermark has reached `endOffset`, or with an
    * error code if this node's leadership, its log or the topic ends before. `forgetWait` cancels it.
    */
-  whenCommitted(endOffset: number, done: OffsetDone): OffsetWait {
+  whenCommitted(endOffset: number, done: OffsetWaitCallback): OffsetWait {
     const late = this.#lateWait(endOffset, this.log.highWatermark, done);
     if (late !== undefined) return late;
     this.#commitWaits ??= this.#waitList();
@@ -300,7 +300,7 @@ export class Partition {
   }
 
   /** Like `whenCommitted`, for the log start offset of all live replicas. */
-  whenAllBeginAt(startOffset: number, done: OffsetDone): OffsetWait {
+  whenAllBeginAt(startOffset: number, done: OffsetWaitCallback): OffsetWait {
     const late = this.#lateWait(startOffset, this.lowWatermark, done);
     if (late !== undefined) return late;
     this.#startWaits ??= this.#waitList();
@@ -314,16 +314,16 @@ export class Partition {
     wait.done = undefined;
   }
 
-  #lateWait(offset: number, reached: number, done: OffsetDone): OffsetWait | undefined {
+  #lateWait(offset: number, reached: number, done: OffsetWaitCallback): OffsetWait | undefined {
     const error = this.checkLeader(-1);
     if (error === errorCode.NONE && reached < offset) return undefined;
     const wait: OffsetWait = { offset, done };
-    this.#surroundings.defer(() => wait.done?.(error));
+    this.#context.defer(() => wait.done?.(error));
     return wait;
   }
 
   #waitList(): OffsetWaits {
-    this.#hearOfOtherChanges();
+    this.#listenForOtherChanges();
     return new OffsetWaits();
   }
 
@@ -335,7 +335,7 @@ export class Partition {
    * storage, the result is empty with `cutShort` "loading", and the waiters are notified when they have arrived.
    */
   read(request: ReadRequest, done: (result: ReadResult) => void): void {
-    const { remoteRecords } = this.#surroundings;
+    const { remoteRecords } = this.#context;
     if (!this.log.isTiered || remoteRecords === undefined) {
       this.log.read(request, done);
       return;
@@ -367,7 +367,7 @@ export class Partition {
 
   /** Like `PartitionLog.offsetForTimestamp`, for both parts of a tiered log. */
   offsetForTimestamp(timestamp: Int64 | SpecialTimestamp): Promise<OffsetForTimestampResult> {
-    const { remoteRecords } = this.#surroundings;
+    const { remoteRecords } = this.#context;
     if (this.log.isTiered && remoteRecords !== undefined) return remoteRecords.offsetForTimestamp(this, timestamp);
     return new Promise((resolve) => this.log.offsetForTimestamp(timestamp, resolve));
   }
@@ -382,7 +382,7 @@ export class Partition {
   }
 
   /** The intended number of replicas: those that a reassignment adds do not count yet. */
-  get wantedReplicas(): number {
+  get assignedReplicas(): number {
     return this.#replicaCount - this.#image.addingReplicas.length;
   }
 
@@ -425,15 +425,15 @@ export class Partition {
     return this.#leadership?.readersOf(offset) ?? [];
   }
 
-  addWaiter(waiter: PartitionWaiter): Place<PartitionWaiter> {
+  addWaiter(waiter: PartitionWaiter): WaiterEntry<PartitionWaiter> {
     if (this.#waiters === undefined) {
       this.#waiters = new WaiterList();
-      this.#hearOfOtherChanges();
+      this.#listenForOtherChanges();
     }
     return this.#waiters.add(waiter);
   }
 
-  #hearOfOtherChanges(): void {
+  #listenForOtherChanges(): void {
     this.log.onOtherChange = () => {
       if (this.log.failure !== undefined) {
         this.#commitWaits?.end(errorCode.KAFKA_STORAGE_ERROR);
@@ -444,8 +444,8 @@ export class Partition {
   }
 
   /** Idempotent. */
-  removeWaiter(place: Place<PartitionWaiter>): void {
-    this.#waiters?.remove(place);
+  removeWaiter(entry: WaiterEntry<PartitionWaiter>): void {
+    this.#waiters?.remove(entry);
   }
 
   /** Records a follower's progress. Returns an error code if the fetch does not count. */
@@ -455,20 +455,20 @@ export class Partition {
     const before = leadership.endOffsetOf(fetch.replicaId);
     const error = leadership.fetched(fetch);
     if (error !== errorCode.NONE) return error;
-    this.#alter(leadership.more(this.log.highWatermark));
+    this.#alter(leadership.expandInSyncSet(this.log.highWatermark));
     if (fetch.endOffset !== before) this.#raiseHighWatermark();
     if (this.#startWaits !== undefined && this.#startWaits.size > 0) this.#startWaits.reached(this.lowWatermark);
     return errorCode.NONE;
   }
 
   /** The follower has everything until it is notified of new records; each use of its session counts as a fetch. */
-  followerRests(replicaId: number, session: FollowerVisits): void {
-    this.#leadership?.rests(replicaId, session);
+  onFollowerIdle(replicaId: number, session: FollowerSessionUse): void {
+    this.#leadership?.becomeIdle(replicaId, session);
   }
 
   /** Idempotent. */
-  followerStirs(replicaId: number, session: FollowerVisits): void {
-    this.#leadership?.stirs(replicaId, session);
+  onFollowerActive(replicaId: number, session: FollowerSessionUse): void {
+    this.#leadership?.becomeActive(replicaId, session);
   }
 
   /**
@@ -478,26 +478,26 @@ export class Partition {
   checkInSyncSet(): void {
     const leadership = this.#leadership;
     if (leadership === undefined) return;
-    this.#alter(leadership.fewer(this.log.logEndOffset));
+    this.#alter(leadership.shrinkInSyncSet(this.log.logEndOffset));
     // A replica that was about to be in sync may be gone for good.
     this.#raiseHighWatermark();
-    this.#alter(leadership.more(this.log.highWatermark));
+    this.#alter(leadership.expandInSyncSet(this.log.highWatermark));
     if (this.#startWaits !== undefined && this.#startWaits.size > 0) this.#startWaits.reached(this.lowWatermark);
   }
 
   /** Applies the controller's response to a requested change. */
-  inSyncSetAnswered(change: InSyncSetChange, answer: InSyncSetAnswer): void {
+  onInSyncSetResponse(change: InSyncSetChange, response: InSyncSetResponse): void {
     const leadership = this.#leadership;
     if (leadership === undefined) return;
-    if (leadership.answered(change, answer)) this.#surroundings.alterInSyncSet(this, change);
+    if (leadership.onResponse(change, response)) this.#context.alterInSyncSet(this, change);
     this.#inSyncCount = leadership.inSyncCount;
     // The high watermark comes first: it may have been held back by the replica that was just removed.
     this.#raiseHighWatermark();
-    if (answer.errorCode === errorCode.NONE) this.#alter(leadership.more(this.log.highWatermark));
+    if (response.errorCode === errorCode.NONE) this.#alter(leadership.expandInSyncSet(this.log.highWatermark));
   }
 
   #alter(change: InSyncSetChange | undefined): void {
-    if (change !== undefined) this.#surroundings.alterInSyncSet(this, change);
+    if (change !== undefined) this.#context.alterInSyncSet(this, change);
   }
 
   /**
@@ -505,7 +505,7 @@ export class Partition {
    * begins after it. Returns undefined without running it if that epoch is over.
    */
   follow<T>(leaderEpoch: number, work: (log: PartitionLog) => Promise<T>): Promise<T> | undefined {
-    const isOver = this.#gone !== 0 || this.#isChanging || this.#leads || this.#epoch !== leaderEpoch;
+    const isOver = this.#removedError !== 0 || this.#isChanging || this.#leads || this.#epoch !== leaderEpoch;
     if (isOver || this.#following !== undefined) return undefined;
     const result = work(this.log).finally(() => {
       this.#following = undefined;
@@ -533,12 +533,12 @@ export class Partition {
       this.#leadership = undefined;
     }
     this.#advance(0);
-    this.#alter(this.#leadership?.more(this.log.highWatermark));
+    this.#alter(this.#leadership?.expandInSyncSet(this.log.highWatermark));
   }
 
   #newLeadership(): PartitionLeadership {
     this.log.lowestFollowerOffset = () => this.#leadership?.lowestEndOffset ?? Number.POSITIVE_INFINITY;
-    return new PartitionLeadership(this.#surroundings);
+    return new PartitionLeadership(this.#context);
   }
 
   #advance(bytes: number): void {

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { defaultLogConfig } from "@samsa/log";
 import { emptyImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
-import { TestSurroundings } from "../replication/test-surroundings.ts";
+import { TestPartitionContext } from "../replication/test-partition-context.ts";
 import { ReplicaDirectories } from "./directories/replica-directories.ts";
 import { Partitions } from "./partitions.ts";
 import { openTestLogStore } from "./test-log-store.ts";
@@ -33,7 +33,7 @@ async function setUp(onVisible: (image: MetadataImage) => void = () => {}) {
     nodeId,
     store,
     logger: silentLogger,
-    surroundings: new TestSurroundings(nodeId, world.clock),
+    context: new TestPartitionContext(nodeId, world.clock),
     logConfigFor: () => defaultLogConfig,
     replicaDirectories,
     onVisible,
@@ -69,7 +69,7 @@ function withTopic(before: MetadataImage, name: keyof typeof topicIds): { delta:
   return { delta, image: delta.apply(before.provenance) };
 }
 
-test("who waits for the images so far does not wait for those that come while it does", async () => {
+test("waiting for the current metadata images does not include images that arrive later", async () => {
   const { settle, store, partitions, replicaDirectories } = await setUp();
   const first = withTopic(emptyImage, "a");
   const second = withTopic(first.image, "b");
@@ -87,7 +87,7 @@ test("who waits for the images so far does not wait for those that come while it
   await settle(store.close());
 });
 
-test("an error when partitions are open stops the node; who waits is told, and nothing is shown after it", async () => {
+test("an error after partitions are opened stops the node, rejects waiters and publishes no further image", async () => {
   const error = new Error("not to be shown");
   const shown: MetadataImage[] = [];
   const { settle, store, partitions, failures } = await setUp((image) => {
@@ -106,7 +106,7 @@ test("an error when partitions are open stops the node; who waits is told, and n
   await settle(store.close());
 });
 
-test("an error where there is nothing to open goes to who hands the image over, and to who waits", async () => {
+test("an error in an image without new partitions reaches both the publisher and the waiters", async () => {
   const error = new Error("not to be shown");
   const { settle, store, partitions, failures } = await setUp(() => {
     throw error;

@@ -26,7 +26,7 @@ import {
 import { configResourceType, errorCode, zeroUuid } from "@samsa/protocol";
 import { waitsForLeader } from "./directories/renewed-replicas.ts";
 import type { ReplicaDirectories, ReplicaDirectory } from "./directories/replica-directories.ts";
-import { Partition, type PartitionSurroundings } from "./partition.ts";
+import { Partition, type PartitionContext } from "./partition.ts";
 
 /**
  * The number of logs that are opened or created concurrently. Enough to keep the disk busy; more would delay other
@@ -39,7 +39,7 @@ export interface PartitionsOptions {
   readonly nodeId: number;
   readonly store: LogStore;
   readonly logger: Logger;
-  readonly surroundings: PartitionSurroundings;
+  readonly context: PartitionContext;
   /** The configuration of a topic's logs according to the image. */
   readonly logConfigFor: (topic: string, image: MetadataImage) => LogConfig;
   readonly replicaDirectories: ReplicaDirectories;
@@ -64,7 +64,7 @@ export class Partitions {
   readonly #renewed = new Set<Partition>();
   /** Names of topics whose refusal was logged. */
   readonly #refused = new Set<string>();
-  /** Names of topics whose partitions are gone while the image that has them is still visible. */
+  /** Names of topics whose partitions are removed while the image that has them is still visible. */
   readonly #deleted = new Set<string>();
   /** The logs with settings from the image that is not visible yet. */
   readonly #held = new Set<PartitionLog>();
@@ -109,7 +109,7 @@ export class Partitions {
     return this.#offline.size;
   }
 
-  /** Whether the partitions of the topic are gone, although the visible image still has it. */
+  /** Whether the partitions of the topic are removed, although the visible image still has it. */
   isDeleted(topic: string): boolean {
     return this.#deleted.has(topic);
   }
@@ -188,8 +188,8 @@ export class Partitions {
   async reportDirectories(): Promise<void> {
     const misplaced: ReplicaDirectory[] = [];
     for (const partition of this.all()) {
-      const place = this.#misplaced(partition, this.#image);
-      if (place !== undefined) misplaced.push(place);
+      const assignment = this.#misplaced(partition, this.#image);
+      if (assignment !== undefined) misplaced.push(assignment);
     }
     for (const replica of this.#offline.values()) {
       const image = this.#image.topics.partition(replica.topicId, replica.index);
@@ -229,10 +229,10 @@ export class Partitions {
   #applyQueue(): void {
     try {
       for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
-        const opening = this.#apply(next.delta, next.image);
-        if (opening !== undefined) {
+        const startup = this.#apply(next.delta, next.image);
+        if (startup !== undefined) {
           this.#isOpening = true;
-          this.#continueAfter(opening, next.image);
+          this.#continueAfter(startup, next.image);
           return;
         }
         this.#makeVisible(next.image);
@@ -243,8 +243,8 @@ export class Partitions {
     }
   }
 
-  #continueAfter(opening: Promise<void>, image: MetadataImage): void {
-    opening
+  #continueAfter(startup: Promise<void>, image: MetadataImage): void {
+    startup
       .then(() => {
         this.#isOpening = false;
         this.#makeVisible(image);
@@ -286,23 +286,23 @@ export class Partitions {
     if (this.#renewed.size > 0) this.#reportRenewed(image);
     if (delta.configurations !== undefined) this.#updateConfigs(delta, image);
     if (delta.topics === undefined) return undefined;
-    const changes: Changes = { removed: [], underWay: [] };
+    const changes: Changes = { removed: [], pending: [] };
     for (const topic of delta.topics.deletedTopics.values()) changes.removed.push(...this.#removeTopic(topic));
     const missing = this.#updateTopics(delta, image, changes);
-    if (changes.removed.length + changes.underWay.length + missing.length === 0) return undefined;
+    if (changes.removed.length + changes.pending.length + missing.length === 0) return undefined;
     return this.#openMissing(changes, missing, image);
   }
 
   async #openMissing(
-    { removed, underWay }: Changes,
+    { removed, pending }: Changes,
     missing: readonly MissingPartition[],
     image: MetadataImage,
   ): Promise<void> {
-    await Promise.all([this.#deleteLogs(removed), ...underWay]);
+    await Promise.all([this.#deleteLogs(removed), ...pending]);
     const misplaced: ReplicaDirectory[] = [];
     await forEachConcurrently(openedAtOnceMax, missing, async (partition) => {
-      const place = await this.#open(partition, image);
-      if (place !== undefined) misplaced.push(place);
+      const assignment = await this.#open(partition, image);
+      if (assignment !== undefined) misplaced.push(assignment);
     });
     await this.#options.replicaDirectories.assign(misplaced);
   }
@@ -322,10 +322,10 @@ export class Partitions {
 
   #reportRenewed(image: MetadataImage): void {
     if (!this.#options.replicaDirectories.isRegistered) return;
-    const partitions = [...this.#renewed].filter(({ isGone }) => !isGone);
+    const partitions = [...this.#renewed].filter(({ isRemoved }) => !isRemoved);
     this.#renewed.clear();
-    const places = partitions.map((partition) => this.#misplaced(partition, image));
-    void this.#options.replicaDirectories.assign(places.filter((place) => place !== undefined));
+    const assignments = partitions.map((partition) => this.#misplaced(partition, image));
+    void this.#options.replicaDirectories.assign(assignments.filter((assignment) => assignment !== undefined));
   }
 
   /**
@@ -343,7 +343,7 @@ export class Partitions {
         if (here === undefined && isOurs) missing.push({ topic, index, partition });
         else if (isOurs) {
           const change = here?.update(partition);
-          if (change !== undefined) changes.underWay.push(change);
+          if (change !== undefined) changes.pending.push(change);
         } else {
           const left = this.#leave(topic, index);
           if (left !== undefined) changes.removed.push(left);
@@ -358,8 +358,8 @@ export class Partitions {
     { topic, index, partition }: MissingPartition,
     image: MetadataImage,
   ): Promise<ReplicaDirectory | undefined> {
-    const { store, logger, nodeId, surroundings, logConfigFor } = this.#options;
-    const hasRemoteStorage = surroundings.remoteRecords !== undefined;
+    const { store, logger, nodeId, context, logConfigFor } = this.#options;
+    const hasRemoteStorage = context.remoteRecords !== undefined;
     if (!hasRemoteStorage && isTiered(image.configurations.properties(configResourceType.topic, topic.name))) {
       this.#refuseTiered(topic.name);
       return this.#goOffline({ topic, index, partition }, errorCode.INVALID_CONFIG);
@@ -392,7 +392,7 @@ export class Partitions {
         }));
       this.#holdUntilVisible(log);
       log.updateConfig(config);
-      const opened = new Partition({ log, surroundings, image: partition });
+      const opened = new Partition({ log, context, image: partition });
       this.#offline.delete(`${topic.name}-${index}`);
       this.#add(opened);
       return this.#misplaced(opened, image);
@@ -437,7 +437,7 @@ export class Partitions {
     partition.remove(errorCode.NOT_LEADER_OR_FOLLOWER);
     delete this.#byTopicId.get(topic.id)?.[index];
     if (this.get(topic.name, index) === partition) delete this.#byTopic.get(topic.name)?.[index];
-    if (this.ofTopic(topic.name).length === 0) this.#options.surroundings.traffic.forget(topic.name);
+    if (this.ofTopic(topic.name).length === 0) this.#options.context.traffic.forget(topic.name);
     return partition;
   }
 
@@ -450,7 +450,7 @@ export class Partitions {
     for (const index of topic.partitions.keys()) this.#offline.delete(`${topic.name}-${index}`);
     if (withoutHoles(this.#byTopic.get(topic.name))[0]?.topicId === topic.id) {
       this.#byTopic.delete(topic.name);
-      this.#options.surroundings.traffic.forget(topic.name);
+      this.#options.context.traffic.forget(topic.name);
     }
     return removed;
   }
@@ -501,7 +501,7 @@ interface Waiting {
 interface Changes {
   /** No longer visible; their logs must be deleted. */
   readonly removed: Partition[];
-  readonly underWay: Promise<void>[];
+  readonly pending: Promise<void>[];
 }
 
 interface MissingPartition {

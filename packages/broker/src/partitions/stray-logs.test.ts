@@ -7,7 +7,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { nodeHost, replicaDirectoryId, withNode } from "../node/test-node.ts";
 import { hostOf, SimulatedCluster } from "../simulated/index.ts";
 
-test("a log that no topic claims is set aside, and its name is free", () =>
+test("a log that belongs to no topic is renamed as stray, and its name can be reused", () =>
   withNode(async ({ simulation, restart, createTopic, lines }) => {
     const { files } = simulation.world(nodeHost);
     await files.makeDirectory("/data/late-0");
@@ -23,7 +23,7 @@ test("a log that no topic claims is set aside, and its name is free", () =>
     assert(after.includes(stray) && after.includes("late-0"));
   }));
 
-test("what a creation that was cut short has left in another directory is not taken for the replica", () =>
+test("the remains of an interrupted creation in another log directory are not used as the replica", () =>
   withNode(
     async (running) => {
       const { simulation, restart, createTopic } = running;
@@ -32,7 +32,7 @@ test("what a creation that was cut short has left in another directory is not ta
       const [kept = "", other = ""] = (await files.list("/data")).includes("late-0")
         ? ["/data", "/other"]
         : ["/other", "/data"];
-      const knownPlace = replicaDirectoryId(running.node, "late");
+      const knownDirectory = replicaDirectoryId(running.node, "late");
       // The state after a power failure: the replica's own directory is gone, and that of an earlier attempt has
       // reappeared.
       await restart(async () => {
@@ -46,12 +46,12 @@ test("what a creation that was cut short has left in another directory is not ta
         !names.includes("late-0") && names.some((name) => /^late-0\.[0-9a-f]{32}-stray$/.test(name)),
         names.join(),
       );
-      assert.strictEqual(replicaDirectoryId(running.node, "late"), knownPlace);
+      assert.strictEqual(replicaDirectoryId(running.node, "late"), knownDirectory);
     },
     { config: { logDirectories: ["/data", "/other"] } },
   ));
 
-test("a replica that was moved away while its node was down is set aside as such", async () => {
+test("a replica that was reassigned while its node was down is renamed as stray", async () => {
   const lines: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (message) => void lines.push(message), child: () => logger };
   const simulation = createSimulation({ seed: 1, logger: (host) => (host === hostOf(1) ? logger : silentLogger) });

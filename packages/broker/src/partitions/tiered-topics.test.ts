@@ -77,7 +77,7 @@ function contents(simulation: Simulation): Map<string, string | undefined> {
   return new Map(files.list("/data/orders-0").map(read));
 }
 
-test("a topic with remote.storage.enable=true is refused by name, and its files stay as they were", async () => {
+test("without remote storage, a topic with remote.storage.enable=true is unavailable and its files are unchanged", async () => {
   const lines: string[] = [];
   const line = (message: string) => void lines.push(message);
   const logger = { debug() {}, info() {}, warn: line, error: line, child: () => logger };
@@ -113,7 +113,7 @@ test("a topic with remote.storage.enable=true is refused by name, and its files 
   await simulation.settle(whole(), { eventsMax: 1_000_000 });
 });
 
-test("a topic that takes the name of such a one has a log of its own", async () => {
+test("a new topic with the name of an unavailable tiered topic gets a separate log", async () => {
   const simulation = createSimulation({ seed: 1 });
   const whole = async () => {
     await writeDirectory(simulation);

@@ -5,7 +5,7 @@ import { Kafka } from "@samsa/client";
 import { TestCluster } from "../node/test-cluster.ts";
 import { hostOf } from "../simulated/index.ts";
 
-test("another replica takes over at once where one broker cannot open a partition's log", async () => {
+test("another replica becomes leader at once if a broker cannot open a partition's log", async () => {
   const cluster = new TestCluster({ 1: ["broker"], 2: ["broker"], 3: ["controller"] });
   await cluster.settle(async () => {
     await cluster.start();

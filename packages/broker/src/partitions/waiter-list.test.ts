@@ -3,28 +3,28 @@ import assert from "node:assert";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 import fc from "fast-check";
-import { type Place, WaiterList } from "./waiter-list.ts";
+import { type WaiterEntry, WaiterList } from "./waiter-list.ts";
 
-test("a list has those who were added and not removed, in whatever order they are removed", () => {
+test("a waiter list contains exactly the remaining waiters, in any order of removal", () => {
   const steps = fc.array(fc.oneof(fc.constant("add" as const), fc.nat({ max: 20 })), { maxLength: 60, size: "max" });
   fc.assert(
     fc.property(steps, (all) => {
       const waiters = new WaiterList<number>();
-      const model = new Map<number, Place<number>>();
-      const gone: Place<number>[] = [];
+      const model = new Map<number, WaiterEntry<number>>();
+      const removed: WaiterEntry<number>[] = [];
       let next = 0;
       for (const step of all) {
         if (step === "add") {
           model.set(next, waiters.add(next));
           next++;
         } else {
-          const [member, place] = [...model][step % Math.max(1, model.size)] ?? [];
-          if (member === undefined || place === undefined) continue;
-          waiters.remove(place);
+          const [member, entry] = [...model][step % Math.max(1, model.size)] ?? [];
+          if (member === undefined || entry === undefined) continue;
+          waiters.remove(entry);
           model.delete(member);
-          gone.push(place);
+          removed.push(entry);
         }
-        for (const place of gone) waiters.remove(place);
+        for (const entry of removed) waiters.remove(entry);
         const seen: number[] = [];
         waiters.notifyEach((waiter) => seen.push(waiter));
         assert.deepEqual(
@@ -37,13 +37,13 @@ test("a list has those who were added and not removed, in whatever order they ar
   );
 });
 
-test("waiters may be removed while the list is gone through", () => {
+test("waiters can be removed while the list is iterated", () => {
   const waiters = new WaiterList<string>();
-  const places = ["a", "b", "c"].map((member) => waiters.add(member));
+  const entries = ["a", "b", "c"].map((member) => waiters.add(member));
   const seen: string[] = [];
   waiters.notifyEach((waiter) => {
     seen.push(waiter);
-    for (const place of places) waiters.remove(place);
+    for (const entry of entries) waiters.remove(entry);
   });
   assert.deepEqual(seen, ["a", "b", "c"]);
   assert.equal(waiters.size, 0);
@@ -71,7 +71,7 @@ function heldBytes(declaration: string, comeAndGo: string): number {
   return Number(stdout);
 }
 
-test("who has left is gone with the next small collections, however old the list is", () => {
+test("removed waiters are freed by minor garbage collections, however old the list is", () => {
   const ofWaiterList = heldBytes(
     "const waiters = new WaiterList()",
     "for (const place of members.map((member) => waiters.add(member))) waiters.remove(place);",
@@ -79,7 +79,7 @@ test("who has left is gone with the next small collections, however old the list
   assert(ofWaiterList < 5e5, `a list holds ${ofWaiterList} bytes of those who have left`);
 });
 
-test("a set holds on to them: when this fails, there is no reason for this list any more", () => {
+test("a Set retains removed members over minor garbage collections, which is why WaiterList exists", () => {
   const ofSet = heldBytes(
     "const set = new Set()",
     "for (const member of members) set.add(member); for (const member of members) set.delete(member);",

@@ -1,43 +1,43 @@
 /**
- * A list of waiters, made for many that come and go: it has no order, and each is removed by its place.
+ * A list of waiters, made for many that come and go: it has no order, and each is removed by its entry.
  *
  * A Set would do the same, but would retain memory. It rebuilds its table every few changes, and the old table points
  * to the new one. Once an old table is in the old generation, all later ones, and what they reference, survive until
  * the next full garbage collection.
  */
-export interface Place<T> {
+export interface WaiterEntry<T> {
   readonly waiter: T;
   /** The index in the list; -1 if removed. */
   at: number;
 }
 
 export class WaiterList<T> {
-  readonly #places: Place<T>[] = [];
+  readonly #entries: WaiterEntry<T>[] = [];
 
   get size(): number {
-    return this.#places.length;
+    return this.#entries.length;
   }
 
-  add(waiter: T): Place<T> {
-    const place = { waiter, at: this.#places.length };
-    this.#places.push(place);
-    return place;
+  add(waiter: T): WaiterEntry<T> {
+    const entry = { waiter, at: this.#entries.length };
+    this.#entries.push(entry);
+    return entry;
   }
 
   /** Idempotent. */
-  remove(place: Place<T>): void {
-    if (place.at < 0) return;
-    const last = this.#places.pop();
-    if (last !== undefined && last !== place) {
-      this.#places[place.at] = last;
-      last.at = place.at;
+  remove(entry: WaiterEntry<T>): void {
+    if (entry.at < 0) return;
+    const last = this.#entries.pop();
+    if (last !== undefined && last !== entry) {
+      this.#entries[entry.at] = last;
+      last.at = entry.at;
     }
-    place.at = -1;
+    entry.at = -1;
   }
 
   /** Calls `notify` for each current waiter; `notify` may remove any of them. */
   notifyEach(notify: (waiter: T) => void): void {
-    if (this.#places.length === 1) notify((this.#places[0] as Place<T>).waiter);
-    else for (const { waiter } of [...this.#places]) notify(waiter);
+    if (this.#entries.length === 1) notify((this.#entries[0] as WaiterEntry<T>).waiter);
+    else for (const { waiter } of [...this.#entries]) notify(waiter);
   }
 }

@@ -3,7 +3,7 @@ import type { Connection, ConnectionOwner, Network } from "@samsa/env";
 
 export class ChannelTraffic {
   requests = 0;
-  answers = 0;
+  responses = 0;
   incomingBytes = 0;
   #sentByClosed = 0;
   readonly #open = new Set<Connection>();

@@ -5,7 +5,7 @@ import { type MetadataRecord, metadataRecordSerde } from "@samsa/metadata";
 import { createRaftClient, type RaftClient } from "@samsa/raft";
 import { controllerEndpoints, staticVoters } from "../configuration/controller-options.ts";
 import type { AdvertisedListener, Endpoint, NodeConfig } from "../configuration/node-config.ts";
-import type { NodeWays } from "../other-nodes/node-ways.ts";
+import type { InterNodeSecurity } from "../other-nodes/inter-node-security.ts";
 import type { ChannelTraffic } from "./channel-traffic.ts";
 import { MetadataLog, metadataLogConfig } from "./metadata-log.ts";
 import { connectToQuorum } from "./quorum-connections.ts";
@@ -17,7 +17,7 @@ export interface OpenRaftOptions {
   readonly config: NodeConfig;
   readonly pool: BufferPool;
   readonly clusterId: string;
-  readonly ways: NodeWays;
+  readonly interNodeSecurity: InterNodeSecurity;
   readonly advertised: readonly AdvertisedListener[];
   /** `directory.id` of the metadata directory. */
   readonly directoryId: string;
@@ -44,7 +44,7 @@ export async function openRaft(world: World, options: OpenRaftOptions): Promise<
     failed: onFault,
   });
   options.logOpened(log);
-  const network = connectToQuorum(world, config, options.ways.atControllers, options.traffic);
+  const network = connectToQuorum(world, config, options.interNodeSecurity.atControllers, options.traffic);
   const raft = createRaftClient<MetadataRecord>(world, {
     nodeId: config.nodeId,
     directoryId,

@@ -6,7 +6,7 @@ import { type BrokerConnection, type ConnectionPurpose, Connections, KafkaError 
 import type { World } from "@samsa/env";
 import type { QuorumNetwork } from "@samsa/raft";
 import type { Endpoint, NodeConfig } from "../configuration/node-config.ts";
-import { betweenNodes, type NodeWay } from "../other-nodes/between-nodes.ts";
+import { type ConnectionSecurity, interNodeConnectionOptions } from "../other-nodes/connection-options.ts";
 import { ChannelTraffic } from "./channel-traffic.ts";
 
 export interface QuorumConnections extends QuorumNetwork {
@@ -16,13 +16,13 @@ export interface QuorumConnections extends QuorumNetwork {
 export function connectToQuorum(
   world: World,
   { nodeId, quorum }: Pick<NodeConfig, "nodeId" | "quorum">,
-  way: NodeWay,
+  security: ConnectionSecurity,
   traffic = new ChannelTraffic(),
 ): QuorumConnections {
   const { requestTimeoutMs } = quorum;
   const timeouts = { connectTimeoutMs: requestTimeoutMs, requestTimeoutMs };
   const counted = { ...world, network: traffic.counting(world.network) };
-  const connections = new Connections(counted, betweenNodes(`raft-${nodeId}`, timeouts, way));
+  const connections = new Connections(counted, interNodeConnectionOptions(`raft-${nodeId}`, timeouts, security));
   /** The reason for the last refused connection, by address. */
   const refusals = new Map<string, string>();
   const connect = async (to: Endpoint, purpose: ConnectionPurpose): Promise<BrokerConnection> => {
@@ -48,9 +48,9 @@ export function connectToQuorum(
     async call(to, purpose, api, message) {
       const connection = await connect(to, purpose === "fetches" ? "metadata log" : "requests");
       traffic.requests++;
-      const answer = await connection.call(api, () => message);
-      traffic.answers++;
-      return answer;
+      const response = await connection.call(api, () => message);
+      traffic.responses++;
+      return response;
     },
     close: () => connections.close(),
   };

@@ -9,7 +9,7 @@ import { nodeHost, testNodeConfig, withNode } from "../node/test-node.ts";
 import { controllerPort, formatSimulatedNode, simulatedNodeConfig } from "../simulated/index.ts";
 import { connectToQuorum } from "./quorum-connections.ts";
 
-test("a controller's refusal is told once", () =>
+test("a controller's rejection of this node is logged once", () =>
   withNode(
     async ({ simulation }) => {
       const warnings: string[] = [];
@@ -36,7 +36,7 @@ test("a controller's refusal is told once", () =>
     { authorizer: { allows: (_requester, operation) => operation !== "CLUSTER_ACTION" } },
   ));
 
-test("a node with a wrong password is told so at once, and once", async () => {
+test("a node with a wrong password logs the authentication failure at once, and only once", async () => {
   const [name, module] = ["listener.name.controller.plain.sasl.jaas.config", "PlainLoginModule required user_a=right;"];
   const properties = new Map([
     ...testNodeConfig.properties,

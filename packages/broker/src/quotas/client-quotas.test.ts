@@ -15,7 +15,7 @@ function waits(entries: readonly ClientQuotaEntry[], ...clients: readonly (typeo
 
 const key = "producer_byte_rate";
 
-test("the first limit holds that exists, from the user with the client to all other clients", () => {
+test("the most specific quota applies, from user and client id down to the default client", () => {
   const entries: readonly ClientQuotaEntry[] = [
     [{ user: "mia", "client-id": "shop" }, key, 1000],
     [{ user: "mia", "client-id": null }, key, 1100],
@@ -33,14 +33,14 @@ test("the first limit holds that exists, from the user with the client to all ot
   assert.deepEqual(waits([[{ user: "joe" }, key, 1000]], mia), [0]);
 });
 
-test("a user's clients share the user's limit; a default holds for each name apart", () => {
+test("a user's clients share the user's quota, and a default quota applies to each name separately", () => {
   const other = { ...mia, clientId: "stock" };
   assert.deepEqual(waits([[{ user: "mia" }, key, 1000]], mia, other), [10_000, 30_000]);
   assert.deepEqual(waits([[{ "client-id": null }, key, 1000]], mia, other), [10_000, 10_000]);
   assert.deepEqual(waits([[{ user: null }, key, 1000]], mia, other, { ...mia, user: "joe" }), [10_000, 30_000, 10_000]);
 });
 
-test("a limit that changes finds what was counted before", () => {
+test("a changed quota keeps the usage that was already recorded", () => {
   const quotas = new ClientQuotas();
   quotas.update(quotasOf([[{ user: "mia" }, key, 1000]]));
   quotas.produce(mia, 20_000, 0);
@@ -51,7 +51,7 @@ test("a limit that changes finds what was counted before", () => {
   assert.equal(quotas.isUsed, false);
 });
 
-test("who shares a limit can be told, with the rate and the wait", () => {
+test("clients with a quota are listed with their rate and throttle time", () => {
   const quotas = new ClientQuotas();
   quotas.update(
     quotasOf([
@@ -67,7 +67,7 @@ test("who shares a limit can be told, with the rate and the wait", () => {
   ]);
 });
 
-test("time on the event loop is a percentage, and waits for it are short", () => {
+test("request_percentage measures event loop time, and its throttle time is capped", () => {
   const quotas = new ClientQuotas();
   quotas.update(quotasOf([[{ user: "mia" }, "request_percentage", 1]]));
   assert.equal(quotas.work(mia, 100, 0), 0);
@@ -75,7 +75,7 @@ test("time on the event loop is a percentage, and waits for it are short", () =>
   assert.equal(quotas.work(mia, 5000, 0), 1000);
 });
 
-test("a fetch may have ten seconds' worth, and nothing while its client has had too much", () => {
+test("a fetch may return ten seconds of its quota, and nothing while its client is throttled", () => {
   const quotas = new ClientQuotas();
   assert.equal(quotas.fetchBytesMax(mia, 0), Number.POSITIVE_INFINITY);
   quotas.update(quotasOf([[{ user: "mia" }, "consumer_byte_rate", 1000]]));

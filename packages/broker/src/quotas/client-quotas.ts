@@ -53,7 +53,7 @@ export class ClientQuotas {
   }
 
   /** The recently active clients of each quota. */
-  held(nowMs: number): HeldClient[] {
+  held(nowMs: number): ClientQuotaUsage[] {
     const all = { Produce: this.#produced, Fetch: this.#fetched, Request: this.#worked } as const;
     return (["Produce", "Fetch", "Request"] as const).flatMap((resource) =>
       (all[resource]?.clients(nowMs) ?? []).map((client) => ({ resource, ...client })),
@@ -67,7 +67,7 @@ export class ClientQuotas {
 }
 
 /** A client's usage of one of its quotas. */
-export interface HeldClient {
+export interface ClientQuotaUsage {
   /** Kafka's name in metrics. */
   readonly resource: "Produce" | "Fetch" | "Request";
   /** Undefined if the quota applies to the client id of any user. */
@@ -117,7 +117,7 @@ class Limits {
     return this.#rateOf(held, nowMs).overMs(held.limit, nowMs) > 0 ? 0 : held.limit * burstSeconds;
   }
 
-  clients(nowMs: number): Omit<HeldClient, "resource">[] {
+  clients(nowMs: number): Omit<ClientQuotaUsage, "resource">[] {
     return Array.from(this.rates.all(), ([sharedBy, rate]) => {
       const [user, clientId]: (string | null)[] = JSON.parse(sharedBy);
       const throttleMs = rate.overMs(rate.limit, nowMs);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { burstSeconds, SampledRate } from "./sampled-rate.ts";
 
-test("ten seconds' worth passes at once; what is more has to be waited for", () => {
+test("a burst of ten seconds of quota is not throttled, and anything above it is", () => {
   const rate = new SampledRate();
   rate.record(10_000, 0);
   assert.equal(rate.overMs(1000, 0), 0);
@@ -15,7 +15,7 @@ test("ten seconds' worth passes at once; what is more has to be waited for", () 
   assert.equal(rate.perSecond(10_500), 11_500 / 10.5);
 });
 
-test("what came more than eleven seconds ago counts no longer", () => {
+test("usage older than eleven seconds no longer counts toward the rate", () => {
   const rate = new SampledRate();
   rate.record(100_000, 0);
   assert.equal(rate.perSecond(10_999), 100_000 / 10.999);
@@ -31,7 +31,7 @@ function drawing(seed: number): (bound: number) => number {
   };
 }
 
-test("whoever waits as he is told never gets more than the limit and the first burst", () => {
+test("a client that obeys its throttle times never exceeds the quota plus the initial burst", () => {
   for (let seed = 1; seed <= 200; seed++) {
     const draw = drawing(seed);
     const rate = new SampledRate();
@@ -46,7 +46,7 @@ test("whoever waits as he is told never gets more than the limit and the first b
       nowMs += rate.overMs(limit, nowMs) + draw(20);
     }
     // Samples are dropped as a whole, up to a tenth of the window too early.
-    const lawful = limit * (burstSeconds + (1.1 * (nowMs - beganMs)) / 1000) + largest;
-    assert(sum <= lawful, `seed ${seed}: ${sum} of ${lawful}`);
+    const valid = limit * (burstSeconds + (1.1 * (nowMs - beganMs)) / 1000) + largest;
+    assert(sum <= valid, `seed ${seed}: ${sum} of ${valid}`);
   }
 });

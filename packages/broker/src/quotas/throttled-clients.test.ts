@@ -1,6 +1,6 @@
 /**
- * Throttled clients on a whole node: they are answered at once with the throttle time, and their next requests are not
- * read before it is over.
+ * Throttled clients on a whole node: they get their responses at once with the throttle time, and their next requests
+ * are not read before it is over.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -52,7 +52,7 @@ async function taken({ simulation }: TestNode, work: Promise<unknown>): Promise<
   return simulation.nowMs - beganMs;
 }
 
-test("a producer over its limit is answered at once, and heard again when its time is up", () =>
+test("a producer above its quota gets its response at once, and is muted for the throttle time", () =>
   withNode(async (node) => {
     await node.createTopic("t");
     const client = await node.connect();
@@ -68,7 +68,7 @@ test("a producer over its limit is answered at once, and heard again when its ti
     assert((await taken(node, produce(await node.connect(), 1))) < 100, "other connections are heard");
   }));
 
-test("a consumer over its limit gets every record, later", () =>
+test("a consumer above its quota is delayed but gets every record", () =>
   withNode(async (node) => {
     await node.createTopic("t");
     const producer = await node.connect();
@@ -87,14 +87,14 @@ test("a consumer over its limit gets every record, later", () =>
     assert.deepEqual([refused.errorCode, refused.responses, refused.sessionId], [errorCode.NONE, [], 0]);
     assert(refused.throttleTimeMs > 5000);
     for (let offset = 2, epoch = 2; offset < 4; epoch++) {
-      const answer = await fetch(client, offset, { sessionId, sessionEpoch: epoch });
-      assert.equal(answer.errorCode, errorCode.NONE);
-      if (recordBytes(answer) > 0) offsets.push(++offset);
+      const response = await fetch(client, offset, { sessionId, sessionEpoch: epoch });
+      assert.equal(response.errorCode, errorCode.NONE);
+      if (recordBytes(response) > 0) offsets.push(++offset);
     }
     assert.deepEqual(offsets, [1, 3, 4]);
   }));
 
-test("partitions over the limit of changes are refused, and older clients wait", () =>
+test("partitions above controller_mutation_rate are rejected, and older clients are delayed instead", () =>
   withNode(async (node) => {
     const client = await node.connect();
     await limit(client, "controller_mutation_rate", 1);
@@ -117,23 +117,23 @@ test("partitions over the limit of changes are refused, and older clients wait",
     assert(waited > 19_500, `${waited} ms`);
   }));
 
-test("connections that come too fast from one address are kept for a second, and closed", () =>
+test("connections above an IP address's rate are delayed for a second, then closed", () =>
   withNode(async (node) => {
     const first = await node.connect();
     await limit(first, "connection_creation_rate", 1, [{ entityType: "ip", entityName: null }]);
     for (let count = 0; count < 10; count++) await served(await node.connect());
     const refused = await node.connect();
-    const answer = served(refused).then(
+    const response = served(refused).then(
       () => "answered",
       () => "closed",
     );
     assert((await taken(node, refused.frames.over)) > 900);
-    assert.equal(await answer, "closed");
+    assert.equal(await response, "closed");
     await limit(first, "connection_creation_rate", 100, [{ entityType: "ip", entityName: null }]);
     await served(await node.connect());
   }));
 
-test("connections over the rate of a listener wait for their turn", () =>
+test("connections above a listener's rate are delayed", () =>
   withNode(
     async (node) => {
       const began = node.simulation.nowMs;

@@ -120,7 +120,7 @@ class TieredCluster {
   }
 }
 
-test("leaders change, and each reads what the others have copied and copies more", async () => {
+test("each new leader reads the remote segments of earlier leaders and continues to copy", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     for (let round = 0; round < 4; round++) {
@@ -137,7 +137,7 @@ test("leaders change, and each reads what the others have copied and copies more
   });
 });
 
-test("a replica that was away for long, or lost its disk, begins behind the store", async () => {
+test("a replica that was offline for long or lost its disk starts after the remote segments", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     await t.send(50);
@@ -164,7 +164,7 @@ test("a replica that was away for long, or lost its disk, begins behind the stor
   });
 });
 
-test("what a killed leader was copying is removed by the next one, and copied again", async () => {
+test("a segment copy that a killed leader left unfinished is removed and repeated by the next leader", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     let isStuck = false;
@@ -193,7 +193,7 @@ function assertWhole(segments: readonly string[]): void {
   assert.equal(starts.length, 3 * new Set(starts).size, segments.join("\n"));
 }
 
-test("a topic is copied although the store refuses its note", async () => {
+test("a topic's segments are copied although the store rejects its topic manifest", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     t.bucket.faultOf = ({ key }) => (/\d{20}-/.test(key) ? undefined : "refused");
@@ -253,7 +253,7 @@ test("a new replica gets only what is not copied yet with follower.fetch.last.ti
   });
 });
 
-test("more partitions than may be copied at once are all copied in one round", async () => {
+test("partitions above the limit of concurrent copies are all copied in one round", async () => {
   const t = new TieredCluster({
     "remote.log.manager.copier.thread.pool.size": "2",
     "remote.log.manager.task.interval.ms": "5000",
@@ -301,8 +301,8 @@ test("after an unclean election only the leader's own history is read, copied an
   });
 });
 
-test("a topic comes back on other brokers when all disks are lost", async () => {
-  // The broker that is asked is not the active controller.
+test("a topic is recovered from remote storage on new brokers after all disks are lost", async () => {
+  // The broker that gets the request is not the active controller.
   const t = new TieredCluster({}, { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] });
   await t.run(async () => {
     await t.send(200);
@@ -314,7 +314,7 @@ test("a topic comes back on other brokers when all disks are lost", async () => 
   });
 });
 
-test("a follower of a recovered topic does not take new producers for the old ones with the same ids", async () => {
+test("a follower of a recovered topic does not confuse new producers with old ones that had the same ids", async () => {
   const t = new TieredCluster({}, { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] });
   await t.run(async () => {
     // The only batch of each producer has the sequence number 0.

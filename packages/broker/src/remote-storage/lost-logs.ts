@@ -8,7 +8,7 @@ import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 import type { PartitionLog } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import {
-  logBehindCopies,
+  lostLogStart,
   type OpenTransactions,
   type RemoteLog,
   type RemoteReader,
@@ -67,20 +67,20 @@ export class LostLogs {
   async unknownTransactions(partition: TieredPartition): Promise<readonly number[]> {
     const { remoteLogOf, reader } = this.#options;
     const remote = await remoteLogOf(partition);
-    const behind = logBehindCopies(remote);
+    const behind = lostLogStart(remote);
     const last = behind && remote.at(behind.offset - 1, behind);
     return (last && (await reader.openTransactions(partition, last)))?.unknown ?? [];
   }
 
   async #settle(partition: Partition): Promise<void> {
     const { nodeId, clock, logger } = this.#options;
-    const isOver = () => this.#isClosed || partition.isGone || partition.leaderId !== nodeId;
+    const isOver = () => this.#isClosed || partition.isRemoved || partition.leaderId !== nodeId;
     for (let attempt = 1; !isOver(); attempt++) {
       try {
         if (await this.#continueBehindCopies(partition)) break;
       } catch (error) {
         const problem = messageOf(error);
-        const sentence = `${partition.log.name} has no leader yet: its copies in remote storage are not known`;
+        const sentence = `${partition.log.name} has no leader yet: its segments in remote storage are not known yet`;
         if (attempt === quietAttempts) logger.warn(sentence, { problem });
       }
       await sleep(clock, retryMs, { background: true });
@@ -95,7 +95,7 @@ export class LostLogs {
     const { topic, topicId, index, log, leaderEpoch } = partition;
     const identity = { topic, topicId, partition: index };
     const remote = await remoteLogOf(identity);
-    const behind = logBehindCopies(remote);
+    const behind = lostLogStart(remote);
     if (behind === undefined || behind.offset < log.logEndOffset) return true;
     const { offset, logStartOffset } = behind;
     const isLost = offset > log.logEndOffset;
@@ -109,7 +109,7 @@ export class LostLogs {
     });
     if (change === undefined) return false;
     const fields = { logStartOffset, offset, transactionsEnded: await change };
-    logger.warn(`${log.name} was empty and continues behind its copies in remote storage`, fields);
+    logger.warn(`${log.name} was empty and continues after its last segment in remote storage`, fields);
     if (open !== undefined && open.unknown.length > 0) {
       const sentence = `Transactions of ${log.name} are aborted because their outcome is not in remote storage`;
       logger.warn(sentence, { firstOffsets: open.unknown.join() });

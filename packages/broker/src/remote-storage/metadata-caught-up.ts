@@ -9,8 +9,8 @@ const describeQuorumVersion = 0;
 const waitMsMax = 30_000;
 
 /**
- * Resolves when the visible image has all metadata that was committed before the call. Rejects if no controller answers,
- * or if that takes too long.
+ * Resolves when the visible image has all metadata that was committed before the call. Rejects if no controller
+ * responds, or if that takes too long.
  */
 export async function metadataCaughtUp({
   quorum,
@@ -21,11 +21,11 @@ export async function metadataCaughtUp({
   readonly partitions: Partitions;
   readonly watch: ImageWatch;
 }): Promise<void> {
-  const asked = { topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }] };
-  const answer = await quorum.describeQuorum(asked, { apiVersion: describeQuorumVersion });
-  const partition = answer.topics[0]?.partitions[0];
-  const error = answer.errorCode || (partition?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR);
-  if (error !== errorCode.NONE) throw new Error(`no controller answers: ${errorByCode(error).name}`);
+  const requested = { topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }] };
+  const response = await quorum.describeQuorum(requested, { apiVersion: describeQuorumVersion });
+  const partition = response.topics[0]?.partitions[0];
+  const error = response.errorCode || (partition?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR);
+  if (error !== errorCode.NONE) throw new Error(`no controller responds: ${errorByCode(error).name}`);
   const lastOffset = Number(partition?.highWatermark) - 1;
   await watch.until(partitions.visible, ({ provenance }) => provenance.lastContainedOffset >= lastOffset, waitMsMax);
   if (partitions.visible.provenance.lastContainedOffset < lastOffset)

@@ -34,7 +34,7 @@ const earliest = -2;
 const allInSync = -1;
 
 /** A partition, with the id and the leader that it has now. */
-export interface LedElsewhere {
+export interface RemoteLeaderPartition {
   readonly topic: string;
   readonly topicId: string;
   readonly index: number;
@@ -42,13 +42,13 @@ export interface LedElsewhere {
 }
 
 interface Read {
-  readonly place: LedElsewhere;
+  readonly partition: RemoteLeaderPartition;
   readonly offset: number;
   readonly resolve: (batches: Buffer) => void;
   readonly reject: (error: unknown) => void;
 }
 
-export class OffsetOutsideError extends Error {
+export class InvalidOffsetError extends Error {
   override readonly name = "OffsetOutsideError";
 }
 
@@ -66,15 +66,15 @@ export class MetadataLeaders {
   }
 
   /**
-   * Resolves to the next batches, or after a while to an empty buffer. Rejects with `OffsetOutsideError`, or with an
+   * Resolves to the next batches, or after a while to an empty buffer. Rejects with `InvalidOffsetError`, or with an
    * error that a retry may heal.
    */
-  read(place: LedElsewhere, offset: number): Promise<Buffer> {
-    return new Promise((resolve, reject) => this.#reads.add(place.leader, { place, offset, resolve, reject }));
+  read(partition: RemoteLeaderPartition, offset: number): Promise<Buffer> {
+    return new Promise((resolve, reject) => this.#reads.add(partition.leader, { partition, offset, resolve, reject }));
   }
 
   async #fetch(brokerId: number, reads: readonly Read[]): Promise<void> {
-    const topics = Map.groupBy(reads, ({ place }) => place.topicId);
+    const topics = Map.groupBy(reads, ({ partition }) => partition.topicId);
     try {
       const { errorCode: error, responses } = await this.#brokers.call(brokerId, fetching, fetchApi, {
         maxWaitMs: waitMsMax,
@@ -82,22 +82,22 @@ export class MetadataLeaders {
         maxBytes: responseBytesMax,
         topics: Array.from(topics, ([topicId, ofTopic]) => ({
           topicId,
-          partitions: ofTopic.map(({ place, offset }) => ({
-            partition: place.index,
+          partitions: ofTopic.map(({ partition, offset }) => ({
+            partition: partition.index,
             fetchOffset: offset,
             partitionMaxBytes: partitionBytesMax,
           })),
         })),
       });
       if (error !== errorCode.NONE) throw refusal(error);
-      for (const { place, resolve, reject } of reads) {
-        const answer = responses
-          .find(({ topicId }) => topicId === place.topicId)
-          ?.partitions.find(({ partitionIndex }) => partitionIndex === place.index);
-        const code = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+      for (const { partition, resolve, reject } of reads) {
+        const response = responses
+          .find(({ topicId }) => topicId === partition.topicId)
+          ?.partitions.find(({ partitionIndex }) => partitionIndex === partition.index);
+        const code = response?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
         // A leader may truncate the last batch.
         if (code === errorCode.NONE)
-          resolve(batchesUpToEpoch(answer?.records ?? Buffer.alloc(0), Number.POSITIVE_INFINITY));
+          resolve(batchesUpToEpoch(response?.records ?? Buffer.alloc(0), Number.POSITIVE_INFINITY));
         else reject(refusal(code));
       }
     } catch (error) {
@@ -106,33 +106,33 @@ export class MetadataLeaders {
   }
 
   /** Resolves to the committed offsets. */
-  async range(place: LedElsewhere): Promise<{ readonly from: number; readonly to: number }> {
-    return { from: await this.#offset(place, earliest), to: await this.#offset(place, latest) };
+  async range(partition: RemoteLeaderPartition): Promise<{ readonly from: number; readonly to: number }> {
+    return { from: await this.#offset(partition, earliest), to: await this.#offset(partition, latest) };
   }
 
-  async #offset({ topic, leader, index }: LedElsewhere, timestamp: number): Promise<number> {
+  async #offset({ topic, leader, index }: RemoteLeaderPartition, timestamp: number): Promise<number> {
     const { topics } = await this.#brokers.call(leader, "requests", listOffsetsApi, {
       replicaId: consumer,
       topics: [{ name: topic, partitions: [{ partitionIndex: index, timestamp }] }],
     });
-    const answer = topics[0]?.partitions[0];
-    const code = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+    const response = topics[0]?.partitions[0];
+    const code = response?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
     if (code !== errorCode.NONE) throw refusal(code);
-    return Number(answer?.offset);
+    return Number(response?.offset);
   }
 
   /** Resolves to the end offset of the batch when all in-sync replicas have it. */
-  async append({ topic, leader, index }: LedElsewhere, records: Buffer, timeoutMs: number): Promise<number> {
+  async append({ topic, leader, index }: RemoteLeaderPartition, records: Buffer, timeoutMs: number): Promise<number> {
     const { responses } = await this.#brokers.call(leader, writing, produceApi, {
       transactionalId: null,
       acks: allInSync,
       timeoutMs,
       topicData: [{ name: topic, partitionData: [{ index, records }] }],
     });
-    const answer = responses[0]?.partitionResponses[0];
-    const code = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+    const response = responses[0]?.partitionResponses[0];
+    const code = response?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
     if (code !== errorCode.NONE) throw refusal(code);
-    return Number(answer?.baseOffset) + 1;
+    return Number(response?.baseOffset) + 1;
   }
 
   /** Called for each image that has become visible. */
@@ -147,5 +147,5 @@ export class MetadataLeaders {
 
 function refusal(code: number): Error {
   const message = errorByCode(code).name;
-  return code === errorCode.OFFSET_OUT_OF_RANGE ? new OffsetOutsideError(message) : new Error(message);
+  return code === errorCode.OFFSET_OUT_OF_RANGE ? new InvalidOffsetError(message) : new Error(message);
 }

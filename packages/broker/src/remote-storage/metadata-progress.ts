@@ -1,8 +1,8 @@
 /**
  * How far this node has read one partition of `__remote_log_metadata`.
  *
- * Invariants: records are replayed in order and once; a write resolves when its record was replayed. Records that do not
- * decode are passed over: Apache Kafka's reader ends at one.
+ * Invariants: records are replayed in order and once; a write resolves when its record was replayed. Records that do
+ * not decode are skipped: Apache Kafka's reader ends at one.
  */
 import type { Clock, Logger } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";

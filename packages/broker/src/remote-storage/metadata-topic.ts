@@ -17,7 +17,7 @@ import {
 } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
 import type { Partitions } from "../partitions/partitions.ts";
-import { type LedElsewhere, type MetadataLeaders, OffsetOutsideError } from "./metadata-leaders.ts";
+import { InvalidOffsetError, type MetadataLeaders, type RemoteLeaderPartition } from "./metadata-leaders.ts";
 import { MetadataProgress, type MetadataProgressOptions } from "./metadata-progress.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 
@@ -142,7 +142,7 @@ export class MetadataTopic {
   }
 
   /** Throws if the partition has no leader. */
-  #leaderOf(index: number): LedElsewhere {
+  #leaderOf(index: number): RemoteLeaderPartition {
     const topic = this.#options.partitions.visible.topics.topic(remoteLogMetadataTopic);
     const leader = topic?.partitions.get(index)?.leader ?? -1;
     if (topic === undefined || leader < 0) throw new Error(`${remoteLogMetadataTopic}-${index} has no leader`);
@@ -155,7 +155,7 @@ export class MetadataTopic {
     if (partitions.visible.topics.topic(remoteLogMetadataTopic) !== undefined) return undefined;
     const { partitions: numPartitions, replicationFactor, minInSyncReplicas } = settings();
     const configs = {
-      // Kept for ever: what is there is only known from its records.
+      // Kept forever: remote segments are only known from its records.
       ...{ "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" },
       "min.insync.replicas": String(minInSyncReplicas),
       // Files and objects are deleted because of a record, so a power failure must not lose it.
@@ -203,24 +203,24 @@ export class MetadataTopic {
   }
 
   /** Replays the next batches of a partition that another broker leads. */
-  async #followElsewhere(place: LedElsewhere, progress: MetadataProgress): Promise<void> {
+  async #followElsewhere(partition: RemoteLeaderPartition, progress: MetadataProgress): Promise<void> {
     const { leaders } = this.#options;
     if (!progress.isLoaded) {
-      const { to } = await leaders.range(place);
-      while (progress.nextOffset < to) await this.#replayNext(place, progress);
+      const { to } = await leaders.range(partition);
+      while (progress.nextOffset < to) await this.#replayNext(partition, progress);
       progress.caughtUp();
     }
-    await this.#replayNext(place, progress);
+    await this.#replayNext(partition, progress);
   }
 
-  async #replayNext(place: LedElsewhere, progress: MetadataProgress): Promise<void> {
+  async #replayNext(partition: RemoteLeaderPartition, progress: MetadataProgress): Promise<void> {
     const { leaders } = this.#options;
     try {
-      progress.replay(await leaders.read(place, progress.nextOffset));
+      progress.replay(await leaders.read(partition, progress.nextOffset));
     } catch (error) {
-      if (!(error instanceof OffsetOutsideError)) throw error;
+      if (!(error instanceof InvalidOffsetError)) throw error;
       // Somebody has deleted records, or an unclean election has.
-      const { from, to } = await leaders.range(place);
+      const { from, to } = await leaders.range(partition);
       progress.nextOffset = Math.min(Math.max(progress.nextOffset, from), to);
     }
   }
@@ -234,7 +234,7 @@ async function followHere(partition: Partition, progress: MetadataProgress, slic
     if (!partition.isHighWatermarkLate) progress.caughtUp();
     await committed(partition, progress.nextOffset + 1);
   }
-  const read = await readOnce(partition, progress.nextOffset);
+  const read = await readCommittedBatches(partition, progress.nextOffset);
   try {
     if (read.error !== errorCode.NONE) throw new Error(errorByCode(read.error).name);
     // A topic that Apache Kafka or an earlier release has created lacks `flush.messages`.
@@ -253,7 +253,7 @@ function flushed({ log }: Partition): Promise<void> {
 }
 
 /** Reads the next committed batches. */
-export function readOnce({ log }: Partition, offset: number): Promise<ReadResult> {
+export function readCommittedBatches({ log }: Partition, offset: number): Promise<ReadResult> {
   const request = { offset, bytesMax: readBytesMax, minOneBatch: true, upTo: log.highWatermark };
   return new Promise((resolve) => log.read(request, resolve));
 }

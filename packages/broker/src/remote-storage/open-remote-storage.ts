@@ -1,11 +1,11 @@
 /** Connects a node's remote storage to its other parts. */
 import type { World } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
-import type { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
+import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { QuorumAdministration } from "../controller-channel/quorum-administration.ts";
 import type { ImageWatch } from "../node/joining/image-watch.ts";
-import type { NodeWay } from "../other-nodes/between-nodes.ts";
+import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
 import { OtherBrokers } from "../other-nodes/other-brokers.ts";
 import type { Partitions } from "../partitions/partitions.ts";
 import { replicationFactorOf } from "../topics/internal-replication-factor.ts";
@@ -16,13 +16,13 @@ import { RemoteStorage } from "./remote-storage.ts";
 export interface RemoteStorageParts {
   readonly clusterId: string;
   readonly config: NodeConfig;
-  readonly configuration: ConfigurationInForce;
+  readonly configuration: EffectiveConfiguration;
   readonly controller: ControllerRequests;
   readonly quorum: QuorumAdministration;
   readonly partitions: Partitions;
   /** Gets each visible image. */
   readonly watch: ImageWatch;
-  readonly way: NodeWay;
+  readonly security: ConnectionSecurity;
 }
 
 /** Kafka's default of `remote.log.metadata.topic.replication.factor`. */
@@ -33,11 +33,15 @@ const defaultReplicationFactor = 3;
  * broker is registered, and `close` before the logs close.
  */
 export function openRemoteStorage(world: World, parts: RemoteStorageParts): RemoteStorage | undefined {
-  const { config, clusterId, configuration, controller, partitions, way } = parts;
+  const { config, clusterId, configuration, controller, partitions, security } = parts;
   const { remoteStorage, nodeId, requestTimeoutMs } = config;
   if (remoteStorage === undefined) return undefined;
   const number = (key: string): number => configuration.current.number(key);
-  const brokers = new OtherBrokers(world, config, { subject: "remote-storage", image: () => partitions.visible, way });
+  const brokers = new OtherBrokers(world, config, {
+    subject: "remote-storage",
+    image: () => partitions.visible,
+    security,
+  });
   const { topic } = remoteStorage;
   return new RemoteStorage({
     ...{ world, nodeId, clusterId, requestTimeoutMs, controller, partitions },

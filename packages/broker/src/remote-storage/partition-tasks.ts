@@ -2,7 +2,7 @@
  * Runs the tasks that copy and remove segments.
  *
  * Invariants: one task for each partition at a time, and at most `tasksMax` in all; the others wait for their turn; a
- * failed task is tried again, after longer and longer pauses, and delays no other partition.
+ * failed task is retried with exponential backoff, and delays no other partition.
  */
 import { backoffMs, type Clock } from "@samsa/env";
 import type { TieredPartition } from "@samsa/tiered";

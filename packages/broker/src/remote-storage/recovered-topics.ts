@@ -27,13 +27,13 @@ export function recoveredTopics({
         configs: configs.map(([key, value]) => ({ name: key, value })),
       };
       const request = { topics: [topic], timeoutMs: requestTimeoutMs, validateOnly: options.validateOnly };
-      const answer = (await controller.createTopics(request, { apiVersion: createTopicsVersion })).topics[0];
-      const code = answer?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+      const response = (await controller.createTopics(request, { apiVersion: createTopicsVersion })).topics[0];
+      const code = response?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
       if (code === errorCode.NONE) return undefined;
-      const reason = answer?.errorMessage ?? errorByCode(code).name;
+      const reason = response?.errorMessage ?? errorByCode(code).name;
       // The only settings that all of Samsa's controllers know.
       if (!/samsa\./.test(reason)) return reason;
-      return "The active controller is an Apache Kafka, which cannot create a topic with a given id. Recover it while a controller of Samsa is active";
+      return "The active controller runs Apache Kafka, which cannot create a topic with a given id. Recover it while a controller of Samsa is active";
     },
     existing({ topic, topicId }) {
       const { topics } = partitions.visible;

@@ -82,8 +82,8 @@ const passed = (simulation: Simulation, ms: number): Promise<void> =>
 async function recover(kafka: Kafka, topics: string[] | null, validateOnly = false): Promise<RecoverTopicsResponse> {
   for (;;) {
     const deadline = new Deadline(kafka.cluster.world.clock, 30_000);
-    const answer = await kafka.cluster.send({ broker: 1 }, api, () => ({ topics, validateOnly }), { deadline });
-    if (!answer.isReading && !answer.topics.some(({ state }) => state === 1 || state === 2)) return answer;
+    const response = await kafka.cluster.send({ broker: 1 }, api, () => ({ topics, validateOnly }), { deadline });
+    if (!response.isReading && !response.topics.some(({ state }) => state === 1 || state === 2)) return response;
   }
 }
 
@@ -112,7 +112,7 @@ async function writeOrders(simulation: Simulation, kafka: Kafka): Promise<number
   return copied();
 }
 
-test("a topic comes back from its bucket alone with its id, offsets and settings, and goes on", () =>
+test("a topic is recovered from its bucket with its id, offsets and settings, and accepts new records", () =>
   run(async (simulation) => {
     let copied = 0;
     let id = "";
@@ -147,7 +147,7 @@ test("a topic comes back from its bucket alone with its id, offsets and settings
     });
   }));
 
-test("a topic is not recovered while its cluster is running, nor directly after its last sign", () =>
+test("a topic is not recovered while its cluster is running, nor before its brokers' leases expire", () =>
   run(async (simulation) => {
     await withCluster(simulation, "first", async ({ kafka, kill }) => {
       await writeOrders(simulation, kafka);
@@ -171,7 +171,7 @@ test("a topic is not recovered while its cluster is running, nor directly after 
   }));
 
 for (const end of ["stopped", "killed"])
-  test(`a partition whose directory is lost while the node is ${end} goes on behind its copies`, () =>
+  test(`a partition whose directory is lost while the node is ${end} continues after its remote segments`, () =>
     run(async (simulation) => {
       let copied = 0;
       await withCluster(simulation, "first", async ({ kafka, kill }) => {

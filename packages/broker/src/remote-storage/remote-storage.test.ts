@@ -118,7 +118,7 @@ const objects = (simulation: Simulation): string[] =>
         .map((name) => `${topic}/0/${name}`),
     );
 
-test("old records are read from the folder, also after a restart, and by timestamp", () =>
+test("old records are read from a remote storage folder, also after a restart and by timestamp", () =>
   withOldRecords(async (kafka, simulation) => {
     assert.deepEqual(await readAll(kafka, "orders", 400), values);
     assert.equal(await offset(kafka, "earliest"), 0);
@@ -130,7 +130,7 @@ test("old records are read from the folder, also after a restart, and by timesta
     assert(objects(simulation).length > 20);
   }));
 
-test("after DeleteRecords the objects below the start are removed", () =>
+test("after DeleteRecords, remote objects below the log start offset are removed", () =>
   withOldRecords(async (kafka, simulation) => {
     const before = objects(simulation).length;
     await kafka.admin().records.delete([{ topic: "orders", partition: 0, offset: 200 }]);
@@ -139,7 +139,7 @@ test("after DeleteRecords the objects below the start are removed", () =>
     assert.deepEqual(await readAll(kafka, "orders", 200), values.slice(200));
   }));
 
-test("retention.bytes counts both parts", () =>
+test("retention.bytes counts local and remote segments together", () =>
   withOldRecords(async (kafka, simulation) => {
     await kafka.admin().configs.alter([{ type: "topic", name: "orders", set: { "retention.bytes": "30000" } }]);
     await until(simulation, async () => (await offset(kafka, "earliest")) > 0);
@@ -187,7 +187,7 @@ test("a record that does not decode is refused in __remote_log_metadata", () =>
     await assert.rejects(kafka.producer().send("__remote_log_metadata", { value: "x" }), /INVALID_RECORD/);
   }));
 
-test("a missing object is an error for its readers, and later segments are read", () =>
+test("a missing remote object is an error for its consumers, and later segments are readable", () =>
   withOldRecords(async (kafka, simulation) => {
     const name = objects(simulation).find((each) => each.includes("/00000000000000000000-") && each.endsWith(".log"));
     await simulation.world(nodeHost).files.remove(`/bucket/${name}`);
@@ -203,7 +203,7 @@ test("a missing object is an error for its readers, and later segments are read"
     assert.deepEqual(later, values.slice(100));
   }));
 
-test("while the store is away, old records wait, new ones pass, and nothing uncopied is deleted", () =>
+test("during a store outage, remote reads wait, new records flow, and no uncopied segment is deleted", () =>
   withOldRecords(async (kafka, simulation, node) => {
     isAway = true;
     const old = readAll(kafka, "orders", 800);
@@ -229,8 +229,8 @@ async function metricOf(node: Node, name: string): Promise<number> {
 
 async function pageOf(node: Node): Promise<string> {
   let page = "";
-  const figures = { idleShare: 1, cpuSeconds: 0, residentBytes: 0, openFiles: undefined };
-  for await (const part of node.metrics(figures) ?? []) page += part;
+  const metrics = { idleShare: 1, cpuSeconds: 0, residentBytes: 0, openFiles: undefined };
+  for await (const part of node.metrics(metrics) ?? []) page += part;
   return page;
 }
 
@@ -249,7 +249,7 @@ test("with remote.copy.lag, segments are copied when they are old enough or have
     await until(simulation, async () => (await offset(kafka, "latest-tiered")) > 750);
   }));
 
-test("quotas slow copies and reads down, and neither ends", () =>
+test("remote storage quotas throttle copies and reads without stopping them", () =>
   withOldRecords(async (kafka, simulation) => {
     const { clock } = simulation.world("client");
     const timeOf = async (work: () => Promise<unknown>): Promise<number> => {
@@ -271,7 +271,7 @@ test("quotas slow copies and reads down, and neither ends", () =>
     assert(readingMs > 5000 && readingMs < 20_000, String(readingMs));
   }));
 
-test("copying pauses, and a topic that leaves remote storage keeps what is on the broker", () =>
+test("copying can be paused, and a topic that disables remote storage keeps its local segments", () =>
   withOldRecords(async (kafka, simulation) => {
     const { configs: settings } = kafka.admin();
     const alter = (set: Record<string, string>) => settings.alter([{ type: "topic", name: "orders", set }]);
@@ -290,7 +290,7 @@ test("copying pauses, and a topic that leaves remote storage keeps what is on th
     assert.deepEqual(await readAll(kafka, "orders", 800 - start), [...values, ...values].slice(start));
   }));
 
-test("a share group reads old records too", () =>
+test("a share group reads records from remote storage", () =>
   withOldRecords(async (kafka) => {
     const set = { "share.auto.offset.reset": "earliest" };
     await kafka.admin().configs.alter([{ type: "group", name: "g", set }]);
@@ -302,7 +302,7 @@ test("a share group reads old records too", () =>
     assert.deepEqual([...read], values);
   }));
 
-test("after crashes in the middle of copies every record is there once, and no object is orphaned", async () => {
+test("after crashes during segment copies, every record exists once and no object is orphaned", async () => {
   const simulation = createSimulation({ seed: 2 });
   const { clock } = simulation.world("client");
   const whole = async () => {
@@ -336,7 +336,7 @@ test("after crashes in the middle of copies every record is there once, and no o
   await simulation.settle(whole(), { eventsMax: 5_000_000 });
 });
 
-test("a directory of Apache Kafka and its bucket are read on, also after a restart", async () => {
+test("a log directory and a bucket written by Apache Kafka are readable, also after a restart", async () => {
   const simulation = createSimulation({ seed: 1 });
   const whole = async () => {
     const { files } = simulation.world(nodeHost);
@@ -344,12 +344,12 @@ test("a directory of Apache Kafka and its bucket are read on, also after a resta
     await writeRecorded(files, "bucket/", "/bucket");
     const read = async (kafka: Kafka) => {
       assert.equal((await readAll(kafka, "packed", 1200)).length, 1200);
-      const places = new Set<string>();
+      const positions = new Set<string>();
       const ends = [0, 0];
       for await (const { partition, offset: at } of kafka.consumer({ topics: "orders", from: "earliest" })) {
-        places.add(`${partition} ${at}`);
+        positions.add(`${partition} ${at}`);
         ends[partition] = at;
-        if (places.size === 790) break;
+        if (positions.size === 790) break;
       }
       // Readers would not come as far if they got records of aborted transactions.
       assert.deepEqual(ends, [599, 603]);

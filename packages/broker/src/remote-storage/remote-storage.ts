@@ -29,26 +29,26 @@ import {
   type TieredPartition,
 } from "@samsa/tiered";
 import { NodeRefusedError } from "../configuration/node-refused-error.ts";
-import type { Partition, RecordPlace, RemoteRecords, StoredPart } from "../partitions/partition.ts";
+import type { Partition, RecordPosition, RemoteLogSummary, RemoteRecords } from "../partitions/partition.ts";
 import { identityOf, KnownPartitions } from "./known-partitions.ts";
 import { LostLogs } from "./lost-logs.ts";
+import { MaintenanceSchedule, type MaintenanceScheduleOptions } from "./maintenance-schedule.ts";
 import { MetadataTopic, type MetadataTopicOptions } from "./metadata-topic.ts";
 import { recoveredTopics } from "./recovered-topics.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 import { SchemasBackup } from "./schemas-backup.ts";
-import { endOfCopies, searchByTime, searchFiles } from "./stored-offsets.ts";
-import type { RemoteTopicFigures } from "./topic-figures.ts";
-import { UpkeepSchedule, type UpkeepScheduleOptions } from "./upkeep-schedule.ts";
+import { remoteEndOffset, searchByTime, searchLocalLog } from "./stored-offsets.ts";
+import type { RemoteTopicMetrics } from "./topic-metrics.ts";
 
 export interface RemoteStorageOptions
   extends Omit<MetadataTopicOptions, "replay" | "loaded" | "clock">,
-    Pick<UpkeepScheduleOptions, "taskIntervalMs" | "tasksMax" | "metadataCaughtUp"> {
+    Pick<MaintenanceScheduleOptions, "taskIntervalMs" | "tasksMax" | "metadataCaughtUp"> {
   readonly world: World;
   readonly nodeId: number;
   readonly clusterId: string;
   readonly store: ObjectStore;
   readonly quotas: StoreQuotas;
-  /** What all keys begin with. */
+  /** The prefix of all keys. */
   readonly prefix: string;
   readonly decryption: Decryption | undefined;
 }
@@ -65,7 +65,7 @@ export class RemoteStorage implements RemoteRecords {
   readonly #topic: MetadataTopic;
   readonly #reader: RemoteReader;
   readonly #known = new KnownPartitions();
-  readonly #upkeep: UpkeepSchedule;
+  readonly #maintenance: MaintenanceSchedule;
   readonly #lostLogs: LostLogs;
   readonly #claims: StoreClaims;
   readonly recoveries: Recoveries;
@@ -89,13 +89,13 @@ export class RemoteStorage implements RemoteRecords {
     const cache = new ObjectCache({ bytesMax: cacheBytesMax, loadsMax });
     const caughtUp = (partition: TieredPartition): Promise<void> => this.#topic.caughtUp(partition);
     this.#reader = new RemoteReader(world, { world, store, prefix, cache, decryption, caughtUp });
-    const place = { store, prefix, clusterId: options.clusterId, clock: world.clock, logger: options.logger };
-    this.#claims = new StoreClaims({ ...place, brokerId: nodeId });
+    const storeContext = { store, prefix, clusterId: options.clusterId, clock: world.clock, logger: options.logger };
+    this.#claims = new StoreClaims({ ...storeContext, brokerId: nodeId });
     const shared = { store, topic: this.#topic, known: this.#known, claims: this.#claims };
-    const schemas = new SchemasBackup({ ...options, ...place });
-    this.#upkeep = new UpkeepSchedule({ ...options, ...shared, schemas });
+    const schemas = new SchemasBackup({ ...options, ...storeContext });
+    this.#maintenance = new MaintenanceSchedule({ ...options, ...shared, schemas });
     this.recoveries = new Recoveries({
-      ...place,
+      ...storeContext,
       ...recoveredTopics(options),
       write: (...record) => this.#record(...record),
       unknownTransactions: (partition) => this.#lostLogs.unknownTransactions(partition),
@@ -112,7 +112,7 @@ export class RemoteStorage implements RemoteRecords {
   /** Called for each image that has become visible. */
   update(image: MetadataImage): void {
     this.#topic.update(image);
-    this.#upkeep.update(image);
+    this.#maintenance.update(image);
     this.#lostLogs.begin();
   }
 
@@ -132,10 +132,10 @@ export class RemoteStorage implements RemoteRecords {
     if (isFirst) await checked;
     else void checked;
     void this.#claims.begin();
-    this.#upkeep.run();
+    this.#maintenance.run();
   }
 
-  /** Returns the store's reason if it refuses requests. A store that does not answer may do so later. */
+  /** Returns the store's reason if it refuses requests. A store that does not respond may do so later. */
   async #check(): Promise<string | undefined> {
     const { store, prefix, world, logger } = this.#options;
     const listing = (async () => {
@@ -147,7 +147,7 @@ export class RemoteStorage implements RemoteRecords {
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
       if (error.problem !== "unavailable") return error.message;
-      logger.warn(`Remote storage at ${store.location} does not answer: ${error.message}`);
+      logger.warn(`Remote storage at ${store.location} does not respond: ${error.message}`);
     }
     return undefined;
   }
@@ -155,24 +155,24 @@ export class RemoteStorage implements RemoteRecords {
   /** Resolves when no task is running. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#upkeep.end();
+    this.#maintenance.end();
     this.#lostLogs.close();
     this.recoveries.close();
     this.#reader.close();
     this.#store.close();
     await this.#topic.close();
-    await this.#upkeep.settled();
+    await this.#maintenance.settled();
     await this.#claims.close();
   }
 
   /** The seconds until a disk is full at the present rate; undefined while none is filling. */
   get diskSecondsLeft(): number | undefined {
-    return this.#upkeep.diskSecondsLeft;
+    return this.#maintenance.diskSecondsLeft;
   }
 
   /** By topic, for metrics. */
-  figures(): ReadonlyMap<string, RemoteTopicFigures> {
-    return this.#upkeep.figures();
+  metrics(): ReadonlyMap<string, RemoteTopicMetrics> {
+    return this.#maintenance.metrics();
   }
 
   /** What is known of the partition; undefined before its records were replayed. */
@@ -182,7 +182,7 @@ export class RemoteStorage implements RemoteRecords {
 
   async beginningBehind(
     partition: Partition,
-    { offset, epoch }: RecordPlace,
+    { offset, epoch }: RecordPosition,
   ): Promise<Omit<RemoteStartState, "logStartOffset">> {
     const identity = identityOf(partition);
     const remote = await this.#whenLoaded(identity);
@@ -204,12 +204,12 @@ export class RemoteStorage implements RemoteRecords {
       return emptyRead(errorCode.NONE, "loading");
     }
     const isStored = (remote.at(request.offset, log)?.startOffset ?? Number.POSITIVE_INFINITY) <= request.offset;
-    if (!isStored && request.offset < this.#upkeep.correctStart(partition))
+    if (!isStored && request.offset < this.#maintenance.correctStart(partition))
       return emptyRead(errorCode.OFFSET_OUT_OF_RANGE);
     return this.#reader.read({ ...identity, remote, log }, request, arrived) ?? emptyRead(errorCode.NONE, "loading");
   }
 
-  storedPart(partition: Partition): StoredPart | undefined {
+  storedPart(partition: Partition): RemoteLogSummary | undefined {
     const segments = this.remoteLogOf(identityOf(partition))?.readable(partition.log);
     return (
       segments && {
@@ -228,15 +228,15 @@ export class RemoteStorage implements RemoteRecords {
     timestamp: Int64 | SpecialTimestamp,
   ): Promise<OffsetForTimestampResult> {
     const { log } = partition;
-    if (timestamp === "earliest") this.#upkeep.correctStart(partition);
+    if (timestamp === "earliest") this.#maintenance.correctStart(partition);
     if (timestamp === "earliest" || timestamp === "earliestLocal" || timestamp === "latest")
-      return searchFiles(log, timestamp);
+      return searchLocalLog(log, timestamp);
     const identity = identityOf(partition);
     const isNothingCopied = this.#options.partitions.visible.topics.topic(remoteLogMetadataTopic) === undefined;
     const remote = isNothingCopied ? new RemoteLog() : await this.#whenLoaded(identity);
     if (remote === undefined) return notFound(errorCode.REQUEST_TIMED_OUT);
     const both = { ...identity, remote, log };
-    if (timestamp === "latestTiered" || timestamp === "earliestPendingUpload") return endOfCopies(both, timestamp);
+    if (timestamp === "latestTiered" || timestamp === "earliestPendingUpload") return remoteEndOffset(both, timestamp);
     try {
       return await this.#inTime(searchByTime(this.#reader, both, timestamp));
     } catch (error) {
@@ -248,7 +248,7 @@ export class RemoteStorage implements RemoteRecords {
 
   #inTime<T>(work: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const late = (): void => reject(new Error("the object store does not answer in time"));
+      const late = (): void => reject(new Error("the object store did not respond in time"));
       const timer = this.#options.world.clock.setTimer(searchMsMax, late, { background: true });
       work.then(resolve, reject).finally(() => timer.cancel());
     });
@@ -273,20 +273,20 @@ export class RemoteStorage implements RemoteRecords {
   #replay(record: RemoteLogRecord): void {
     const known = this.#known.replay(record);
     const partition = known && this.#options.partitions.getById(known.topicId, known.partition);
-    if (partition !== undefined) this.#upkeep.release(partition);
+    if (partition !== undefined) this.#maintenance.release(partition);
   }
 
   #loaded(): void {
     const readers = [...this.#waitingReaders.values()];
     this.#waitingReaders.clear();
     for (const wake of [...readers, ...this.#waiting]) wake();
-    if (this.#upkeep.isRunning) this.#upkeep.run();
+    if (this.#maintenance.isRunning) this.#maintenance.run();
   }
 
   /** Writes a record of a topic that is being recovered. */
   async #record(partition: TieredPartition, record: RemoteLogRecord): Promise<void> {
     if (this.#options.partitions.visible.topics.topic(remoteLogMetadataTopic) === undefined) {
-      await this.#upkeep.createTopic();
+      await this.#maintenance.createTopic();
       await this.#options.metadataCaughtUp();
     }
     await this.#topic.writeWithRetries(partition, record);

@@ -11,7 +11,7 @@ import { type SavedSchemas, writeSchemas } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
 import type { Partitions } from "../partitions/partitions.ts";
 import type { MetadataLeaders } from "./metadata-leaders.ts";
-import { readOnce } from "./metadata-topic.ts";
+import { readCommittedBatches } from "./metadata-topic.ts";
 
 export const schemasTopic = "_schemas";
 
@@ -99,7 +99,7 @@ export class SchemasBackup {
 }
 
 async function readHere(partition: Partition, offset: number): Promise<Buffer> {
-  const { error, parts, release } = await readOnce(partition, offset);
+  const { error, parts, release } = await readCommittedBatches(partition, offset);
   const batches = Buffer.concat(parts);
   release();
   if (error !== errorCode.NONE) throw new Error(errorByCode(error).name);

@@ -3,7 +3,10 @@ import type { OffsetForTimestampResult, PartitionLog, SpecialTimestamp } from "@
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { RemotePartition, RemoteReader } from "@samsa/tiered";
 
-export function searchFiles(log: PartitionLog, timestamp: Int64 | SpecialTimestamp): Promise<OffsetForTimestampResult> {
+export function searchLocalLog(
+  log: PartitionLog,
+  timestamp: Int64 | SpecialTimestamp,
+): Promise<OffsetForTimestampResult> {
   return new Promise((resolve) => log.offsetForTimestamp(timestamp, resolve));
 }
 
@@ -14,7 +17,7 @@ export async function searchByTime(
   timestamp: Int64 | "maxTimestamp",
 ): Promise<OffsetForTimestampResult> {
   // The files come first: a segment that leaves them in between is then found in the store.
-  const local = await searchFiles(partition.log, timestamp);
+  const local = await searchLocalLog(partition.log, timestamp);
   if (local.error !== errorCode.NONE) return local;
   const remote =
     timestamp === "maxTimestamp"
@@ -23,7 +26,7 @@ export async function searchByTime(
   return remote === undefined ? local : { error: errorCode.NONE, ...remote };
 }
 
-export function endOfCopies(
+export function remoteEndOffset(
   { log, remote }: RemotePartition,
   which: "latestTiered" | "earliestPendingUpload",
 ): OffsetForTimestampResult {

@@ -13,7 +13,7 @@ import { batchOf } from "../node/test-node.ts";
 import { Partition } from "../partitions/partition.ts";
 import { openTestLogStore } from "../partitions/test-log-store.ts";
 import { FollowedPartition } from "./followed-partition.ts";
-import { TestSurroundings } from "./test-surroundings.ts";
+import { TestPartitionContext } from "./test-partition-context.ts";
 
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
 const leaderEpoch = 3;
@@ -34,7 +34,7 @@ const image = {
 async function openFollower() {
   const { store, settle, world } = await openTestLogStore(1);
   const log = await settle(store.create({ topic: "t", topicId, partition: 0, config: defaultLogConfig }));
-  const partition = new Partition({ log, surroundings: new TestSurroundings(1, world.clock), image });
+  const partition = new Partition({ log, context: new TestPartitionContext(1, world.clock), image });
   const followed = new FollowedPartition(partition, {
     nodeId: 1,
     clock: world.clock,
@@ -44,10 +44,10 @@ async function openFollower() {
     done() {},
   });
   const pool = createBufferPool({ bytesMax: 1 << 20, poison: true });
-  const take = async (answer: Partial<FetchResponsePartitionData>): Promise<void> => {
-    const frame = pool.take(answer.records?.length ?? 0);
-    answer.records?.copy(frame.bytes);
-    const data = { errorCode: errorCode.NONE, divergingEpoch: { epoch: -1, endOffset: -1 }, ...answer };
+  const take = async (response: Partial<FetchResponsePartitionData>): Promise<void> => {
+    const frame = pool.take(response.records?.length ?? 0);
+    response.records?.copy(frame.bytes);
+    const data = { errorCode: errorCode.NONE, divergingEpoch: { epoch: -1, endOffset: -1 }, ...response };
     const whole = { ...data, records: frame.bytes } as FetchResponsePartitionData;
     await settle(followed.take(whole, followed.position(1000), frame));
     frame.release();
@@ -62,7 +62,7 @@ function batchAt(baseOffset: number, epoch: number, ...values: readonly string[]
   return batch;
 }
 
-test("batches of a leader that the follower has not heard of are left out, and so is what follows them", async () => {
+test("a follower skips batches from a leader epoch that it does not know yet, and all later ones", async () => {
   const { log, take, close } = await openFollower();
   const records = Buffer.concat([batchAt(0, 2, "a"), batchAt(1, leaderEpoch, "b"), batchAt(2, leaderEpoch + 1, "c")]);
   await take({ records, highWatermark: 1, logStartOffset: 0 });
@@ -70,7 +70,7 @@ test("batches of a leader that the follower has not heard of are left out, and s
   await close();
 });
 
-test("a follower that has nothing yet takes a batch whole in which the leader's log begins", async () => {
+test("an empty follower appends the whole batch that contains the leader's log start offset", async () => {
   const { log, take, settle, close } = await openFollower();
   await settle(log.truncateFullyAndStartAt(2));
   await take({ records: batchAt(0, leaderEpoch, "a", "b", "c", "d"), highWatermark: 4, logStartOffset: 2 });
@@ -78,7 +78,7 @@ test("a follower that has nothing yet takes a batch whole in which the leader's 
   await close();
 });
 
-test("an answer that makes no sense holds up its partition alone, and for a while", async () => {
+test("an invalid fetch response delays only its partition, for a backoff", async () => {
   const { log, followed, take, close } = await openFollower();
   const nonsense = batchAt(0, leaderEpoch, "a");
   nonsense.writeBigInt64BE(2n ** 62n, 0);

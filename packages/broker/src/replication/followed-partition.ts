@@ -92,9 +92,9 @@ export class FollowedPartition {
   }
 
   /** Resolves when `dueMs` and `position` are right for the next fetch. */
-  async take(data: FetchResponsePartitionData, asked: Position, frame: SharedBuffer): Promise<void> {
+  async take(data: FetchResponsePartitionData, requested: Position, frame: SharedBuffer): Promise<void> {
     // The log was truncated meanwhile, or the leadership changed.
-    if (asked.fetchOffset !== this.partition.log.logEndOffset) return;
+    if (requested.fetchOffset !== this.partition.log.logEndOffset) return;
     const { errorCode: error, divergingEpoch } = data;
     if (error === errorCode.OFFSET_OUT_OF_RANGE) this.#takeTime(() => this.#truncateOrReset());
     else if (error === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE)
@@ -169,8 +169,8 @@ export class FollowedPartition {
   }
 
   /**
-   * What this node lacks is no longer in the leader's files, or need not come from there. Begins again behind the remote
-   * segment before that place, with the epochs and producers that are stored with it.
+   * What this node lacks is no longer in the leader's files, or need not come from there. Begins again after the remote
+   * segment before that offset, with the epochs and producers that are stored with it.
    */
   async #continueBehindRemote(before: "earliestLocal" | "earliestPendingUpload"): Promise<void> {
     const { leaderLog, remoteRecords } = this.#options;
@@ -186,7 +186,7 @@ export class FollowedPartition {
     await this.partition.follow(this.leaderEpoch, work);
   }
 
-  /** If the work changed nothing, the leader is not asked again at once. */
+  /** If the work changed nothing, the next fetch is delayed. */
   #takeTime(work: () => Promise<void>): void {
     const { logEndOffset, latestEpoch } = this.partition.log;
     this.#isBusy = true;
@@ -220,11 +220,11 @@ export class FollowedPartition {
   }
 
   /** Logs each error once, however long it lasts. */
-  #logOnce(trouble: string): void {
-    if (trouble === this.#lastLoggedError) return;
-    this.#lastLoggedError = trouble;
+  #logOnce(problem: string): void {
+    if (problem === this.#lastLoggedError) return;
+    this.#lastLoggedError = problem;
     const partition = this.partition.log.name;
-    this.#options.logger.warn("A replica cannot follow its leader", { partition, error: trouble });
+    this.#options.logger.warn("A replica cannot follow its leader", { partition, error: problem });
   }
 }
 
@@ -270,8 +270,8 @@ function reachesBelow(batches: Buffer, { logStartOffset, logEndOffset }: Partiti
 }
 
 /**
- * The offset at which to truncate our log. The leader's answer says where its newest epoch up to our last one ends. If
- * our log lacks that epoch, our earlier epochs end sooner, and the next fetch brings a further answer.
+ * The offset at which to truncate our log. The leader's response says where its newest epoch up to our last one ends.
+ * If our log lacks that epoch, our earlier epochs end sooner, and the next fetch brings a further response.
  */
 function truncationOffset(log: PartitionLog, { epoch, endOffset }: EpochEnd): number {
   const leaderEnd = Math.min(Number(endOffset), log.logEndOffset);

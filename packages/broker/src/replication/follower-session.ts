@@ -2,13 +2,13 @@
  * The follower's side of a fetch session (KIP-227): a request names only the partitions whose position has changed
  * since the previous one.
  *
- * Invariants: what the leader knows of the session is what was sent in requests that it has answered; after anything
+ * Invariants: what the leader knows of the session is what was sent in requests that got a response; after anything
  * else the next request begins a new session and names everything.
  */
 import { type Encodable, errorCode, nextSessionEpoch } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 
-/** How far a follower has come. */
+/** The fetch position of a follower. */
 export interface Position {
   readonly topicId: string;
   readonly partition: number;
@@ -29,7 +29,7 @@ const initialEpoch = 0;
 const noSession = 0;
 
 /** The changes to report since the last request. */
-export interface SessionNews {
+export interface SessionChanges {
   /** The positions of partitions that may have moved, by partition. */
   readonly moved: Iterable<readonly [string, Position]>;
   /** Names of partitions that must not be read now. */
@@ -44,8 +44,8 @@ export class FollowerSession {
   /** The positions last sent to the leader, by partition. */
   readonly #sent = new Map<string, Position>();
 
-  /** Builds the next request, so that the leader reads exactly the partitions that this node wants now. */
-  request({ moved, left, all }: SessionNews): SessionRequest {
+  /** Builds the next request, so that the leader reads exactly the partitions that this node needs now. */
+  request({ moved, left, all }: SessionChanges): SessionRequest {
     const forgotten: Position[] = [];
     const changed: Position[] = [];
     const isNew = this.#epoch === initialEpoch;
@@ -77,7 +77,7 @@ export class FollowerSession {
   }
 
   /** Applies a response; returns false if it has only an error of the session. */
-  answered({ errorCode: error, sessionId }: { readonly errorCode: number; readonly sessionId: number }): boolean {
+  onResponse({ errorCode: error, sessionId }: { readonly errorCode: number; readonly sessionId: number }): boolean {
     if (error !== errorCode.NONE) {
       // The leader does not know the session, so there is nothing to close.
       if (error === errorCode.FETCH_SESSION_ID_NOT_FOUND) this.#id = noSession;

@@ -1,6 +1,6 @@
 /**
  * Requests changes of in-sync sets from the controller (AlterPartition): one request at a time, for all partitions that
- * want a change by then.
+ * need a change by then.
  *
  * Invariants: each partition has at most one change in progress; each is notified of the result once, however often the
  * request was retried; a partition whose change is refused for now delays no other.
@@ -44,10 +44,10 @@ export class InSyncSetChanges {
   readonly counts: InSyncSetCounts = { more: 0, fewer: 0, refused: 0 };
   readonly #options: InSyncSetChangesOptions;
   #controller: InSyncSetController | undefined;
-  readonly #wanted = new Map<Partition, InSyncSetChange>();
+  readonly #pending = new Map<Partition, InSyncSetChange>();
   /** Partitions whose changes the controller has refused for now; they are requested again when `retry` fires. */
   readonly #refused = new Set<Partition>();
-  #isAsking = false;
+  #isRequesting = false;
   #retry: Timer | undefined;
   #isClosed = false;
   #failures = 0;
@@ -64,36 +64,36 @@ export class InSyncSetChanges {
 
   /** A later change of the same partition replaces an earlier one that was not sent yet. */
   add(partition: Partition, change: InSyncSetChange): void {
-    this.#wanted.set(partition, change);
+    this.#pending.set(partition, change);
     this.#requestSoon();
   }
 
   close(): void {
     this.#isClosed = true;
     this.#retry?.cancel();
-    this.#wanted.clear();
+    this.#pending.clear();
     this.#refused.clear();
   }
 
-  /** Deferred, because many partitions want a change in one turn after a broker has joined or left. */
+  /** Deferred, because many partitions need a change in one turn after a broker has joined or left. */
   #requestSoon(): void {
-    if (this.#isAsking || this.#isClosed || this.#controller === undefined || !this.#hasSomethingToAsk) return;
+    if (this.#isRequesting || this.#isClosed || this.#controller === undefined || !this.#hasChangesToSend) return;
     const controller = this.#controller;
-    this.#isAsking = true;
+    this.#isRequesting = true;
     this.#options.clock.defer(() => void this.#requestAll(controller));
   }
 
-  get #hasSomethingToAsk(): boolean {
-    for (const partition of this.#wanted.keys()) if (!this.#refused.has(partition)) return true;
+  get #hasChangesToSend(): boolean {
+    for (const partition of this.#pending.keys()) if (!this.#refused.has(partition)) return true;
     return false;
   }
 
   async #requestAll(controller: InSyncSetController): Promise<void> {
     // Changes of partitions that were deleted or have another leader by now are dropped.
-    for (const partition of this.#wanted.keys()) if (!partition.isLeader) this.#wanted.delete(partition);
-    const asked = [...this.#wanted].filter(([partition]) => !this.#refused.has(partition));
-    const error = asked.length === 0 ? undefined : await this.#request(controller, asked);
-    this.#isAsking = false;
+    for (const partition of this.#pending.keys()) if (!partition.isLeader) this.#pending.delete(partition);
+    const requested = [...this.#pending].filter(([partition]) => !this.#refused.has(partition));
+    const error = requested.length === 0 ? undefined : await this.#request(controller, requested);
+    this.#isRequesting = false;
     if (this.#isClosed) return;
     if (error !== undefined) this.#retryLater(error);
     else if (this.#refused.size === 0) this.#failures = 0;
@@ -116,10 +116,10 @@ export class InSyncSetChanges {
   /** Returns the error if all or some changes must be requested again; those are in `refused` then. */
   async #request(
     controller: InSyncSetController,
-    asked: readonly [Partition, InSyncSetChange][],
+    requested: readonly [Partition, InSyncSetChange][],
   ): Promise<string | undefined> {
     const { nodeId, brokerEpoch } = this.#options;
-    const request = { brokerId: nodeId, brokerEpoch: brokerEpoch(), topics: topicsOf(asked) };
+    const request = { brokerId: nodeId, brokerEpoch: brokerEpoch(), topics: topicsOf(requested) };
     let response: AlterPartitionResponse | undefined;
     let problem: string | undefined;
     try {
@@ -129,29 +129,29 @@ export class InSyncSetChanges {
       problem = String(error);
     }
     if (response === undefined || problem !== undefined) {
-      for (const [partition] of asked) this.#refused.add(partition);
+      for (const [partition] of requested) this.#refused.add(partition);
       return problem;
     }
-    const answers = new Map(
+    const responses = new Map(
       response.topics.flatMap(({ topicId, partitions }) =>
-        partitions.map((answer) => [`${topicId}-${answer.partitionIndex}`, answer]),
+        partitions.map((response) => [`${topicId}-${response.partitionIndex}`, response]),
       ),
     );
     const changed: ChangedSet[] = [];
     let error: string | undefined;
-    for (const [partition, change] of asked) {
-      const answer = answers.get(`${partition.topicId}-${partition.index}`);
-      if (answer !== undefined) {
-        if (this.#wanted.get(partition) === change) this.#wanted.delete(partition);
-        this.counts[answer.errorCode === errorCode.NONE ? change.kind : "refused"]++;
-        if (answer.errorCode === errorCode.NONE && partition.isLeader)
-          changed.push({ partition: partition.log.name, inSync: answer.isr.join() });
-        partition.inSyncSetAnswered(change, answer);
+    for (const [partition, change] of requested) {
+      const response = responses.get(`${partition.topicId}-${partition.index}`);
+      if (response !== undefined) {
+        if (this.#pending.get(partition) === change) this.#pending.delete(partition);
+        this.counts[response.errorCode === errorCode.NONE ? change.kind : "refused"]++;
+        if (response.errorCode === errorCode.NONE && partition.isLeader)
+          changed.push({ partition: partition.log.name, inSync: response.isr.join() });
+        partition.onInSyncSetResponse(change, response);
       }
-      const isToBeAskedAgain = this.#wanted.get(partition) === change;
-      if (!isToBeAskedAgain) continue;
+      const needsRetry = this.#pending.get(partition) === change;
+      if (!needsRetry) continue;
       this.#refused.add(partition);
-      error ??= answer === undefined ? "no answer" : errorByCode(answer.errorCode).name;
+      error ??= response === undefined ? "no answer" : errorByCode(response.errorCode).name;
     }
     this.#logChanged(changed);
     return error;
@@ -172,9 +172,9 @@ export class InSyncSetChanges {
   }
 }
 
-function topicsOf(asked: readonly [Partition, InSyncSetChange][]): AlterPartitionRequest["topics"] {
+function topicsOf(requested: readonly [Partition, InSyncSetChange][]): AlterPartitionRequest["topics"] {
   const topics = new Map<string, AlterPartitionRequest["topics"][number]["partitions"]>();
-  for (const [{ topicId, index }, { inSync, leaderEpoch, partitionEpoch }] of asked) {
+  for (const [{ topicId, index }, { inSync, leaderEpoch, partitionEpoch }] of requested) {
     const partitions = topics.get(topicId) ?? [];
     topics.set(topicId, partitions);
     partitions.push({

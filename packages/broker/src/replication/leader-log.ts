@@ -1,11 +1,11 @@
-/** What a follower asks about its leader's log beside the records. Every function rejects if the leader refuses. */
+/** A follower's requests to its leader other than Fetch. Every function rejects if the leader refuses. */
 import type { BrokerConnection } from "@samsa/client/connections";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import { offsetForLeaderEpochRequest } from "@samsa/protocol/messages/offset-for-leader-epoch-request";
 import { offsetForLeaderEpochResponse } from "@samsa/protocol/messages/offset-for-leader-epoch-response";
-import type { Partition, RecordPlace } from "../partitions/partition.ts";
+import type { Partition, RecordPosition } from "../partitions/partition.ts";
 
 const listOffsetsApi = { request: listOffsetsRequest, response: listOffsetsResponse, lowestVersion: 4 };
 const epochEndApi = { request: offsetForLeaderEpochRequest, response: offsetForLeaderEpochResponse };
@@ -19,7 +19,7 @@ export interface LeaderOffsets {
 }
 
 /** The last record before the leader's files, or before what is not copied to remote storage yet. */
-export interface LastRemoteRecord extends RecordPlace {
+export interface LastRemoteRecord extends RecordPosition {
   /** The start of the leader's log. */
   readonly logStartOffset: number;
 }
@@ -45,7 +45,7 @@ export class LeaderLog {
     return { endOffset, startOffset: (await this.#find("earliest")).offset };
   }
 
-  /** Resolves to undefined if all records of the leader are behind that place. */
+  /** Resolves to undefined if all records of the leader are after that offset. */
   async lastRemoteRecord(before: "earliestLocal" | "earliestPendingUpload"): Promise<LastRemoteRecord | undefined> {
     const { offset: logStartOffset } = await this.#find("earliest");
     const next = await this.#find(before);
@@ -54,32 +54,32 @@ export class LeaderLog {
     return { offset, epoch: await this.#epochOf(offset, next.epoch), logStartOffset };
   }
 
-  async #find(what: keyof typeof timestamps): Promise<RecordPlace> {
+  async #find(what: keyof typeof timestamps): Promise<RecordPosition> {
     const { topic, index } = this.#partition;
-    const asked = { partitionIndex: index, currentLeaderEpoch: this.#leaderEpoch, timestamp: timestamps[what] };
+    const requested = { partitionIndex: index, currentLeaderEpoch: this.#leaderEpoch, timestamp: timestamps[what] };
     const connection = await this.#connect();
     const { topics } = await connection.call(listOffsetsApi, () => ({
       replicaId: this.#nodeId,
-      topics: [{ name: topic, partitions: [asked] }],
+      topics: [{ name: topic, partitions: [requested] }],
     }));
-    const answer = topics[0]?.partitions[0];
-    refuse(answer?.errorCode);
-    return { offset: Number(answer?.offset), epoch: answer?.leaderEpoch ?? -1 };
+    const response = topics[0]?.partitions[0];
+    refuse(response?.errorCode);
+    return { offset: Number(response?.offset), epoch: response?.leaderEpoch ?? -1 };
   }
 
   /** `nextEpoch` is that of the record after `offset`: this one has the same, or an earlier one. */
   async #epochOf(offset: number, nextEpoch: number): Promise<number> {
     if (nextEpoch <= 0) return nextEpoch;
     const { topic, index: partition } = this.#partition;
-    const asked = { partition, currentLeaderEpoch: this.#leaderEpoch, leaderEpoch: nextEpoch - 1 };
+    const requested = { partition, currentLeaderEpoch: this.#leaderEpoch, leaderEpoch: nextEpoch - 1 };
     const connection = await this.#connect();
     const { topics } = await connection.call(epochEndApi, (version) => ({
       ...(version < 3 ? {} : { replicaId: this.#nodeId }),
-      topics: [{ topic, partitions: [asked] }],
+      topics: [{ topic, partitions: [requested] }],
     }));
-    const answer = topics[0]?.partitions[0];
-    refuse(answer?.errorCode);
-    return Number(answer?.endOffset) > offset ? (answer?.leaderEpoch ?? -1) : nextEpoch;
+    const response = topics[0]?.partitions[0];
+    refuse(response?.errorCode);
+    return Number(response?.endOffset) > offset ? (response?.leaderEpoch ?? -1) : nextEpoch;
   }
 }
 

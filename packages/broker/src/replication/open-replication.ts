@@ -1,8 +1,8 @@
 /** Connects a node's replication to its other parts. */
 import type { BufferPool, World } from "@samsa/env";
-import type { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
+import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
-import { betweenNodes, type NodeWay } from "../other-nodes/between-nodes.ts";
+import { type ConnectionSecurity, interNodeConnectionOptions } from "../other-nodes/connection-options.ts";
 import { Replication } from "./replication.ts";
 
 /**
@@ -14,12 +14,12 @@ export function openReplication(
   world: World,
   parts: {
     readonly config: NodeConfig;
-    readonly configuration: ConfigurationInForce;
+    readonly configuration: EffectiveConfiguration;
     readonly pool: BufferPool;
-    readonly way: NodeWay;
+    readonly security: ConnectionSecurity;
   },
 ): Replication {
-  const { config, configuration, pool, way } = parts;
+  const { config, configuration, pool, security } = parts;
   const { nodeId, interBrokerListenerName } = config;
   const requestTimeoutMs = configuration.current.number("replica.socket.timeout.ms");
   const timeouts = { connectTimeoutMs: requestTimeoutMs, requestTimeoutMs };
@@ -28,7 +28,7 @@ export function openReplication(
     nodeId,
     listenerName: interBrokerListenerName,
     connectionSettings: {
-      ...betweenNodes(`broker-${nodeId}-fetcher`, timeouts, way),
+      ...interNodeConnectionOptions(`broker-${nodeId}-fetcher`, timeouts, security),
       pool,
     },
     configuration: () => configuration.current,

@@ -31,14 +31,14 @@ const ways: Readonly<Record<string, TestLogs>> = {
   "the topic is made anew": { config: small },
 };
 
-for (const [way, logs] of Object.entries(ways)) {
+for (const [history, logs] of Object.entries(ways)) {
   for (const seed of seeds) {
-    test(`all replicas have what was committed, and nothing that was aborted, while ${way} (seed ${seed})`, async () => {
+    test(`all replicas have the committed records and no aborted ones, while ${history} (seed ${seed})`, async () => {
       const cluster = new TestCluster(seed, { "replica.lag.time.max.ms": "2000" }, logs);
       for (const id of ids) await cluster.start(id);
       cluster.createTopic([1, 2, 3]);
-      const writers = new TestWriters(cluster, way === "it is compacted" ? 12 : 1000);
-      for (let round = 0; round < rounds; round++) await liveThrough(cluster, way);
+      const writers = new TestWriters(cluster, history === "it is compacted" ? 12 : 1000);
+      for (let round = 0; round < rounds; round++) await liveThrough(cluster, history);
       await inSync(cluster);
       await cluster.settle(writers.end());
       const replicas = () => cluster.partition().replicas.map((id) => cluster.brokers.get(id)?.log() ?? assert.fail());
@@ -48,13 +48,13 @@ for (const [way, logs] of Object.entries(ways)) {
       const [first = Buffer.alloc(0), ...others] = await cluster.settle(
         Promise.all(replicas().map((log) => contentOf(log, end))),
       );
-      for (const content of way === "it is compacted" ? [] : others) assert(areSame(content, first), "all bytes");
+      for (const content of history === "it is compacted" ? [] : others) assert(areSame(content, first), "all bytes");
       const sent = writers.sent.filter((record) => record.topicId === cluster.topicId && record.offset >= start);
       for (const log of replicas()) {
         const values = await cluster.settle(committedValues(log, end));
         const kept = sent.filter(({ isAborted }) => !isAborted);
         const latest = new Map(kept.toSorted((a, b) => a.offset - b.offset).map((record) => [record.key, record]));
-        const expected = way === "it is compacted" ? [...latest.values()] : kept;
+        const expected = history === "it is compacted" ? [...latest.values()] : kept;
         for (const { offset, value } of expected) assert.strictEqual(values.get(offset), value);
         for (const { offset, isAborted } of sent) assert(!isAborted || !values.has(offset), `${offset} was aborted`);
         assert.strictEqual(new Set(values.values()).size, values.size, "no record is there twice");
@@ -72,15 +72,15 @@ function inSync(cluster: TestCluster): Promise<void> {
  * A broker loses power and restarts, the link between two brokers is cut and repaired, and a replica may be added and
  * another removed.
  */
-async function liveThrough(cluster: TestCluster, way: string): Promise<void> {
+async function liveThrough(cluster: TestCluster, history: string): Promise<void> {
   const { random } = cluster.simulation.world("chance");
   await inSync(cluster);
   const [victim, other] = [1 + random.integer(4), 1 + random.integer(4)];
   for (let step = 0; step < stepsPerRound; step++) {
     const log = cluster.brokers.get(cluster.partition().leader)?.get()?.log;
-    if (way === "records are deleted" && log !== undefined && random.integer(6) === 0)
+    if (history === "records are deleted" && log !== undefined && random.integer(6) === 0)
       void log.incrementLogStartOffset(log.logStartOffset + random.integer(log.highWatermark - log.logStartOffset + 1));
-    if (way === "the topic is made anew" && random.integer(25) === 0)
+    if (history === "the topic is made anew" && random.integer(25) === 0)
       cluster.recreateTopic(random.bytes(16).toString("base64url"));
     if (step === 5 && random.integer(2) === 0) addReplica(cluster);
     if (step === 8 && victim !== other) cluster.simulation.network.partition(`broker${victim}`, `broker${other}`);

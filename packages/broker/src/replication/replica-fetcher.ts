@@ -32,7 +32,7 @@ export interface ReplicaFetchSettings {
 }
 
 /** What all fetchers of a node share. */
-export interface ReplicaFetcherSurroundings {
+export interface ReplicaFetcherContext {
   readonly world: World;
   readonly logger: Logger;
   readonly nodeId: number;
@@ -55,7 +55,7 @@ export interface ReplicaFetcherSurroundings {
 
 export class ReplicaFetcher {
   readonly #leaderId: number;
-  readonly #surroundings: ReplicaFetcherSurroundings;
+  readonly #context: ReplicaFetcherContext;
   readonly #followed = new Map<string, FollowedPartition>();
   readonly #session = new FollowerSession();
   /** Partitions whose position may have changed since the last request. */
@@ -68,25 +68,25 @@ export class ReplicaFetcher {
   #isClosed = false;
   #endPause: (() => void) | undefined;
   /** The connection with a pending request, and the leader's broker epoch when it was sent. */
-  #asked: { readonly connection: BrokerConnection; readonly epoch: number | undefined } | undefined;
+  #inFlight: { readonly connection: BrokerConnection; readonly epoch: number | undefined } | undefined;
   /** The last logged reason why the leader could not be reached. */
-  #trouble = "";
+  #lastError = "";
 
-  constructor(leaderId: number, surroundings: ReplicaFetcherSurroundings) {
+  constructor(leaderId: number, context: ReplicaFetcherContext) {
     this.#leaderId = leaderId;
-    this.#surroundings = surroundings;
+    this.#context = context;
   }
 
   /** Starts following the partition, or starts again in another leader epoch. */
   follow(partition: Partition): void {
-    const { nodeId, world, logger, fetchSettings } = this.#surroundings;
+    const { nodeId, world, logger, fetchSettings } = this.#context;
     const followed = new FollowedPartition(partition, {
       nodeId,
       clock: world.clock,
       logger,
       leaderLog: (of) => this.#leaderLog(of),
-      remoteRecords: this.#surroundings.remoteRecords,
-      beginsAtRemoteEnd: this.#surroundings.beginsAtRemoteEnd,
+      remoteRecords: this.#context.remoteRecords,
+      beginsAtRemoteEnd: this.#context.beginsAtRemoteEnd,
       pauseMsMax: fetchSettings.backoffMs,
       done: () => this.#endPause?.(),
     });
@@ -115,10 +115,10 @@ export class ReplicaFetcher {
     return most;
   }
 
-  /** A leader that restarted after a power failure never answers what its previous incarnation was asked. */
+  /** A leader that restarted after a power failure never responds to requests to its previous incarnation. */
   checkLeader(): void {
-    if (this.#asked !== undefined && this.#asked.epoch !== this.#surroundings.broker(this.#leaderId)?.epoch)
-      this.#asked.connection.close();
+    if (this.#inFlight !== undefined && this.#inFlight.epoch !== this.#context.broker(this.#leaderId)?.epoch)
+      this.#inFlight.connection.close();
   }
 
   close(): void {
@@ -142,7 +142,7 @@ export class ReplicaFetcher {
 
   /** Resumes the partitions whose pause is over; returns how long the first of the others has to wait. */
   #resumeDue(): number {
-    if (this.#surroundings.isThrottled) for (const followed of this.#followed.values()) this.#sort(followed);
+    if (this.#context.isThrottled) for (const followed of this.#followed.values()) this.#sort(followed);
     let nextMs = Number.POSITIVE_INFINITY;
     for (const followed of this.#resting) nextMs = Math.min(nextMs, this.#sort(followed));
     return nextMs;
@@ -150,8 +150,8 @@ export class ReplicaFetcher {
 
   /** Decides whether the partition is in the next fetch; returns how long it has to wait otherwise. */
   #sort(followed: FollowedPartition): number {
-    const nowMs = this.#surroundings.world.clock.monotonicMs();
-    const waitMs = Math.max(followed.dueMs - nowMs, this.#surroundings.throttledMs(followed.partition), 0);
+    const nowMs = this.#context.world.clock.monotonicMs();
+    const waitMs = Math.max(followed.dueMs - nowMs, this.#context.throttledMs(followed.partition), 0);
     if (waitMs > 0) {
       this.#resting.add(followed);
       this.#moved.delete(followed);
@@ -166,7 +166,7 @@ export class ReplicaFetcher {
 
   /** Resolves after `ms`, or as soon as there is something new to follow. */
   #pause(ms: number): Promise<void> {
-    const { clock } = this.#surroundings.world;
+    const { clock } = this.#context.world;
     return new Promise((resolve) => {
       let timer: Timer | undefined;
       this.#endPause = () => {
@@ -179,10 +179,10 @@ export class ReplicaFetcher {
   }
 
   async #fetch(): Promise<void> {
-    const { backoffMs } = this.#surroundings.fetchSettings;
-    let answer: PooledResponse<FetchResponse>;
+    const { backoffMs } = this.#context.fetchSettings;
+    let response: PooledResponse<FetchResponse>;
     try {
-      answer = await this.#ask();
+      response = await this.#request();
     } catch (error) {
       this.#session.lost();
       this.#logOnce(String(error));
@@ -190,26 +190,26 @@ export class ReplicaFetcher {
       return;
     }
     try {
-      await this.#answered(answer);
+      await this.#onResponse(response);
     } finally {
-      answer.frame.release();
+      response.frame.release();
     }
   }
 
-  async #answered({ message: response, frame }: PooledResponse<FetchResponse>): Promise<void> {
-    const { backoffMs } = this.#surroundings.fetchSettings;
-    if (!this.#session.answered(response)) {
+  async #onResponse({ message: response, frame }: PooledResponse<FetchResponse>): Promise<void> {
+    const { backoffMs } = this.#context.fetchSettings;
+    if (!this.#session.onResponse(response)) {
       if (sessionErrors.has(response.errorCode)) return;
       this.#logOnce(errorByCode(response.errorCode).name);
       await this.#pause(backoffMs);
       return;
     }
-    this.#trouble = "";
+    this.#lastError = "";
     await this.#take(response, frame);
   }
 
-  async #ask(): Promise<PooledResponse<FetchResponse>> {
-    const { nodeId, brokerEpoch, fetchSettings } = this.#surroundings;
+  async #request(): Promise<PooledResponse<FetchResponse>> {
+    const { nodeId, brokerEpoch, fetchSettings } = this.#context;
     const connection = await this.#connect("replication");
     const { waitMsMax: maxWaitMs, bytesMin: minBytes, responseBytesMax: maxBytes } = fetchSettings;
     const moved = this.#moved;
@@ -221,7 +221,7 @@ export class ReplicaFetcher {
       left,
       all: () => this.#positionsOf(this.#followed.values()),
     });
-    this.#asked = { connection, epoch: this.#surroundings.broker(this.#leaderId)?.epoch };
+    this.#inFlight = { connection, epoch: this.#context.broker(this.#leaderId)?.epoch };
     const message = (version: number): Encodable<FetchRequest> => ({
       ...(version < replicaStateVersion
         ? { replicaId: nodeId }
@@ -232,28 +232,28 @@ export class ReplicaFetcher {
       ...session,
     });
     return connection.callOnLoan(fetchApi, message).finally(() => {
-      this.#asked = undefined;
+      this.#inFlight = undefined;
     });
   }
 
   *#positionsOf(partitions: Iterable<FollowedPartition>): IterableIterator<[string, Position]> {
-    const { partitionBytesMax } = this.#surroundings.fetchSettings;
+    const { partitionBytesMax } = this.#context.fetchSettings;
     for (const followed of partitions) {
       if (!this.#resting.has(followed)) yield [followed.name, followed.position(partitionBytesMax)];
     }
   }
 
   #connect(purpose: "requests" | "replication"): Promise<BrokerConnection> {
-    const address = this.#surroundings.addressOf(this.#leaderId);
+    const address = this.#context.addressOf(this.#leaderId);
     if (address === undefined) return Promise.reject(new Error("its inter-broker listener is unknown"));
-    return this.#surroundings.connections.to(address, purpose);
+    return this.#context.connections.to(address, purpose);
   }
 
   /** Logs each error once, however long it lasts. */
-  #logOnce(trouble: string): void {
-    if (trouble === this.#trouble || this.#isClosed) return;
-    this.#trouble = trouble;
-    this.#surroundings.logger.warn("Cannot fetch from a leader", { leader: this.#leaderId, error: trouble });
+  #logOnce(problem: string): void {
+    if (problem === this.#lastError || this.#isClosed) return;
+    this.#lastError = problem;
+    this.#context.logger.warn("Cannot fetch from a leader", { leader: this.#leaderId, error: problem });
   }
 
   /** Resolves when all appends are done. */
@@ -264,10 +264,10 @@ export class ReplicaFetcher {
       for (const data of partitions) {
         const name = `${topicId}-${data.partitionIndex}`;
         const followed = this.#followed.get(name);
-        const asked = this.#session.positionOf(name);
-        if (followed === undefined || asked?.leaderEpoch !== followed.leaderEpoch) continue;
-        this.#surroundings.received(followed.partition, data.records?.length ?? 0);
-        taking.push(followed.take(data, asked, frame));
+        const requested = this.#session.positionOf(name);
+        if (followed === undefined || requested?.leaderEpoch !== followed.leaderEpoch) continue;
+        this.#context.received(followed.partition, data.records?.length ?? 0);
+        taking.push(followed.take(data, requested, frame));
         taken.push(followed);
       }
     }
@@ -284,7 +284,7 @@ export class ReplicaFetcher {
   }
 
   #leaderLog(followed: FollowedPartition): LeaderLog {
-    const { nodeId } = this.#surroundings;
+    const { nodeId } = this.#context;
     return new LeaderLog(followed, { nodeId, connect: () => this.#connect("requests") });
   }
 }

@@ -40,7 +40,7 @@ function broker(cluster: TestCluster, id: number): TestBroker {
   return found;
 }
 
-test("what is committed is on every replica, byte for byte", async () => {
+test("committed records are on every replica, byte for byte", async () => {
   const cluster = await clusterOf([1, 2, 3]);
   cluster.createTopic([1, 2, 3]);
   await cluster.until(() => [...cluster.brokers.values()].every((each) => each.get() !== undefined));
@@ -54,7 +54,7 @@ test("what is committed is on every replica, byte for byte", async () => {
   await cluster.stop();
 });
 
-test("large answers are on every replica, byte for byte, and their memory is given back", async () => {
+test("large fetch responses are replicated byte for byte, and their buffers are released", async () => {
   const cluster = await clusterOf([1, 2]);
   cluster.createTopic([1, 2]);
   await cluster.until(() => [...cluster.brokers.values()].every((each) => each.get() !== undefined));
@@ -73,7 +73,7 @@ test("large answers are on every replica, byte for byte, and their memory is giv
   );
 });
 
-test("a replica that is added catches up and comes to be in sync; one that is taken away leaves nothing behind", async () => {
+test("an added replica catches up and joins the ISR, and a removed one leaves no files", async () => {
   const cluster = await clusterOf([1, 2, 3]);
   cluster.createTopic([1, 2]);
   await cluster.until(() => broker(cluster, 1).get() !== undefined);
@@ -89,7 +89,7 @@ test("a replica that is added catches up and comes to be in sync; one that is ta
   await cluster.stop();
 });
 
-test("a replica that came to a partition of one, and then falls behind, is not waited for for ever", async () => {
+test("a replica that is added to a single-replica partition and then lags is removed from the ISR", async () => {
   const cluster = await clusterOf([1, 2], { properties: { "replica.lag.time.max.ms": "4000" } });
   cluster.createTopic([1]);
   await cluster.until(() => broker(cluster, 1).get() !== undefined);
@@ -102,7 +102,7 @@ test("a replica that came to a partition of one, and then falls behind, is not w
   await cluster.stop();
 });
 
-test("a leader that is cut off takes nothing more for committed, and gives up what only it has", async () => {
+test("an isolated leader commits nothing more, and truncates its unreplicated records when it reconnects", async () => {
   const cluster = await clusterOf([1, 2, 3]);
   cluster.createTopic([1, 2, 3]);
   await cluster.until(() => broker(cluster, 1).get() !== undefined);
@@ -122,7 +122,7 @@ test("a leader that is cut off takes nothing more for committed, and gives up wh
   await cluster.stop();
 });
 
-test("a replica whose end lies below the leader's start begins anew there", async () => {
+test("a replica whose log ends below the leader's log start offset restarts from that offset", async () => {
   const cluster = await clusterOf([1, 2]);
   cluster.createTopic([1, 2]);
   await cluster.until(() => broker(cluster, 2).get() !== undefined && broker(cluster, 1).get() !== undefined);
@@ -136,7 +136,7 @@ test("a replica whose end lies below the leader's start begins anew there", asyn
   await cluster.stop();
 });
 
-test("Produce with all acknowledgements waits for the replicas in sync, and says when there are too few", async () => {
+test("Produce with acks=all waits for the ISR, and fails if there are too few in-sync replicas", async () => {
   const cluster = await clusterOf([1, 2], { properties: { "replica.lag.time.max.ms": "4000" } });
   cluster.configure({ type: 2, name: topic }, "min.insync.replicas", "2");
   cluster.createTopic([1, 2]);
@@ -145,9 +145,9 @@ test("Produce with all acknowledgements waits for the replicas in sync, and says
     const client = await cluster.client(1);
     const topicData = [{ topicId, partitionData: [{ index: 0, records: batchOf("value") }] }];
     const request = { transactionalId: null, acks, timeoutMs: 1000, topicData };
-    const answer = await client.call(produceRequest, produceResponse, 13, request);
+    const response = await client.call(produceRequest, produceResponse, 13, request);
     client.frames.close();
-    const { errorCode: error, baseOffset } = answer.responses[0]?.partitionResponses[0] ?? {};
+    const { errorCode: error, baseOffset } = response.responses[0]?.partitionResponses[0] ?? {};
     return { error, baseOffset };
   };
   assert.deepStrictEqual(await cluster.settle(send(-1)), { error: errorCode.NONE, baseOffset: 0 });
@@ -163,7 +163,7 @@ test("Produce with all acknowledgements waits for the replicas in sync, and says
   await cluster.stop();
 });
 
-test("what waits for more replicas is committed when fewer are asked for", async () => {
+test("pending records are committed when min.insync.replicas is lowered", async () => {
   const cluster = await clusterOf([1, 2]);
   cluster.configure({ type: 2, name: topic }, "min.insync.replicas", "2");
   cluster.createTopic([1, 2]);
@@ -178,7 +178,7 @@ test("what waits for more replicas is committed when fewer are asked for", async
   await cluster.stop();
 });
 
-test("records that a producer sends again after a failover are known to the new leader", async () => {
+test("the new leader deduplicates records that a producer retries after a failover", async () => {
   const cluster = await clusterOf([1, 2]);
   cluster.createTopic([1, 2]);
   await cluster.until(() => broker(cluster, 1).get() !== undefined && broker(cluster, 2).get() !== undefined);
@@ -200,7 +200,7 @@ test("records that a producer sends again after a failover are known to the new 
   await cluster.stop();
 });
 
-test("a leader that lost its power is followed as soon as it is back, not when its old connections are given up", async () => {
+test("followers resume as soon as their leader is back from a power failure, before old connections time out", async () => {
   const cluster = await clusterOf([1, 2]);
   cluster.createTopic([1, 2]);
   await cluster.until(() => broker(cluster, 1).get() !== undefined && broker(cluster, 2).get() !== undefined);
@@ -215,7 +215,7 @@ test("a leader that lost its power is followed as soon as it is back, not when i
   await cluster.stop();
 });
 
-test("DeleteRecords is answered when the other replicas begin there too", async () => {
+test("DeleteRecords responds when all replicas have raised their log start offset", async () => {
   const cluster = await clusterOf([1, 2]);
   cluster.createTopic([1, 2]);
   await cluster.until(() => broker(cluster, 1).get() !== undefined && broker(cluster, 2).get() !== undefined);
@@ -224,9 +224,9 @@ test("DeleteRecords is answered when the other replicas begin there too", async 
     const partitions = [{ partitionIndex: 0, offset }];
     const client = await cluster.client(1);
     const request = { topics: [{ name: topic, partitions }], timeoutMs };
-    const answer = await client.call(deleteRecordsRequest, deleteRecordsResponse, 2, request);
+    const response = await client.call(deleteRecordsRequest, deleteRecordsResponse, 2, request);
     client.frames.close();
-    return answer.topics[0]?.partitions[0];
+    return response.topics[0]?.partitions[0];
   };
   const done = await cluster.settle(deletion(2, 10_000));
   assert.deepStrictEqual(done, { partitionIndex: 0, lowWatermark: 2, errorCode: errorCode.NONE });
@@ -236,7 +236,7 @@ test("DeleteRecords is answered when the other replicas begin there too", async 
   await cluster.stop();
 });
 
-test("a consumer is sent to the replica in its rack, which serves it up to the high watermark", async () => {
+test("a consumer is redirected to the replica in its rack, which serves it up to the high watermark", async () => {
   const selector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
   const cluster = new TestCluster(1, { "replica.selector.class": selector });
   await cluster.start(1, { rack: "a" });
@@ -248,9 +248,9 @@ test("a consumer is sent to the replica in its rack, which serves it up to the h
     const client = await cluster.client(id);
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }];
     const request = { rackId, maxWaitMs: 5000, minBytes: 1, maxBytes: 1000, topics: [{ topicId, partitions }] };
-    const answer = await client.call(fetchRequest, fetchResponse, 17, request);
+    const response = await client.call(fetchRequest, fetchResponse, 17, request);
     client.frames.close();
-    const data = answer.responses[0]?.partitions[0];
+    const data = response.responses[0]?.partitions[0];
     return [data?.errorCode, data?.preferredReadReplica, valuesOf(data?.records ?? Buffer.alloc(0))];
   };
   assert.deepStrictEqual(await cluster.settle(fetch(1, "b")), [0, 2, []]);
@@ -261,7 +261,7 @@ test("a consumer is sent to the replica in its rack, which serves it up to the h
 });
 
 for (const role of ["leader", "follower"]) {
-  test(`a throttled ${role} moves no more than its rate to a replica that is not in sync`, async () => {
+  test(`a throttled ${role} stays within its rate for a replica that is out of sync`, async () => {
     const rate = { [`${role}.replication.throttled.rate`]: "10000" };
     const cluster = await clusterOf([1, 2, 3], { properties: rate });
     cluster.configure({ type: 2, name: topic }, `${role}.replication.throttled.replicas`, "*");
@@ -280,7 +280,7 @@ for (const role of ["leader", "follower"]) {
 }
 
 for (const seed of [1, 2, 3, 4, 5, 6]) {
-  test(`nothing that two replicas had is lost while brokers lose their power in turn and the network is cut (seed ${seed})`, async () => {
+  test(`no record on two replicas is lost during rolling power failures and network partitions (seed ${seed})`, async () => {
     const cluster = await clusterOf([1, 2, 3], { seed, properties: { "replica.lag.time.max.ms": "2000" } });
     cluster.configure({ type: 2, name: topic }, "min.insync.replicas", "2");
     cluster.createTopic([1, 2, 3]);

@@ -12,10 +12,10 @@ import type { Logger, Timer, World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { type BrokerRegistration, emptyImage, type MetadataImage } from "@samsa/metadata/image";
 import { TrafficCounters } from "../metrics/topic-counters.ts";
-import type { Partition, PartitionSurroundings, RemoteRecords } from "../partitions/partition.ts";
+import type { Partition, PartitionContext, RemoteRecords } from "../partitions/partition.ts";
 import type { InSyncSetChange } from "../partitions/partition-leadership.ts";
 import { InSyncSetChanges, type InSyncSetController, type InSyncSetCounts } from "./in-sync-set-changes.ts";
-import { ReplicaFetcher, type ReplicaFetcherSurroundings, type ReplicaFetchSettings } from "./replica-fetcher.ts";
+import { ReplicaFetcher, type ReplicaFetcherContext, type ReplicaFetchSettings } from "./replica-fetcher.ts";
 import { ReplicationQuota } from "./replication-quota.ts";
 import { ThrottledReplicas } from "./throttled-replicas.ts";
 
@@ -30,7 +30,7 @@ export interface ReplicationOptions {
   readonly configuration: () => BrokerConfig;
 }
 
-export class Replication implements PartitionSurroundings, ReplicaFetcherSurroundings {
+export class Replication implements PartitionContext, ReplicaFetcherContext {
   readonly world: World;
   readonly nodeId: number;
   readonly logger: Logger;
@@ -189,11 +189,11 @@ export class Replication implements PartitionSurroundings, ReplicaFetcherSurroun
   }
 
   #applyTo(partition: Partition): void {
-    const { isLeader, isGone, leaderId } = partition;
-    if (isLeader && !isGone) this.#led.add(partition);
+    const { isLeader, isRemoved, leaderId } = partition;
+    if (isLeader && !isRemoved) this.#led.add(partition);
     else this.#led.delete(partition);
     // This node may be elected and not lead yet (`Partition.lead`).
-    const source = isLeader || isGone || leaderId < 0 || leaderId === this.nodeId ? undefined : leaderId;
+    const source = isLeader || isRemoved || leaderId < 0 || leaderId === this.nodeId ? undefined : leaderId;
     const before = this.#sources.get(partition);
     if (before !== undefined && before !== source) this.#fetchers.get(before)?.leave(partition);
     if (source === undefined) this.#sources.delete(partition);

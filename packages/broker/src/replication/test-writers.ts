@@ -16,14 +16,14 @@ export interface SentRecord {
   isAborted: boolean;
 }
 
-interface Place {
+interface Position {
   readonly offset: number;
   readonly topicId: string;
 }
 
 /** The time limit for a write whose broker may have lost power. */
-const answerMsMax = 3000;
-const refused: Place = { offset: -1, topicId: "" };
+const responseTimeoutMs = 3000;
+const refused: Position = { offset: -1, topicId: "" };
 
 export class TestWriters {
   readonly sent: SentRecord[] = [];
@@ -62,8 +62,8 @@ export class TestWriters {
     for (let producerEpoch = 0; !this.#isOver; producerEpoch++) {
       const written: SentRecord[] = [];
       for (let batches = 1 + this.#random.integer(3); batches > 0; batches--) {
-        const place = { producerId, producerEpoch, baseSequence: written.length, isTransactional: true };
-        written.push(...(await this.#write(place)));
+        const position = { producerId, producerEpoch, baseSequence: written.length, isTransactional: true };
+        written.push(...(await this.#write(position)));
         await this.#pause(100);
       }
       const isAborted = this.#random.integer(3) === 0;
@@ -89,27 +89,27 @@ export class TestWriters {
   }
 
   /** Retries until the records are committed. */
-  async #commit(records: Buffer, origin: "client" | "coordinator"): Promise<Place> {
+  async #commit(records: Buffer, origin: "client" | "coordinator"): Promise<Position> {
     for (;;) {
-      const place = await this.#try(Buffer.from(records), origin);
-      if (place !== refused) return place;
+      const position = await this.#try(Buffer.from(records), origin);
+      if (position !== refused) return position;
       await this.#pause(70);
     }
   }
 
-  #try(records: Buffer, origin: "client" | "coordinator"): Promise<Place> {
+  #try(records: Buffer, origin: "client" | "coordinator"): Promise<Position> {
     const partition = this.#cluster.brokers.get(this.#cluster.partition().leader)?.get();
     if (partition === undefined || partition.checkLeader(-1) !== errorCode.NONE) return Promise.resolve(refused);
     const { topicId } = partition;
     return new Promise((resolve) => {
-      const timer = this.#clock.setTimer(answerMsMax, () => resolve(refused));
-      const answered = (error: number, offset: number): void => {
+      const timer = this.#clock.setTimer(responseTimeoutMs, () => resolve(refused));
+      const responded = (error: number, offset: number): void => {
         timer.cancel();
         resolve(error === errorCode.NONE ? { offset, topicId } : refused);
       };
       partition.append({ records, owner: undefined, origin }, ({ error, baseOffset, lastOffset }) => {
-        if (error === errorCode.NONE) partition.whenCommitted(lastOffset + 1, (code) => answered(code, baseOffset));
-        else answered(error, -1);
+        if (error === errorCode.NONE) partition.whenCommitted(lastOffset + 1, (code) => responded(code, baseOffset));
+        else responded(error, -1);
       });
     });
   }

@@ -23,12 +23,12 @@ export class ThrottledReplicas {
       this.#lists.clear();
     }
     const key = `${role}.replication.throttled.replicas`;
-    const place = `${role} ${topic}`;
-    let list = this.#lists.get(place);
-    if (list === undefined && !this.#lists.has(place)) {
+    const listKey = `${role} ${topic}`;
+    let list = this.#lists.get(listKey);
+    if (list === undefined && !this.#lists.has(listKey)) {
       const text = configurations.properties(configResourceType.topic, topic).get(key)?.trim() ?? "";
       list = text === "" ? undefined : new Set(text.split(",").map((entry) => entry.trim()));
-      this.#lists.set(place, list);
+      this.#lists.set(listKey, list);
     }
     return list !== undefined && (list.has("*") || list.has(`${partition}:${this.#nodeId}`));
   }

@@ -55,19 +55,20 @@ export function acknowledgePartitions(
     const { partitions, shareGroups } = services;
     const topic = partitions.visible.topics.topicById(topicId)?.name ?? "";
     const partition = partitions.get(topic, partitionIndex);
-    const answer = (error: number): AcknowledgedPartition => ({ topicId, partitionIndex, error, partition });
+    const response = (error: number): AcknowledgedPartition => ({ topicId, partitionIndex, error, partition });
     const acknowledgements = wellFormed(batches, request);
-    if (topic === "") return answer(errorCode.UNKNOWN_TOPIC_ID);
-    if (acknowledgements === undefined) return answer(errorCode.INVALID_REQUEST);
-    if (!connection.allows("READ", { type: "TOPIC", name: topic })) return answer(errorCode.TOPIC_AUTHORIZATION_FAILED);
+    if (topic === "") return response(errorCode.UNKNOWN_TOPIC_ID);
+    if (acknowledgements === undefined) return response(errorCode.INVALID_REQUEST);
+    if (!connection.allows("READ", { type: "TOPIC", name: topic }))
+      return response(errorCode.TOPIC_AUTHORIZATION_FAILED);
     if (partition === undefined)
-      return answer(missingPartitionError(services, { topic, partition: partitionIndex, usesTopicIds: true }));
+      return response(missingPartitionError(services, { topic, partition: partitionIndex, usesTopicIds: true }));
     const leaderError = partition.checkLeader(-1);
-    if (leaderError !== errorCode.NONE) return answer(leaderError);
-    if (acknowledgements.length === 0) return answer(errorCode.NONE);
+    if (leaderError !== errorCode.NONE) return response(leaderError);
+    if (acknowledgements.length === 0) return response(errorCode.NONE);
     const share = shareGroups.find(groupId, partition);
-    if (share === undefined) return answer(errorCode.UNKNOWN_TOPIC_OR_PARTITION);
-    return answer(await share.acknowledge(memberId, acknowledgements));
+    if (share === undefined) return response(errorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    return response(await share.acknowledge(memberId, acknowledgements));
   };
   return Promise.all(
     request.topics.flatMap(({ topicId, partitions }) =>

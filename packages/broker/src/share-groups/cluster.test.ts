@@ -5,13 +5,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
-import { combined, TestCluster } from "../node/test-cluster.ts";
+import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
 
 const recordCount = 600;
 const deliveriesMax = 5;
 
-test("every record is accepted, though each broker is killed once", async () => {
-  const cluster = new TestCluster({ 1: combined, 2: combined, 3: combined });
+test("a share group accepts every record although each broker is killed once", async () => {
+  const cluster = new TestCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles });
   await cluster.settle(async () => {
     await cluster.start();
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });

@@ -26,7 +26,7 @@ export interface ShareWaiter {
   shareChanged(): void;
 }
 
-export interface LedShareSurroundings {
+export interface LedShareContext {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly store: ShareStateStore;
@@ -50,7 +50,7 @@ export class LedSharePartition {
   readonly partition: Partition;
   readonly settings: () => ShareGroupSettings;
   readonly waiters: WaiterList<ShareWaiter> = new WaiterList();
-  readonly #surroundings: LedShareSurroundings;
+  readonly #context: LedShareContext;
   #leaderEpoch: number;
   #stateEpoch = 0;
   #state: SharePartition | undefined;
@@ -69,12 +69,12 @@ export class LedSharePartition {
     key: SharePartitionKey,
     partition: Partition,
     settings: () => ShareGroupSettings,
-    surroundings: LedShareSurroundings,
+    context: LedShareContext,
   ) {
     this.key = key;
     this.partition = partition;
     this.settings = settings;
-    this.#surroundings = surroundings;
+    this.#context = context;
     this.#leaderEpoch = partition.leaderEpoch;
   }
 
@@ -105,7 +105,7 @@ export class LedSharePartition {
   }
 
   async #read(): Promise<number> {
-    const { store, logger, clock } = this.#surroundings;
+    const { store, logger, clock } = this.#context;
     const stored = await store.read(this.key, this.#leaderEpoch);
     let error = stored.errorCode;
     if (error === errorCode.NONE) {
@@ -155,7 +155,7 @@ export class LedSharePartition {
 
   acquire(request: Omit<AcquireRequest, "nowMs">): AcquiredRecords[] {
     if (this.#state === undefined || this.#isOver) return [];
-    const nowMs = this.#surroundings.clock.monotonicMs();
+    const nowMs = this.#context.clock.monotonicMs();
     const acquired = this.#state.acquire({ ...request, nowMs });
     if (acquired.length > 0) this.#setLockTimer(nowMs + this.settings().lockMs);
     return acquired;
@@ -164,7 +164,7 @@ export class LedSharePartition {
   /** Resolves with an error code, when the acknowledgements are stored. */
   async acknowledge(member: string, acknowledgements: readonly Acknowledgement[]): Promise<number> {
     if (this.#state === undefined || !this.isCurrent()) return errorCode.NOT_LEADER_OR_FOLLOWER;
-    const changed = this.#state.acknowledge(member, acknowledgements, this.#surroundings.clock.monotonicMs());
+    const changed = this.#state.acknowledge(member, acknowledgements, this.#context.clock.monotonicMs());
     return typeof changed === "number" ? changed : this.#change(changed);
   }
 
@@ -195,7 +195,7 @@ export class LedSharePartition {
       const written =
         letter === undefined
           ? Promise.resolve(true)
-          : this.#surroundings.deadLetters.write(letter, this.partition, () => this.isCurrent());
+          : this.#context.deadLetters.write(letter, this.partition, () => this.isCurrent());
       void written.then((isDone) => {
         if (!isDone) return;
         const archived = this.#state?.archived(batch) ?? [];
@@ -222,7 +222,7 @@ export class LedSharePartition {
     const state = this.#state;
     const stateEpoch = this.#stateEpoch;
     if (state === undefined || !this.isCurrent()) return errorCode.FENCED_LEADER_EPOCH;
-    const error = await this.#surroundings.store.write(this.key, {
+    const error = await this.#context.store.write(this.key, {
       stateEpoch,
       leaderEpoch: this.#leaderEpoch,
       startOffset: state.start,
@@ -237,8 +237,8 @@ export class LedSharePartition {
     if (this.#isOver || dueMs >= this.#lockTimerDueMs) return;
     this.#lockTimer?.cancel();
     this.#lockTimerDueMs = dueMs;
-    const delayMs = Math.max(0, dueMs - this.#surroundings.clock.monotonicMs());
-    this.#lockTimer = this.#surroundings.clock.setTimer(delayMs, () => this.#endLocks(), { background: true });
+    const delayMs = Math.max(0, dueMs - this.#context.clock.monotonicMs());
+    this.#lockTimer = this.#context.clock.setTimer(delayMs, () => this.#endLocks(), { background: true });
   }
 
   #endLocks(): void {
@@ -248,7 +248,7 @@ export class LedSharePartition {
       this.end();
       return;
     }
-    const changed = this.#state.endLocks(this.#surroundings.clock.monotonicMs());
+    const changed = this.#state.endLocks(this.#context.clock.monotonicMs());
     if (changed.length > 0) void this.#write(changed).then(() => this.#writeDeadLetters(changed));
     this.#setLockTimer(this.#state.nextLockEndMs() ?? Number.POSITIVE_INFINITY);
     this.#wake();
@@ -264,7 +264,7 @@ export class LedSharePartition {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#lockTimer?.cancel();
-    this.#surroundings.ended(this);
+    this.#context.ended(this);
     this.#wake();
   }
 

@@ -23,7 +23,7 @@ export function batchesIn(parts: readonly Buffer[]): ReadBatch[] {
 }
 
 /** Batches of aborted transactions. The markers that end them are not included. */
-export function abortedAmong(batches: readonly ReadBatch[], aborted: readonly AbortedTransaction[]): OffsetRange[] {
+export function abortedRanges(batches: readonly ReadBatch[], aborted: readonly AbortedTransaction[]): OffsetRange[] {
   if (aborted.length === 0) return [];
   const beginning = [...aborted].sort((one, other) => one.firstOffset - other.firstOffset);
   const open = new Set<number>();
@@ -41,7 +41,7 @@ export function abortedAmong(batches: readonly ReadBatch[], aborted: readonly Ab
 }
 
 /** The bytes of the batches that overlap the range, adjacent ones in one part. */
-export function partsWithin(batches: readonly ReadBatch[], { first, last }: OffsetRange): Buffer[] {
+export function batchBytesInRange(batches: readonly ReadBatch[], { first, last }: OffsetRange): Buffer[] {
   const parts: Buffer[] = [];
   let run: { readonly part: Buffer; readonly at: number; end: number } | undefined;
   for (const batch of batches) {

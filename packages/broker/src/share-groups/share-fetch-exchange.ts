@@ -44,10 +44,10 @@ export class ShareFetchExchange {
     }
     if (this.#exchange.abandoned) {
       for (const { release } of fetched) release();
-      this.#exchange.answerNothing();
+      this.#exchange.finishWithoutResponse();
       return;
     }
-    this.#exchange.answer(this.#response(fetched, acknowledged), () => {
+    this.#exchange.respond(this.#response(fetched, acknowledged), () => {
       for (const { release } of fetched) release();
     });
   }
@@ -98,7 +98,7 @@ export class ShareFetchExchange {
     acknowledged: readonly AcknowledgedPartition[],
   ): Encodable<ShareFetchResponse> {
     const leaders = new CurrentLeaders(this.#services, this.#exchange.connection.listenerName);
-    const said = new Map(acknowledged.map((each) => [`${each.topicId}:${each.partitionIndex}`, each]));
+    const acknowledgements = new Map(acknowledged.map((each) => [`${each.topicId}:${each.partitionIndex}`, each]));
     const topics = new Map<string, Encodable<ShareFetchResponsePartitionData>[]>();
     const add = (topicId: string, data: Encodable<ShareFetchResponsePartitionData>) => {
       const partitions = topics.get(topicId);
@@ -107,9 +107,9 @@ export class ShareFetchExchange {
     };
     for (const share of fetched) {
       const key = `${share.topicId}:${share.partition}`;
-      const before = said.get(key);
+      const before = acknowledgements.get(key);
       if (!isIncluded(share, this.#session.partitions.get(key)) && before === undefined) continue;
-      said.delete(key);
+      acknowledgements.delete(key);
       add(share.topicId, {
         partitionIndex: share.partition,
         errorCode: share.error,
@@ -124,7 +124,7 @@ export class ShareFetchExchange {
       });
     }
     // Java's client discards the acknowledgements of a partition that the response does not include.
-    for (const { topicId, partitionIndex, error, partition } of said.values())
+    for (const { topicId, partitionIndex, error, partition } of acknowledgements.values())
       add(topicId, {
         partitionIndex,
         acknowledgeErrorCode: error,

@@ -8,15 +8,15 @@
  */
 import type { ReadResult } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
-import { notToBeRead } from "../fetching/fetch-operation.ts";
+import { unreadablePartitionErrors } from "../fetching/fetch-operation.ts";
 import type { ClientConnection } from "../handlers/client-connection.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import { fetchWaitMsMax, partitionBytesEnough } from "../limits.ts";
+import { fetchWaitMsMax, partitionMinBytesMax } from "../limits.ts";
 import type { Partition, PartitionWaiter } from "../partitions/partition.ts";
 import { missingPartitionError } from "../topics/missing-partition.ts";
 import type { LedSharePartition, ShareWaiter } from "./led-share-partition.ts";
 import type { AcquiredRecords } from "./partition-state/acquired-records.ts";
-import { abortedAmong, batchesIn, partsWithin } from "./read-batches.ts";
+import { abortedRanges, batchBytesInRange, batchesIn } from "./read-batches.ts";
 import type { NamedSharePartition, ShareSession } from "./share-sessions.ts";
 
 export interface ShareFetchOptions {
@@ -76,15 +76,15 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
     const loading = this.#shares.filter(({ isLoaded }) => !isLoaded);
     if (loading.length > 0) await this.#load(loading);
     if (this.#isOver) return;
-    const hasNews = this.#failed.some(({ error }) => !notToBeRead.has(error));
-    const isAnswer = hasNews || this.#shares.length === 0 || maxRecords <= 0 || maxBytes <= 0;
-    this.#isDue = isAnswer || maxWaitMs <= 0;
+    const hasChanges = this.#failed.some(({ error }) => !unreadablePartitionErrors.has(error));
+    const isResponse = hasChanges || this.#shares.length === 0 || maxRecords <= 0 || maxBytes <= 0;
+    this.#isDue = isResponse || maxWaitMs <= 0;
     if (!this.#isDue) {
       const timer = this.#services.world.clock.setTimer(Math.min(maxWaitMs, fetchWaitMsMax), () => {
         this.#isDue = true;
         this.#check();
       });
-      const places = this.#shares.map((share) => {
+      const entries = this.#shares.map((share) => {
         const [inShare, inPartition] = [share.waiters.add(this), share.partition.addWaiter(this)];
         return () => {
           share.waiters.remove(inShare);
@@ -93,7 +93,7 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
       });
       this.#stopWaiting = () => {
         timer.cancel();
-        for (const leave of places) leave();
+        for (const leave of entries) leave();
       };
     }
     this.#check();
@@ -160,7 +160,7 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
       this.#isChecking = false;
       const isMoved = this.#shares.some((share) => !share.isCurrent());
       if (!this.#isOver && (isEnough || this.#isDue || isMoved)) {
-        this.#answer(readings);
+        this.#respond(readings);
         return;
       }
       for (const { share, read } of readings) {
@@ -216,10 +216,10 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
       if (read.error !== errorCode.NONE || read.cutShort !== undefined) return true;
       bytes += read.sizeInBytes;
     }
-    return bytes >= Math.min(this.#options.minBytes, partitionBytesEnough);
+    return bytes >= Math.min(this.#options.minBytes, partitionMinBytesMax);
   }
 
-  #answer(readings: readonly Reading[]): void {
+  #respond(readings: readonly Reading[]): void {
     this.#isOver = true;
     this.#stopWaiting?.();
     let recordsMax = this.#options.maxRecords;
@@ -247,7 +247,7 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
       member: session.memberId,
       fetchOffset: offset,
       batches,
-      aborted: abortedAmong(batches, read.abortedTransactions),
+      aborted: abortedRanges(batches, read.abortedTransactions),
       recordsMax,
       batchSize,
       isExact,
@@ -257,7 +257,7 @@ export class ShareFetchOperation implements PartitionWaiter, ShareWaiter {
       read.release();
       return empty;
     }
-    const parts = partsWithin(batches, { first: first.first, last: last.last });
+    const parts = batchBytesInRange(batches, { first: first.first, last: last.last });
     share.partition.traffic.bytesOut += parts.reduce((sum, part) => sum + part.length, 0);
     return { ...empty, parts, acquired, release: () => read.release() };
   }

@@ -45,9 +45,11 @@ class Member {
     this.#topicId = topicId;
   }
 
-  async fetch(options: Partial<ShareFetchRequest> & { readonly says?: readonly [number, number, number][] } = {}) {
-    const { says = [], ...rest } = options;
-    const partitions = [{ partitionIndex: 0, acknowledgementBatches: batches(says) }];
+  async fetch(
+    options: Partial<ShareFetchRequest> & { readonly acknowledgements?: readonly [number, number, number][] } = {},
+  ) {
+    const { acknowledgements = [], ...rest } = options;
+    const partitions = [{ partitionIndex: 0, acknowledgementBatches: batches(acknowledgements) }];
     const response = await this.client.call(shareFetchRequest, shareFetchResponse, 2, {
       groupId: "g",
       memberId: this.#id,
@@ -57,7 +59,7 @@ class Member {
       maxBytes: 1 << 20,
       maxRecords: 500,
       batchSize: 500,
-      topics: this.epoch === 0 || says.length > 0 ? [{ topicId: this.#topicId, partitions }] : [],
+      topics: this.epoch === 0 || acknowledgements.length > 0 ? [{ topicId: this.#topicId, partitions }] : [],
       forgottenTopicsData: [],
       ...rest,
     });
@@ -66,9 +68,12 @@ class Member {
   }
 
   /** Returns the error code of the partition, or of the whole response. */
-  async say(...says: readonly [number, number, number][]): Promise<number> {
+  async acknowledge(...acknowledgements: readonly [number, number, number][]): Promise<number> {
     const topics = [
-      { topicId: this.#topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: batches(says) }] },
+      {
+        topicId: this.#topicId,
+        partitions: [{ partitionIndex: 0, acknowledgementBatches: batches(acknowledgements) }],
+      },
     ];
     const request = { groupId: "g", memberId: this.#id, shareSessionEpoch: this.epoch, topics };
     const response = await this.client.call(shareAcknowledgeRequest, shareAcknowledgeResponse, 1, request);
@@ -81,8 +86,12 @@ class Member {
   }
 }
 
-function batches(says: readonly [number, number, number][]) {
-  return says.map(([firstOffset, lastOffset, type]) => ({ firstOffset, lastOffset, acknowledgeTypes: [type] }));
+function batches(acknowledgements: readonly [number, number, number][]) {
+  return acknowledgements.map(([firstOffset, lastOffset, type]) => ({
+    firstOffset,
+    lastOffset,
+    acknowledgeTypes: [type],
+  }));
 }
 
 /** `0-2 ×1`: the offsets and their delivery count. */
@@ -96,7 +105,7 @@ function acquired(response: ShareFetchResponse): string {
     .join(" ");
 }
 
-interface Story extends TestNode {
+interface Scenario extends TestNode {
   member(id: string): Promise<Member>;
   produce(...values: readonly string[]): Promise<void>;
 }
@@ -108,14 +117,14 @@ async function initialize(client: TestClient, topicId: string): Promise<void> {
     await client.call(findCoordinatorRequest, findCoordinatorResponse, 6, keys);
     const partitions = [{ partition: 0, stateEpoch: 1, startOffset: 0 }];
     const request = { groupId: "g", topics: [{ topicId, partitions }] };
-    const answer = await client.call(initializeShareGroupStateRequest, initializeShareGroupStateResponse, 0, request);
-    const error = answer.results[0]?.partitions[0]?.errorCode;
+    const response = await client.call(initializeShareGroupStateRequest, initializeShareGroupStateResponse, 0, request);
+    const error = response.results[0]?.partitions[0]?.errorCode;
     if (error === errorCode.NONE) return;
     assert(error === errorCode.NOT_COORDINATOR || error === errorCode.COORDINATOR_LOAD_IN_PROGRESS);
   }
 }
 
-function withGroup(body: (story: Story) => Promise<void>, authorizer?: Authorizer): Promise<void> {
+function withGroup(body: (scenario: Scenario) => Promise<void>, authorizer?: Authorizer): Promise<void> {
   return withNode(
     async (node) => {
       await node.createTopic("t");
@@ -145,32 +154,32 @@ function withGroup(body: (story: Story) => Promise<void>, authorizer?: Authorize
   );
 }
 
-test("members share the records, and what one releases the other gets", () =>
+test("share group members split the records, and one gets what another releases", () =>
   withGroup(async ({ member, produce }) => {
     await produce("a", "b", "c");
     await produce("d");
     const [anna, ben] = [await member("anna"), await member("ben")];
     assert.equal(await anna.got({ maxRecords: 2 }), "0-2 ×1");
     assert.equal(await ben.got(), "3-3 ×1");
-    assert.equal(await anna.say([0, 0, accept], [1, 2, release]), errorCode.NONE);
-    assert.equal(await ben.got({ says: [[3, 3, accept]] }), "1-2 ×2");
-    assert.equal(await anna.say([1, 1, accept]), errorCode.INVALID_RECORD_STATE);
+    assert.equal(await anna.acknowledge([0, 0, accept], [1, 2, release]), errorCode.NONE);
+    assert.equal(await ben.got({ acknowledgements: [[3, 3, accept]] }), "1-2 ×2");
+    assert.equal(await anna.acknowledge([1, 1, accept]), errorCode.INVALID_RECORD_STATE);
   }));
 
-test("a fetch waits for records, also for those that another member gives back", () =>
+test("a ShareFetch waits for new records, and for records that another member releases", () =>
   withGroup(async ({ member, produce, simulation }) => {
     const [anna, ben] = [await member("anna"), await member("ben")];
     const waiting = anna.got({ maxWaitMs: 60_000 });
     await produce("a");
     assert.equal(await waiting, "0-0 ×1");
     const again = ben.got({ maxWaitMs: 60_000 });
-    assert.equal(await anna.say([0, 0, release]), errorCode.NONE);
+    assert.equal(await anna.acknowledge([0, 0, release]), errorCode.NONE);
     assert.equal(await again, "0-0 ×2");
     assert(simulation.nowMs < 30_000);
     assert.equal(await anna.got({ maxWaitMs: 500 }), "");
   }));
 
-test("who goes gives back what it has at once, who is silent when its time is over", () =>
+test("a member's records are released at once when it leaves, and after the lock timeout when it is silent", () =>
   withGroup(async ({ member, produce, simulation }) => {
     await produce("a");
     const [anna, ben, carl] = [await member("anna"), await member("ben"), await member("carl")];
@@ -183,22 +192,22 @@ test("who goes gives back what it has at once, who is silent when its time is ov
     assert(simulation.nowMs - before >= 29_000 && simulation.nowMs - before < 40_000);
   }));
 
-test("after a restart the group goes on, with what it has said and how often it had each record", () =>
+test("a share group's acknowledgements and delivery counts survive a restart", () =>
   withGroup(async ({ member, produce, restart }) => {
     await produce("a", "b", "c");
     const anna = await member("anna");
     assert.equal(await anna.got(), "0-2 ×1");
-    assert.equal(await anna.say([0, 0, accept], [1, 1, release]), errorCode.NONE);
+    assert.equal(await anna.acknowledge([0, 0, accept], [1, 1, release]), errorCode.NONE);
     await restart();
     assert.equal(await (await member("anna")).got(), "1-1 ×2 2-2 ×1");
   }));
 
-test("sessions are kept to", () =>
+test("requests with an unknown share session or a wrong session epoch are rejected", () =>
   withGroup(async ({ member }) => {
     const anna = await member("anna");
-    assert.equal(await anna.say([0, 0, accept]), errorCode.INVALID_SHARE_SESSION_EPOCH);
+    assert.equal(await anna.acknowledge([0, 0, accept]), errorCode.INVALID_SHARE_SESSION_EPOCH);
     assert.equal((await anna.fetch({ shareSessionEpoch: 1 })).errorCode, errorCode.SHARE_SESSION_NOT_FOUND);
-    assert.equal((await anna.fetch({ says: [[0, 0, accept]] })).errorCode, errorCode.INVALID_REQUEST);
+    assert.equal((await anna.fetch({ acknowledgements: [[0, 0, accept]] })).errorCode, errorCode.INVALID_REQUEST);
     assert.equal((await anna.fetch({ memberId: "" })).errorCode, errorCode.INVALID_REQUEST);
     await anna.fetch({ maxWaitMs: 0 });
     assert.equal((await anna.fetch({ shareSessionEpoch: 7 })).errorCode, errorCode.INVALID_SHARE_SESSION_EPOCH);
@@ -207,25 +216,25 @@ test("sessions are kept to", () =>
     assert.equal((await anna.fetch()).errorCode, errorCode.SHARE_SESSION_NOT_FOUND);
   }));
 
-test("who may not read the topic gets none of its records, and may say nothing of them", () => {
+test("a member without READ on a topic can neither fetch nor acknowledge its records", () => {
   let mayRead = true;
-  const authorizer: Authorizer = { allows: (_who, _operation, { type }) => mayRead || type !== "TOPIC" };
+  const authorizer: Authorizer = { allows: (_member, _operation, { type }) => mayRead || type !== "TOPIC" };
   return withGroup(async ({ member, produce }) => {
     await produce("a", "b");
     const anna = await member("anna");
     assert.equal(await anna.got(), "0-1 ×1");
     mayRead = false;
-    assert.equal(await anna.say([0, 0, accept]), errorCode.TOPIC_AUTHORIZATION_FAILED);
+    assert.equal(await anna.acknowledge([0, 0, accept]), errorCode.TOPIC_AUTHORIZATION_FAILED);
     const refused = await anna.fetch({ maxWaitMs: 0 });
     assert.equal(refused.responses[0]?.partitions[0]?.errorCode, errorCode.TOPIC_AUTHORIZATION_FAILED);
     mayRead = true;
-    assert.equal(await anna.say([0, 0, accept]), errorCode.NONE);
+    assert.equal(await anna.acknowledge([0, 0, accept]), errorCode.NONE);
   }, authorizer);
 });
 
-test("records that the group gives up are in its topic, with what happened", () =>
-  withGroup(async (story) => {
-    const { member, produce, createTopic, connect } = story;
+test("records that a share group archives are in its dead letter topic, with the cause", () =>
+  withGroup(async (scenario) => {
+    const { member, produce, createTopic, connect } = scenario;
     const client = await connect();
     const features = [{ feature: "share.version", maxVersionLevel: 2, upgradeType: 1 }];
     const updated = await client.call(updateFeaturesRequest, updateFeaturesResponse, 2, { featureUpdates: features });
@@ -245,9 +254,9 @@ test("records that the group gives up are in its topic, with what happened", () 
     await produce("a", "b", "c");
     const anna = await member("anna");
     assert.equal(await anna.got(), "0-2 ×1");
-    assert.equal(await anna.say([0, 0, accept], [1, 1, reject], [2, 2, release]), errorCode.NONE);
+    assert.equal(await anna.acknowledge([0, 0, accept], [1, 1, reject], [2, 2, release]), errorCode.NONE);
     assert.equal(await anna.got(), "2-2 ×2");
-    assert.equal(await anna.say([2, 2, release]), errorCode.NONE);
+    assert.equal(await anna.acknowledge([2, 2, release]), errorCode.NONE);
     const letters: string[] = [];
     while (letters.length < 2) {
       const topics = [

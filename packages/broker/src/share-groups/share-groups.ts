@@ -1,11 +1,11 @@
 /** The state of share groups in the partitions that this node leads. */
 import type { ShareStateStore } from "@samsa/coordinator";
 import type { World } from "@samsa/env";
-import type { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
+import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { Partition } from "../partitions/partition.ts";
 import type { Partitions } from "../partitions/partitions.ts";
 import { DeadLetters, type DeadLettersOptions } from "./dead-letters/dead-letters.ts";
-import { LedSharePartition, type LedShareSurroundings } from "./led-share-partition.ts";
+import { type LedShareContext, LedSharePartition } from "./led-share-partition.ts";
 import { type ShareSession, ShareSessions } from "./share-sessions.ts";
 import { type ShareGroupSettings, shareSettingsOf } from "./share-settings.ts";
 
@@ -15,7 +15,7 @@ const deadLettersLevel = 2;
 export interface ShareGroupsOptions {
   readonly world: Pick<World, "clock" | "logger">;
   readonly partitions: Partitions;
-  readonly configuration: ConfigurationInForce;
+  readonly configuration: EffectiveConfiguration;
   readonly store: ShareStateStore;
   readonly deadLetters: Omit<DeadLettersOptions, "clock" | "logger" | "broker" | "partitions">;
 }
@@ -29,7 +29,7 @@ export class ShareGroups {
   readonly sessions: ShareSessions;
   readonly #options: ShareGroupsOptions;
   readonly #groups = new Map<string, LedGroup>();
-  readonly #surroundings: LedShareSurroundings;
+  readonly #context: LedShareContext;
   readonly #deadLetters: DeadLetters;
 
   constructor(options: ShareGroupsOptions) {
@@ -39,7 +39,7 @@ export class ShareGroups {
     const logger = world.logger.child("ShareGroups");
     const broker = () => configuration.current;
     this.#deadLetters = new DeadLetters({ ...options.deadLetters, clock, logger, partitions, broker });
-    this.#surroundings = {
+    this.#context = {
       ...{ clock, logger, store },
       deadLetters: this.#deadLetters,
       ended: (share) => this.#forget(share),
@@ -61,7 +61,7 @@ export class ShareGroups {
     const group = this.#groups.get(groupId) ?? { settings: this.#newSettings(groupId), partitions: new Map() };
     this.#groups.set(groupId, group);
     const key = { groupId, topicId: partition.topicId, partition: partition.index };
-    const share = new LedSharePartition(key, partition, group.settings, this.#surroundings);
+    const share = new LedSharePartition(key, partition, group.settings, this.#context);
     group.partitions.set(partition, share);
     return share;
   }

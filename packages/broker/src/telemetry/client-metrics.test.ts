@@ -40,11 +40,11 @@ function pushed(records: number, lag: number): Buffer {
 async function subscribe(client: TestClient, configs: Readonly<Record<string, string>>): Promise<void> {
   const altered = Object.entries(configs).map(([name, value]) => ({ name, configOperation: 0, value }));
   const resources = [{ resourceType: 16, resourceName: "all", configs: altered }];
-  const answer = await client.call(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, 1, { resources });
-  assert.equal(answer.responses[0]?.errorCode, errorCode.NONE);
+  const response = await client.call(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, 1, { resources });
+  assert.equal(response.responses[0]?.errorCode, errorCode.NONE);
 }
 
-const ask = (client: TestClient, clientInstanceId = zeroUuid) =>
+const send = (client: TestClient, clientInstanceId = zeroUuid) =>
   client.call(getTelemetrySubscriptionsRequest, getTelemetrySubscriptionsResponse, 0, { clientInstanceId });
 
 async function push(client: TestClient, request: Partial<PushTelemetryRequest>): Promise<number> {
@@ -58,13 +58,13 @@ async function page({ node }: Pick<TestNode, "node">): Promise<string> {
   return text;
 }
 
-test("a client is asked for the metrics that somebody wants of it, and what it pushes can be read", () =>
+test("a client gets its metrics subscription, and its pushed metrics are exposed", () =>
   withNode(async (node) => {
     const client = await node.connect();
-    const nothing = await ask(client);
+    const nothing = await send(client);
     assert.deepEqual([nothing.errorCode, nothing.requestedMetrics, nothing.pushIntervalMs], [0, [], 300_000]);
     await subscribe(client, { metrics: "org.apache.", "interval.ms": "1000", match: "client_id=te.t" });
-    const { subscriptionId, requestedMetrics, pushIntervalMs, clientInstanceId } = await ask(
+    const { subscriptionId, requestedMetrics, pushIntervalMs, clientInstanceId } = await send(
       client,
       nothing.clientInstanceId,
     );
@@ -83,11 +83,11 @@ test("a client is asked for the metrics that somebody wants of it, and what it p
     assert.equal(await push(client, { ...request, terminating: true }), errorCode.INVALID_REQUEST);
   }));
 
-test("a push that is too large, malformed or for what nobody asks any more is refused with its reason", () =>
+test("PushTelemetry that is too large, malformed or for an outdated subscription gets the matching error", () =>
   withNode(async ({ connect }) => {
     const client = await connect();
     const outcome = async (request: Partial<PushTelemetryRequest>) => {
-      const { clientInstanceId, subscriptionId } = await ask(client);
+      const { clientInstanceId, subscriptionId } = await send(client);
       return push(client, { clientInstanceId, subscriptionId, ...request });
     };
     assert.equal(await outcome({ subscriptionId: 1 }), errorCode.UNKNOWN_SUBSCRIPTION_ID);

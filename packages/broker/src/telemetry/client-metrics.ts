@@ -31,11 +31,11 @@ interface Client extends PushingClient {
   subscription: MetricSubscription;
   /** The configuration from which the subscription was derived. */
   configurations: ConfigurationsImage;
-  askedMs: number;
+  requestedMs: number;
   pushedMs: number;
   seenMs: number;
   /** The client must request its subscription again, and may do so early. */
-  hasToAsk: boolean;
+  needsSubscription: boolean;
   isLeaving: boolean;
 }
 
@@ -67,10 +67,10 @@ export class ClientMetrics {
     const id = instanceId === zeroUuid ? randomUuid(this.#options.random.bytes(16)) : instanceId;
     const client = this.#clientOf(id, properties);
     const nowMs = this.#options.clock.monotonicMs();
-    const isEarly = nowMs - Math.max(client.askedMs, client.pushedMs) < client.subscription.intervalMs;
-    if (isEarly && !client.hasToAsk) return errorCode.THROTTLING_QUOTA_EXCEEDED;
-    client.askedMs = nowMs;
-    client.hasToAsk = false;
+    const isEarly = nowMs - Math.max(client.requestedMs, client.pushedMs) < client.subscription.intervalMs;
+    if (isEarly && !client.needsSubscription) return errorCode.THROTTLING_QUOTA_EXCEEDED;
+    client.requestedMs = nowMs;
+    client.needsSubscription = false;
     return { id, subscription: client.subscription };
   }
 
@@ -82,11 +82,12 @@ export class ClientMetrics {
     client.isLeaving = request.terminating;
     const nowMs = this.#options.clock.monotonicMs();
     // The first push after a subscription request may come at any time: clients use random delays.
-    const isEarly = client.askedMs <= client.pushedMs && nowMs - client.pushedMs < client.subscription.intervalMs;
+    const isEarly = client.requestedMs <= client.pushedMs && nowMs - client.pushedMs < client.subscription.intervalMs;
     if (isEarly && !request.terminating) return errorCode.THROTTLING_QUOTA_EXCEEDED;
     client.pushedMs = nowMs;
     const error = this.#take(request, client);
-    client.hasToAsk = error === errorCode.UNKNOWN_SUBSCRIPTION_ID || error === errorCode.UNSUPPORTED_COMPRESSION_TYPE;
+    client.needsSubscription =
+      error === errorCode.UNKNOWN_SUBSCRIPTION_ID || error === errorCode.UNSUPPORTED_COMPRESSION_TYPE;
     return error;
   }
 
@@ -126,16 +127,16 @@ export class ClientMetrics {
       samples: [],
       subscription: subscriptionOf(named, configurations),
       configurations,
-      askedMs: Number.NEGATIVE_INFINITY,
+      requestedMs: Number.NEGATIVE_INFINITY,
       pushedMs: Number.NEGATIVE_INFINITY,
       seenMs: nowMs,
-      hasToAsk: false,
+      needsSubscription: false,
       isLeaving: false,
     };
     if (client.configurations !== configurations) {
       const subscription = subscriptionOf(named, configurations);
       // A client may request a new subscription early.
-      client.hasToAsk ||= subscription.id !== client.subscription.id;
+      client.needsSubscription ||= subscription.id !== client.subscription.id;
       client.subscription = subscription;
       client.configurations = configurations;
     }

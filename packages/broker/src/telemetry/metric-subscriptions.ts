@@ -31,14 +31,14 @@ export function subscriptionOf(client: ClientProperties, configurations: Configu
     for (const name of listOf(properties.get("metrics"))) metrics.add(name);
     intervalMs = Math.min(intervalMs, Number(properties.get("interval.ms") ?? intervalMsDefault));
   }
-  const wanted = metrics.has(allMetrics) ? [allMetrics] : [...metrics].sort();
-  return { id: crc32c(Buffer.from(JSON.stringify([wanted, intervalMs]))) | 0, metrics: wanted, intervalMs };
+  const requested = metrics.has(allMetrics) ? [allMetrics] : [...metrics].sort();
+  return { id: crc32c(Buffer.from(JSON.stringify([requested, intervalMs]))) | 0, metrics: requested, intervalMs };
 }
 
-/** By image, which never changes: each new connection asks. */
+/** By image, which never changes: each new connection checks it. */
 const subscribed = new WeakMap<ConfigurationsImage, boolean>();
 
-/** Whether any client may be asked for metrics. */
+/** Whether any client may have a metrics subscription. */
 export function hasSubscriptions(configurations: ConfigurationsImage): boolean {
   const known = subscribed.get(configurations);
   if (known !== undefined) return known;

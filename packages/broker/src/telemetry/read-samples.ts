@@ -71,8 +71,8 @@ function* samplesOf(message: Buffer, common: Labels): Generator<ClientSample> {
   }
 }
 
-function* fieldsOf(message: Buffer, wanted: number) {
-  for (const field of protobufFields(message)) if (field.number === wanted) yield field;
+function* fieldsOf(message: Buffer, requested: number) {
+  for (const field of protobufFields(message)) if (field.number === requested) yield field;
 }
 
 function addLabel(labels: Labels, message: Buffer): void {

@@ -13,7 +13,7 @@ export interface AllowedChanges {
 }
 
 /** Returns the reason if the certificate may not be replaced. Both are PEM, the node's own certificate first. */
-export function changeRefusal(before: string, after: string, allowed: AllowedChanges): string | undefined {
+export function certificateChangeError(before: string, after: string, allowed: AllowedChanges): string | undefined {
   const [old, young] = [new X509Certificate(before), new X509Certificate(after)];
   const [oldSubject, subject] = [subjectOf(old.raw), subjectOf(young.raw)];
   if (!allowed.subject && oldSubject !== subject)

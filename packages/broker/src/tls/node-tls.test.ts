@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { rootCertificates } from "node:tls";
 import type { FileStatus, TlsListenerOptions, World } from "@samsa/env";
 import { BrokerConfig } from "@samsa/metadata/configuration";
-import { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
+import { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import { NodeTls } from "./node-tls.ts";
 
 const store = (name: string) => readFileSync(join(import.meta.dirname, "../../../metadata/src/tls/testdata", name));
@@ -25,7 +25,7 @@ async function open(properties: Record<string, string> = {}, securityProtocol: "
     nowMs: 0,
     bytes: store("rsa.p12"),
     modifiedMs: 0,
-    look: () => {},
+    check: () => {},
     renewed: [] as TlsListenerOptions[],
   };
   const settled: (() => void)[] = [];
@@ -38,8 +38,8 @@ async function open(properties: Record<string, string> = {}, securityProtocol: "
     logger,
     clock: {
       nowMs: () => state.nowMs,
-      setTimer(_: number, look: () => void) {
-        state.look = look;
+      setTimer(_: number, check: () => void) {
+        state.check = check;
       },
     },
     files: {
@@ -56,52 +56,52 @@ async function open(properties: Record<string, string> = {}, securityProtocol: "
     listeners: [{ name: "SSL", host: "", port: 0, securityProtocol }],
     encryptedAt: { brokers: "SSL", controllers: undefined },
   } as const;
-  const tls = await NodeTls.open(world, { config, configuration: new ConfigurationInForce({ config, logger }) });
+  const tls = await NodeTls.open(world, { config, configuration: new EffectiveConfiguration({ config, logger }) });
   tls.follow([{ config: { name: "SSL" }, renewTls: (options) => void state.renewed.push(options) }]);
   const replace = async (name: string) => {
     state.bytes = store(name);
     state.modifiedMs++;
-    const told = logged();
-    state.look();
-    await told;
+    const reported = logged();
+    state.check();
+    await reported;
     return lines.at(-1) ?? "";
   };
   return { tls, state, replace, settings, lines };
 }
 
-test("a file that has changed is taken up by new connections", async () => {
+test("a changed certificate file applies to new connections", async () => {
   const { tls, state, replace } = await open();
   const before = tls.ofListener("SSL");
   assert(before !== undefined);
   assert.equal(subjectOf(before), "rsa");
-  assert.match(await replace("elliptic.p12"), /^New certificates are in force/);
+  assert.match(await replace("elliptic.p12"), /^New certificates are in effect/);
   assert.deepEqual(state.renewed.map(subjectOf), ["ec"]);
 });
 
-test("a certificate that runs out is told of two weeks before and when it has, once each", async () => {
+test("a certificate's expiry is logged once two weeks before, and once when it has expired", async () => {
   const { tls, state, lines } = await open();
   const end = Date.parse(new X509Certificate(String(tls.ofListener("SSL")?.cert)).validTo);
   for (const nowMs of [end - 15 * 86_400_000, end - 13 * 86_400_000, end - 1, end + 1, end + 2]) {
     state.nowMs = nowMs;
-    state.look();
+    state.check();
   }
   assert.match(lines.join("\n"), /^The certificate of SSL expires on .*\nThe certificate of SSL expired on [^\n]*$/);
 });
 
-test("one for another subject is refused, unless the file has allowed it at the start", async () => {
+test("a certificate with another subject is rejected unless ssl.allow.dn.changes was set at the start", async () => {
   const { state, replace } = await open();
   assert.match(
     await replace("authority.p12"),
-    /the previous ones stay in force: .* is for CN=test authority instead of/,
+    /the previous ones stay in effect: .* is for CN=test authority instead of/,
   );
   assert.match(await replace("trust.p12"), /contains no private key/);
   assert.deepEqual(state.renewed, []);
   const changes = { "ssl.allow.dn.changes": "true", "ssl.allow.san.changes": "true" };
   const free = await open(changes);
-  assert.match(await free.replace("authority.p12"), /^New certificates are in force/);
+  assert.match(await free.replace("authority.p12"), /^New certificates are in effect/);
 });
 
-test("a configuration is judged before it is recorded", async () => {
+test("a dynamic TLS configuration is validated before it is stored", async () => {
   const { tls, settings } = await open();
   const changed = (password: string) =>
     tls.refusal(BrokerConfig.ofFile(new Map([...settings, ["listener.name.ssl.ssl.keystore.password", password]])));
@@ -109,7 +109,7 @@ test("a configuration is judged before it is recorded", async () => {
   assert.match((await changed("guessed")) ?? "", /its password is wrong/);
 });
 
-test("clients that log in show certificates where their listener alone asks for them", async () => {
+test("a SASL listener requests client certificates only if ssl.client.auth is set for that listener", async () => {
   const clientAuth = async (...given: Parameters<typeof open>) =>
     (await open(...given)).tls.ofListener("SSL")?.clientAuth;
   assert.equal(await clientAuth({ "ssl.client.auth": "required" }), "required");
@@ -117,7 +117,7 @@ test("clients that log in show certificates where their listener alone asks for 
   assert.equal(await clientAuth({ "listener.name.ssl.ssl.client.auth": "required" }, "SASL_SSL"), "required");
 });
 
-test("a listener without a certificate stops the start", async () => {
+test("a TLS listener without a certificate fails the start", async () => {
   await assert.rejects(open({ "ssl.keystore.location": "" }), /Listener SSL uses TLS but has no certificate/);
 });
 
@@ -129,5 +129,5 @@ test("a certificate that the brokers' own truststore does not trust is refused, 
   assert.match((await tls.refusal(BrokerConfig.ofFile(changed))) ?? "", /not trusted/);
   const own = { "ssl.truststore.location": "store", "ssl.truststore.password": "secret1" };
   const { replace } = await open(own);
-  assert.match(await replace("elliptic.p12"), /^New certificates are in force/);
+  assert.match(await replace("elliptic.p12"), /^New certificates are in effect/);
 });

@@ -2,7 +2,7 @@
  * The certificates of a running node: for its listeners, and for its connections to other nodes.
  *
  * They are renewed without a restart, when the dynamic configuration sets them again, as in Kafka, and when their files
- * change. If the new ones are invalid, that is logged in one line, and the old ones stay in force.
+ * change. If the new ones are invalid, that is logged in one line, and the old ones stay in effect.
  *
  * Invariant: certificates in force were read completely, and the platform has accepted them.
  */
@@ -11,13 +11,13 @@ import { type BrokerConfig, ConfigurationError } from "@samsa/metadata/configura
 import type { MetadataImage } from "@samsa/metadata/image";
 import { clientTls, listenerTls, listenerTlsSettings, storeFiles } from "@samsa/metadata/tls";
 import type { Principal } from "../authorization/authorizer.ts";
-import type { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
+import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { NodeRefusedError } from "../configuration/node-refused-error.ts";
-import { CertificateAges } from "./certificate-age.ts";
-import { type AllowedChanges, changeRefusal } from "./certificate-change.ts";
-import { isTrusted } from "./own-trust.ts";
+import { type AllowedChanges, certificateChangeError } from "./certificate-change.ts";
+import { CertificateExpiryWarnings } from "./certificate-expiry.ts";
 import { certificatePrincipal } from "./principals/certificate-principal.ts";
+import { isTrusted } from "./truststore-check.ts";
 
 /** How often the files are checked. */
 const fileCheckMs = 5000;
@@ -36,7 +36,7 @@ interface Certificates {
 
 export interface NodeTlsOptions {
   readonly config: Pick<NodeConfig, "listeners" | "encryptedAt" | "properties">;
-  readonly configuration: ConfigurationInForce;
+  readonly configuration: EffectiveConfiguration;
 }
 
 export class NodeTls {
@@ -44,7 +44,7 @@ export class NodeTls {
   readonly #options: NodeTlsOptions;
   readonly #allowed: AllowedChanges;
   readonly #identifiers: ReadonlyMap<string, (certificate: Buffer | undefined) => Principal>;
-  readonly #ages: CertificateAges;
+  readonly #ages: CertificateExpiryWarnings;
   #certificates: Certificates;
   #listeners: readonly RenewedListener[] = [];
   #read: BrokerConfig;
@@ -56,7 +56,7 @@ export class NodeTls {
 
   private constructor(world: World, options: NodeTlsOptions, certificates: Certificates, filesSeen: string) {
     this.#world = world;
-    this.#ages = new CertificateAges(world);
+    this.#ages = new CertificateExpiryWarnings(world);
     this.#options = options;
     this.#certificates = certificates;
     this.#filesSeen = filesSeen;
@@ -173,9 +173,9 @@ export class NodeTls {
         if (tls !== undefined) listener.renewTls(tls);
       }
       this.#certificates = certificates;
-      world.logger.info("New certificates are in force");
+      world.logger.info("New certificates are in effect");
     } catch (error) {
-      world.logger.error(`New certificates could not be loaded, the previous ones stay in force: ${messageOf(error)}`);
+      world.logger.error(`New certificates could not be loaded, the previous ones stay in effect: ${messageOf(error)}`);
     }
   }
 
@@ -183,7 +183,7 @@ export class NodeTls {
   #requireAllowed({ listeners }: Certificates): void {
     for (const [name, { cert: after }] of listeners) {
       const before = this.#certificates.listeners.get(name)?.cert;
-      const reason = changeRefusal(String(before), String(after), this.#allowed);
+      const reason = certificateChangeError(String(before), String(after), this.#allowed);
       if (reason !== undefined) throw new ConfigurationError(`Listener ${name}: ${reason}`);
     }
   }

@@ -39,13 +39,13 @@ async function join({ connect, simulation }: TestNode, replicationFactor: number
   return {
     async beat() {
       await sleep(simulation.world("client").clock, heartbeatMs);
-      const answer = await client.call(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse, 0, {
+      const response = await client.call(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse, 0, {
         ...{ groupId: "counting", memberId: "one", memberEpoch, processId: "p" },
         ...(memberEpoch === 0 ? { rebalanceTimeoutMs: 60_000, topology: { epoch: 0, subtopologies }, ...tasks } : {}),
       });
-      assert.strictEqual(answer.errorCode, 0);
-      memberEpoch = answer.memberEpoch;
-      return answer;
+      assert.strictEqual(response.errorCode, 0);
+      memberEpoch = response.memberEpoch;
+      return response;
     },
     leave: () => client.frames.close(),
   };
@@ -53,7 +53,7 @@ async function join({ connect, simulation }: TestNode, replicationFactor: number
 
 const detailOf = ({ status }: StreamsGroupHeartbeatResponse) => status?.map(({ statusDetail }) => statusDetail).join();
 
-test("missing topics are created with the graph's settings, and then there are tasks", async () => {
+test("a streams group's missing internal topics are created with the topology's settings, then tasks are assigned", async () => {
   await withNode(async (bed) => {
     await bed.createTopic("words", { partitions });
     const member = await join(bed, 0);
@@ -66,7 +66,7 @@ test("missing topics are created with the graph's settings, and then there are t
   });
 });
 
-test("why a topic cannot be created is told", async () => {
+test("a streams group reports why an internal topic cannot be created", async () => {
   await withNode(async (bed) => {
     await bed.createTopic("words", { partitions });
     const member = await join(bed, 2);

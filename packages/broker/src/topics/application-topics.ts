@@ -36,11 +36,11 @@ export class ApplicationTopics {
 
   /** Starts the creation and returns at once. An error is kept for `retryMs`. */
   create(topics: readonly CreateTopicsRequestCreatableTopic[], retryMs: number): void {
-    const wanted = topics.filter(({ name }) => !this.#inFlight.has(name) && this.errorOf(name) === undefined);
-    const taken = wanted.slice(0, Math.max(0, autoCreationsInFlightMax - this.#inFlight.size));
+    const requested = topics.filter(({ name }) => !this.#inFlight.has(name) && this.errorOf(name) === undefined);
+    const taken = requested.slice(0, Math.max(0, autoCreationsInFlightMax - this.#inFlight.size));
     if (taken.length === 0) return;
     for (const { name } of taken) this.#inFlight.add(name);
-    this.#ask(taken, retryMs)
+    this.#request(taken, retryMs)
       .catch((error: unknown) => {
         this.#logger.error("The internal topics of a streams application could not be created", { error });
       })
@@ -55,7 +55,7 @@ export class ApplicationTopics {
     return failure !== undefined && failure.untilMs > this.#clock.monotonicMs() ? failure.reason : undefined;
   }
 
-  async #ask(topics: readonly CreateTopicsRequestCreatableTopic[], retryMs: number): Promise<void> {
+  async #request(topics: readonly CreateTopicsRequestCreatableTopic[], retryMs: number): Promise<void> {
     const request = { topics: [...topics], timeoutMs: this.#requestTimeoutMs, validateOnly: false };
     const response = await this.#controller.createTopics(request, { apiVersion: createTopicsVersion });
     for (const { name, errorCode: code, errorMessage } of response.topics) {

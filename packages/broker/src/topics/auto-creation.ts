@@ -36,12 +36,12 @@ export class AutoCreation {
     const taken = creatable.slice(0, Math.max(0, autoCreationsInFlightMax - this.#inFlight.size));
     if (taken.length === 0) return;
     for (const name of taken) this.#inFlight.add(name);
-    this.#ask(taken, context).catch((error: unknown) =>
+    this.#request(taken, context).catch((error: unknown) =>
       this.#logger.error("Automatic topic creation failed", { error }),
     );
   }
 
-  async #ask(names: readonly string[], context: RequestContext): Promise<void> {
+  async #request(names: readonly string[], context: RequestContext): Promise<void> {
     const { defaultPartitions, defaultReplicationFactor, defaultReplicationFactorMax } = this.#config.topics;
     // With -1 the controller chooses by the number of brokers.
     const replicationFactor = defaultReplicationFactorMax > 1 ? -1 : defaultReplicationFactor;

@@ -12,13 +12,13 @@ async function produceTo(client: TestClient, index: number): Promise<number | un
   return response.responses[0]?.partitionResponses[0]?.errorCode;
 }
 
-test("a few partitions can be used when the answer is there", () =>
+test("a topic with few partitions is usable when CreateTopics responds", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("t", { partitions: 100 });
     assert.strictEqual(await produceTo(await connect(), 99), errorCode.NONE);
   }));
 
-test("many are answered before they can be used, and can be soon", () =>
+test("CreateTopics for many partitions responds before they are open, and they are usable soon after", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("t", { partitions: 101 });
     const client = await connect();

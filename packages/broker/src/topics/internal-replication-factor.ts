@@ -1,17 +1,17 @@
 /** How many replicas the topics get that the brokers create for themselves. */
-import type { ConfigurationInForce } from "../configuration/configuration-in-force.ts";
+import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { Partitions } from "../partitions/partitions.ts";
 
-interface Surroundings {
+interface Context {
   readonly config: NodeConfig;
-  readonly configuration: ConfigurationInForce;
+  readonly configuration: EffectiveConfiguration;
   readonly partitions: Partitions;
 }
 
-export function internalReplicationFactor(key: string, surroundings: Surroundings): number {
-  const { current } = surroundings.configuration;
-  return replicationFactorOf({ value: current.number(key), isSet: current.isSet(key) }, surroundings);
+export function internalReplicationFactor(key: string, context: Context): number {
+  const { current } = context.configuration;
+  return replicationFactorOf({ value: current.number(key), isSet: current.isSet(key) }, context);
 }
 
 /**
@@ -22,7 +22,7 @@ export function internalReplicationFactor(key: string, surroundings: Surrounding
  */
 export function replicationFactorOf(
   setting: { readonly value: number; readonly isSet: boolean },
-  { config, configuration, partitions }: Surroundings,
+  { config, configuration, partitions }: Context,
 ): number {
   const { roles, quorumVoters, quorumBootstrapServers, topics } = config;
   const brokers = partitions.visible.cluster.brokers.size;

@@ -1,5 +1,5 @@
 /**
- * The topics that are tables (`samsa.table.name`), for the server beside the node that writes the tables.
+ * The topics that are tables (`samsa.table.name`), for the sidecar server that writes the tables.
  *
  * Invariant: retention keeps the records of these topics until it is known that their tables have them, also on a node
  * that writes no tables.
@@ -56,7 +56,7 @@ export class TopicTables {
   /** Calls back at once, and after each change. */
   follow(changed: (tables: readonly TopicTable[]) => void): void {
     this.#followers.push(changed);
-    this.#look();
+    this.#check();
     this.#hold();
     changed(this.#tables);
   }
@@ -65,7 +65,7 @@ export class TopicTables {
   update(image: MetadataImage): void {
     this.#image = image;
     const before = this.#tables;
-    this.#look();
+    this.#check();
     this.#hold();
     const ids = new Set(this.#tables.map(({ topicId }) => topicId));
     for (const { topic, topicId } of before) {
@@ -82,7 +82,7 @@ export class TopicTables {
     this.#hold();
   }
 
-  #look(): void {
+  #check(): void {
     const { configurations } = this.#image;
     if (this.#names.of !== configurations) this.#names = { of: configurations, byTopic: this.#namesIn(configurations) };
     this.#tables = this.#tablesIn(this.#image);

@@ -1,12 +1,12 @@
 /** Collects the metrics of the node's process. */
 import { readdir, readFile } from "node:fs/promises";
-import type { ProcessFigures } from "@samsa/broker";
+import type { ProcessMetrics } from "@samsa/broker";
 import { idleRatioOfProcess } from "./idle-ratio.ts";
 
 export class ProcessWatch {
   readonly #idle = idleRatioOfProcess();
 
-  async look(): Promise<ProcessFigures> {
+  async look(): Promise<ProcessMetrics> {
     const { user, system } = process.cpuUsage();
     const openFiles = await readdir("/proc/self/fd").then(
       (names) => names.length,
@@ -23,7 +23,7 @@ export class ProcessWatch {
 }
 
 /** Returns undefined on platforms other than Linux, and if the kernel does not count disk accesses. */
-async function diskBytes(): Promise<ProcessFigures["diskBytes"]> {
+async function diskBytes(): Promise<ProcessMetrics["diskBytes"]> {
   const text = await readFile("/proc/self/io", "utf8").catch(() => "");
   const { read, written } = /^read_bytes: (?<read>\d+)\nwrite_bytes: (?<written>\d+)$/m.exec(text)?.groups ?? {};
   return read === undefined ? undefined : { read: Number(read), written: Number(written) };

@@ -1,5 +1,5 @@
 /** The gateway's metrics in Prometheus' text format. */
-import type { ProcessFigures } from "@samsa/broker";
+import type { ProcessMetrics } from "@samsa/broker";
 import type { GatewayFigures } from "./web-gateway.ts";
 
 export function gatewayMetrics({ connections, connectionsTotal, refused }: GatewayFigures): string {
@@ -14,7 +14,7 @@ export function gatewayMetrics({ connections, connectionsTotal, refused }: Gatew
 }
 
 /** For a gateway without a node. */
-export function processMetrics({ cpuSeconds, residentBytes, openFiles }: ProcessFigures): string {
+export function processMetrics({ cpuSeconds, residentBytes, openFiles }: ProcessMetrics): string {
   return [
     ...family("process_cpu_seconds_total", "counter", "CPU time of the process", cpuSeconds),
     ...family("process_resident_memory_bytes", "gauge", "Resident memory of the process", residentBytes),

@@ -9,7 +9,7 @@ import { segmentObjects } from "../layout/object-names.ts";
 
 export interface CopyOptions {
   readonly store: ObjectStore;
-  /** What all keys begin with. */
+  /** The prefix of all keys. */
   readonly prefix: string;
 }
 

@@ -1,4 +1,4 @@
-/** Where a tiered log has to start: behind the segments that retention removes, and behind those that are gone. */
+/** Where a tiered log has to start: after the segments that retention removes, and after those that are deleted. */
 import type { SegmentDescription } from "@samsa/log";
 import { segmentState } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
@@ -7,7 +7,7 @@ import type { RemotePartition } from "../remote-partition.ts";
  * Returns the end offset (exclusive) of the oldest segments that are over `retention.ms` or `retention.bytes`, and that
  * nobody holds. `local`: the segments in the log's files.
  */
-export function expiredUpTo(
+export function expiredEndOffset(
   { log, remote }: RemotePartition,
   local: readonly SegmentDescription[],
   nowMs: number,

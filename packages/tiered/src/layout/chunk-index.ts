@@ -17,7 +17,7 @@ export interface ChunkIndex {
   readonly segmentBytes: number;
   readonly count: number;
   /** Returns where the chunk lies in the object. */
-  place(chunk: number): ByteRange;
+  rangeOf(chunk: number): ByteRange;
 }
 
 /** A segment of 2 GiB in chunks of 1 KiB. */
@@ -34,7 +34,7 @@ export function fixedChunks(sizes: {
   const count = countOf(chunkBytes, segmentBytes);
   return {
     ...{ chunkBytes, segmentBytes, count },
-    place: (chunk) => {
+    rangeOf: (chunk) => {
       const from = chunk * storedBytes;
       return { from, to: from + (chunk === count - 1 ? lastStoredBytes : storedBytes) };
     },
@@ -67,7 +67,7 @@ export function variableChunks(sizes: {
   ends[count - 1] = end + bytes.readInt32BE(bytes.length - 4);
   return {
     ...{ chunkBytes, segmentBytes, count },
-    place: (chunk) => ({ from: chunk === 0 ? 0 : (ends[chunk - 1] ?? 0), to: ends[chunk] ?? 0 }),
+    rangeOf: (chunk) => ({ from: chunk === 0 ? 0 : (ends[chunk - 1] ?? 0), to: ends[chunk] ?? 0 }),
   };
 }
 

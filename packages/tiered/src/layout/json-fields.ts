@@ -2,7 +2,7 @@
 import { ProtocolError } from "@samsa/protocol";
 
 /** The fields of an object. */
-export class Fields {
+export class JsonFields {
   readonly #name: string;
   readonly #values: ReadonlyMap<string, unknown>;
 
@@ -12,16 +12,16 @@ export class Fields {
     this.#values = new Map(Object.entries(value));
   }
 
-  static parse(name: string, text: string): Fields {
-    return new Fields(name, jsonOf(name, text));
+  static parse(name: string, text: string): JsonFields {
+    return new JsonFields(name, jsonOf(name, text));
   }
 
   get(name: string): unknown {
     return this.#values.get(name);
   }
 
-  fields(name: string): Fields {
-    return new Fields(`${this.#name}.${name}`, this.get(name));
+  fields(name: string): JsonFields {
+    return new JsonFields(`${this.#name}.${name}`, this.get(name));
   }
 
   entries(): IterableIterator<[string, unknown]> {
@@ -38,7 +38,7 @@ export class Fields {
 
   text(name: string): string {
     const value = this.get(name);
-    if (typeof value !== "string") throw new ProtocolError(`${this.#name}.${name}`, "is not a text");
+    if (typeof value !== "string") throw new ProtocolError(`${this.#name}.${name}`, "is not a string");
     return value;
   }
 }

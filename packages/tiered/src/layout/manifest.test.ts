@@ -4,19 +4,19 @@ import { test } from "node:test";
 import { recordedFiles } from "../testing/recorded-files.ts";
 import { formatManifest, parseManifest } from "./manifest.ts";
 
-test("the places of all chunks and indexes are known", () => {
+test("a segment manifest gives the byte ranges of all chunks and indexes", () => {
   const files = recordedFiles();
   const manifests = [...files.keys()].filter((name) => name.endsWith(".rsm-manifest"));
   assert.equal(manifests.length, 17);
   for (const name of manifests) {
     const { chunks, indexes } = parseManifest(files.get(name)?.toString() ?? "");
     const sizeOf = (suffix: string) => files.get(name.replace(/rsm-manifest$/, suffix))?.length;
-    assert.equal(chunks.place(chunks.count - 1).to, sizeOf("log"), name);
+    assert.equal(chunks.rangeOf(chunks.count - 1).to, sizeOf("log"), name);
     assert.equal(Math.max(...[...indexes.values()].map(({ to }) => to)), sizeOf("indexes"), name);
   }
 });
 
-test("ours are written as the plug-in writes them", () => {
+test("segment manifests are written in the format of Aiven's plug-in", () => {
   const files = recordedFiles();
   const name = [...files.keys()].find((each) => each.includes("/00000000000000000284-") && each.endsWith("manifest"));
   const theirs = JSON.parse(files.get(name ?? "")?.toString() ?? "") as Record<string, unknown>;
@@ -43,10 +43,10 @@ test("ours are written as the plug-in writes them", () => {
     ...{ transformedChunkSize: 4194304, finalTransformedChunkSize: 5980 },
   };
   assert.equal(ours, JSON.stringify({ ...theirs, chunkIndex }));
-  assert.equal(parseManifest(ours).chunks.place(0).to, 5980);
+  assert.equal(parseManifest(ours).chunks.rangeOf(0).to, 5980);
 });
 
-test("a manifest that makes no sense is refused", () => {
+test("an invalid segment manifest is rejected", () => {
   const sizes = { originalChunkSize: 10, originalFileSize: 25, transformedChunkSize: 10, finalTransformedChunkSize: 5 };
   const manifest = (changes: object) =>
     JSON.stringify({ version: "1", chunkIndex: { type: "fixed", ...sizes }, segmentIndexes: {}, ...changes });
@@ -56,6 +56,6 @@ test("a manifest that makes no sense is refused", () => {
   }
   assert.throws(() => parseManifest(manifest({ chunkIndex: { ...sizes, originalChunkSize: 0 } })), /chunkIndex/);
   const packed = { ...sizes, type: "variable", transformedChunks: "KLUv/SAPeQAAAAAAAwAAAmgBADIAAAIj" };
-  assert.equal(parseManifest(manifest({ chunkIndex: packed })).chunks.place(2).to, 616 + 616 + 50 + 547);
+  assert.equal(parseManifest(manifest({ chunkIndex: packed })).chunks.rangeOf(2).to, 616 + 616 + 50 + 547);
   assert.throws(() => parseManifest(manifest({ chunkIndex: { ...packed, originalFileSize: 35 } })), /4 chunks/);
 });

@@ -5,7 +5,7 @@
 import { type Int64, ProtocolError } from "@samsa/protocol";
 import type { SegmentEpoch } from "../metadata/remote-segment.ts";
 import { type ByteRange, type ChunkIndex, fixedChunks, variableChunks } from "./chunk-index.ts";
-import { Fields } from "./json-fields.ts";
+import { JsonFields } from "./json-fields.ts";
 import type { TieredPartition } from "./object-names.ts";
 
 /** The parts of the object with the indexes, in order. */
@@ -14,7 +14,7 @@ export type IndexName = (typeof indexNames)[number];
 
 export interface SegmentManifest {
   readonly chunks: ChunkIndex;
-  /** The places of the indexes in their object; a segment without aborted transactions has no index of them. */
+  /** The byte ranges of the indexes in their object; a segment without aborted transactions has no index of them. */
   readonly indexes: ReadonlyMap<IndexName, ByteRange>;
   readonly isCompressed: boolean;
   /** Undefined if the segment is not encrypted. */
@@ -30,7 +30,7 @@ export interface SegmentEncryption {
   readonly aad: string;
 }
 
-/** What the manifest of a new segment says beside the places. */
+/** The fields of a new segment's manifest other than the byte ranges. */
 export interface DescribedSegment {
   readonly partition: TieredPartition;
   readonly id: string;
@@ -60,11 +60,11 @@ export function formatManifest(
 ): string {
   const { sizeInBytes, partition } = segment;
   let position = 0;
-  const places = indexNames.map((name) => {
+  const ranges = indexNames.map((name) => {
     const size = indexes.get(name)?.length;
-    const place = size === undefined ? null : { position, size };
+    const range = size === undefined ? null : { position, size };
     position += size ?? 0;
-    return [name, place] as const;
+    return [name, range] as const;
   });
   return JSON.stringify({
     version: "1",
@@ -75,7 +75,7 @@ export function formatManifest(
       transformedChunkSize: chunkBytes,
       finalTransformedChunkSize: sizeInBytes === 0 ? 0 : ((sizeInBytes - 1) % chunkBytes) + 1,
     },
-    segmentIndexes: Object.fromEntries(places),
+    segmentIndexes: Object.fromEntries(ranges),
     compression: false,
     remoteLogSegmentMetadata: {
       remoteLogSegmentId: {
@@ -99,17 +99,17 @@ export function formatManifest(
 
 /** Throws `ProtocolError`. */
 export function parseManifest(text: string): SegmentManifest {
-  const manifest = Fields.parse("manifest", text);
+  const manifest = JsonFields.parse("manifest", text);
   const version = manifest.get("version");
   if (version !== "1") throw new ProtocolError("manifest.version", `unknown version ${JSON.stringify(version)}`);
-  const places = manifest.fields("segmentIndexes");
+  const ranges = manifest.fields("segmentIndexes");
   const indexes = new Map<IndexName, ByteRange>();
   for (const name of indexNames) {
     // A segment without this index has null.
-    if (typeof places.get(name) !== "object" || places.get(name) === null) continue;
-    const place = places.fields(name);
-    const from = place.wholeNumber("position");
-    indexes.set(name, { from, to: from + place.wholeNumber("size") });
+    if (typeof ranges.get(name) !== "object" || ranges.get(name) === null) continue;
+    const range = ranges.fields(name);
+    const from = range.wholeNumber("position");
+    indexes.set(name, { from, to: from + range.wholeNumber("size") });
   }
   return {
     chunks: chunksOf(manifest.fields("chunkIndex")),
@@ -120,7 +120,7 @@ export function parseManifest(text: string): SegmentManifest {
   };
 }
 
-function committedLaterOf(manifest: Fields): readonly number[] | undefined {
+function committedLaterOf(manifest: JsonFields): readonly number[] | undefined {
   if ((manifest.get("remoteLogSegmentMetadata") ?? undefined) === undefined) return undefined;
   const offsets = manifest.fields("remoteLogSegmentMetadata").get(committedLaterField) ?? undefined;
   if (offsets === undefined) return undefined;
@@ -128,13 +128,13 @@ function committedLaterOf(manifest: Fields): readonly number[] | undefined {
   throw new ProtocolError(`manifest.remoteLogSegmentMetadata.${committedLaterField}`, "is not a list of offsets");
 }
 
-function encryptionOf(manifest: Fields): SegmentEncryption | undefined {
+function encryptionOf(manifest: JsonFields): SegmentEncryption | undefined {
   if ((manifest.get("encryption") ?? undefined) === undefined) return undefined;
   const encryption = manifest.fields("encryption");
   return { dataKey: String(encryption.get("dataKey")), aad: String(encryption.get("aad")) };
 }
 
-function chunksOf(index: Fields): ChunkIndex {
+function chunksOf(index: JsonFields): ChunkIndex {
   const sizes = {
     chunkBytes: index.wholeNumber("originalChunkSize"),
     segmentBytes: index.wholeNumber("originalFileSize"),

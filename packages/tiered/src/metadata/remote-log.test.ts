@@ -69,7 +69,7 @@ test("a segment's state only goes forward, and unfinished copies are not read", 
   assert.deepEqual([...remote.all], []);
 });
 
-test("only segments of the log's own history are read", () => {
+test("only remote segments in the log's leader epoch history are read", () => {
   const remote = new RemoteLog();
   copy(remote, { id: "old", from: 0, to: 9 });
   copy(remote, { id: "lost", from: 10, to: 19 });
@@ -80,7 +80,7 @@ test("only segments of the log's own history are read", () => {
   assert.deepEqual(ids(remote, { 2: 17 }), ["new"], "what is below the start of the log does not count");
 });
 
-test("after an unclean election a copy counts up to the last record that the log still has", () => {
+test("after an unclean election, a remote segment is valid up to the last record that the log still has", () => {
   const remote = new RemoteLog();
   copy(remote, { id: "a", from: 0, to: 99 });
   copy(remote, { id: "b", from: 100, to: 199, epochs: { 0: 100, 1: 180 } });
@@ -97,7 +97,7 @@ test("after an unclean election a copy counts up to the last record that the log
   assert.equal(remote.copyWith(185, 2), undefined);
 });
 
-test("of two copies of the same records the later one is read", () => {
+test("of two remote segments with the same records, the later one is read", () => {
   const remote = new RemoteLog();
   copy(remote, { id: "first", from: 0, to: 9 });
   copy(remote, { id: "longer", from: 0, to: 14 });

@@ -1,4 +1,4 @@
-/** What readers at different places of one log ask of the store. */
+/** The store requests that readers at different offsets of one log cause. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ObjectStore } from "@samsa/env";
@@ -15,12 +15,12 @@ const mebibyte = 1024 * 1024;
 const batchBytes = 300_000;
 const batches = 6000;
 const sizeInBytes = batches * batchBytes;
-const place = { topic: "orders", topicId: "1", partition: 0 };
+const remotePartition = { topic: "orders", topicId: "1", partition: 0 };
 const segment: RemoteSegment = {
   ...{ id: "a", startOffset: 0, endOffset: batches - 1, maxTimestamp: 0, sizeInBytes, epochs: [] },
   ...{ brokerId: 1, hasAbortedTransactions: false, state: 1, changedMs: 0 },
 };
-const partition = { ...place, remote: { at: () => segment } } as unknown as RemotePartition;
+const partition = { ...remotePartition, remote: { at: () => segment } } as unknown as RemotePartition;
 
 /** Batches that are zeros, except for their offsets, lengths and magic bytes. */
 function logBetween(from: number, to: number): Buffer {
@@ -42,7 +42,10 @@ function openReader() {
     index.writeInt32BE(offset, 8 * offset);
     index.writeInt32BE(offset * batchBytes, 8 * offset + 4);
   }
-  const manifest = formatManifest({ ...segment, partition: place, createdMs: 0 }, new Map([["offset", index]]));
+  const manifest = formatManifest(
+    { ...segment, partition: remotePartition, createdMs: 0 },
+    new Map([["offset", index]]),
+  );
   const loaded = { requests: 0, bytes: 0 };
   const get: ObjectStore["get"] = async (key, range) => {
     if (range === undefined) return key.endsWith(".indexes") ? index : Buffer.from(manifest);
@@ -80,7 +83,7 @@ function openReader() {
   return { fetch, loaded };
 }
 
-test("a hundred readers load each of their bytes about once", async () => {
+test("100 concurrent readers load each of their bytes from the store about once", async () => {
   const { fetch, loaded } = openReader();
   const offsets = Array.from({ length: 100 }, (_, reader) => reader * 60);
   let read = 0;
@@ -94,7 +97,7 @@ test("a hundred readers load each of their bytes about once", async () => {
   assert(loaded.bytes < 1.3 * read, `${loaded.bytes} bytes were loaded for ${read}`);
 });
 
-test("a single reader finds its records loaded ahead, in few requests", async () => {
+test("a sequential reader's records are prefetched in few requests", async () => {
   const { fetch, loaded } = openReader();
   let waits = 0;
   for (let offset = batches - 300; offset < batches; ) {
@@ -106,7 +109,7 @@ test("a single reader finds its records loaded ahead, in few requests", async ()
   assert(loaded.bytes / loaded.requests > 3 * mebibyte, JSON.stringify(loaded));
 });
 
-test("what was loaded for a reader that has left makes room for others", async () => {
+test("data prefetched for a reader that has left is evicted for other readers", async () => {
   const cache = new ObjectCache({ bytesMax: 3, loadsMax: 1 });
   const load = (key: string) => cache.load([key], async () => [{ value: key, sizeInBytes: 1 }]);
   for (const key of ["left", "also left", "first"]) await load(key);

@@ -4,7 +4,7 @@
  * Invariants: concurrent requests for the same item load it once; the items take at most `bytesMax`, not counting those
  * that are being loaded, by at most `loadsMax` requests.
  */
-export interface Loaded<T> {
+export interface CacheItem<T> {
   readonly value: T;
   readonly sizeInBytes: number;
 }
@@ -13,7 +13,7 @@ export class ObjectCache {
   readonly bytesMax: number;
   readonly #loadsMax: number;
   /** The least recently used item comes first. */
-  readonly #items = new Map<string, Loaded<unknown>>();
+  readonly #items = new Map<string, CacheItem<unknown>>();
   readonly #loading = new Map<string, Promise<void>>();
   readonly #queue: (() => void)[] = [];
   #running = 0;
@@ -41,10 +41,10 @@ export class ObjectCache {
    * Resolves when the item of the first key is here. Unless it is here or on its way, `load` is called, and returns an item
    * for each key. Rejects like `load`.
    */
-  load<T>(keys: readonly string[], load: () => Promise<readonly Loaded<T>[]>): Promise<void> {
+  load<T>(keys: readonly string[], load: () => Promise<readonly CacheItem<T>[]>): Promise<void> {
     const [first = ""] = keys;
     if (this.has(first)) return this.#loading.get(first) ?? Promise.resolve();
-    const loading = this.#inTurn(load)
+    const loading = this.#withLoadSlot(load)
       .then((items) => {
         for (const [index, item] of items.entries()) this.#add(keys[index] ?? "", item);
       })
@@ -55,7 +55,7 @@ export class ObjectCache {
     return loading;
   }
 
-  async #inTurn<T>(load: () => Promise<T>): Promise<T> {
+  async #withLoadSlot<T>(load: () => Promise<T>): Promise<T> {
     if (this.#running >= this.#loadsMax) await new Promise<void>((resolve) => this.#queue.push(resolve));
     else this.#running++;
     try {
@@ -68,7 +68,7 @@ export class ObjectCache {
     }
   }
 
-  #add(key: string, item: Loaded<unknown>): void {
+  #add(key: string, item: CacheItem<unknown>): void {
     this.#bytes += item.sizeInBytes - (this.#items.get(key)?.sizeInBytes ?? 0);
     this.#items.delete(key);
     this.#items.set(key, item);

@@ -1,5 +1,5 @@
 /**
- * Reads the part of a partition that is only in the object store. A read never waits: it is answered from the cache, or
+ * Reads the part of a partition that is only in the object store. A read never waits: it is served from the cache, or
  * what it needs is loaded, and the caller tries again.
  */
 import {
@@ -29,15 +29,15 @@ import { brokerOfLostCluster, type RemoteSegment } from "../metadata/remote-segm
 import type { OpenTransactions } from "../recovery/lost-log.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 import { RecentReads } from "./recent-reads.ts";
-import { collectBatches, loaded } from "./segment-batches.ts";
-import { Missing, type SegmentStoreOptions, StoredSegment, UnreadableObjectError } from "./stored-segment.ts";
+import { collectBatches, loadAndRetry } from "./segment-batches.ts";
+import { CacheMiss, type SegmentStoreOptions, StoredSegment, UnreadableObjectError } from "./stored-segment.ts";
 import { type FoundRecord, findByTimestamp, findMaxTimestamp } from "./timestamp-search.ts";
 
 /** Only an offset if the next record is in the log's files, because compaction has removed those before it. */
 export type RemoteRead = ReadResult | { readonly offset: number };
 
 const retryMs = { min: 250, max: 30_000 };
-/** How long a read that failed for good is not tried again: Java's consumer asks again at once. */
+/** How long a read that failed for good is not retried: Java's consumer retries at once. */
 const unreadableMs = 10_000;
 const unreadableMax = 1000;
 /** The readers share this part of the cache. The rest is for indexes, and for what is read only once. */
@@ -79,7 +79,7 @@ export class RemoteReader {
     if (this.#clock.monotonicMs() < unreadableUntilMs) return emptyRead(errorCode.CORRUPT_MESSAGE);
     try {
       const result = this.#attempt(partition, request);
-      if (!(result instanceof Missing)) return result();
+      if (!(result instanceof CacheMiss)) return result();
       this.#load(partition, request, { first: result, arrived });
       return undefined;
     } catch (error) {
@@ -110,7 +110,7 @@ export class RemoteReader {
     segment: RemoteSegment,
   ): Promise<Omit<RemoteStartState, "logStartOffset">> {
     const stored = new StoredSegment(this.#options, partition, segment);
-    const { epochCheckpoint, producerSnapshot: all } = await loaded(() => stored.head());
+    const { epochCheckpoint, producerSnapshot: all } = await loadAndRetry(() => stored.head());
     const epochs = parseEpochEntries(epochCheckpoint.toString("utf8"));
     const leaderEpochs = epochs.filter(({ startOffset }) => startOffset <= segment.endOffset);
     // A new producer with the id of an old one would be fenced, or its first batch dropped as a duplicate.
@@ -122,7 +122,7 @@ export class RemoteReader {
   async openTransactions(partition: TieredPartition, segment: RemoteSegment): Promise<OpenTransactions | undefined> {
     const stored = new StoredSegment(this.#options, partition, segment);
     try {
-      const { manifest, producerSnapshot } = await loaded(() => stored.head());
+      const { manifest, producerSnapshot } = await loadAndRetry(() => stored.head());
       const { committedLater } = manifest;
       const unknown = committedLater === undefined ? openTransactionsOf(producerSnapshot) : [];
       return {
@@ -141,7 +141,7 @@ export class RemoteReader {
   #load(
     partition: RemotePartition,
     request: ReadRequest,
-    { first, arrived }: { readonly first: Missing; readonly arrived: () => void },
+    { first, arrived }: { readonly first: CacheMiss; readonly arrived: () => void },
   ): void {
     const key = keyOf(partition, request);
     const waiting = this.#loading.get(key);
@@ -157,10 +157,10 @@ export class RemoteReader {
     });
   }
 
-  async #loadAll(partition: RemotePartition, request: ReadRequest, first: Missing): Promise<void> {
+  async #loadAll(partition: RemotePartition, request: ReadRequest, first: CacheMiss): Promise<void> {
     const segmentId = partition.remote.at(request.offset, partition.log)?.id;
     let retries = 0;
-    for (let missing: unknown = first; missing instanceof Missing && !this.#isClosed; ) {
+    for (let missing: unknown = first; missing instanceof CacheMiss && !this.#isClosed; ) {
       try {
         await missing.load();
         missing = this.#attempt(partition, request);
@@ -172,7 +172,10 @@ export class RemoteReader {
         const { location } = this.#options.store;
         const delayMs = backoffMs(retryMs, retries++);
         const found = { offset: request.offset, problem: error.message, retryMs: delayMs };
-        this.#logger.warn(`${nameOf(partition)} cannot be read from ${location}; the readers wait`, found);
+        this.#logger.warn(
+          `${nameOf(partition)} cannot be read from ${location}; fetches wait until it is available`,
+          found,
+        );
         await sleep(this.#clock, delayMs, { background: true });
       }
     }
@@ -198,8 +201,8 @@ export class RemoteReader {
     this.#unreadable.set(keyOf(partition, request), this.#clock.monotonicMs() + unreadableMs);
   }
 
-  /** Returns a function that answers the reader, and reads ahead for it. Throws `UnreadableObjectError`. */
-  #attempt(partition: RemotePartition, request: ReadRequest): (() => RemoteRead) | Missing {
+  /** Returns a function that serves the reader, and reads ahead for it. Throws `UnreadableObjectError`. */
+  #attempt(partition: RemotePartition, request: ReadRequest): (() => RemoteRead) | CacheMiss {
     const { log, remote } = partition;
     let { offset } = request;
     do {
@@ -218,19 +221,19 @@ export class RemoteReader {
     partition: RemotePartition,
     segment: RemoteSegment,
     request: ReadRequest,
-  ): (() => ReadResult) | Missing | undefined {
+  ): (() => ReadResult) | CacheMiss | undefined {
     const stored = new StoredSegment(this.#options, partition, segment);
     const head = stored.head();
-    if (head instanceof Missing) return head;
+    if (head instanceof CacheMiss) return head;
     const batches = collectBatches(stored, head, request);
-    if (batches instanceof Missing) return batches;
+    if (batches instanceof CacheMiss) return batches;
     const { parts, sizeInBytes, cutShort, endOffset, position } = batches;
     if (parts.length === 0 && cutShort === "segment") return undefined;
     const aborted =
       request.includeAborted === true && parts.length > 0
         ? this.#aborted(partition, { from: request.offset, to: endOffset })
         : [];
-    if (aborted instanceof Missing) return aborted;
+    if (aborted instanceof CacheMiss) return aborted;
     return () => {
       const read = { topicId: partition.topicId, partition: partition.partition, offset: request.offset, endOffset };
       const streak = parts.length === 0 ? 0 : this.#recent.add(read);
@@ -246,7 +249,7 @@ export class RemoteReader {
   #aborted(
     partition: RemotePartition,
     range: { readonly from: number; readonly to: number },
-  ): AbortedTransaction[] | Missing {
+  ): AbortedTransaction[] | CacheMiss {
     const { log, remote } = partition;
     const found: AbortedTransaction[] = [];
     let nextOffset = range.from;
@@ -257,7 +260,7 @@ export class RemoteReader {
       nextOffset = segment.endOffset + 1;
       if (!segment.hasAbortedTransactions) continue;
       const head = new StoredSegment(this.#options, partition, segment).head();
-      if (head instanceof Missing) return head;
+      if (head instanceof CacheMiss) return head;
       if (collectAborted(head.indexes, { ...range, lastMarker: segment.endOffset }, found)) return found;
     }
     found.push(...log.abortedTransactions(range.from, range.to));

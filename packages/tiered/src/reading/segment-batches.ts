@@ -2,27 +2,33 @@
 import type { ReadRequest } from "@samsa/log";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { positionOf } from "../layout/segment-indexes.ts";
-import { addPart, Missing, type SegmentHead, type StoredSegment, UnreadableObjectError } from "./stored-segment.ts";
+import {
+  appendBufferPart,
+  CacheMiss,
+  type SegmentHead,
+  type StoredSegment,
+  UnreadableObjectError,
+} from "./stored-segment.ts";
 
 /** The smallest batch of any message format, with the fields that are read here. */
 const headerBytesMin = 27;
 
-export async function loaded<T>(attempt: () => T | Missing): Promise<T> {
+export async function loadAndRetry<T>(attempt: () => T | CacheMiss): Promise<T> {
   for (;;) {
     const result = attempt();
-    if (!(result instanceof Missing)) return result;
+    if (!(result instanceof CacheMiss)) return result;
     await result.load();
   }
 }
 
 /** Returns at least the fields up to the last offset. Throws `UnreadableObjectError` if there is no whole batch. */
-export function headerAt(stored: StoredSegment, head: SegmentHead, position: number): Buffer | Missing {
+export function headerAt(stored: StoredSegment, head: SegmentHead, position: number): Buffer | CacheMiss {
   const { sizeInBytes } = stored.segment;
   const header = stored.bytes(head, position, Math.min(sizeInBytes, position + recordBatchHeaderBytes));
-  if (header instanceof Missing) return header;
+  if (header instanceof CacheMiss) return header;
   const batchBytes = header.length < headerBytesMin ? 0 : recordBatch.sizeInBytes(header, 0);
   if (batchBytes < headerBytesMin - 1 || position + batchBytes > sizeInBytes) {
-    throw new UnreadableObjectError(`${stored.place} has no batch at position ${position}`);
+    throw new UnreadableObjectError(`${stored.location} has no batch at position ${position}`);
   }
   return header;
 }
@@ -37,7 +43,7 @@ interface Batches {
 }
 
 /** Collects whole batches from the one that contains the offset on, as far as they are loaded. */
-export function collectBatches(stored: StoredSegment, head: SegmentHead, request: ReadRequest): Batches | Missing {
+export function collectBatches(stored: StoredSegment, head: SegmentHead, request: ReadRequest): Batches | CacheMiss {
   const { sizeInBytes: segmentBytes, endOffset: segmentEnd } = stored.segment;
   const parts: Buffer[] = [];
   let sizeInBytes = 0;
@@ -45,7 +51,7 @@ export function collectBatches(stored: StoredSegment, head: SegmentHead, request
   let position = positionOf(head.indexes, request.offset);
   while (position < segmentBytes) {
     const header = headerAt(stored, head, position);
-    if (header instanceof Missing) return parts.length === 0 ? header : cut("size");
+    if (header instanceof CacheMiss) return parts.length === 0 ? header : cut("size");
     const batchBytes = recordBatch.sizeInBytes(header, 0);
     const lastOffset = lastOffsetOf(header);
     if (lastOffset > segmentEnd) return cut("segment");
@@ -54,8 +60,8 @@ export function collectBatches(stored: StoredSegment, head: SegmentHead, request
       const isFirst = parts.length === 0 && request.minOneBatch;
       if (sizeInBytes + batchBytes > request.bytesMax && !isFirst) return cut("size");
       const batch = stored.bytes(head, position, position + batchBytes);
-      if (batch instanceof Missing) return parts.length === 0 ? batch : cut("size");
-      addPart(parts, batch);
+      if (batch instanceof CacheMiss) return parts.length === 0 ? batch : cut("size");
+      appendBufferPart(parts, batch);
       sizeInBytes += batchBytes;
       endOffset = lastOffset + 1;
     }

@@ -1,7 +1,7 @@
 /**
  * Reads segments from the object store, in ranges that are cached.
  *
- * Functions that return `T | Missing` never wait: what is not in the cache is described by `Missing`, and the caller
+ * Functions that return `T | Missing` never wait: what is not in the cache is described by `CacheMiss`, and the caller
  * decides whether to load it.
  */
 import { messageOf, type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
@@ -12,10 +12,10 @@ import { type IndexName, parseManifest, type SegmentEncryption, type SegmentMani
 import { segmentObjects, type TieredPartition } from "../layout/object-names.ts";
 import type { SegmentIndexes } from "../layout/segment-indexes.ts";
 import type { RemoteSegment } from "../metadata/remote-segment.ts";
-import type { Loaded, ObjectCache } from "./object-cache.ts";
+import type { CacheItem, ObjectCache } from "./object-cache.ts";
 
 /** Something that has to be loaded before the next attempt. */
-export class Missing {
+export class CacheMiss {
   readonly load: () => Promise<void>;
   constructor(load: () => Promise<void>) {
     this.load = load;
@@ -40,7 +40,7 @@ export interface SegmentHead {
   readonly rangeBytes: number;
 }
 
-const rangeBytesWanted = 1024 * 1024;
+const targetRangeBytes = 1024 * 1024;
 /** Several ranges are read with one request. */
 const requestBytesMax = 4 * 1024 * 1024;
 const aheadBytesMax = 2 * requestBytesMax;
@@ -50,7 +50,7 @@ const rangesOfFetch = 2;
 export interface SegmentStoreOptions {
   readonly world: Pick<World, "threads">;
   readonly store: ObjectStore;
-  /** What all keys begin with. */
+  /** The prefix of all keys. */
   readonly prefix: string;
   readonly cache: ObjectCache;
   /** Undefined if no keys are configured. */
@@ -60,7 +60,7 @@ export interface SegmentStoreOptions {
 /** Returns a function that decrypts a chunk or an index of the segment. Both throw an `Error` with the reason. */
 export type Decryption = (encryption: SegmentEncryption) => (bytes: Buffer) => Buffer;
 
-export interface ReaderInOrder {
+export interface SequentialReader {
   /** The number of its reads so far. */
   readonly streak: number;
   /** Its share of the cache. */
@@ -83,33 +83,33 @@ export class StoredSegment {
   }
 
   /** Names the segment's object, for messages. */
-  get place(): string {
+  get location(): string {
     return `${this.#objects.log} in ${this.#options.store.location}`;
   }
 
-  head(): SegmentHead | Missing {
+  head(): SegmentHead | CacheMiss {
     const { cache } = this.#options;
     const key = `${this.segment.id}/head`;
-    return cache.use<SegmentHead>(key) ?? new Missing(() => cache.load([key], async () => [await this.#loadHead()]));
+    return cache.use<SegmentHead>(key) ?? new CacheMiss(() => cache.load([key], async () => [await this.#loadHead()]));
   }
 
   /** Returns the bytes of the segment; `to` must not be beyond its end. They are copied if two requests have loaded them. */
-  bytes(head: SegmentHead, from: number, to: number): Buffer | Missing {
+  bytes(head: SegmentHead, from: number, to: number): Buffer | CacheMiss {
     const { rangeBytes } = head;
     const first = Math.floor(from / rangeBytes);
     const last = Math.floor((to - 1) / rangeBytes);
     const parts: Buffer[] = [];
     for (let index = first; index <= last; index++) {
       const range = this.#options.cache.use<Buffer>(this.#rangeKey(index));
-      if (range === undefined) return new Missing(() => this.#load(head, index, last));
+      if (range === undefined) return new CacheMiss(() => this.#load(head, index, last));
       const start = index * rangeBytes;
-      addPart(parts, range.subarray(Math.max(0, from - start), to - start));
+      appendBufferPart(parts, range.subarray(Math.max(0, from - start), to - start));
     }
     return parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
   }
 
   /** Loads what a reader that continues at `position` will need next: more with each read, up to its share. */
-  readAhead(head: SegmentHead, position: number, { streak, shareBytes }: ReaderInOrder): void {
+  readAhead(head: SegmentHead, position: number, { streak, shareBytes }: SequentialReader): void {
     const { rangeBytes } = head;
     const count = Math.min(
       streak,
@@ -146,14 +146,14 @@ export class StoredSegment {
     });
   }
 
-  async #get(place: ByteRange): Promise<Buffer> {
+  async #get(range: ByteRange): Promise<Buffer> {
     const { log } = this.#objects;
-    const stored = await this.#readable(log, () => this.#options.store.get(log, place));
-    if (stored.length !== place.to - place.from) throw new UnreadableObjectError(`${log} is truncated`);
+    const stored = await this.#readable(log, () => this.#options.store.get(log, range));
+    if (stored.length !== range.to - range.from) throw new UnreadableObjectError(`${log} is truncated`);
     return stored;
   }
 
-  async #loadHead(): Promise<Loaded<SegmentHead>> {
+  async #loadHead(): Promise<CacheItem<SegmentHead>> {
     const objects = this.#objects;
     const manifest = await this.#readable(objects.manifest, async () =>
       parseManifest((await this.#options.store.get(objects.manifest)).toString("utf8")),
@@ -178,8 +178,8 @@ export class StoredSegment {
       transactions: part("transaction"),
     };
     const { chunkBytes } = manifest.chunks;
-    const wholeChunksBytes = Math.max(1, Math.floor(rangeBytesWanted / chunkBytes)) * chunkBytes;
-    const rangeBytes = isPlain({ manifest }) ? rangeBytesWanted : wholeChunksBytes;
+    const wholeChunksBytes = Math.max(1, Math.floor(targetRangeBytes / chunkBytes)) * chunkBytes;
+    const rangeBytes = isPlain({ manifest }) ? targetRangeBytes : wholeChunksBytes;
     const state = { producerSnapshot: part("producerSnapshot"), epochCheckpoint: part("leaderEpoch") };
     return { value: { manifest, indexes, ...state, decrypt, rangeBytes }, sizeInBytes: bytes.length };
   }
@@ -202,19 +202,19 @@ export class StoredSegment {
     }
   }
 
-  async #loadChunks(head: SegmentHead, index: number): Promise<Loaded<Buffer>> {
+  async #loadChunks(head: SegmentHead, index: number): Promise<CacheItem<Buffer>> {
     const { log } = this.#objects;
     const { chunks, isCompressed } = head.manifest;
     const perRange = head.rangeBytes / chunks.chunkBytes;
     const first = index * perRange;
     const last = Math.min(chunks.count, first + perRange) - 1;
-    const place = { from: chunks.place(first).from, to: chunks.place(last).to };
-    const stored = await this.#get(place);
+    const range = { from: chunks.rangeOf(first).from, to: chunks.rangeOf(last).to };
+    const stored = await this.#get(range);
     const { decrypt = (chunk: Buffer) => chunk } = head;
     const parts: Buffer[] = [];
     for (let chunk = first; chunk <= last; chunk++) {
-      const { from, to } = chunks.place(chunk);
-      const packed = decrypt(stored.subarray(from - place.from, to - place.from));
+      const { from, to } = chunks.rangeOf(chunk);
+      const packed = decrypt(stored.subarray(from - range.from, to - range.from));
       parts.push(isCompressed ? await this.#readable(log, () => this.#inflate(packed, chunks.chunkBytes)) : packed);
     }
     const value = Buffer.concat(parts);
@@ -253,7 +253,7 @@ function isPlain({ manifest }: Pick<SegmentHead, "manifest">): boolean {
 }
 
 /** Joins neighbours in memory, so that they need not be copied or sent one by one. */
-export function addPart(parts: Buffer[], part: Buffer): void {
+export function appendBufferPart(parts: Buffer[], part: Buffer): void {
   const last = parts.at(-1);
   if (last?.buffer === part.buffer && last.byteOffset + last.length === part.byteOffset) {
     parts[parts.length - 1] = Buffer.from(last.buffer, last.byteOffset, last.length + part.length);

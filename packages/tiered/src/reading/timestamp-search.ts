@@ -7,7 +7,7 @@ import { recordBatch } from "@samsa/protocol/records";
 import { offsetBefore, positionOf } from "../layout/segment-indexes.ts";
 import type { RemoteSegment } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
-import { headerAt, loaded } from "./segment-batches.ts";
+import { headerAt, loadAndRetry } from "./segment-batches.ts";
 import { type SegmentStoreOptions, StoredSegment } from "./stored-segment.ts";
 
 export interface FoundRecord {
@@ -81,17 +81,17 @@ async function firstIn(
   { timestamp, offset }: { readonly timestamp: Int64; readonly offset: number },
 ): Promise<FoundRecord | undefined> {
   const { segment } = stored;
-  const head = await loaded(() => stored.head());
+  const head = await loadAndRetry(() => stored.head());
   let position = positionOf(head.indexes, Math.max(offset, log.logStartOffset, offsetBefore(head.indexes, timestamp)));
   while (position < segment.sizeInBytes) {
     const from = position;
-    const header = await loaded(() => headerAt(stored, head, from));
+    const header = await loadAndRetry(() => headerAt(stored, head, from));
     if (recordBatch.baseOffset(header, 0) > segment.endOffset) break;
     position += recordBatch.sizeInBytes(header, 0);
     const isNewEnough = recordBatch.magic(header, 0) !== 2 || recordBatch.maxTimestamp(header, 0) >= timestamp;
     if (!isNewEnough) continue;
     const end = position;
-    const found = await log.findInRemoteBatch(await loaded(() => stored.bytes(head, from, end)), timestamp);
+    const found = await log.findInRemoteBatch(await loadAndRetry(() => stored.bytes(head, from, end)), timestamp);
     if (found !== undefined) return found;
   }
   return undefined;

@@ -1,6 +1,6 @@
 /** What a segment's manifest repeats of the records of `__remote_log_metadata`. */
 import { ProtocolError } from "@samsa/protocol";
-import { Fields } from "../layout/json-fields.ts";
+import { JsonFields } from "../layout/json-fields.ts";
 import type { DescribedSegment } from "../layout/manifest.ts";
 import type { TieredPartition } from "../layout/object-names.ts";
 
@@ -13,11 +13,14 @@ export function describedSegment(
     startOffset,
   }: { readonly partition: TieredPartition; readonly id: string; readonly startOffset: number },
 ): DescribedSegment {
-  const manifest = Fields.parse("manifest", text);
+  const manifest = JsonFields.parse("manifest", text);
   const metadata = manifest.fields("remoteLogSegmentMetadata");
   const endOffset = metadata.wholeNumber("endOffset");
   if (metadata.wholeNumber("startOffset") !== startOffset || endOffset < startOffset) {
-    throw new ProtocolError("manifest.remoteLogSegmentMetadata", `has other offsets than the object's name`);
+    throw new ProtocolError(
+      "manifest.remoteLogSegmentMetadata",
+      `has offsets that differ from those in the object's name`,
+    );
   }
   const starts = metadata.fields("segmentLeaderEpochs");
   const epochs = Array.from(starts.entries(), ([epoch]) => ({

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RemoteLog } from "../metadata/remote-log.ts";
 import { segmentState } from "../metadata/remote-segment.ts";
-import { logBehindCopies } from "./lost-log.ts";
+import { lostLogStart } from "./lost-log.ts";
 
 type Copy = readonly [from: number, to: number, epochs: Readonly<Record<number, number>>];
 
@@ -23,13 +23,13 @@ function remoteLogOf(copies: readonly Copy[], state: number = segmentState.copie
   return remote;
 }
 
-test("the log continues behind its last copy, with the epochs of all copies", () => {
+test("a lost log continues after its last remote segment, with the leader epochs of all segments", () => {
   const remote = remoteLogOf([
     [250, 299, { 0: 250 }],
     [300, 399, { 0: 300, 2: 350 }],
     [400, 449, { 2: 400 }],
   ]);
-  assert.deepEqual(logBehindCopies(remote), {
+  assert.deepEqual(lostLogStart(remote), {
     ...{ offset: 450, logStartOffset: 250 },
     leaderEpochs: [
       { epoch: 0, startOffset: 250 },
@@ -38,13 +38,13 @@ test("the log continues behind its last copy, with the epochs of all copies", ()
   });
 });
 
-test("copies of records that an unclean election has dropped do not count", () => {
+test("a lost log ignores remote segments whose records an unclean election dropped", () => {
   const remote = remoteLogOf([
     [0, 99, { 0: 0 }],
     [100, 199, { 0: 100 }],
     [100, 149, { 3: 100 }],
   ]);
-  assert.deepEqual(logBehindCopies(remote), {
+  assert.deepEqual(lostLogStart(remote), {
     ...{ offset: 150, logStartOffset: 0 },
     leaderEpochs: [
       { epoch: 0, startOffset: 0 },
@@ -53,18 +53,18 @@ test("copies of records that an unclean election has dropped do not count", () =
   });
 });
 
-test("of a copy whose end was dropped, the beginning counts", () => {
+test("a lost log keeps the beginning of a remote segment whose end was dropped", () => {
   const remote = remoteLogOf([
     [0, 199, { 0: 0, 1: 160 }],
     [150, 179, { 3: 150 }],
   ]);
-  assert.deepEqual(logBehindCopies(remote)?.leaderEpochs, [
+  assert.deepEqual(lostLogStart(remote)?.leaderEpochs, [
     { epoch: 0, startOffset: 0 },
     { epoch: 3, startOffset: 150 },
   ]);
 });
 
-test("without finished copies there is nothing to continue", () => {
-  assert.equal(logBehindCopies(new RemoteLog()), undefined);
-  assert.equal(logBehindCopies(remoteLogOf([[0, 9, { 0: 0 }]], segmentState.copying)), undefined);
+test("a lost log without finished remote segments has no offset to continue from", () => {
+  assert.equal(lostLogStart(new RemoteLog()), undefined);
+  assert.equal(lostLogStart(remoteLogOf([[0, 9, { 0: 0 }]], segmentState.copying)), undefined);
 });

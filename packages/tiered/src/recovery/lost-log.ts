@@ -1,16 +1,16 @@
 /**
- * How a log continues whose files are lost: behind its copies, with the epochs that their records had.
+ * How a log continues whose files are lost: after its remote segments, with the epochs that their records had.
  *
- * Its producers are forgotten, as after their expiration. Those of a lost cluster would block the new ones, whose ids begin
- * at 0 again, and running ones may have written more than was copied.
- * Only their open transactions are kept, and get new markers: without one, aborted records would be read as committed.
+ * Its producers are forgotten, as after their expiration. Those of a lost cluster would block the new ones, whose ids
+ * begin at 0 again, and running ones may have written more than was copied. Only their open transactions are kept, and
+ * get new markers: without one, aborted records would be read as committed.
  */
 import type { PartitionLog } from "@samsa/log";
 import { buildControlBatch } from "@samsa/protocol/records";
 import type { RemoteLog } from "../metadata/remote-log.ts";
 import { type RemoteSegment, type SegmentEpoch, segmentState } from "../metadata/remote-segment.ts";
 
-export interface LogBehindCopies {
+export interface LostLogStart {
   /** The offset of the next append. */
   readonly offset: number;
   readonly logStartOffset: number;
@@ -27,7 +27,7 @@ export interface OpenTransactions {
 }
 
 /** Returns undefined if nothing was copied. */
-export function logBehindCopies(remote: RemoteLog): LogBehindCopies | undefined {
+export function lostLogStart(remote: RemoteLog): LostLogStart | undefined {
   const leaderEpochs = historyOf([...remote.all].filter(({ state }) => state === segmentState.copied));
   const readable = remote.readable({ leaderEpochs });
   const [first] = readable;

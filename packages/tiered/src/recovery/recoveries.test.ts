@@ -5,8 +5,8 @@ import { type ObjectContent, type ObjectStore, ObjectStoreError, type StoredObje
 import { createSimulation } from "@samsa/env/simulated";
 import type { RemoteLogRecord } from "../metadata/remote-log-record.ts";
 import { recordedFiles } from "../testing/recorded-files.ts";
-import { Recoveries, type RecoveryAnswer, type RecoveryRequest } from "./recoveries.ts";
-import { formatTopicNote, topicNoteKey } from "./topic-note.ts";
+import { Recoveries, type RecoveryRequest, type RecoveryResponse } from "./recoveries.ts";
+import { formatTopicManifest, topicManifestKey } from "./topic-manifest.ts";
 import type { TopicToCreate } from "./topic-recovery.ts";
 
 class MemoryStore implements ObjectStore {
@@ -57,7 +57,7 @@ async function withStore(
     readonly store: MemoryStore;
     readonly created: TopicToCreate[];
     readonly records: RemoteLogRecord[];
-    readonly ask: (request: Partial<RecoveryRequest>) => Promise<RecoveryAnswer>;
+    readonly recover: (request: Partial<RecoveryRequest>) => Promise<RecoveryResponse>;
   }) => Promise<void>,
 ): Promise<void> {
   const simulation = createSimulation({ seed: 1 });
@@ -76,21 +76,21 @@ async function withStore(
     unknownTransactions: async () => [],
     write: async (_, record) => void records.push(record),
   });
-  const ask = async (request: Partial<RecoveryRequest>): Promise<RecoveryAnswer> => {
+  const recover = async (request: Partial<RecoveryRequest>): Promise<RecoveryResponse> => {
     for (;;) {
-      const answer = await recoveries.ask({ names: undefined, validateOnly: false, ...request });
-      const isUnderWay = answer.topics.some(({ state }) => state === "waiting" || state === "recovering");
-      if (!answer.isReading && !isUnderWay) return answer;
+      const response = await recoveries.recover({ names: undefined, validateOnly: false, ...request });
+      const isInProgress = response.topics.some(({ state }) => state === "waiting" || state === "recovering");
+      if (!response.isReading && !isInProgress) return response;
     }
   };
-  await simulation.settle(body({ store, created, records, ask }), { eventsMax: 100_000 });
+  await simulation.settle(body({ store, created, records, recover }), { eventsMax: 100_000 });
 }
 
-const statesOf = ({ topics }: RecoveryAnswer) => topics.map(({ name, state, problem }) => [name, state, problem]);
+const statesOf = ({ topics }: RecoveryResponse) => topics.map(({ name, state, problem }) => [name, state, problem]);
 
-test("each topic is recovered with the epoch after its last one, and a refused one does not keep the others back", () =>
-  withStore(async ({ created, records, ask }) => {
-    assert.deepEqual(statesOf(await ask({})), [
+test("each topic is recovered with its next leader epoch, and a rejected topic does not block the others", () =>
+  withStore(async ({ created, records, recover }) => {
+    assert.deepEqual(statesOf(await recover({})), [
       ["orders", "recovered", undefined],
       ["packed", "refused", "not this one"],
       ["sealed", "recovered", undefined],
@@ -104,12 +104,12 @@ test("each topic is recovered with the epoch after its last one, and a refused o
     assert.equal(records.length, 2 * (17 - 8));
   }));
 
-test("a damaged manifest costs its segment alone, and leftovers of interrupted copies are removed", () =>
-  withStore(async ({ store, records, ask }) => {
+test("a damaged manifest loses only its segment, and leftovers of interrupted copies are removed", () =>
+  withStore(async ({ store, records, recover }) => {
     const [damaged = "", missing = ""] = store.manifests("orders-");
     store.objects.set(damaged, Buffer.from("{"));
     store.objects.delete(missing);
-    const [orders] = (await ask({ names: ["orders"] })).topics;
+    const [orders] = (await recover({ names: ["orders"] })).topics;
     assert.equal(orders?.segmentsDamaged, 1);
     assert.equal(orders?.segmentsRead, store.manifests("orders-").length + 1);
     assert.equal(records.length, 2 * (store.manifests("orders-").length - 1));
@@ -117,32 +117,32 @@ test("a damaged manifest costs its segment alone, and leftovers of interrupted c
     assert.equal(store.objects.has(damaged), true);
   }));
 
-test("the settings and the number of partitions come from the topic's note", () =>
-  withStore(async ({ store, created, ask }) => {
+test("a recovered topic's settings and partition count come from its topic manifest", () =>
+  withStore(async ({ store, created, recover }) => {
     const topicId = "FTmg95M_SBidauakYgYv9A";
     const settings = { "retention.ms": "5", "remote.storage.enable": "true" };
-    const note = { topic: "sealed", topicId, partitions: 7, settings, clusterId: "lost", isBeingRecovered: false };
-    store.objects.set(topicNoteKey("", note), Buffer.from(formatTopicNote(note)));
-    await ask({ names: [`sealed-${topicId}`] });
+    const manifest = { topic: "sealed", topicId, partitions: 7, settings, clusterId: "lost", isBeingRecovered: false };
+    store.objects.set(topicManifestKey("", manifest), Buffer.from(formatTopicManifest(manifest)));
+    await recover({ names: [`sealed-${topicId}`] });
     assert.deepEqual(created, [{ topic: "sealed", topicId, partitions: 7, settings, leaderEpoch: recoveredEpoch }]);
-    const after = JSON.parse(store.objects.get(topicNoteKey("", note))?.toString() ?? "");
+    const after = JSON.parse(store.objects.get(topicManifestKey("", manifest))?.toString() ?? "");
     assert.deepEqual([after.clusterId, after.isBeingRecovered], ["own", false]);
-    store.objects.set(topicNoteKey("", note), Buffer.from("damaged"));
+    store.objects.set(topicManifestKey("", manifest), Buffer.from("damaged"));
     assert.match(
-      (await ask({ names: ["sealed"] })).topics[0]?.problem ?? "",
+      (await recover({ names: ["sealed"] })).topics[0]?.problem ?? "",
       /samsa-topic.json is damaged: topic: is not JSON/,
     );
   }));
 
-test("what is asked for and not there is refused, and of two topics with one name the id decides", () =>
-  withStore(async ({ store, ask }) => {
+test("recovering an unknown topic is rejected, and the id selects between two topics with the same name", () =>
+  withStore(async ({ store, recover }) => {
     const other = "orders-AAAAAAAAAAAAAAAAAAAAAQ";
     for (const [key, content] of [...store.objects])
       if (key.startsWith("orders-")) store.objects.set(key.replace(/^orders-.{22}/, other), content);
-    assert.deepEqual(statesOf(await ask({ names: ["nothing"] })), [
+    assert.deepEqual(statesOf(await recover({ names: ["nothing"] })), [
       ["nothing", "refused", "memory has no segments of it"],
     ]);
-    assert.match((await ask({ names: ["orders"] })).topics[0]?.problem ?? "", /several topics with this name/);
-    const [recovered, ...more] = (await ask({ names: [other] })).topics;
+    assert.match((await recover({ names: ["orders"] })).topics[0]?.problem ?? "", /several topics with this name/);
+    const [recovered, ...more] = (await recover({ names: [other] })).topics;
     assert.deepEqual([recovered?.state, more], ["recovered", []]);
   }));

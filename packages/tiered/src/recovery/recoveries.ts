@@ -1,17 +1,17 @@
 /**
- * Answers requests to recover topics. Clients repeat a request until nothing is under way: each answer has the progress,
- * and the work does not depend on a connection.
+ * Handles requests to recover topics. Clients repeat a request until no recovery is in progress: each response has the
+ * progress, and the work does not depend on a connection.
  */
 import { type Clock, type Logger, messageOf, ObjectStoreError } from "@samsa/env";
 import { forEachConcurrently } from "@samsa/log";
 import { ProtocolError } from "@samsa/protocol";
 import { readSchemas, type SavedSchemas } from "./saved-schemas.ts";
-import { otherWriter, type StoredTopicState, storedTopicState } from "./stored-topic-state.ts";
+import { activeWriterError, type StoredTopicState, storedTopicState } from "./stored-topic-state.ts";
 import { findStoredTopics, type StoredTopic } from "./stored-topics.ts";
-import { topicNoteKey } from "./topic-note.ts";
-import { type RecoveryProgress, type RecoveryTools, recoverTopic } from "./topic-recovery.ts";
+import { topicManifestKey } from "./topic-manifest.ts";
+import { type RecoveryContext, type RecoveryProgress, recoverTopic } from "./topic-recovery.ts";
 
-export interface RecoveriesOptions extends RecoveryTools {
+export interface RecoveriesOptions extends RecoveryContext {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Whether this cluster has the topic, or another one with its name. */
@@ -38,7 +38,7 @@ export interface TopicRecovery extends RecoveryProgress {
   readonly found: StoredTopicState | undefined;
 }
 
-export interface RecoveryAnswer {
+export interface RecoveryResponse {
   /** The store is still being searched. */
   readonly isReading: boolean;
   readonly objectsRead: number;
@@ -52,14 +52,14 @@ interface Recovery {
   schemas: readonly SavedSchemas[];
   failure: unknown;
   isOver: boolean;
-  askedMs: number;
+  requestedMs: number;
   readonly done: Promise<void>;
 }
 
-/** A client that has not asked again for this long has gone. */
+/** A client that has not repeated its request for this long has gone. */
 const forgottenMs = 60_000;
-/** Short recoveries are over in the first answer. */
-const answerMsMax = 1000;
+/** Short recoveries finish before the first response. */
+const responseTimeoutMs = 1000;
 const recoveriesMax = 16;
 const topicsAtOnce = 4;
 
@@ -77,19 +77,19 @@ export class Recoveries {
   }
 
   /** Rejects with `ObjectStoreError`, or with an `Error` that says why the store cannot be searched. */
-  async ask(request: RecoveryRequest): Promise<RecoveryAnswer> {
+  async recover(request: RecoveryRequest): Promise<RecoveryResponse> {
     const { clock } = this.#options;
     const key = JSON.stringify([request.validateOnly, request.includeSchemas, request.names?.toSorted()]);
     const recovery = this.#running.get(key) ?? this.#begin(key, request);
-    recovery.askedMs = clock.monotonicMs();
+    recovery.requestedMs = clock.monotonicMs();
     await new Promise<void>((resolve) => {
-      const timer = clock.setTimer(answerMsMax, resolve, { background: true });
+      const timer = clock.setTimer(responseTimeoutMs, resolve, { background: true });
       void recovery.done.then(() => {
         timer.cancel();
         resolve();
       });
     });
-    // The result is told once; the next request begins anew.
+    // The result is returned once; the next request starts a new recovery.
     if (recovery.isOver) this.#running.delete(key);
     if (recovery.failure !== undefined) throw recovery.failure;
     const { objectsRead, topics, schemas } = recovery;
@@ -98,11 +98,11 @@ export class Recoveries {
 
   #begin(key: string, request: RecoveryRequest): Recovery {
     const nowMs = this.#options.clock.monotonicMs();
-    for (const [each, { isOver, askedMs }] of this.#running)
-      if (isOver && nowMs - askedMs > forgottenMs) this.#running.delete(each);
+    for (const [each, { isOver, requestedMs }] of this.#running)
+      if (isOver && nowMs - requestedMs > forgottenMs) this.#running.delete(each);
     if (this.#running.size >= recoveriesMax) throw new Error("Too many topics are being recovered: try again later.");
     const recovery: Recovery = {
-      ...{ objectsRead: 0, topics: undefined, schemas: [], failure: undefined, isOver: false, askedMs: nowMs },
+      ...{ objectsRead: 0, topics: undefined, schemas: [], failure: undefined, isOver: false, requestedMs: nowMs },
       done: Promise.resolve().then(() =>
         this.#run(recovery, request)
           .catch((error: unknown) => {
@@ -146,7 +146,7 @@ export class Recoveries {
 
   async #schemasOf(topics: readonly TopicRecovery[]): Promise<SavedSchemas[]> {
     const schemas: SavedSchemas[] = [];
-    for (const topicId of new Set(topics.flatMap(({ found }) => found?.note?.schemasTopicId ?? []))) {
+    for (const topicId of new Set(topics.flatMap(({ found }) => found?.manifest?.schemasTopicId ?? []))) {
       const saved = await readSchemas(this.#options, topicId);
       if (saved !== undefined) schemas.push(saved);
     }
@@ -156,8 +156,8 @@ export class Recoveries {
   #unreadable(topic: StoredTopic, error: unknown): string {
     if (error instanceof ObjectStoreError) return error.message;
     if (!(error instanceof ProtocolError)) throw error;
-    const note = topicNoteKey(this.#options.prefix, topic);
-    return `${note} is damaged: ${error.message}. Delete this object to recover the topic without its settings`;
+    const manifest = topicManifestKey(this.#options.prefix, topic);
+    return `${manifest} is damaged: ${error.message}. Delete this object to recover the topic without its settings`;
   }
 
   async #found(
@@ -174,7 +174,7 @@ export class Recoveries {
     const isNamed = names?.includes(`${topic}-${topicId}`) === true;
     const problem =
       (present === "another" ? "This cluster has another topic with this name: delete it first" : undefined) ??
-      (await otherWriter(this.#options, found, { clusterId, nowMs: clock.nowMs() })) ??
+      (await activeWriterError(this.#options, found, { clusterId, nowMs: clock.nowMs() })) ??
       (isAmbiguous && !isNamed
         ? `The store has several topics with this name: recover one of them as ${topic}-${topicId}`
         : undefined);

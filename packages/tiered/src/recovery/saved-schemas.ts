@@ -6,8 +6,8 @@
  */
 import { contentOf } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
-import { Fields } from "../layout/json-fields.ts";
-import type { StorePlace } from "./stored-topic-state.ts";
+import { JsonFields } from "../layout/json-fields.ts";
+import type { StoreContext } from "./stored-topic-state.ts";
 
 export interface SavedSchemas {
   /** The id of the registry's topic. */
@@ -23,23 +23,23 @@ function folderOf(prefix: string, topicId: string): string {
 }
 
 /** Rejects with `ObjectStoreError`. */
-export function writeSchemas({ store, prefix }: StorePlace, brokerId: number, schemas: SavedSchemas): Promise<void> {
+export function writeSchemas({ store, prefix }: StoreContext, brokerId: number, schemas: SavedSchemas): Promise<void> {
   const content = Buffer.from(`${JSON.stringify({ version: 1, ...schemas })}\n`);
   return store.put(`${folderOf(prefix, schemas.topicId)}${brokerId}.json`, contentOf(content));
 }
 
 /** Resolves to the newest copy; undefined if there is none. Rejects with `ObjectStoreError` or `ProtocolError`. */
-export async function readSchemas({ store, prefix }: StorePlace, topicId: string): Promise<SavedSchemas | undefined> {
+export async function readSchemas({ store, prefix }: StoreContext, topicId: string): Promise<SavedSchemas | undefined> {
   let newest: SavedSchemas | undefined;
   for await (const { key } of store.list(folderOf(prefix, topicId))) {
     if (!key.endsWith(".json")) continue;
-    const saved = Fields.parse(key, (await store.get(key)).toString("utf8"));
+    const saved = JsonFields.parse(key, (await store.get(key)).toString("utf8"));
     const endOffset = saved.wholeNumber("endOffset");
     if (endOffset <= (newest?.endOffset ?? -1)) continue;
     const list = saved.get("records");
     if (!Array.isArray(list)) throw new ProtocolError(`${key}.records`, "is not a list");
     const records = list.map((each) => {
-      const record = new Fields(`${key}.records`, each);
+      const record = new JsonFields(`${key}.records`, each);
       return { key: record.text("key"), value: record.text("value") };
     });
     newest = { topicId, endOffset, records };

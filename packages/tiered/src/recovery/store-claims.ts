@@ -1,28 +1,34 @@
 /**
- * What a cluster writes to the store so that its topics can be recovered, and only after it is lost: a note for each topic,
- * and a sign that this broker is running.
+ * What a cluster writes to the store so that its topics can be recovered, and only after it is lost: a manifest for
+ * each topic, and a lease that shows that this broker is running.
  */
 import { type Clock, type Logger, ObjectStoreError, type Timer } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
-import { removeSign, renewSign, signIntervalMs, signValidMs } from "./broker-signs.ts";
-import type { StorePlace } from "./stored-topic-state.ts";
-import { formatTopicNote, readTopicNote, type TopicNote, topicNoteKey, writeTopicNote } from "./topic-note.ts";
+import { leaseDurationMs, leaseRenewalMs, removeLease, renewLease } from "./broker-leases.ts";
+import type { StoreContext } from "./stored-topic-state.ts";
+import {
+  formatTopicManifest,
+  readTopicManifest,
+  type TopicManifest,
+  topicManifestKey,
+  writeTopicManifest,
+} from "./topic-manifest.ts";
 
-export interface StoreClaimsOptions extends StorePlace {
+export interface StoreClaimsOptions extends StoreContext {
   readonly clusterId: string;
   readonly brokerId: number;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-type NamedTopic = Pick<TopicNote, "topic" | "topicId">;
+type NamedTopic = Pick<TopicManifest, "topic" | "topicId">;
 
 /** A node that stops does not wait longer for the store. */
 const goodbyeMsMax = 2000;
 
 export class StoreClaims {
   readonly #options: StoreClaimsOptions;
-  /** The notes that are in the store, by topic id. */
+  /** The topic manifests that are in the store, by topic id. */
   readonly #written = new Map<string, string>();
   readonly #spared = new Set<string>();
   #timer: Timer | undefined;
@@ -33,15 +39,15 @@ export class StoreClaims {
     this.#options = options;
   }
 
-  /** The broker is running: renews its sign until `close`. */
+  /** The broker is running: renews its lease until `close`. */
   async begin(): Promise<void> {
     const { store, prefix, clock } = this.#options;
     if (this.#isClosed) return;
-    this.#timer = clock.setTimer(signIntervalMs, () => void this.begin(), { background: true });
+    this.#timer = clock.setTimer(leaseRenewalMs, () => void this.begin(), { background: true });
     // Another cluster may have recovered the topics while this one could not reach the store.
-    if (clock.monotonicMs() - this.#renewedMs >= signValidMs) this.#written.clear();
+    if (clock.monotonicMs() - this.#renewedMs >= leaseDurationMs) this.#written.clear();
     try {
-      await renewSign(store, prefix, this.#options, clock.nowMs());
+      await renewLease(store, prefix, this.#options, clock.nowMs());
       this.#renewedMs = clock.monotonicMs();
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
@@ -53,7 +59,7 @@ export class StoreClaims {
     if (this.#timer === undefined) return;
     this.#timer.cancel();
     const { store, prefix, clock } = this.#options;
-    const removed = removeSign(store, prefix, this.#options).catch(() => {});
+    const removed = removeLease(store, prefix, this.#options).catch(() => {});
     await new Promise<void>((resolve) => {
       const late = clock.setTimer(goodbyeMsMax, resolve, { background: true });
       void removed.then(() => {
@@ -64,41 +70,43 @@ export class StoreClaims {
   }
 
   /**
-   * Writes the topic's note if it has changed or is damaged. Rejects with `ObjectStoreError`, or with an `Error` if another
+   * Writes the topic's manifest if it has changed or is damaged. Rejects with `ObjectStoreError`, or with an `Error` if another
    * cluster has recovered the topic.
    */
-  async keep(topic: Omit<TopicNote, "clusterId" | "isBeingRecovered">): Promise<void> {
+  async keep(topic: Omit<TopicManifest, "clusterId" | "isBeingRecovered">): Promise<void> {
     const { store, prefix, clusterId } = this.#options;
-    const note = { ...topic, clusterId, isBeingRecovered: false };
-    const text = formatTopicNote(note);
+    const manifest = { ...topic, clusterId, isBeingRecovered: false };
+    const text = formatTopicManifest(manifest);
     const known = this.#written.get(topic.topicId);
     if (known === text) return;
     if (known === undefined) {
-      const stored = await readTopicNote(store, prefix, topic).catch(unlessDamaged);
+      const stored = await readTopicManifest(store, prefix, topic).catch(unlessDamaged);
       const other = stored?.clusterId;
       if (other !== undefined && other !== clusterId)
-        throw new Error(`cluster ${other} has recovered ${topic.topic} from ${store.location} and now has it`);
+        throw new Error(`cluster ${other} has recovered ${topic.topic} from ${store.location} and now owns it`);
     }
-    await writeTopicNote(store, prefix, note);
+    await writeTopicManifest(store, prefix, manifest);
     this.#written.set(topic.topicId, text);
   }
 
   /**
    * Whether the segments of a topic that this cluster does not have are those of a deleted one. Rejects like
-   * `readTopicNote`.
+   * `readTopicManifest`.
    */
   async mayRemove(topic: NamedTopic): Promise<boolean> {
     const { store, prefix, clusterId, logger } = this.#options;
-    const note = await readTopicNote(store, prefix, topic);
-    if (note === undefined || (note.clusterId === clusterId && !note.isBeingRecovered)) return true;
-    if (note.clusterId !== clusterId && !this.#spared.has(topic.topicId)) {
+    const manifest = await readTopicManifest(store, prefix, topic);
+    if (manifest === undefined || (manifest.clusterId === clusterId && !manifest.isBeingRecovered)) return true;
+    if (manifest.clusterId !== clusterId && !this.#spared.has(topic.topicId)) {
       this.#spared.add(topic.topicId);
-      logger.warn(`The segments of ${topic.topic} stay in ${store.location}: cluster ${note.clusterId} has the topic`);
+      logger.warn(
+        `The segments of ${topic.topic} stay in ${store.location}: cluster ${manifest.clusterId} owns the topic`,
+      );
     }
     return false;
   }
 
-  /** Any broker may delete the topic's note now, so `keep` has to write it again. */
+  /** Any broker may delete the topic's manifest now, so `keep` has to write it again. */
   expectRemoval({ topicId }: NamedTopic): void {
     this.#written.delete(topicId);
   }
@@ -107,7 +115,7 @@ export class StoreClaims {
   async forget(topic: NamedTopic): Promise<void> {
     const { store, prefix } = this.#options;
     this.#written.delete(topic.topicId);
-    await store.delete([topicNoteKey(prefix, topic)]);
+    await store.delete([topicManifestKey(prefix, topic)]);
   }
 }
 

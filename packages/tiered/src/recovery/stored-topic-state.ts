@@ -4,14 +4,14 @@ import { forEachConcurrently } from "@samsa/log";
 import { type Int64, ProtocolError } from "@samsa/protocol";
 import type { DescribedSegment } from "../layout/manifest.ts";
 import { segmentObjects } from "../layout/object-names.ts";
-import { newestSign, signValidMs } from "./broker-signs.ts";
+import { leaseDurationMs, newestLeaseMs } from "./broker-leases.ts";
 import { describedSegment } from "./described-segment.ts";
 import type { StoredPartition, StoredSegmentName, StoredTopic } from "./stored-topics.ts";
-import { readTopicNote, type TopicNote } from "./topic-note.ts";
+import { readTopicManifest, type TopicManifest } from "./topic-manifest.ts";
 
-export interface StorePlace {
+export interface StoreContext {
   readonly store: ObjectStore;
-  /** What all keys begin with. */
+  /** The prefix of all keys. */
   readonly prefix: string;
 }
 
@@ -28,21 +28,21 @@ export interface RecoverablePartition {
 export interface StoredTopicState {
   readonly stored: StoredTopic;
   /** Undefined if the topic was written by Apache Kafka. */
-  readonly note: TopicNote | undefined;
+  readonly manifest: TopicManifest | undefined;
   readonly partitions: readonly RecoverablePartition[];
   /** When its newest segment was copied. */
   readonly copiedMs: number;
 }
 
-export const readsAtOnce = 32;
+export const concurrentReadsMax = 32;
 
 /** Rejects with `ObjectStoreError` or `ProtocolError`. */
-export async function storedTopicState(place: StorePlace, stored: StoredTopic): Promise<StoredTopicState> {
-  const note = await readTopicNote(place.store, place.prefix, stored);
+export async function storedTopicState(context: StoreContext, stored: StoredTopic): Promise<StoredTopicState> {
+  const manifest = await readTopicManifest(context.store, context.prefix, stored);
   const partitions: RecoverablePartition[] = [];
   let copiedMs = 0;
-  await forEachConcurrently(readsAtOnce, stored.partitions, async (partition) => {
-    const last = await lastSegment(place, partition);
+  await forEachConcurrently(concurrentReadsMax, stored.partitions, async (partition) => {
+    const last = await lastSegment(context, partition);
     if (last === undefined) return;
     copiedMs = Math.max(copiedMs, last.createdMs);
     partitions.push({
@@ -54,20 +54,20 @@ export async function storedTopicState(place: StorePlace, stored: StoredTopic): 
     });
   });
   partitions.sort((one, other) => one.partition - other.partition);
-  return { stored, note, partitions, copiedMs };
+  return { stored, manifest, partitions, copiedMs };
 }
 
-async function lastSegment(place: StorePlace, partition: StoredPartition): Promise<DescribedSegment | undefined> {
+async function lastSegment(context: StoreContext, partition: StoredPartition): Promise<DescribedSegment | undefined> {
   for (const segment of partition.segments.toReversed()) {
-    const described = segment.isComplete ? await readDescribed(place, partition, segment) : undefined;
+    const described = segment.isComplete ? await readSegmentDescription(context, partition, segment) : undefined;
     if (described !== undefined) return described;
   }
   return undefined;
 }
 
 /** Resolves to undefined if the manifest is damaged or gone. Rejects with `ObjectStoreError`. */
-export async function readDescribed(
-  { store, prefix }: StorePlace,
+export async function readSegmentDescription(
+  { store, prefix }: StoreContext,
   partition: StoredPartition,
   segment: StoredSegmentName,
 ): Promise<DescribedSegment | undefined> {
@@ -77,8 +77,8 @@ export async function readDescribed(
     const text = (await store.get(segmentObjects(prefix, identity, segment).manifest)).toString("utf8");
     return describedSegment(text, { ...segment, partition: identity });
   } catch (error) {
-    const isGone = error instanceof ObjectStoreError && error.problem === "missing";
-    if (isGone || error instanceof ProtocolError) return undefined;
+    const isRemoved = error instanceof ObjectStoreError && error.problem === "missing";
+    if (isRemoved || error instanceof ProtocolError) return undefined;
     throw error;
   }
 }
@@ -87,16 +87,16 @@ export async function readDescribed(
  * Resolves to a sentence if another cluster may still write to the topic. Rejects with `ObjectStoreError` or
  * `ProtocolError`.
  */
-export async function otherWriter(
-  { store, prefix }: StorePlace,
-  { note, copiedMs }: StoredTopicState,
+export async function activeWriterError(
+  { store, prefix }: StoreContext,
+  { manifest, copiedMs }: StoredTopicState,
   { clusterId, nowMs }: { readonly clusterId: string; readonly nowMs: number },
 ): Promise<string | undefined> {
-  if (note?.clusterId === clusterId) return undefined;
-  const lastMs = note === undefined ? copiedMs : await newestSign(store, prefix, note.clusterId);
-  if (lastMs === undefined || nowMs - lastMs >= signValidMs) return undefined;
-  const who = note === undefined ? "Another cluster" : `Cluster ${note.clusterId}`;
+  if (manifest?.clusterId === clusterId) return undefined;
+  const lastMs = manifest === undefined ? copiedMs : await newestLeaseMs(store, prefix, manifest.clusterId);
+  if (lastMs === undefined || nowMs - lastMs >= leaseDurationMs) return undefined;
+  const owner = manifest === undefined ? "Another cluster" : `Cluster ${manifest.clusterId}`;
   const seconds = Math.max(0, Math.round((nowMs - lastMs) / 1000));
-  const left = Math.ceil((lastMs + signValidMs - nowMs) / 1000);
-  return `${who} still uses it: it wrote to the store ${seconds} s ago. Stop that cluster first; if it is lost, try again in ${left} s`;
+  const left = Math.ceil((lastMs + leaseDurationMs - nowMs) / 1000);
+  return `${owner} still uses it: it wrote to the store ${seconds} s ago. Stop that cluster first; if it is lost, try again in ${left} s`;
 }

@@ -68,11 +68,11 @@ class Topics {
   readonly #byFolder = new Map<string, Found>();
   #segments = 0;
 
-  add(name: string, sizeInBytes: number, wanted: readonly string[] | undefined): void {
+  add(name: string, sizeInBytes: number, requested: readonly string[] | undefined): void {
     const [, topic = "", topicId = "", partition, offset, id = "", suffix] = objectName.exec(name) ?? [];
     if (suffix === undefined) return;
     const folder = `${topic}-${topicId}`;
-    if (wanted !== undefined && !wanted.includes(topic) && !wanted.includes(folder)) return;
+    if (requested !== undefined && !requested.includes(topic) && !requested.includes(folder)) return;
     const found = this.#byFolder.get(folder) ?? { topic, topicId, partitions: new Map() };
     this.#byFolder.set(folder, found);
     const segments = found.partitions.get(Number(partition)) ?? new Map<string, StoredSegmentName>();

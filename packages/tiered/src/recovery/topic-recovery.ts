@@ -1,21 +1,26 @@
 /**
- * Recovers one topic: writes what the store has of it to `__remote_log_metadata`, then creates the topic with its old id.
- * The leaders of its partitions continue behind the copied segments.
+ * Recovers one topic: writes what the store has of it to `__remote_log_metadata`, then creates the topic with its old
+ * id. The leaders of its partitions continue after the copied segments.
  *
- * Invariants: the records come before the topic, so that no leader begins an empty log; until the topic exists, its note
- * says that it is being recovered, so that nobody takes its segments for those of a deleted topic. An interrupted recovery
- * is repeated.
+ * Invariants: the records come before the topic, so that no leader begins an empty log; until the topic exists, its
+ * manifest says that it is being recovered, so that nobody takes its segments for those of a deleted topic. An
+ * interrupted recovery is repeated.
  */
 import type { Clock } from "@samsa/env";
 import { forEachConcurrently } from "@samsa/log";
-import { recordOf } from "../copying/partition-upkeep.ts";
+import { recordOf } from "../copying/partition-maintenance.ts";
 import type { DescribedSegment } from "../layout/manifest.ts";
 import { segmentObjects, type TieredPartition } from "../layout/object-names.ts";
 import type { RemoteLogRecord } from "../metadata/remote-log-record.ts";
 import { brokerOfLostCluster, segmentState } from "../metadata/remote-segment.ts";
-import { readDescribed, readsAtOnce, type StoredTopicState, type StorePlace } from "./stored-topic-state.ts";
+import {
+  concurrentReadsMax,
+  readSegmentDescription,
+  type StoreContext,
+  type StoredTopicState,
+} from "./stored-topic-state.ts";
 import type { StoredPartition } from "./stored-topics.ts";
-import { writeTopicNote } from "./topic-note.ts";
+import { writeTopicManifest } from "./topic-manifest.ts";
 
 export interface TopicToCreate {
   readonly topic: string;
@@ -25,7 +30,7 @@ export interface TopicToCreate {
   readonly settings: Readonly<Record<string, string>>;
 }
 
-export interface RecoveryTools extends StorePlace {
+export interface RecoveryContext extends StoreContext {
   readonly clock: Clock;
   readonly clusterId: string;
   /** Resolves to the controller's reason if it refuses the topic. */
@@ -44,33 +49,35 @@ export interface RecoveryProgress {
   readonly unknownTransactions: { readonly partition: number; readonly firstOffset: number }[];
 }
 
-/** Without a note, the topic's settings are unknown, and no retention may delete what has just been recovered. */
-const settingsWithoutNote = { "remote.storage.enable": "true", "retention.ms": "-1", "retention.bytes": "-1" };
+/**
+ * Without a topic manifest, the topic's settings are unknown, and no retention may delete what has just been recovered.
+ */
+const settingsWithoutManifest = { "remote.storage.enable": "true", "retention.ms": "-1", "retention.bytes": "-1" };
 
 /**
  * Resolves to a sentence if the controller refuses the topic. Rejects with `ObjectStoreError`, or with the error of
  * `write`.
  */
 export async function recoverTopic(
-  tools: RecoveryTools,
-  { stored, note }: StoredTopicState,
+  tools: RecoveryContext,
+  { stored, manifest }: StoredTopicState,
   progress: RecoveryProgress,
 ): Promise<string | undefined> {
   const { topic, topicId } = stored;
-  const partitions = Math.max(note?.partitions ?? 1, (stored.partitions.at(-1)?.partition ?? 0) + 1);
-  const settings = note?.settings ?? settingsWithoutNote;
-  const wanted = { topic, topicId, partitions, settings, leaderEpoch: 0 };
-  const refusal = await tools.create(wanted, { validateOnly: true });
+  const partitions = Math.max(manifest?.partitions ?? 1, (stored.partitions.at(-1)?.partition ?? 0) + 1);
+  const settings = manifest?.settings ?? settingsWithoutManifest;
+  const requested = { topic, topicId, partitions, settings, leaderEpoch: 0 };
+  const refusal = await tools.create(requested, { validateOnly: true });
   if (refusal !== undefined) return refusal;
   const claim = {
     topic,
     topicId,
     partitions,
     settings,
-    schemasTopicId: note?.schemasTopicId,
+    schemasTopicId: manifest?.schemasTopicId,
     clusterId: tools.clusterId,
   };
-  await writeTopicNote(tools.store, tools.prefix, { ...claim, isBeingRecovered: true });
+  await writeTopicManifest(tools.store, tools.prefix, { ...claim, isBeingRecovered: true });
   let latestEpoch = 0;
   for (const partition of stored.partitions) {
     const segments = await readSegments(tools, partition, progress);
@@ -84,9 +91,9 @@ export async function recoverTopic(
       progress.unknownTransactions.push({ partition: partition.partition, firstOffset });
   }
   const leaderEpoch = Math.max(latestEpoch + 1, epochAt(tools.clock.nowMs()));
-  const problem = await tools.create({ ...wanted, leaderEpoch }, { validateOnly: false });
+  const problem = await tools.create({ ...requested, leaderEpoch }, { validateOnly: false });
   if (problem !== undefined) return problem;
-  await writeTopicNote(tools.store, tools.prefix, { ...claim, isBeingRecovered: false });
+  await writeTopicManifest(tools.store, tools.prefix, { ...claim, isBeingRecovered: false });
   return undefined;
 }
 
@@ -102,14 +109,14 @@ function epochAt(nowMs: number): number {
 
 /** Returns the segments in the order in which they were copied, and removes what interrupted copies have left. */
 async function readSegments(
-  tools: RecoveryTools,
+  tools: RecoveryContext,
   partition: StoredPartition,
   progress: RecoveryProgress,
 ): Promise<DescribedSegment[]> {
   const segments: DescribedSegment[] = [];
-  await forEachConcurrently(readsAtOnce, partition.segments, async (segment) => {
+  await forEachConcurrently(concurrentReadsMax, partition.segments, async (segment) => {
     if (segment.isComplete) {
-      const described = await readDescribed(tools, partition, segment);
+      const described = await readSegmentDescription(tools, partition, segment);
       if (described === undefined) progress.segmentsDamaged++;
       else segments.push(described);
     } else {

@@ -11,8 +11,8 @@ import {
   allOperations,
 } from "@samsa/protocol/acl-codes";
 import type {
+  AuthorizationQuery,
   RecordedPermissions,
-  RecordedQuestion,
 } from "../../../../packages/broker/src/authorization/recorded-decisions.ts";
 
 const aclsMax = 40;
@@ -44,7 +44,7 @@ export function* randomPermissions(
     permissionType: happens(denied) ? aclPermissionType.DENY : aclPermissionType.ALLOW,
   });
 
-  const question = (acls: readonly Acl[]): RecordedQuestion => {
+  const question = (acls: readonly Acl[]): AuthorizationQuery => {
     // Most requests are about a resource with an ACL, because random ones would rarely match.
     const near = acls.length > 0 && happens(70) ? oneOf(acls) : undefined;
     const [type = "", ...name] = oneOf(users).split(":");

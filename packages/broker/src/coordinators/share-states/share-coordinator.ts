@@ -15,7 +15,7 @@ import {
 } from "@samsa/coordinator";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
-import type { NodeWay } from "../../other-nodes/between-nodes.ts";
+import type { ConnectionSecurity } from "../../other-nodes/connection-options.ts";
 import { OtherBrokers } from "../../other-nodes/other-brokers.ts";
 import { internalReplicationFactor } from "../../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "../coordinator-topic.ts";
@@ -26,7 +26,7 @@ const shareStateTopic = "__share_group_state";
 
 export interface ShareCoordinatorOptions extends CoordinatorOptions {
   /** The connections to other brokers. */
-  readonly way: NodeWay;
+  readonly security: ConnectionSecurity;
 }
 
 export class ShareCoordinator {
@@ -38,7 +38,7 @@ export class ShareCoordinator {
   readonly #options: ShareCoordinatorOptions;
 
   constructor(options: ShareCoordinatorOptions) {
-    const { world, config, configuration, controller, partitions, brokerEpoch, way } = options;
+    const { world, config, configuration, controller, partitions, brokerEpoch, security } = options;
     const { clock, random } = world;
     const { nodeId, requestTimeoutMs } = config;
     const logger = world.logger.child("ShareCoordinator");
@@ -75,7 +75,7 @@ export class ShareCoordinator {
         configs: topicConfigs(configuration.current),
       }),
     });
-    this.brokers = new OtherBrokers(world, config, { image, way, subject: "share-groups" });
+    this.brokers = new OtherBrokers(world, config, { image, security, subject: "share-groups" });
     this.#requests = new ShareStateRequests({
       ...{ world, nodeId, logger, image, brokers: this.brokers, topic: this.topic },
       run: (operation, request, context) => this.run(operation, request, context),

@@ -1,5 +1,5 @@
 /**
- * The five APIs for the state of share partitions (KIP-932), each with its coordinator operation: handlers answer them,
+ * The five APIs for the state of share partitions (KIP-932), each with its coordinator operation: handlers serve them,
  * and `ShareStateRequests` sends them. All have the same form: a group, and a request for each of its partitions.
  */
 import {
@@ -63,41 +63,41 @@ import {
   writeShareGroupStateResponse,
 } from "@samsa/protocol/messages/write-share-group-state-response";
 
-export interface PartitionAsked {
+export interface PartitionRequest {
   readonly partition: number;
 }
 
-export interface PartitionAnswered extends PartitionAsked {
+export interface PartitionResponse extends PartitionRequest {
   readonly errorCode: number;
 }
 
-export interface AskedOfGroup<Asked> {
+export interface GroupStateRequest<RequestItem> {
   groupId: string;
-  topics: { topicId: string; partitions: Asked[] }[];
+  topics: { topicId: string; partitions: RequestItem[] }[];
 }
 
-export interface AnsweredOfGroup<Answered> {
-  results: { topicId: string; partitions: Answered[] }[];
+export interface GroupStateResponse<ResponseItem> {
+  results: { topicId: string; partitions: ResponseItem[] }[];
 }
 
 export interface ShareStateApi<
   Request extends SharePartitionKey,
   Response,
-  Asked extends PartitionAsked,
-  Answered extends PartitionAnswered,
+  RequestItem extends PartitionRequest,
+  ResponseItem extends PartitionResponse,
 > {
   readonly operation: CoordinatorOperation<ShareState, ShareStateRecord, Request, Response>;
-  readonly request: MessageCodec<AskedOfGroup<Asked>>;
-  readonly response: MessageCodec<AnsweredOfGroup<Answered>>;
-  toAsked(request: Request): Encodable<Asked>;
-  fromAsked(asked: Asked): Omit<Request, keyof SharePartitionKey>;
-  toAnswered(response: Response): Encodable<Answered>;
-  fromAnswered(answered: Answered): Response;
+  readonly request: MessageCodec<GroupStateRequest<RequestItem>>;
+  readonly response: MessageCodec<GroupStateResponse<ResponseItem>>;
+  toPartitionRequest(request: Request): Encodable<RequestItem>;
+  fromPartitionRequest(requested: RequestItem): Omit<Request, keyof SharePartitionKey>;
+  toPartitionResponse(response: Response): Encodable<ResponseItem>;
+  fromPartitionResponse(response: ResponseItem): Response;
 }
 
 const errorAlone = {
-  toAnswered: (errorCode: number): { readonly errorCode: number } => ({ errorCode }),
-  fromAnswered: ({ errorCode }: PartitionAnswered): number => errorCode,
+  toPartitionResponse: (errorCode: number): { readonly errorCode: number } => ({ errorCode }),
+  fromPartitionResponse: ({ errorCode }: PartitionResponse): number => errorCode,
 };
 
 export const initializeApi: ShareStateApi<
@@ -109,8 +109,8 @@ export const initializeApi: ShareStateApi<
   operation: initializeShareState,
   request: initializeShareGroupStateRequest,
   response: initializeShareGroupStateResponse,
-  toAsked: ({ partition, stateEpoch, startOffset }) => ({ partition, stateEpoch, startOffset }),
-  fromAsked: ({ stateEpoch, startOffset }) => ({ stateEpoch, startOffset: toOffset(startOffset) }),
+  toPartitionRequest: ({ partition, stateEpoch, startOffset }) => ({ partition, stateEpoch, startOffset }),
+  fromPartitionRequest: ({ stateEpoch, startOffset }) => ({ stateEpoch, startOffset: toOffset(startOffset) }),
   ...errorAlone,
 };
 
@@ -123,10 +123,10 @@ export const readApi: ShareStateApi<
   operation: readShareState,
   request: readShareGroupStateRequest,
   response: readShareGroupStateResponse,
-  toAsked: ({ partition, leaderEpoch }) => ({ partition, leaderEpoch }),
-  fromAsked: ({ leaderEpoch }) => ({ leaderEpoch }),
-  toAnswered: ({ batches, ...state }) => ({ ...state, stateBatches: fromShareStateBatches(batches) }),
-  fromAnswered: ({ errorCode, stateEpoch, startOffset, stateBatches }) => ({
+  toPartitionRequest: ({ partition, leaderEpoch }) => ({ partition, leaderEpoch }),
+  fromPartitionRequest: ({ leaderEpoch }) => ({ leaderEpoch }),
+  toPartitionResponse: ({ batches, ...state }) => ({ ...state, stateBatches: fromShareStateBatches(batches) }),
+  fromPartitionResponse: ({ errorCode, stateEpoch, startOffset, stateBatches }) => ({
     ...{ errorCode, stateEpoch },
     startOffset: toOffset(startOffset),
     batches: toShareStateBatches(stateBatches),
@@ -142,10 +142,10 @@ export const readSummaryApi: ShareStateApi<
   operation: readShareStateSummary,
   request: readShareGroupStateSummaryRequest,
   response: readShareGroupStateSummaryResponse,
-  toAsked: readApi.toAsked,
-  fromAsked: readApi.fromAsked,
-  toAnswered: ({ finishedCount, ...summary }) => ({ ...summary, deliveryCompleteCount: finishedCount }),
-  fromAnswered: ({ errorCode, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount }) => ({
+  toPartitionRequest: readApi.toPartitionRequest,
+  fromPartitionRequest: readApi.fromPartitionRequest,
+  toPartitionResponse: ({ finishedCount, ...summary }) => ({ ...summary, deliveryCompleteCount: finishedCount }),
+  fromPartitionResponse: ({ errorCode, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount }) => ({
     ...{ errorCode, stateEpoch, leaderEpoch, finishedCount: deliveryCompleteCount },
     startOffset: toOffset(startOffset),
   }),
@@ -160,11 +160,11 @@ export const writeApi: ShareStateApi<
   operation: writeShareState,
   request: writeShareGroupStateRequest,
   response: writeShareGroupStateResponse,
-  toAsked: ({ partition, stateEpoch, leaderEpoch, startOffset, finishedCount, batches }) => ({
+  toPartitionRequest: ({ partition, stateEpoch, leaderEpoch, startOffset, finishedCount, batches }) => ({
     ...{ partition, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount: finishedCount },
     stateBatches: fromShareStateBatches(batches),
   }),
-  fromAsked: ({ stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches }) => ({
+  fromPartitionRequest: ({ stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches }) => ({
     ...{ stateEpoch, leaderEpoch, finishedCount: deliveryCompleteCount },
     startOffset: toOffset(startOffset),
     batches: toShareStateBatches(stateBatches),
@@ -181,7 +181,7 @@ export const deleteApi: ShareStateApi<
   operation: deleteShareState,
   request: deleteShareGroupStateRequest,
   response: deleteShareGroupStateResponse,
-  toAsked: ({ partition }) => ({ partition }),
-  fromAsked: () => ({}),
+  toPartitionRequest: ({ partition }) => ({ partition }),
+  fromPartitionRequest: () => ({}),
   ...errorAlone,
 };

@@ -22,12 +22,12 @@ import { BrokerBatches } from "../../other-nodes/broker-batches.ts";
 import type { OtherBrokers } from "../../other-nodes/other-brokers.ts";
 import type { CoordinatorTopic } from "../coordinator-topic.ts";
 import {
-  type AnsweredOfGroup,
-  type AskedOfGroup,
   deleteApi,
+  type GroupStateRequest,
+  type GroupStateResponse,
   initializeApi,
-  type PartitionAnswered,
-  type PartitionAsked,
+  type PartitionRequest,
+  type PartitionResponse,
   readApi,
   readSummaryApi,
   type ShareStateApi,
@@ -67,18 +67,18 @@ export interface ShareStateRequestsOptions {
 }
 
 /** A request for one partition to another broker, through any of the APIs. */
-interface Question {
-  readonly request: MessageCodec<AskedOfGroup<PartitionAsked>>;
-  readonly response: MessageCodec<AnsweredOfGroup<PartitionAnswered>>;
+interface PendingRequest {
+  readonly request: MessageCodec<GroupStateRequest<PartitionRequest>>;
+  readonly response: MessageCodec<GroupStateResponse<PartitionResponse>>;
   readonly key: SharePartitionKey;
-  readonly asked: PartitionAsked;
+  readonly requested: PartitionRequest;
   /** Gets an error code if there is no response. */
-  readonly answer: (answered: PartitionAnswered | number) => void;
+  readonly respond: (response: PartitionResponse | number) => void;
 }
 
 export class ShareStateRequests implements ShareStateStore {
   readonly #options: ShareStateRequestsOptions;
-  readonly #batches: BrokerBatches<Question>;
+  readonly #batches: BrokerBatches<PendingRequest>;
   /** End the pauses in progress. */
   readonly #wakers = new Set<() => void>();
   #isClosed = false;
@@ -93,23 +93,23 @@ export class ShareStateRequests implements ShareStateStore {
   }
 
   initialize(key: SharePartitionKey, stateEpoch: number, startOffset: number): Promise<number> {
-    return this.#ask(initializeApi, { ...key, stateEpoch, startOffset });
+    return this.#request(initializeApi, { ...key, stateEpoch, startOffset });
   }
 
   read(key: SharePartitionKey, leaderEpoch: number): Promise<StoredShareState> {
-    return this.#ask(readApi, { ...key, leaderEpoch });
+    return this.#request(readApi, { ...key, leaderEpoch });
   }
 
   readSummary(key: SharePartitionKey, leaderEpoch: number): Promise<ShareStateSummary> {
-    return this.#ask(readSummaryApi, { ...key, leaderEpoch });
+    return this.#request(readSummaryApi, { ...key, leaderEpoch });
   }
 
   write(key: SharePartitionKey, update: ShareStateUpdate): Promise<number> {
-    return this.#ask(writeApi, { ...key, ...update });
+    return this.#request(writeApi, { ...key, ...update });
   }
 
   delete(key: SharePartitionKey): Promise<number> {
-    return this.#ask(deleteApi, key);
+    return this.#request(deleteApi, key);
   }
 
   /** Pending requests end with the last error that they got. */
@@ -118,26 +118,26 @@ export class ShareStateRequests implements ShareStateStore {
     for (const wake of this.#wakers) wake();
   }
 
-  async #ask<
+  async #request<
     Request extends SharePartitionKey,
     Response extends Outcome,
-    Asked extends PartitionAsked,
-    Answered extends PartitionAnswered,
-  >(api: ShareStateApi<Request, Response, Asked, Answered>, request: Request): Promise<Response> {
+    RequestItem extends PartitionRequest,
+    ResponseItem extends PartitionResponse,
+  >(api: ShareStateApi<Request, Response, RequestItem, ResponseItem>, request: Request): Promise<Response> {
     for (let tries = 1; ; tries++) {
-      const response = await this.#askOnce(api, request);
+      const response = await this.#requestOnce(api, request);
       const error = typeof response === "number" ? response : response.errorCode;
       if (tries === triesMax || this.#isClosed || !this.#mayPass(error, request)) return response;
       await this.#pause(tries);
     }
   }
 
-  async #askOnce<
+  async #requestOnce<
     Request extends SharePartitionKey,
     Response extends Outcome,
-    Asked extends PartitionAsked,
-    Answered extends PartitionAnswered,
-  >(api: ShareStateApi<Request, Response, Asked, Answered>, request: Request): Promise<Response> {
+    RequestItem extends PartitionRequest,
+    ResponseItem extends PartitionResponse,
+  >(api: ShareStateApi<Request, Response, RequestItem, ResponseItem>, request: Request): Promise<Response> {
     const { topic, nodeId, run } = this.#options;
     const { operation } = api;
     await topic.ensure();
@@ -145,13 +145,13 @@ export class ShareStateRequests implements ShareStateStore {
     if (coordinator === nodeId) return run(operation, request, itself);
     if (coordinator === undefined || coordinator < 0)
       return operation.refuse(request, errorCode.COORDINATOR_NOT_AVAILABLE, itself);
-    const answered = await new Promise<PartitionAnswered | number>((answer) => {
-      const codecs = api as unknown as Pick<Question, "request" | "response">;
-      const asked = api.toAsked(request) as PartitionAsked;
-      this.#batches.add(coordinator, { ...codecs, key: request, asked, answer });
+    const response = await new Promise<PartitionResponse | number>((respond) => {
+      const codecs = api as unknown as Pick<PendingRequest, "request" | "response">;
+      const requested = api.toPartitionRequest(request) as PartitionRequest;
+      this.#batches.add(coordinator, { ...codecs, key: request, requested, respond });
     });
-    if (typeof answered === "number") return operation.refuse(request, answered, itself);
-    return api.fromAnswered(answered as Answered);
+    if (typeof response === "number") return operation.refuse(request, response, itself);
+    return api.fromPartitionResponse(response as ResponseItem);
   }
 
   /** A coordinator may not have received the metadata of a new topic yet. */
@@ -172,31 +172,31 @@ export class ShareStateRequests implements ShareStateStore {
   }
 
   /** A request has one API and one group. */
-  async #sendTo(brokerId: number, questions: readonly Question[]): Promise<void> {
+  async #sendTo(brokerId: number, questions: readonly PendingRequest[]): Promise<void> {
     const groups = Map.groupBy(questions, ({ request, key }) => `${request.name} ${key.groupId}`);
     await Promise.all(Array.from(groups.values(), (group) => this.#sendGroup(brokerId, group)));
   }
 
-  async #sendGroup(brokerId: number, questions: readonly Question[]): Promise<void> {
+  async #sendGroup(brokerId: number, questions: readonly PendingRequest[]): Promise<void> {
     const [first] = questions;
     if (first === undefined) return;
     const { request, response, key } = first;
     const topics = Array.from(
-      Map.groupBy(questions, (question) => question.key.topicId),
-      ([topicId, its]) => ({ topicId, partitions: its.map(({ asked }) => asked) }),
+      Map.groupBy(questions, (pending) => pending.key.topicId),
+      ([topicId, its]) => ({ topicId, partitions: its.map(({ requested }) => requested) }),
     );
-    const answers = new Map<string, PartitionAnswered>();
+    const responses = new Map<string, PartitionResponse>();
     let missing: number = errorCode.UNKNOWN_SERVER_ERROR;
     try {
       const message = { groupId: key.groupId, topics };
       const { results } = await this.#options.brokers.call(brokerId, "requests", { request, response }, message);
       for (const { topicId, partitions } of results)
-        for (const answered of partitions) answers.set(`${topicId}:${answered.partition}`, answered);
+        for (const response of partitions) responses.set(`${topicId}:${response.partition}`, response);
     } catch (error) {
       this.#options.logger.debug(`Broker ${brokerId} did not respond as share coordinator`, { error });
       missing = errorCode.NETWORK_EXCEPTION;
     }
-    for (const question of questions)
-      question.answer(answers.get(`${question.key.topicId}:${question.key.partition}`) ?? missing);
+    for (const pending of questions)
+      pending.respond(responses.get(`${pending.key.topicId}:${pending.key.partition}`) ?? missing);
   }
 }

@@ -12,7 +12,7 @@ import { readShareGroupStateRequest } from "@samsa/protocol/messages/read-share-
 import { readShareGroupStateResponse } from "@samsa/protocol/messages/read-share-group-state-response";
 import { writeShareGroupStateRequest } from "@samsa/protocol/messages/write-share-group-state-request";
 import { writeShareGroupStateResponse } from "@samsa/protocol/messages/write-share-group-state-response";
-import { combined, TestCluster } from "../../node/test-cluster.ts";
+import { combinedRoles, TestCluster } from "../../node/test-cluster.ts";
 import { OtherBrokers } from "../../other-nodes/other-brokers.ts";
 import { simulatedNodeConfig } from "../../simulated/index.ts";
 import { ShareStateRequests } from "./share-state-requests.ts";
@@ -23,7 +23,7 @@ const share = 2;
 const partitionCount = 12;
 
 /** Sends requests to the cluster as one of its brokers does, but coordinates nothing itself. */
-function storeBeside(cluster: TestCluster): ShareStateRequests {
+function otherStore(cluster: TestCluster): ShareStateRequests {
   const nodeId = 9;
   const world = cluster.simulation.world("asking");
   const image = () => cluster.imageOf(1);
@@ -32,14 +32,14 @@ function storeBeside(cluster: TestCluster): ShareStateRequests {
     return partitions?.get(partitionFor(key, partitions.size))?.leader;
   };
   const config = simulatedNodeConfig({ nodeId, host: "asking", voters: [] });
-  const brokers = new OtherBrokers(world, config, { subject: "share-groups", image, way: {} });
+  const brokers = new OtherBrokers(world, config, { subject: "share-groups", image, security: {} });
   const topic = { ensure: async () => {}, leaderOf };
   const run = () => assert.fail("nothing is coordinated here");
   return new ShareStateRequests({ world, nodeId, logger: world.logger, image, topic, brokers, run });
 }
 
-test("a state outlives its coordinator, and who asks meanwhile gets an answer from the next one", async () => {
-  const cluster = new TestCluster({ 1: combined, 2: combined, 3: combined });
+test("share partition state survives a coordinator failover, and pending requests go to the new coordinator", async () => {
+  const cluster = new TestCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles });
   await cluster.settle(async () => {
     await cluster.start();
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
@@ -58,8 +58,8 @@ test("a state outlives its coordinator, and who asks meanwhile gets an answer fr
     assert.deepEqual(new Set(coordinators.slice(0, -1).map(({ nodeId }) => nodeId)), new Set([1, 2, 3]));
     assert.equal(coordinators.at(-1)?.errorCode, errorCode.INVALID_REQUEST);
 
-    const store = storeBeside(cluster);
-    const all = <Answer>(ask: (key: SharePartitionKey) => Promise<Answer>) => Promise.all(keys.map(ask));
+    const store = otherStore(cluster);
+    const all = <Answer>(send: (key: SharePartitionKey) => Promise<Answer>) => Promise.all(keys.map(send));
     const batches = [{ first: 5, last: 6, state: 2, deliveries: 1 }];
     const update = { stateEpoch: 1, leaderEpoch: 0, startOffset: 4, finishedCount: 2, batches };
     assert.deepEqual(new Set(await all((key) => store.initialize(key, 1, -1))), new Set([errorCode.NONE]));
@@ -80,13 +80,13 @@ test("a state outlives its coordinator, and who asks meanwhile gets an answer fr
   assert.deepEqual(cluster.errors, []);
 });
 
-test("records before the newest snapshots are deleted, and the state outlives a restart", async () => {
+test("share state records before the latest snapshots are deleted, and the state survives a restart", async () => {
   const settings = {
     "share.coordinator.state.topic.num.partitions": "1",
     "share.coordinator.snapshot.update.records.per.snapshot": "2",
     "share.coordinator.state.topic.prune.interval.ms": "5000",
   };
-  const cluster = new TestCluster({ 1: combined }, 1, settings);
+  const cluster = new TestCluster({ 1: combinedRoles }, 1, settings);
   const startOffset = () => cluster.inspect(1)?.partitions.find(({ topic }) => topic === topicName)?.logStartOffset;
   await cluster.settle(async () => {
     await cluster.start();
@@ -97,7 +97,10 @@ test("records before the newest snapshots are deleted, and the state outlives a 
     const client = await cluster.client(1);
     const coordinatorKeys = [shareCoordinatorKey({ groupId: "g", topicId, partition: 0 })];
     await client.call(findCoordinatorRequest, findCoordinatorResponse, 6, { keyType: share, coordinatorKeys });
-    const of = (asked: object) => ({ groupId: "g", topics: [{ topicId, partitions: [{ partition: 0, ...asked }] }] });
+    const of = (requested: object) => ({
+      groupId: "g",
+      topics: [{ topicId, partitions: [{ partition: 0, ...requested }] }],
+    });
     const begin = of({ stateEpoch: 1, startOffset: 0 });
     await client.call(initializeShareGroupStateRequest, initializeShareGroupStateResponse, 0, begin);
     const write = async (offset: number) => {

@@ -1,6 +1,6 @@
 /**
- * Asks the coordinator of a transaction to add partitions, or only to verify that they were added: on this broker, or
- * by AddPartitionsToTxn (KIP-890).
+ * Adds partitions at the coordinator of a transaction, or only verifies that they were added: on this broker, or by
+ * AddPartitionsToTxn (KIP-890).
  *
  * Errors are converted as Kafka's brokers do it.
  */
@@ -39,12 +39,12 @@ export interface AddPartitionsRequestsOptions {
   readonly run: TransactionCoordinator["run"];
 }
 
-type Asked = Omit<TransactionPartitions, "version">;
+type PartitionsRequest = Omit<TransactionPartitions, "version">;
 
-interface Question {
-  readonly asked: Asked;
+interface PendingRequest {
+  readonly requested: PartitionsRequest;
   readonly verifyOnly: boolean;
-  readonly answer: (verification: Verification) => void;
+  readonly respond: (verification: Verification) => void;
 }
 
 /** The context of a request that this broker itself makes. */
@@ -52,7 +52,7 @@ const itself = { apiVersion: 0, clientId: "", clientHost: "" };
 
 export class AddPartitionsRequests {
   readonly #options: AddPartitionsRequestsOptions;
-  readonly #batches: BrokerBatches<Question>;
+  readonly #batches: BrokerBatches<PendingRequest>;
 
   constructor(options: AddPartitionsRequestsOptions) {
     this.#options = options;
@@ -64,37 +64,38 @@ export class AddPartitionsRequests {
   }
 
   /** Resolves with an error code. */
-  async add(asked: TransactionPartitions): Promise<number> {
-    const { transactionalId } = asked;
+  async add(requested: TransactionPartitions): Promise<number> {
+    const { transactionalId } = requested;
     const coordinator = this.#options.coordinatorOf(transactionalId);
-    if (coordinator === this.#options.nodeId) return this.#options.run(transactionalId, addPartitions, asked, itself);
-    const { errorCode: error } = await this.#ask(coordinator, asked, { verifyOnly: false });
+    if (coordinator === this.#options.nodeId)
+      return this.#options.run(transactionalId, addPartitions, requested, itself);
+    const { errorCode: error } = await this.#request(coordinator, requested, { verifyOnly: false });
     return error;
   }
 
-  async verify(asked: Asked): Promise<Verification> {
-    const { transactionalId } = asked;
+  async verify(requested: PartitionsRequest): Promise<Verification> {
+    const { transactionalId } = requested;
     const coordinator = this.#options.coordinatorOf(transactionalId);
     if (coordinator === this.#options.nodeId)
-      return this.#options.run(transactionalId, verifyPartitions, asked, itself);
-    return this.#ask(coordinator, asked, { verifyOnly: true });
+      return this.#options.run(transactionalId, verifyPartitions, requested, itself);
+    return this.#request(coordinator, requested, { verifyOnly: true });
   }
 
-  #ask(
+  #request(
     coordinator: number | undefined,
-    asked: Asked,
+    requested: PartitionsRequest,
     { verifyOnly }: { readonly verifyOnly: boolean },
   ): Promise<Verification> {
     if (coordinator === undefined || coordinator < 0)
       return Promise.resolve({ errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, absent: none });
-    return new Promise((answer) => this.#batches.add(coordinator, { asked, verifyOnly, answer }));
+    return new Promise((respond) => this.#batches.add(coordinator, { requested, verifyOnly, respond }));
   }
 
-  async #sendTo(brokerId: number, questions: readonly Question[]): Promise<void> {
-    const transactions = questions.map(({ asked, verifyOnly }) => ({
-      ...asked,
+  async #sendTo(brokerId: number, questions: readonly PendingRequest[]): Promise<void> {
+    const transactions = questions.map(({ requested, verifyOnly }) => ({
+      ...requested,
       verifyOnly,
-      topics: Array.from(asked.partitions, ([name, indexes]) => ({ name, partitions: [...indexes] })),
+      topics: Array.from(requested.partitions, ([name, indexes]) => ({ name, partitions: [...indexes] })),
     }));
     let verificationOf: (at: number) => Verification;
     try {
@@ -104,7 +105,7 @@ export class AddPartitionsRequests {
       this.#options.logger.debug(`Broker ${brokerId} did not respond as transaction coordinator`, { error });
       verificationOf = () => ({ errorCode: errorCode.NETWORK_EXCEPTION, absent: none });
     }
-    for (const [at, { answer }] of questions.entries()) answer(verificationOf(at));
+    for (const [at, { respond }] of questions.entries()) respond(verificationOf(at));
   }
 }
 
@@ -114,17 +115,17 @@ export class AddPartitionsRequests {
 function verificationIn(
   { errorCode: wholeError, resultsByTransaction }: AddPartitionsToTxnResponse,
   at: number,
-  question: Question | undefined,
+  pending: PendingRequest | undefined,
 ): Verification {
   const result = resultsByTransaction[at];
   if (wholeError !== errorCode.NONE) return { errorCode: asKnownToClients(wholeError), absent: none };
-  if (result?.transactionalId !== question?.asked.transactionalId || result === undefined)
+  if (result?.transactionalId !== pending?.requested.transactionalId || result === undefined)
     return { errorCode: errorCode.UNKNOWN_SERVER_ERROR, absent: none };
   const absent: { name: string; partitions: number[] }[] = [];
   let error: number = errorCode.NONE;
   for (const { name, resultsByPartition } of result.topicResults) {
     for (const { partitionIndex, partitionErrorCode: code } of resultsByPartition) {
-      if (code === errorCode.TRANSACTION_ABORTABLE && question?.verifyOnly === true)
+      if (code === errorCode.TRANSACTION_ABORTABLE && pending?.verifyOnly === true)
         absent.push({ name, partitions: [partitionIndex] });
       // OPERATION_NOT_ATTEMPTED means that another partition caused the failure.
       else if (code !== errorCode.NONE && code !== errorCode.OPERATION_NOT_ATTEMPTED) error = asKnownToClients(code);

@@ -8,7 +8,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { type Consumer, Kafka, text } from "@samsa/client";
 import { sleep } from "@samsa/env";
-import { combined, TestCluster } from "../../node/test-cluster.ts";
+import { combinedRoles, TestCluster } from "../../node/test-cluster.ts";
 
 const brokers = [1, 2, 3];
 const rounds = 3;
@@ -62,8 +62,8 @@ async function write(kafka: Kafka, round: number): Promise<string[]> {
   return values;
 }
 
-test(`each copy is there once, whatever happens to the brokers (seed ${seed})`, async () => {
-  const cluster = new TestCluster({ 1: combined, 2: combined, 3: combined }, seed);
+test(`a transactional copy writes each record exactly once despite broker failures (seed ${seed})`, async () => {
+  const cluster = new TestCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, seed);
   const world = cluster.simulation.world("client");
   await cluster.settle(async () => {
     await cluster.start();

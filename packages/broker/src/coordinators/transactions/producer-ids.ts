@@ -28,7 +28,7 @@ export class ProducerIds {
   #block: Block = { end: 0, prefetchAt: 0 };
   #nextId = 0;
   #prefetched: { start: number; block: Block } | undefined;
-  #asking: Promise<number> | undefined;
+  #allocating: Promise<number> | undefined;
   #waiters = 0;
 
   constructor(options: { controller: ControllerRequests; brokerId: number; brokerEpoch: () => number }) {
@@ -43,14 +43,14 @@ export class ProducerIds {
       if (producerId !== undefined) return { error: errorCode.NONE, producerId };
       if (this.#waiters >= producerIdWaitersMax) return failed(errorCode.COORDINATOR_LOAD_IN_PROGRESS);
       this.#waiters++;
-      const error = await this.#ask().finally(() => this.#waiters--);
+      const error = await this.#request().finally(() => this.#waiters--);
       if (error !== errorCode.NONE) return failed(errorCode.COORDINATOR_LOAD_IN_PROGRESS);
     }
   }
 
   /** Resolves when an id is available, or when none can be allocated now. */
   async ready(): Promise<void> {
-    if (this.#nextId >= this.#block.end && this.#prefetched === undefined) await this.#ask();
+    if (this.#nextId >= this.#block.end && this.#prefetched === undefined) await this.#request();
   }
 
   /** Returns undefined if no id is available. */
@@ -71,14 +71,14 @@ export class ProducerIds {
 
   /** An error is ignored here: whoever needs the block requests it again, and gets the error. */
   #prefetch(): void {
-    this.#ask().catch(() => {});
+    this.#request().catch(() => {});
   }
 
-  #ask(): Promise<number> {
-    this.#asking ??= this.#allocate().finally(() => {
-      this.#asking = undefined;
+  #request(): Promise<number> {
+    this.#allocating ??= this.#allocate().finally(() => {
+      this.#allocating = undefined;
     });
-    return this.#asking;
+    return this.#allocating;
   }
 
   /** Resolves with an error code; 0 if a block was allocated. */

@@ -39,12 +39,12 @@ export class TransactionalClient {
     const find = { keyType: 1, coordinatorKeys: [transactionalId] };
     await this.#client.call(findCoordinatorRequest, findCoordinatorResponse, 6, find);
     const request = { transactionalId, transactionTimeoutMs: 60_000 };
-    const ask = () => this.#client.call(initProducerIdRequest, initProducerIdResponse, 5, request);
-    let answer = await ask();
+    const send = () => this.#client.call(initProducerIdRequest, initProducerIdResponse, 5, request);
+    let response = await send();
     // The previous transaction is still ending.
-    while (answer.errorCode === errorCode.CONCURRENT_TRANSACTIONS) answer = await ask();
-    assert.equal(answer.errorCode, errorCode.NONE);
-    this.producer = { producerId: Number(answer.producerId), producerEpoch: answer.producerEpoch };
+    while (response.errorCode === errorCode.CONCURRENT_TRANSACTIONS) response = await send();
+    assert.equal(response.errorCode, errorCode.NONE);
+    this.producer = { producerId: Number(response.producerId), producerEpoch: response.producerEpoch };
   }
 
   async add(): Promise<string> {
@@ -70,10 +70,10 @@ export class TransactionalClient {
 
   async end(committed: boolean): Promise<string> {
     const request = { transactionalId, ...this.producer, committed };
-    const answer = await this.#client.call(endTxnRequest, endTxnResponse, this.#isRaised ? 5 : 4, request);
-    if (this.#isRaised && answer.errorCode === errorCode.NONE)
-      this.producer = { producerId: Number(answer.producerId), producerEpoch: answer.producerEpoch };
-    return nameOf(answer.errorCode);
+    const response = await this.#client.call(endTxnRequest, endTxnResponse, this.#isRaised ? 5 : 4, request);
+    if (this.#isRaised && response.errorCode === errorCode.NONE)
+      this.producer = { producerId: Number(response.producerId), producerEpoch: response.producerEpoch };
+    return nameOf(response.errorCode);
   }
 }
 

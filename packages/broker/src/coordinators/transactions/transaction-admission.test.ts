@@ -13,19 +13,19 @@ const newClient: TransactionalWrite = { ...producer, isAddedHere: true, knowsAbo
 const oldClient: TransactionalWrite = { ...producer, isAddedHere: false, knowsAbortable: false };
 
 /**
- * A coordinator that returns the next of `answers`, and the names of the errors that the writes got, in their order.
- * `asked` is called while a request is pending.
+ * A coordinator that returns the next of `responses`, and the names of the errors that the writes got, in their order.
+ * `requested` is called while a request is pending.
  */
 function setUp(
-  answers: unknown[],
-  asked: (admission: TransactionAdmission, leader: { epoch: number }) => void = () => {},
+  responses: unknown[],
+  requested: (admission: TransactionAdmission, leader: { epoch: number }) => void = () => {},
 ) {
   const simulation = createSimulation({ seed: 1 });
   const leader = { epoch: 3 };
   const { clock } = simulation.world("broker");
   const next = (): Promise<never> => {
-    asked(admission, leader);
-    return new Promise((resolve) => clock.defer(() => resolve(answers.shift() as never)));
+    requested(admission, leader);
+    return new Promise((resolve) => clock.defer(() => resolve(responses.shift() as never)));
   };
   const admission = new TransactionAdmission({
     clock,
@@ -33,61 +33,66 @@ function setUp(
     leaderEpochOf: () => leader.epoch,
     settings: () => ({ isVerified: true, waitMsMax, retryDelayMsMax: 20 }),
   });
-  const told: string[] = [];
+  const reported: string[] = [];
   const write = (name: string, what: TransactionalWrite): void => {
-    const tell = (admitted: Admission): void => void told.push(`${name} ${errorByCode(admitted("t", 0)).name}`);
-    void admission.admit(what).then(tell);
+    const notify = (admitted: Admission): void => void reported.push(`${name} ${errorByCode(admitted("t", 0)).name}`);
+    void admission.admit(what).then(notify);
   };
-  return { admission, write, told, pass: (forMs: number) => simulation.run({ forMs, eventsMax: 10_000 }) };
+  return {
+    admission,
+    write,
+    reported: reported,
+    pass: (forMs: number) => simulation.run({ forMs, eventsMax: 10_000 }),
+  };
 }
 
-test("a transaction that is ending is waited for, and what came later stays behind", async () => {
+test("a write waits for a transaction that is ending, and later writes stay in order behind it", async () => {
   const { CONCURRENT_TRANSACTIONS, NONE } = errorCode;
-  const { write, told, pass } = setUp([CONCURRENT_TRANSACTIONS, CONCURRENT_TRANSACTIONS, NONE, NONE]);
+  const { write, reported, pass } = setUp([CONCURRENT_TRANSACTIONS, CONCURRENT_TRANSACTIONS, NONE, NONE]);
   write("first", newClient);
   write("second", newClient);
   await pass(0.5);
-  assert.deepEqual(told, []);
+  assert.deepEqual(reported, []);
   await pass(10);
-  assert.deepEqual(told, ["first NONE", "second NONE"]);
+  assert.deepEqual(reported, ["first NONE", "second NONE"]);
 });
 
-test("while records wait, others have to wait behind them, and are not asked about where the transaction is open by then", async () => {
-  const { admission, write, told, pass } = setUp([errorCode.NONE]);
+test("writes queue behind a pending verification, and are not verified again once the transaction is open", async () => {
+  const { admission, write, reported, pass } = setUp([errorCode.NONE]);
   write("first", newClient);
-  write("second", { ...newClient, isOpen: () => told.length > 0 });
+  write("second", { ...newClient, isOpen: () => reported.length > 0 });
   assert.equal(admission.isAwaited(producer.producerId), true);
   await pass(1);
-  assert.deepEqual(told, ["first NONE", "second NONE"]);
+  assert.deepEqual(reported, ["first NONE", "second NONE"]);
   assert.equal(admission.isAwaited(producer.producerId), false);
 });
 
-test("it is not waited for longer than configured", async () => {
-  const { write, told, pass } = setUp(Array(100).fill(errorCode.CONCURRENT_TRANSACTIONS));
+test("a write waits for an ending transaction at most for the configured time", async () => {
+  const { write, reported, pass } = setUp(Array(100).fill(errorCode.CONCURRENT_TRANSACTIONS));
   write("first", newClient);
   await pass(waitMsMax / 2);
-  assert.deepEqual(told, []);
+  assert.deepEqual(reported, []);
   await pass(waitMsMax);
-  assert.deepEqual(told, ["first CONCURRENT_TRANSACTIONS"]);
+  assert.deepEqual(reported, ["first CONCURRENT_TRANSACTIONS"]);
 });
 
-test("an old client's records do not get in behind the marker of their transaction", async () => {
+test("an old client's records are rejected after the marker of their transaction", async () => {
   const isIn = { errorCode: errorCode.NONE, absent: new Map() };
   const markers = [[], [producer.producerId + 1], [producer.producerId]];
-  const { write, told, pass } = setUp([isIn, isIn, isIn], (admission) => {
+  const { write, reported, pass } = setUp([isIn, isIn, isIn], (admission) => {
     for (const producerId of markers.shift() ?? []) admission.transactionEnds(producerId);
   });
   for (const name of ["undisturbed", "beside another's", "late"]) write(name, oldClient);
   await pass(1);
-  assert.deepEqual(told, ["undisturbed NONE", "beside another's NONE", "late INVALID_TXN_STATE"]);
+  assert.deepEqual(reported, ["undisturbed NONE", "beside another's NONE", "late INVALID_TXN_STATE"]);
 });
 
-test("an old client's records do not get in behind a marker that another leader has written meanwhile", async () => {
+test("an old client's records are rejected after a marker that another leader wrote in the meantime", async () => {
   const isIn = { errorCode: errorCode.NONE, absent: new Map() };
-  const { write, told, pass } = setUp([isIn], (_, leader) => {
+  const { write, reported, pass } = setUp([isIn], (_, leader) => {
     leader.epoch += 2;
   });
   write("late", oldClient);
   await pass(1);
-  assert.deepEqual(told, ["late NOT_LEADER_OR_FOLLOWER"]);
+  assert.deepEqual(reported, ["late NOT_LEADER_OR_FOLLOWER"]);
 });

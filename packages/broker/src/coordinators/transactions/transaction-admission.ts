@@ -50,7 +50,7 @@ export interface AdmissionSettings {
 }
 
 /** The pending admissions of one producer. */
-interface UnderWay {
+interface PendingWrites {
   newest: Promise<unknown>;
   /** The number of markers that were appended meanwhile. */
   markers: number;
@@ -64,7 +64,7 @@ const admitted: Admission = () => errorCode.NONE;
 export class TransactionAdmission {
   readonly #options: AdmissionOptions;
   /** The pending admissions by producer id. */
-  readonly #underWay = new Map<number, UnderWay>();
+  readonly #pending = new Map<number, PendingWrites>();
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
@@ -72,13 +72,13 @@ export class TransactionAdmission {
 
   admit(write: TransactionalWrite): Promise<Admission> {
     const { producerId } = write;
-    const underWay = this.#underWay.get(producerId) ?? { newest: Promise.resolve(), markers: 0 };
-    this.#underWay.set(producerId, underWay);
-    const ask = (): Promise<Admission> => this.#ask(write, underWay);
-    const admission = underWay.newest.then(ask, ask);
-    underWay.newest = admission;
+    const pending = this.#pending.get(producerId) ?? { newest: Promise.resolve(), markers: 0 };
+    this.#pending.set(producerId, pending);
+    const send = (): Promise<Admission> => this.#request(write, pending);
+    const admission = pending.newest.then(send, send);
+    pending.newest = admission;
     const forget = (): void => {
-      if (underWay.newest === admission) this.#underWay.delete(producerId);
+      if (pending.newest === admission) this.#pending.delete(producerId);
     };
     admission.then(forget, forget);
     return admission;
@@ -86,27 +86,27 @@ export class TransactionAdmission {
 
   /** Whether records of the producer are waiting. Its later records have to wait behind them, to keep their order. */
   isAwaited(producerId: number): boolean {
-    return this.#underWay.has(producerId);
+    return this.#pending.has(producerId);
   }
 
   /** A marker of the producer is about to be appended. */
   transactionEnds(producerId: number): void {
-    const underWay = this.#underWay.get(producerId);
-    if (underWay !== undefined) underWay.markers++;
+    const pending = this.#pending.get(producerId);
+    if (pending !== undefined) pending.markers++;
   }
 
-  async #ask(write: TransactionalWrite, underWay: UnderWay): Promise<Admission> {
+  async #request(write: TransactionalWrite, pending: PendingWrites): Promise<Admission> {
     if (write.isOpen?.() === true) return admitted;
     if (write.isAddedHere) {
       const error = errorForClient(await this.#add(write), write);
       return () => error;
     }
     if (!this.#options.settings().isVerified) return admitted;
-    const { markers } = underWay;
+    const { markers } = pending;
     const leaderEpochs = this.#leaderEpochsOf(write);
     const verification = await this.#options.coordinator.verify(write);
     // Old clients keep their epoch in the next transaction, so a late record would open a transaction that nobody ends.
-    if (underWay.markers > markers) return () => errorCode.INVALID_TXN_STATE;
+    if (pending.markers > markers) return () => errorCode.INVALID_TXN_STATE;
     // Another leader may have written the marker, so the client must retry, and the records are verified again.
     if (this.#leaderEpochsOf(write) !== leaderEpochs) return () => errorCode.NOT_LEADER_OR_FOLLOWER;
     return admissionOf(verification, write);

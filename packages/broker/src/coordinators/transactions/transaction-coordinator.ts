@@ -17,7 +17,7 @@ import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
 import type { InitProducerIdRequest } from "@samsa/protocol/messages/init-producer-id-request";
 import { compression } from "@samsa/protocol/records";
-import type { NodeWay } from "../../other-nodes/between-nodes.ts";
+import type { ConnectionSecurity } from "../../other-nodes/connection-options.ts";
 import { OtherBrokers } from "../../other-nodes/other-brokers.ts";
 import { internalReplicationFactor } from "../../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "../coordinator-topic.ts";
@@ -34,7 +34,7 @@ export interface TransactionCoordinatorOptions extends CoordinatorOptions {
   readonly groups: GroupCoordinator;
   readonly producerIds: ProducerIds;
   /** The connections to other brokers. */
-  readonly way: NodeWay;
+  readonly security: ConnectionSecurity;
 }
 
 type Operation<Request, Response> = CoordinatorOperation<TransactionState, TransactionRecord, Request, Response>;
@@ -88,7 +88,7 @@ export class TransactionCoordinator {
     });
     const image = () => partitions.visible;
     const { nodeId } = config;
-    this.#brokers = new OtherBrokers(world, config, { subject: "transactions", image, way: options.way });
+    this.#brokers = new OtherBrokers(world, config, { subject: "transactions", image, security: options.security });
     const together = { nodeId, clock, logger, brokers: this.#brokers };
     this.admission = new TransactionAdmission({
       clock,

@@ -33,7 +33,7 @@ async function committed({ connect }: TestNode, count: number): Promise<string[]
   return values;
 }
 
-test("transactions of one client follow each other at once, and readers see the committed ones", () =>
+test("a producer's transactions run back to back, and read_committed consumers see the committed ones", () =>
   withNode(async (node) => {
     await node.createTopic("t");
     const client = await clientOf(node, 2);
@@ -45,7 +45,7 @@ test("transactions of one client follow each other at once, and readers see the 
     assert.equal(client.producer.producerEpoch, 3);
   }));
 
-test("a client that adds its partitions itself is refused where it has not", () =>
+test("Produce to a partition that the client has not added with AddPartitionsToTxn is rejected", () =>
   withNode(async (node) => {
     await node.createTopic("t");
     const client = await clientOf(node, 1);
@@ -59,7 +59,7 @@ test("a client that adds its partitions itself is refused where it has not", () 
     assert.equal(await client.write("late", { baseSequence: 2 }), "INVALID_TXN_STATE");
   }));
 
-test("a fenced producer gets nothing in any more", () =>
+test("a fenced producer can no longer write", () =>
   withNode(async (node) => {
     await node.createTopic("t");
     const fenced = await clientOf(node, 2);
@@ -71,7 +71,7 @@ test("a fenced producer gets nothing in any more", () =>
     assert.deepEqual(await committed(node, 1), ["b"]);
   }));
 
-test("what is committed before a stop is read after it, and the producer goes on", () =>
+test("committed transactions survive a restart, and the producer continues", () =>
   withNode(async (node) => {
     await node.createTopic("t");
     const client = await clientOf(node, 2);
@@ -84,7 +84,7 @@ test("what is committed before a stop is read after it, and the producer goes on
     assert.equal(next.producer.producerEpoch, client.producer.producerEpoch + 1);
   }));
 
-test("the configuration may say that nobody is asked", () =>
+test("transaction.partition.verification.enable=false skips the verification", () =>
   withNode(
     async (node) => {
       await node.createTopic("t");

@@ -8,10 +8,10 @@ import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import fc from "fast-check";
 import type { Partition, PartitionWaiter } from "../../partitions/partition.ts";
-import { type Place, WaiterList } from "../../partitions/waiter-list.ts";
+import { type WaiterEntry, WaiterList } from "../../partitions/waiter-list.ts";
 import type { FetchedState, FetchTarget } from "./fetch-session.ts";
 import { type FetchContext, FetchSessions } from "./fetch-sessions.ts";
-import { type AskedFetch, fetchRequestOf } from "./test-fetch-request.ts";
+import { type FetchRequestOptions, fetchRequestOf } from "./test-fetch-request.ts";
 
 const readCommitted = 1;
 const partitionCount = 4;
@@ -29,20 +29,20 @@ class FakePartition {
     return this.error;
   }
 
-  followerRests(replicaId: number): void {
+  onFollowerIdle(replicaId: number): void {
     this.resting.add(replicaId);
   }
 
-  followerStirs(replicaId: number): void {
+  onFollowerActive(replicaId: number): void {
     this.resting.delete(replicaId);
   }
 
-  addWaiter(waiter: PartitionWaiter): Place<PartitionWaiter> {
+  addWaiter(waiter: PartitionWaiter): WaiterEntry<PartitionWaiter> {
     return this.watchers.add(waiter);
   }
 
-  removeWaiter(place: Place<PartitionWaiter>): void {
-    this.watchers.remove(place);
+  removeWaiter(entry: WaiterEntry<PartitionWaiter>): void {
+    this.watchers.remove(entry);
   }
 
   append(count: number, options: { readonly decided: boolean }): void {
@@ -119,9 +119,12 @@ class Client {
     return this.partitions.reduce((sum, { watchers }) => sum + watchers.size, 0);
   }
 
-  ask({ offsets, ...asked }: Omit<AskedFetch, "sessionId" | "epoch"> & { offsets: ReadonlyMap<number, number> }) {
+  request({
+    offsets,
+    ...requested
+  }: Omit<FetchRequestOptions, "sessionId" | "epoch"> & { offsets: ReadonlyMap<number, number> }) {
     const partitions = Object.fromEntries(offsets);
-    const request = fetchRequestOf({ sessionId: this.sessionId, epoch: this.epoch++, partitions, ...asked });
+    const request = fetchRequestOf({ sessionId: this.sessionId, epoch: this.epoch++, partitions, ...requested });
     return this.sessions.resolve(request, 12, () => undefined);
   }
 
@@ -139,7 +142,7 @@ class Client {
 
   fetch(offsets: Readonly<Record<number, number>> = {}, isolationLevel = 0): Map<number, number> {
     const entries = Object.entries(offsets).map(([partition, offset]) => [Number(partition), offset] as const);
-    const context = this.ask({ offsets: new Map(entries), isolationLevel });
+    const context = this.request({ offsets: new Map(entries), isolationLevel });
     return this.finish(context, this.read(context, isolationLevel));
   }
 
@@ -157,13 +160,13 @@ function begun(): Client {
 }
 
 const due = (client: Client): number[] => {
-  const context = client.ask({ offsets: new Map() });
+  const context = client.request({ offsets: new Map() });
   const targets = context.targets.map(({ partition }) => partition);
   client.finish(context, client.read(context));
   return targets;
 };
 
-test("what has been told to its end is looked at again when it has changed, and only then", () => {
+test("a fetch session reads a caught-up partition again only when it has changed", () => {
   const client = begun();
   assert.deepStrictEqual(due(client), []);
   client.partition(2).append(5, { decided: true });
@@ -174,7 +177,7 @@ test("what has been told to its end is looked at again when it has changed, and 
   assert.deepStrictEqual(due(client), []);
 });
 
-test("a new start of the log, another leader and an error are told of a partition that was watched", () => {
+test("a fetch session reports a new log start offset, a new leader and an error of a caught-up partition", () => {
   const client = begun();
   client.partition(0).append(3, { decided: true });
   client.fetch();
@@ -189,33 +192,33 @@ test("a new start of the log, another leader and an error are told of a partitio
   assert.deepStrictEqual(due(client), []);
 });
 
-test("what came between the reading and the answer is told by the next one", () => {
+test("records that arrive between the read and the response are returned by the next fetch", () => {
   const client = begun();
-  const context = client.ask({ offsets: new Map([[1, 0]]) });
+  const context = client.request({ offsets: new Map([[1, 0]]) });
   const results = client.read(context);
   client.partition(1).append(4, { decided: true });
   assert.deepStrictEqual(client.finish(context, results), new Map());
   assert.deepStrictEqual(client.fetch(), new Map([[1, 4]]));
 });
 
-test("what lies behind the high watermark keeps a partition from being left alone, as whoever follows it reads that too", () => {
+test("a partition with records above the high watermark stays due, because followers read them", () => {
   const client = begun();
-  const context = client.ask({ offsets: new Map([[1, 0]]) });
+  const context = client.request({ offsets: new Map([[1, 0]]) });
   const results = client.read(context);
   client.partition(1).log.logEndOffset++;
   client.finish(context, results);
   assert.deepStrictEqual(due(client), [1]);
 });
 
-test("that the logs have parted is told until the client goes back", () => {
+test("a diverging epoch is reported until the client truncates", () => {
   const client = begun();
-  const context = client.ask({ offsets: new Map([[1, 0]]) });
+  const context = client.request({ offsets: new Map([[1, 0]]) });
   const parted = client.read(context).map((result) => ({ ...result, sendsElsewhere: true }));
   assert.deepStrictEqual(client.finish(context, parted), new Map([[1, 0]]));
   assert.deepStrictEqual(due(client), [1]);
 });
 
-test("whoever asks for undecided records too, after committed ones only, gets those that were there", () => {
+test("a session that changes from read_committed to read_uncommitted gets the existing uncommitted records", () => {
   const client = new Client();
   client.fetch({ 0: 0 }, readCommitted);
   client.partition(0).append(4, { decided: false });
@@ -224,27 +227,27 @@ test("whoever asks for undecided records too, after committed ones only, gets th
   assert.deepStrictEqual(client.fetch(), new Map([[0, 4]]));
 });
 
-test("whoever waits for the session is told once of what has changed", () => {
+test("a waiter on a fetch session is notified once of its changes", () => {
   const client = begun();
-  const { session } = client.ask({ offsets: new Map() });
-  let told = 0;
+  const { session } = client.request({ offsets: new Map() });
+  let notified = 0;
   let over = 0;
-  const place = session?.addWaiter({ sessionChanged: () => told++, sessionOver: () => over++ });
+  const entry = session?.addWaiter({ sessionChanged: () => notified++, sessionOver: () => over++ });
   client.partition(3).append(1, { decided: true });
   client.partition(3).append(1, { decided: true });
   client.partition(1).append(1, { decided: true });
-  assert.deepStrictEqual([told, session?.changes], [2, 2]);
-  if (place !== undefined) session?.removeWaiter(place);
+  assert.deepStrictEqual([notified, session?.changes], [2, 2]);
+  if (entry !== undefined) session?.removeWaiter(entry);
   client.partition(0).append(1, { decided: true });
-  assert.deepStrictEqual([told, session?.changes, over], [2, 3, 0]);
+  assert.deepStrictEqual([notified, session?.changes, over], [2, 3, 0]);
 });
 
-test("nobody watches for a session that has ended, or for what it has forgotten", () => {
+test("a closed session and forgotten partitions leave no watchers", () => {
   const client = begun();
-  const context = client.ask({ offsets: new Map(), forget: [1, 2] });
+  const context = client.request({ offsets: new Map(), forget: [1, 2] });
   client.finish(context, client.read(context));
   assert.strictEqual(client.watched, 2);
-  const late = client.ask({ offsets: new Map([[0, 0]]) });
+  const late = client.request({ offsets: new Map([[0, 0]]) });
   const results = client.read(late);
   client.sessions.resolve(fetchRequestOf({ sessionId: client.sessionId, epoch: -1 }), 12, () => "t");
   assert.strictEqual(client.watched, 0);
@@ -252,9 +255,9 @@ test("nobody watches for a session that has ended, or for what it has forgotten"
   assert.strictEqual(client.watched, 0, "an answer that comes after its session");
 });
 
-test("a follower that has everything rests, and stirs when there is more", () => {
+test("a caught-up follower's partition is idle, and becomes due when records arrive", () => {
   const follower = new Client();
-  const first = follower.ask({ offsets: new Map([[0, 0]]), replicaId: 2 });
+  const first = follower.request({ offsets: new Map([[0, 0]]), replicaId: 2 });
   follower.finish(first, follower.read(first));
   assert.strictEqual(follower.watched, 1);
   assert.deepStrictEqual([...follower.partition(0).resting], [2]);
@@ -264,13 +267,13 @@ test("a follower that has everything rests, and stirs when there is more", () =>
   assert.deepStrictEqual(due(follower), [0]);
 });
 
-test("nobody watches for a session that gave its place to another", () => {
+test("an evicted fetch session leaves no watchers", () => {
   const client = new Client(1);
   client.fetch({ 0: 0 });
   assert.strictEqual(client.watched, 1);
   client.sessionId = 0;
   client.epoch = 0;
-  const follower = client.ask({ offsets: new Map([[1, 0]]), replicaId: 2 });
+  const follower = client.request({ offsets: new Map([[1, 0]]), replicaId: 2 });
   client.finish(follower, client.read(follower));
   assert.deepStrictEqual([client.sessions.evictions, client.partition(0).watchers.size], [1, 0]);
 });
@@ -281,19 +284,20 @@ class Everything {
 
   named(client: Client, isolationLevel: number, most: number): Map<number, number> {
     const named = new Map<number, number>();
-    for (const [partition, told] of this.targets) {
-      const target = { partition, fetchOffset: told.offset } as FetchTarget;
+    for (const [partition, notified] of this.targets) {
+      const target = { partition, fetchOffset: notified.offset } as FetchTarget;
       const result = client.partition(partition).read(target, isolationLevel, most);
       const failing = result.errorCode !== errorCode.NONE;
-      const moved = told.highWatermark !== result.highWatermark || told.logStartOffset !== result.logStartOffset;
-      told.highWatermark = result.highWatermark;
-      told.logStartOffset = result.logStartOffset;
+      const moved =
+        notified.highWatermark !== result.highWatermark || notified.logStartOffset !== result.logStartOffset;
+      notified.highWatermark = result.highWatermark;
+      notified.logStartOffset = result.logStartOffset;
       if (failing || moved || result.sizeInBytes > 0) named.set(partition, result.sizeInBytes);
     }
     return named;
   }
 
-  ask(offsets: ReadonlyMap<number, number>, forget: readonly number[]): void {
+  request(offsets: ReadonlyMap<number, number>, forget: readonly number[]): void {
     for (const [partition, offset] of offsets) {
       const known = this.targets.get(partition);
       if (known !== undefined) known.offset = offset;
@@ -332,15 +336,15 @@ function happen(client: Client, event: typeof change extends fc.Arbitrary<infer 
   else changed.setError(event.error);
 }
 
-test("a session that looks at what has changed tells what one that looks at everything would", () => {
+test("a session that reads only changed partitions returns the same as one that reads all", () => {
   fc.assert(
     fc.property(fc.array(fc.oneof(change, fetching), { minLength: 5, maxLength: 60, size: "max" }), (events) => {
       const client = new Client();
       const everything = new Everything();
       const all = new Map(client.partitions.map((_, index) => [index, 0] as const));
-      everything.ask(all, []);
+      everything.request(all, []);
       everything.named(client, 0, 1000);
-      const first = client.ask({ offsets: all });
+      const first = client.request({ offsets: all });
       client.finish(first, client.read(first));
       let gave = new Map<number, number>();
       for (const event of events) {
@@ -353,8 +357,8 @@ test("a session that looks at what has changed tells what one that looks at ever
         for (const [index, offset] of Object.entries(event.others)) offsets.set(Number(index), offset);
         // A session without partitions ends.
         const forget = everything.targets.size > 1 ? event.forget : [];
-        everything.ask(offsets, forget);
-        const context = client.ask({ offsets, forget, isolationLevel });
+        everything.request(offsets, forget);
+        const context = client.request({ offsets, forget, isolationLevel });
         const results = client.read(context, isolationLevel, most);
         const expected = everything.named(client, isolationLevel, most);
         for (const each of event.during) happen(client, each);

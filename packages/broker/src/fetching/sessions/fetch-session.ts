@@ -1,19 +1,19 @@
 /**
- * One incremental fetch session (KIP-227): the partitions that a client reads, what its last response said of them, and
- * which of them may have something new.
+ * One incremental fetch session (KIP-227): the partitions that a client reads, what its last response reported of them,
+ * and which of them may have something new.
  *
- * When a client has received every record of a target, the target watches its partition. It is not looked at until the
- * partition changes or the client asks for something else. So a fetch costs what has happened since the last one, and
+ * When a client has received every record of a target, the target watches its partition. It is not read until the
+ * partition changes or the client requests something else. So a fetch costs what has happened since the last one, and
  * not what the session holds (docs/design/fetching.md#sessions-cost-what-has-changed).
  *
- * Invariants: each target of the session is either due or watches its partition; due targets are answered in turn, and
+ * Invariants: each target of the session is either due or watches its partition; due targets are served in turn, and
  * one that returned records goes to the end.
  */
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { Partition, PartitionWaiter } from "../../partitions/partition.ts";
-import { type Place, WaiterList } from "../../partitions/waiter-list.ts";
+import { type WaiterEntry, WaiterList } from "../../partitions/waiter-list.ts";
 
-/** One partition that a client wants to read, as last requested. */
+/** One partition that a client reads, as last requested. */
 export interface FetchTarget {
   /** Empty if the request names topics by id and the id is unknown. */
   topic: string;
@@ -28,7 +28,7 @@ export interface FetchTarget {
 }
 
 /** The state of a partition at a read that found too little, as a waiting fetch needs it. */
-export interface WaitedFor {
+export interface PartitionWaitState {
   /** One of the targets of the `FetchContext`. */
   readonly target: FetchTarget;
   /** Undefined if this node does not host it. */
@@ -51,7 +51,7 @@ export interface WaitedFor {
  * The part of a partition's result that decides whether an incremental response includes it, and whether there is more
  * to send.
  */
-export interface FetchedState extends WaitedFor {
+export interface FetchedState extends PartitionWaitState {
   readonly errorCode: number;
   readonly highWatermark: Int64;
   readonly lastStableOffset: Int64;
@@ -66,7 +66,7 @@ type HereFetchedState = FetchedState & { readonly partition: Partition };
 /** Notified of changes, possibly in the middle of an append. */
 export interface SessionWaiter {
   /** A partition has changed. `before` is its state when the client had received everything. */
-  sessionChanged(before: WaitedFor): void;
+  sessionChanged(before: PartitionWaitState): void;
   sessionOver(): void;
 }
 
@@ -93,7 +93,7 @@ class SessionTarget implements FetchTarget, PartitionWaiter {
   #upTo = 0;
   #logEndOffset = 0;
   #appendedBytes = 0;
-  #place: Place<PartitionWaiter> | undefined;
+  #entry: WaiterEntry<PartitionWaiter> | undefined;
 
   constructor(session: FetchSession, target: FetchTarget) {
     this.#session = session;
@@ -133,7 +133,7 @@ class SessionTarget implements FetchTarget, PartitionWaiter {
     this.logStartOffset = logStartOffset;
   }
 
-  /** Records what the response is about to say; returns whether any of it is new to the client. */
+  /** Records what the response is about to report; returns whether any of it is new to the client. */
   takeChange(result: FetchedState): boolean {
     const failing = result.errorCode !== errorCode.NONE;
     const moved = this.highWatermark !== result.highWatermark || this.leaderStartOffset !== result.logStartOffset;
@@ -149,9 +149,9 @@ class SessionTarget implements FetchTarget, PartitionWaiter {
     this.#upTo = upTo;
     this.#logEndOffset = logEndOffset;
     this.#appendedBytes = appendedBytes;
-    this.#place = partition.addWaiter(this);
+    this.#entry = partition.addWaiter(this);
     const session = this.#session;
-    if (session.privileged) partition.followerRests(session.replicaId, session);
+    if (session.privileged) partition.onFollowerIdle(session.replicaId, session);
   }
 
   becomeDue(): void {
@@ -168,10 +168,10 @@ class SessionTarget implements FetchTarget, PartitionWaiter {
   #unwatch(): void {
     const session = this.#session;
     const watched = this.#watched;
-    if (this.#place !== undefined) watched?.removeWaiter(this.#place);
-    if (session.privileged) watched?.followerStirs(session.replicaId, session);
+    if (this.#entry !== undefined) watched?.removeWaiter(this.#entry);
+    if (session.privileged) watched?.onFollowerActive(session.replicaId, session);
     this.#watched = undefined;
-    this.#place = undefined;
+    this.#entry = undefined;
   }
 }
 
@@ -188,7 +188,7 @@ export class FetchSession {
   changes = 0;
   isOver = false;
   readonly #targets = new Map<string, SessionTarget>();
-  /** In the order in which they are answered. */
+  /** In the order in which they are served. */
   #due: SessionTarget[] = [];
   readonly #waiters = new WaiterList<SessionWaiter>();
   /** The isolation level of the last request. With another level, each log has another end. */
@@ -225,7 +225,7 @@ export class FetchSession {
    * Adds or updates the targets of a request; all others stay as they were. `permissions` is another object when they
    * have changed, since the response must then name partitions that the client may no longer read.
    */
-  ask(targets: readonly FetchTarget[], isolationLevel: number, permissions?: unknown): void {
+  request(targets: readonly FetchTarget[], isolationLevel: number, permissions?: unknown): void {
     if (isolationLevel !== this.#isolationLevel || permissions !== this.#permissions) this.#markAllDue();
     this.#isolationLevel = isolationLevel;
     this.#permissions = permissions;
@@ -263,7 +263,7 @@ export class FetchSession {
     this.#waiters.notifyEach((waiter) => waiter.sessionOver());
   }
 
-  /** Records what the response is about to say; returns the results that are new to the client, in their order. */
+  /** Records what the response is about to report; returns the results that are new to the client, in their order. */
   takeChanged<T extends FetchedState>(results: readonly T[]): T[] {
     const named: T[] = [];
     const last: SessionTarget[] = [];
@@ -292,18 +292,18 @@ export class FetchSession {
   }
 
   /** Called by a `SessionTarget` when the partition that it watches has changed. */
-  changed(target: SessionTarget, before: WaitedFor): void {
+  changed(target: SessionTarget, before: PartitionWaitState): void {
     this.#becomeDue(target);
     this.changes++;
     this.#waiters.notifyEach((waiter) => waiter.sessionChanged(before));
   }
 
-  addWaiter(waiter: SessionWaiter): Place<SessionWaiter> {
+  addWaiter(waiter: SessionWaiter): WaiterEntry<SessionWaiter> {
     return this.#waiters.add(waiter);
   }
 
-  removeWaiter(place: Place<SessionWaiter>): void {
-    this.#waiters.remove(place);
+  removeWaiter(entry: WaiterEntry<SessionWaiter>): void {
+    this.#waiters.remove(entry);
   }
 
   #becomeDue(target: SessionTarget): void {

@@ -9,7 +9,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { type FetchContext, FetchSessions } from "./fetch-sessions.ts";
-import { type AskedFetch, fetchRequestOf } from "./test-fetch-request.ts";
+import { type FetchRequestOptions, fetchRequestOf } from "./test-fetch-request.ts";
 
 const version = 12;
 
@@ -19,7 +19,7 @@ interface State {
   readonly errorCode?: number;
 }
 
-/** Answers every target; returns what the response has for each partition, `{}` if nothing is new. */
+/** Serves every target; returns what the response has for each partition, `{}` if nothing is new. */
 function finish(context: FetchContext, states: Readonly<Record<number, State>> = {}) {
   const results = context.targets.map((target) => ({
     target,
@@ -46,11 +46,11 @@ function sessions(slots: number, clock?: Clock): FetchSessions {
   return new FetchSessions({ clock: clock ?? world.clock, random: world.random, slots });
 }
 
-function resolve(all: FetchSessions, asked: AskedFetch): FetchContext {
-  return all.resolve(fetchRequestOf(asked), version, () => undefined);
+function resolve(all: FetchSessions, requested: FetchRequestOptions): FetchContext {
+  return all.resolve(fetchRequestOf(requested), version, () => undefined);
 }
 
-test("an incremental response names only what changed, and the one that gave records goes to the end", () => {
+test("an incremental response has only changed partitions, and one that returned records moves to the end", () => {
   const all = sessions(10);
   const { sessionId, named } = finish(resolve(all, { epoch: 0, partitions: { 0: 0, 1: 0, 2: 0 } }));
   assert.notStrictEqual(sessionId, 0);
@@ -63,7 +63,7 @@ test("an incremental response names only what changed, and the one that gave rec
   assert.deepStrictEqual(order, [1, 2, 0]);
 });
 
-test("sessions remember so many partitions together: one more is none, one that grows beyond ends", () => {
+test("at the partition limit of all sessions, no new session is created and a growing one is closed", () => {
   const world = createSimulation({ seed: 1 }).world("node");
   const all = new FetchSessions({ clock: world.clock, random: world.random, slots: 10, partitionsMax: 5 });
   const begin = (partitions: Record<number, number>) => finish(resolve(all, { epoch: 0, partitions })).sessionId;
@@ -81,7 +81,7 @@ test("sessions remember so many partitions together: one more is none, one that 
   assert.notStrictEqual(begin({ 0: 0, 1: 0, 2: 0 }), 0);
 });
 
-test("of a partition named twice the last entry holds, at the place of the first", () => {
+test("for a duplicate partition in a fetch, the last entry wins at the position of the first", () => {
   const twice = fetchRequestOf({ epoch: -1, partitions: { 3: 30, 1: 10 } });
   const again = fetchRequestOf({ epoch: -1, partitions: { 1: 11, 2: 20 } });
   const offsets = (topics: FetchRequest["topics"]) => {
@@ -108,7 +108,7 @@ test("of a partition named twice the last entry holds, at the place of the first
   assert.deepStrictEqual(offsets([...twice.topics, ...others]), ofTwo, "of another topic it is another one");
 });
 
-test("partitions are added, moved to another offset and forgotten by later requests", () => {
+test("incremental fetches add partitions, change their offsets and forget them", () => {
   const all = sessions(10);
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0, 1: 0 } }));
   const changed = resolve(all, { sessionId, epoch: 1, partitions: { 1: 7, 5: 3 }, forget: [0] });
@@ -121,7 +121,7 @@ test("partitions are added, moved to another offset and forgotten by later reque
   );
 });
 
-test("an error is told again until it is over", () => {
+test("a partition's error is repeated in every incremental response until it clears", () => {
   const all = sessions(10);
   const failing = { 0: { errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, highWatermark: -1 } };
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0 } }), failing);
@@ -130,7 +130,7 @@ test("an error is told again until it is over", () => {
   assert.deepStrictEqual(finish(resolve(all, { sessionId, epoch: 3 })).named, []);
 });
 
-test("a wrong epoch, an unknown session and topic ids in a session of names are refused", () => {
+test("a wrong session epoch, an unknown session and topic ids in a session without them are rejected", () => {
   const all = sessions(10);
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0 } }));
   assert.strictEqual(resolve(all, { sessionId, epoch: 5 }).error, errorCode.INVALID_FETCH_SESSION_EPOCH);
@@ -139,7 +139,7 @@ test("a wrong epoch, an unknown session and topic ids in a session of names are 
   assert.strictEqual(withIds.error, errorCode.FETCH_SESSION_TOPIC_ID_ERROR);
 });
 
-test("two requests of one session under way: the answer to the older one is an error for all of it", () => {
+test("of two concurrent requests in one session, the older one gets a top-level error", () => {
   const all = sessions(10);
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0 } }));
   const older = resolve(all, { sessionId, epoch: 1 });
@@ -148,7 +148,7 @@ test("two requests of one session under way: the answer to the older one is an e
   assert.deepStrictEqual(finish(newer, { 0: { sizeInBytes: 5 } }).named, [0]);
 });
 
-test("a session whose last partition is forgotten is over, and so is one that says so", () => {
+test("a fetch session is closed when its last partition is forgotten, or by the final epoch", () => {
   const all = sessions(10);
   const first = finish(resolve(all, { epoch: 0, partitions: { 0: 0 } })).sessionId;
   const emptied = resolve(all, { sessionId: first, epoch: 1, forget: [0] });
@@ -158,7 +158,7 @@ test("a session whose last partition is forgotten is over, and so is one that sa
   assert.strictEqual(all.size, 0);
 });
 
-test("a full cache gives a place to a follower or after two minutes, else the client fetches without a session", () => {
+test("a full session cache evicts for a follower or after two minutes, and otherwise serves without a session", () => {
   let nowMs = 0;
   const real = createSimulation({ seed: 1 }).world("node").clock;
   const clock: Clock = { ...real, monotonicMs: () => nowMs };

@@ -25,8 +25,8 @@ export interface FetchContext {
   /** The session that may add targets while the fetch waits. */
   readonly session: FetchSession | undefined;
   /**
-   * Records what the response is about to say. Returns which results it includes (in their order), in which session, or
-   * the error for all of them.
+   * Records what the response is about to report. Returns which results it includes (in their order), in which session,
+   * or the error for all of them.
    */
   finish<T extends FetchedState>(
     results: readonly T[],
@@ -100,7 +100,7 @@ export class FetchSessions {
     if (session.epoch !== sessionEpoch) return failed(errorCode.INVALID_FETCH_SESSION_EPOCH);
     if (session.usesTopicIds !== usesTopicIds) return failed(errorCode.FETCH_SESSION_TOPIC_ID_ERROR);
     const sizeBefore = session.size;
-    session.ask(targets, request.isolationLevel, this.#permissions());
+    session.request(targets, request.isolationLevel, this.#permissions());
     session.forget(request.forgottenTopicsData.flatMap(forgotten));
     this.#partitions += session.size - sizeBefore;
     if (session.size > fetchSessionPartitionsMax || this.#partitions > this.#partitionsMax) {
@@ -145,7 +145,7 @@ export class FetchSessions {
     const { usesTopicIds, replicaId, isolationLevel } = kind;
     const epoch = nextEpoch(initialEpoch);
     const session = new FetchSession({ id: this.#newId(), epoch, replicaId, usesTopicIds, nowMs });
-    session.ask(
+    session.request(
       results.map(({ target }) => target),
       isolationLevel,
       this.#permissions(),
@@ -201,8 +201,9 @@ export function replicaIdOf(request: FetchRequest): number {
 }
 
 /**
- * The partitions that the request names. If it names one twice, the last entry wins, in the place of the first. Clients
- * do not do that, and a map of all partitions would be the most expensive part here, so it is built only if needed.
+ * The partitions that the request names. If it names one twice, the last entry wins, at the position of the first.
+ * Clients do not do that, and a map of all partitions would be the most expensive part here, so it is built only if
+ * needed.
  */
 function requestedTargets(
   request: FetchRequest,

@@ -39,28 +39,31 @@ class Session {
 
   static async open({ connect }: TestNode, named: typeof topics = topics): Promise<Session> {
     const client = await connect();
-    const wanted = named.map(({ topic, partitions }) => ({ topic, partitions: partitions.map((each) => at(each, 0)) }));
-    const request = { maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 20, sessionEpoch: 0, topics: wanted };
+    const requested = named.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map((each) => at(each, 0)),
+    }));
+    const request = { maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 20, sessionEpoch: 0, topics: requested };
     const { sessionId } = await client.call(fetchRequest, fetchResponse, 12, request);
     assert.notStrictEqual(sessionId, 0);
     return new Session(client, sessionId);
   }
 
-  answer(limits: Limits, moved: Partitions = []) {
-    const wanted = moved.map(({ partition, offset }) => at(partition, offset));
+  respond(limits: Limits, moved: Partitions = []) {
+    const requested = moved.map(({ partition, offset }) => at(partition, offset));
     return this.#client.call(fetchRequest, fetchResponse, 12, {
       minBytes: 1,
       maxBytes: 1 << 20,
       sessionId: this.sessionId,
       sessionEpoch: this.#epoch++,
-      topics: wanted.length > 0 ? [{ topic: "t", partitions: wanted }] : [],
+      topics: requested.length > 0 ? [{ topic: "t", partitions: requested }] : [],
       ...limits,
     });
   }
 
   /** Returns the partitions in the response. */
   async fetchAll(limits: Limits, moved: Partitions = []) {
-    const { errorCode: error, responses } = await this.answer(limits, moved);
+    const { errorCode: error, responses } = await this.respond(limits, moved);
     assert.strictEqual(error, errorCode.NONE);
     return responses.flatMap(({ topic, partitions }) =>
       partitions.map((each) => ({
@@ -76,7 +79,7 @@ class Session {
   /** The same for topic "t". */
   async fetch(limits: Limits, moved: Partitions = []) {
     const named = await this.fetchAll(limits, moved);
-    return named.filter(({ topic }) => topic === "t").map(({ topic: _, ...told }) => told);
+    return named.filter(({ topic }) => topic === "t").map(({ topic: _, ...reported }) => reported);
   }
 }
 
@@ -102,7 +105,7 @@ function withSession(body: (session: Session, other: TestClient, test: TestNode)
   });
 }
 
-test("a record wakes a fetch that waits, and what others have is not told again", () =>
+test("a record wakes a waiting session fetch, and unchanged partitions are omitted", () =>
   withSession(async (session, producer, { simulation }) => {
     const waiting = session.fetch({ maxWaitMs: longMs });
     await produce(producer, 2);
@@ -115,7 +118,7 @@ test("a record wakes a fetch that waits, and what others have is not told again"
     assert.ok(simulation.nowMs < longMs);
   }));
 
-test("one that waits for more bytes than one partition gets is answered when all together have them", () =>
+test("a session fetch returns when all its partitions together reach min.bytes", () =>
   withSession(async (session, producer, { simulation }) => {
     const minBytes = 2 * batchOf("value").length;
     const waiting = session.fetch({ maxWaitMs: longMs, minBytes });
@@ -132,30 +135,30 @@ test("one that waits for more bytes than one partition gets is answered when all
     assert.ok(simulation.nowMs >= 500);
   }));
 
-test("records that are deleted are told of by the next fetch", () =>
+test("the next session fetch reports the log start offset after DeleteRecords", () =>
   withSession(async (session, other) => {
     await produce(other, 1);
     assert.deepStrictEqual(await session.fetch({ maxWaitMs: 0 }), [records(1)]);
     assert.deepStrictEqual(await session.fetch({ maxWaitMs: 0 }, [{ partition: 1, offset: 1 }]), []);
     const deleted = [{ name: "t", partitions: [{ partitionIndex: 1, offset: -1 }] }];
     await other.call(deleteRecordsRequest, deleteRecordsResponse, 2, { topics: deleted, timeoutMs: 1000 });
-    const told = await session.fetch({ maxWaitMs: 0 });
-    assert.deepStrictEqual(told, [{ partition: 1, error: 0, hasRecords: false, logStartOffset: 1 }]);
+    const reported = await session.fetch({ maxWaitMs: 0 });
+    assert.deepStrictEqual(reported, [{ partition: 1, error: 0, hasRecords: false, logStartOffset: 1 }]);
     assert.deepStrictEqual(await session.fetch({ maxWaitMs: 0 }), []);
   }));
 
-test("the deletion of a topic is told of each of its partitions, at once and as long as it is asked for", () =>
+test("a deleted topic's partitions get an error at once, and in every fetch that still includes them", () =>
   withSession(async (session, admin, { simulation }) => {
     const gone = [0, 1, 2].map((partition) => [partition, errorCode.UNKNOWN_TOPIC_OR_PARTITION]);
     const waiting = session.fetch({ maxWaitMs: longMs });
     await deleteTopic(admin, "t");
-    for (const told of [await waiting, await session.fetch({ maxWaitMs: longMs })]) {
-      assert.deepStrictEqual(told.map(({ partition, error }) => [partition, error]).sort(), gone);
+    for (const reported of [await waiting, await session.fetch({ maxWaitMs: longMs })]) {
+      assert.deepStrictEqual(reported.map(({ partition, error }) => [partition, error]).sort(), gone);
     }
     assert.ok(simulation.nowMs < longMs);
   }));
 
-test("where one topic comes and another one goes while a fetch waits, what went is told at once", () =>
+test("a waiting fetch reports a deleted topic at once, also if another topic is created at the same time", () =>
   withNode(async (test) => {
     await test.createTopic("t", { partitions: 3 });
     const session = await Session.open(test, [...topics, { topic: "late", partitions: [0] }]);
@@ -169,7 +172,7 @@ test("where one topic comes and another one goes while a fetch waits, what went 
     assert.ok(test.simulation.nowMs < longMs);
   }));
 
-test("who has read a quiet topic to its end is told by the next fetch that it may not read it any more", async () => {
+test("a caught-up session gets an authorization error in the next fetch after READ is revoked", async () => {
   const rules = { acls: [] as const, mayRead: true };
   const authorizer: Authorizer = {
     get acls() {
@@ -182,7 +185,7 @@ test("who has read a quiet topic to its end is told by the next fetch that it ma
       await test.createTopic("t", { partitions: 3 });
       const session = await Session.open(test);
       const codes = async () =>
-        (await session.answer({ maxWaitMs: 0 })).responses.flatMap(({ partitions }) =>
+        (await session.respond({ maxWaitMs: 0 })).responses.flatMap(({ partitions }) =>
           partitions.map((partition) => partition.errorCode),
         );
       assert.deepStrictEqual(await codes(), []);
@@ -194,14 +197,18 @@ test("who has read a quiet topic to its end is told by the next fetch that it ma
   );
 });
 
-test("a topic made anew under the same name is not the one that a session reads by its id", () =>
+test("a session that reads a topic by id does not read a recreated topic with the same name", () =>
   withNode(async (test) => {
     const [client, admin] = [await test.connect(), await test.connect()];
     await test.createTopic("t");
     const topicId = test.node.inspect()?.image.topics.topic("t")?.id ?? "";
     const request = { maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 20, replicaId: -1 };
-    const wanted = [{ topicId, partitions: [at(0, 0)] }];
-    const first = await client.call(fetchRequest, fetchResponse, 13, { ...request, sessionEpoch: 0, topics: wanted });
+    const requested = [{ topicId, partitions: [at(0, 0)] }];
+    const first = await client.call(fetchRequest, fetchResponse, 13, {
+      ...request,
+      sessionEpoch: 0,
+      topics: requested,
+    });
     await deleteTopic(admin, "t");
     await test.createTopic("t");
     await produce(admin, 0);
@@ -213,14 +220,17 @@ test("a topic made anew under the same name is not the one that a session reads 
         sessionEpoch,
         topics: [],
       });
-      const [told] = next.responses[0]?.partitions ?? [];
-      assert.deepStrictEqual([told?.errorCode, told?.records?.length ?? 0], [errorCode.INCONSISTENT_TOPIC_ID, 0]);
+      const [reported] = next.responses[0]?.partitions ?? [];
+      assert.deepStrictEqual(
+        [reported?.errorCode, reported?.records?.length ?? 0],
+        [errorCode.INCONSISTENT_TOPIC_ID, 0],
+      );
     }
   }));
 
-test("a fetch that waits is told that its session has given its place to another", () =>
+test("a waiting fetch gets an error when its session is evicted", () =>
   withSession(async (session, other, { simulation }) => {
-    const waiting = session.answer({ maxWaitMs: longMs });
+    const waiting = session.respond({ maxWaitMs: longMs });
     const sessionEpoch = -1;
     const final = { maxWaitMs: 0, minBytes: 1, maxBytes: 1, sessionId: session.sessionId, sessionEpoch, topics: [] };
     await other.call(fetchRequest, fetchResponse, 12, final);

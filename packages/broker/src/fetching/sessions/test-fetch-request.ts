@@ -2,7 +2,7 @@
 import { zeroUuid } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 
-export interface AskedFetch {
+export interface FetchRequestOptions {
   readonly sessionId?: number;
   readonly epoch: number;
   /** partition → offset */
@@ -20,7 +20,7 @@ export function fetchRequestOf({
   forget = [],
   isolationLevel = 0,
   replicaId = -1,
-}: AskedFetch): FetchRequest {
+}: FetchRequestOptions): FetchRequest {
   return {
     clusterId: null,
     replicaId,

@@ -13,7 +13,7 @@ import { envelopeRequest } from "@samsa/protocol/messages/envelope-request";
 import { envelopeResponse } from "@samsa/protocol/messages/envelope-response";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
-import { inEnvelope, outOfEnvelope } from "../../controller-channel/envelope.ts";
+import { unwrapEnvelopeResponse, wrapInEnvelope } from "../../controller-channel/envelope.ts";
 import { type TestClient, testNodeConfig, withNode } from "../../node/test-node.ts";
 
 const authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -61,7 +61,7 @@ async function topicErrors(client: TestClient, ...names: string[]) {
 const bits = (...operations: number[]) => operations.reduce((sum, operation) => sum | (1 << operation), 0);
 
 for (const listener of ["broker", "controller"] as const) {
-  test(`permissions made on the ${listener}'s listener count at once, and again after a restart`, () =>
+  test(`ACLs created on the ${listener} listener apply at once and after a restart`, () =>
     withNode(
       async ({ connect, createTopic, restart }) => {
         await createTopic("orders");
@@ -91,27 +91,27 @@ for (const listener of ["broker", "controller"] as const) {
     ));
 }
 
-test("a forwarded request is its client's, not the broker's that carries it", () => {
+test("a forwarded request is authorized as its client, not as the forwarding broker", () => {
   const properties = new Map([...config.properties, ["super.users", "User:ANONYMOUS;User:admin"]]);
   properties.delete("allow.everyone.if.no.acl.found");
   return withNode(
     async ({ connect }) => {
       const broker = await connect("controller");
-      const asked = async (name: string) => {
+      const requested = async (name: string) => {
         const client = { principal: { type: "User", name }, remoteAddress: "10.0.0.1" };
-        const envelope = inEnvelope(deleteAclsRequest, 3, { filters: [anything] }, client);
+        const envelope = wrapInEnvelope(deleteAclsRequest, 3, { filters: [anything] }, client);
         const { responseData } = await broker.call(envelopeRequest, envelopeResponse, 0, envelope);
         assert(responseData !== null);
-        return outOfEnvelope(deleteAclsResponse, 3, responseData).filterResults[0]?.errorCode;
+        return unwrapEnvelopeResponse(deleteAclsResponse, 3, responseData).filterResults[0]?.errorCode;
       };
-      assert.equal(await asked("admin"), errorCode.NONE);
-      assert.equal(await asked("shop"), errorCode.CLUSTER_AUTHORIZATION_FAILED);
+      assert.equal(await requested("admin"), errorCode.NONE);
+      assert.equal(await requested("shop"), errorCode.CLUSTER_AUTHORIZATION_FAILED);
     },
     { config: { properties } },
   );
 });
 
-test("without an authorizer the permissions cannot be asked for", () =>
+test("without an authorizer, DescribeAcls gets SECURITY_DISABLED", () =>
   withNode(async ({ connect }) => {
     const client = await connect();
     const { errorCode: code } = await client.call(describeAclsRequest, describeAclsResponse, 3, anything);

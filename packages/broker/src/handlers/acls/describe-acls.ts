@@ -21,13 +21,13 @@ export const describeAcls = defineHandler({
   handle(exchange, { authorizer: { acls } }) {
     if (acls === undefined) {
       const errorMessage = "No Authorizer is configured on the broker";
-      exchange.answer({ errorCode: errorCode.SECURITY_DISABLED, errorMessage });
+      exchange.respond({ errorCode: errorCode.SECURITY_DISABLED, errorMessage });
       return;
     }
     const meant = [...acls].filter((acl) => matchesAclFilter(exchange.request, acl));
     const byResource = Map.groupBy(meant, resourceKey).values();
     const resources = [...byResource].flatMap((same) => same.slice(0, 1).map((first) => ({ ...first, acls: same })));
-    exchange.answer({ resources });
+    exchange.respond({ resources });
   },
 });
 

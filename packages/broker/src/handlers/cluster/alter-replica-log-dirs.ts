@@ -18,7 +18,7 @@ import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
-interface Wanted {
+interface RequestedMove {
   readonly topic: string;
   readonly partitionIndex: number;
   readonly path: string;
@@ -32,37 +32,39 @@ export const alterReplicaLogDirs = defineHandler({
   authorize: () => [{ operation: "ALTER", resource: clusterResource }],
   refuse({ request }, { errorCode: error }) {
     const byTopic = Map.groupBy(oncePerPartition(request), ({ topic }) => topic);
-    const partitionsOf = (wanted: readonly Wanted[]) =>
-      wanted.map(({ partitionIndex }) => ({ partitionIndex, errorCode: error }));
-    return { results: Array.from(byTopic, ([topicName, wanted]) => ({ topicName, partitions: partitionsOf(wanted) })) };
+    const partitionsOf = (requested: readonly RequestedMove[]) =>
+      requested.map(({ partitionIndex }) => ({ partitionIndex, errorCode: error }));
+    return {
+      results: Array.from(byTopic, ([topicName, requested]) => ({ topicName, partitions: partitionsOf(requested) })),
+    };
   },
   async handle(exchange, services) {
     const results = new Map<string, { partitionIndex: number; errorCode: number }[]>();
-    for (const wanted of oncePerPartition(exchange.request)) {
-      const partitions = results.get(wanted.topic) ?? [];
-      results.set(wanted.topic, partitions);
-      partitions.push({ partitionIndex: wanted.partitionIndex, errorCode: await move(services, wanted) });
+    for (const requested of oncePerPartition(exchange.request)) {
+      const partitions = results.get(requested.topic) ?? [];
+      results.set(requested.topic, partitions);
+      partitions.push({ partitionIndex: requested.partitionIndex, errorCode: await move(services, requested) });
     }
-    exchange.answer({
+    exchange.respond({
       results: Array.from(results, ([topicName, partitions]) => ({ topicName, partitions })),
     });
   },
 });
 
 /** When a partition is named more than once, the last entry counts. */
-function oncePerPartition({ dirs }: AlterReplicaLogDirsRequest): Wanted[] {
-  const wanted = new Map<string, Wanted>();
+function oncePerPartition({ dirs }: AlterReplicaLogDirsRequest): RequestedMove[] {
+  const requested = new Map<string, RequestedMove>();
   for (const { path, topics } of dirs) {
     for (const { name: topic, partitions } of topics) {
       for (const partitionIndex of partitions) {
-        wanted.set(`${partitionIndex} ${topic}`, { topic, partitionIndex, path });
+        requested.set(`${partitionIndex} ${topic}`, { topic, partitionIndex, path });
       }
     }
   }
-  return [...wanted.values()];
+  return [...requested.values()];
 }
 
-async function move(services: NodeServices, { topic, partitionIndex, path }: Wanted): Promise<number> {
+async function move(services: NodeServices, { topic, partitionIndex, path }: RequestedMove): Promise<number> {
   const { partitions } = services;
   if (!hasFutureDirectoryName(topic, partitionIndex)) return errorCode.INVALID_TOPIC_EXCEPTION;
   const target = partitions.store.directories.find((directory) => directory.path === path);

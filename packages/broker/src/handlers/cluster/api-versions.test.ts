@@ -12,7 +12,7 @@ import { testNodeConfig, withNode } from "../../node/test-node.ts";
 
 const telemetryApis: readonly number[] = [apiKey.GET_TELEMETRY_SUBSCRIPTIONS, apiKey.PUSH_TELEMETRY];
 
-test("clients are offered to push metrics only while somebody wants some", async () => {
+test("ApiVersions lists the telemetry APIs only while there is a client metrics subscription", async () => {
   await withNode(async ({ connect }) => {
     const client = await connect();
     const offered = async () => {
@@ -33,13 +33,13 @@ test("clients are offered to push metrics only while somebody wants some", async
   });
 });
 
-test("a client hears whether the node is the one that it means", async () => {
+test("ApiVersions checks the cluster id and node id that the client expects", async () => {
   await withNode(async ({ connect }) => {
     const client = await connect();
     const { clusterId } = await client.call(describeClusterRequest, describeClusterResponse, 2, {});
     const { nodeId } = testNodeConfig;
-    const errorOf = async (whom: { readonly clusterId?: string; readonly nodeId?: number }) => {
-      const message = { clientSoftwareName: "test", clientSoftwareVersion: "1", ...whom };
+    const errorOf = async (expected: { readonly clusterId?: string; readonly nodeId?: number }) => {
+      const message = { clientSoftwareName: "test", clientSoftwareVersion: "1", ...expected };
       return (await client.call(apiVersionsRequest, apiVersionsResponse, 5, message)).errorCode;
     };
     assert.equal(await errorOf({}), errorCode.NONE);

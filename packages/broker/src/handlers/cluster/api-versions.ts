@@ -1,5 +1,5 @@
 /**
- * ApiVersions (key 18): what this listener serves. Versions 0 to 5, and any other answered in version 0.
+ * ApiVersions (key 18): what this listener serves. Versions 0 to 5, and any other gets a response in version 0.
  *
  * 3: flexible, the client's software name and version (KIP-511), features (KIP-584); 4: features whose lowest version
  * is 0; 5: the cluster and node that the client expects (KIP-1242). The response is built from the listener's handler
@@ -23,7 +23,7 @@ const softwareVersion = 3;
 const zeroFeatureVersion = 4;
 const softwareName = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 
-/** Not made by `defineHandler`, because it answers versions that it cannot decode. */
+/** Not made by `defineHandler`, because it responds to versions that it cannot decode. */
 export const apiVersions: Handler = {
   apiKey: apiKey.API_VERSIONS,
   name: "API_VERSIONS",
@@ -36,7 +36,7 @@ export const apiVersions: Handler = {
     if (apiVersion < lowestVersion || apiVersion > highestVersion) {
       const empty = { clientSoftwareName: "", clientSoftwareVersion: "", clusterId: null, nodeId: -1 };
       const exchange = new Exchange(slot, empty, apiVersionsResponse);
-      exchange.answerInVersion(0, { errorCode: errorCode.UNSUPPORTED_VERSION, apiKeys: [ownRow] });
+      exchange.respondInVersion(0, { errorCode: errorCode.UNSUPPORTED_VERSION, apiKeys: [ownRow] });
       return;
     }
     const request = decodeRequest(slot, versionsMessage);
@@ -45,12 +45,12 @@ export const apiVersions: Handler = {
     if (apiVersion >= softwareVersion) {
       const { clientSoftwareName: name, clientSoftwareVersion: version } = request;
       if (!softwareName.test(name) || !softwareName.test(version)) {
-        exchange.answer({ errorCode: errorCode.INVALID_REQUEST });
+        exchange.respond({ errorCode: errorCode.INVALID_REQUEST });
         return;
       }
       const error = identityError(exchange, services);
       if (error !== errorCode.NONE) {
-        exchange.answer({ errorCode: error });
+        exchange.respond({ errorCode: error });
         return;
       }
       slot.connection.client.name = name;
@@ -65,8 +65,8 @@ export const apiVersions: Handler = {
       }
       slot.connection.client.address = hostAddress(address);
     }
-    slot.connection.login?.versionsWereAnswered();
-    exchange.answer(describeListener(exchange, services));
+    slot.connection.login?.versionsWereSent();
+    exchange.respond(describeListener(exchange, services));
   },
 };
 

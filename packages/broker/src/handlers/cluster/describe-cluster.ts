@@ -2,14 +2,14 @@
  * DescribeCluster (key 60): the brokers (on a broker's listener) or the controllers (on a controller's). Versions 0 to
  * 2.
  *
- * 1: endpoint type (KIP-919); 2: fenced brokers on request (KIP-1073). In version 0, Samsa's commands also request
- * the servers beside this broker, with a tagged field.
+ * 1: endpoint type (KIP-919); 2: fenced brokers on request (KIP-1073). In version 0, Samsa's commands also request the
+ * sidecar servers of this broker, with a tagged field.
  */
 import { serversRequest, serversResponse } from "@samsa/client/connections";
 import { errorCode } from "@samsa/protocol";
 import type { DescribeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
 import type { DescribeClusterResponse } from "@samsa/protocol/messages/describe-cluster-response";
-import { authorizedClusterOperations, operationsNotAsked } from "../../authorization/authorized-operations.ts";
+import { authorizedClusterOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
@@ -24,23 +24,27 @@ export const describeCluster = defineHandler({
   versions: { lowest: 0, highest: 2 },
   authorize: ({ connection }) =>
     connection.role === "controller" ? [{ operation: "ALTER", resource: clusterResource }] : [],
-  refuse: (_exchange, refusal) => ({ ...refusal, controllerId: -1, clusterAuthorizedOperations: operationsNotAsked }),
+  refuse: (_exchange, refusal) => ({
+    ...refusal,
+    controllerId: -1,
+    clusterAuthorizedOperations: authorizedOperationsOmitted,
+  }),
   handle(exchange, services) {
     const { request, connection } = exchange;
     const error = endpointTypeError(exchange);
     if (error !== undefined) {
-      exchange.answer({ ...error, controllerId: -1, clusterAuthorizedOperations: operationsNotAsked });
+      exchange.respond({ ...error, controllerId: -1, clusterAuthorizedOperations: authorizedOperationsOmitted });
       return;
     }
     const onController = connection.role === "controller";
-    exchange.answer({
+    exchange.respond({
       endpointType: onController ? endpointType.controller : endpointType.broker,
       clusterId: services.clusterId,
       controllerId: onController ? services.raft.leader.leaderId : services.randomAliveBrokerId(),
       brokers: onController ? controllers(services, connection.listenerName) : brokers(services, exchange),
       clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
         ? authorizedClusterOperations(connection)
-        : operationsNotAsked,
+        : authorizedOperationsOmitted,
       ...(request.includeServers === true && {
         ofBroker: {
           brokerId: services.config.nodeId,
@@ -65,10 +69,10 @@ function endpointTypeError({ request, connection, version }: DescribeClusterExch
       errorMessage: `Unsupported endpoint type ${request.endpointType}`,
     };
   }
-  const [asked, here] = connection.role === "controller" ? ["BROKER", "CONTROLLER"] : ["CONTROLLER", "BROKER"];
+  const [requested, here] = connection.role === "controller" ? ["BROKER", "CONTROLLER"] : ["CONTROLLER", "BROKER"];
   return {
     errorCode: version === 0 ? errorCode.INVALID_REQUEST : errorCode.MISMATCHED_ENDPOINT_TYPE,
-    errorMessage: `The request was sent to an endpoint of type ${here}, but we wanted an endpoint of type ${asked}`,
+    errorMessage: `The request was sent to an endpoint of type ${here}, but we wanted an endpoint of type ${requested}`,
   };
 }
 

@@ -27,29 +27,29 @@ export const describeLogDirs = defineHandler({
   authorize: () => [{ operation: "DESCRIBE", resource: clusterResource }],
   refuse: (_exchange, { errorCode: error }) => ({ errorCode: error }),
   async handle(exchange, services) {
-    const isAsked = askedFor(exchange.request);
+    const isRequested = requestedPartitions(exchange.request);
     const { directories } = services.partitions.store;
-    exchange.answer({
+    exchange.respond({
       errorCode: errorCode.NONE,
-      results: await Promise.all(directories.map((directory) => describe(services, directory, isAsked))),
+      results: await Promise.all(directories.map((directory) => describe(services, directory, isRequested))),
     });
   },
 });
 
-type IsAsked = (log: PartitionLog) => boolean;
+type IsRequested = (log: PartitionLog) => boolean;
 
-function askedFor({ topics }: DescribeLogDirsRequest): IsAsked {
+function requestedPartitions({ topics }: DescribeLogDirsRequest): IsRequested {
   if (topics === null) return () => true;
-  const asked = new Map(topics.map(({ topic, partitions }) => [topic, new Set(partitions)]));
-  return (log) => asked.get(log.topic)?.has(log.partition) === true;
+  const requested = new Map(topics.map(({ topic, partitions }) => [topic, new Set(partitions)]));
+  return (log) => requested.get(log.topic)?.has(log.partition) === true;
 }
 
-async function describe(services: NodeServices, directory: LogDirectory, isAsked: IsAsked) {
+async function describe(services: NodeServices, directory: LogDirectory, isRequested: IsRequested) {
   const offline = { errorCode: errorCode.KAFKA_STORAGE_ERROR, logDir: directory.path };
   if (directory.state === "offline") return offline;
   try {
     const { totalBytes, usableBytes } = await services.world.files.space(directory.path);
-    const topics = topicsIn(services, directory, isAsked);
+    const topics = topicsIn(services, directory, isRequested);
     const isCordoned = directory.isCordoned && services.partitions.visible.features.canCordonDirectories;
     return { errorCode: errorCode.NONE, logDir: directory.path, topics, totalBytes, usableBytes, isCordoned };
   } catch (error) {
@@ -58,10 +58,10 @@ async function describe(services: NodeServices, directory: LogDirectory, isAsked
   }
 }
 
-function topicsIn(services: NodeServices, directory: LogDirectory, isAsked: IsAsked) {
+function topicsIn(services: NodeServices, directory: LogDirectory, isRequested: IsRequested) {
   const byTopic = new Map<string, ReturnType<typeof partitionOf>[]>();
   const add = (log: PartitionLog, describeOne: typeof partitionOf): void => {
-    if (!isAsked(log)) return;
+    if (!isRequested(log)) return;
     const partitions = byTopic.get(log.topic) ?? [];
     byTopic.set(log.topic, partitions);
     partitions.push(describeOne(services, log));

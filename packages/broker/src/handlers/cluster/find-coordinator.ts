@@ -2,7 +2,7 @@
  * FindCoordinator (key 10): which broker coordinates a group, a transaction or a share group. Versions 0 to 6.
  *
  * 1: key types; 4: several keys (KIP-699); 5: transactions, part two; 6: share groups (KIP-932). The internal topic is
- * created at the first request. Kafka then answers at once that there is no coordinator, and clients retry; here the
+ * created at the first request. Kafka then responds at once that there is no coordinator, and clients retry; here the
  * response waits until the topic exists, so that a first consumer starts sooner.
  */
 import { errorCode } from "@samsa/protocol";
@@ -11,7 +11,7 @@ import {
   type FindCoordinatorResponse,
   findCoordinatorResponse,
 } from "@samsa/protocol/messages/find-coordinator-response";
-import { clusterResource, type Need, refusals } from "../../authorization/authorizer.ts";
+import { authorizationErrors, clusterResource, type RequiredPermission } from "../../authorization/authorizer.ts";
 import type { CoordinatorTopic } from "../../coordinators/coordinator-topic.ts";
 import { reachableBrokers } from "../../topics/topic-description.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
@@ -47,9 +47,9 @@ export const findCoordinator = defineHandler({
       const error = errors.get(key) ?? errorCode.NONE;
       return error === errorCode.NONE ? coordinatorOf(topic, key, connection.listenerName, services) : nowhere(error);
     };
-    if (version < severalKeysVersion) exchange.answer(find(request.key));
+    if (version < severalKeysVersion) exchange.respond(find(request.key));
     // With several keys the message is empty where there is no error, else null.
-    else exchange.answer({ coordinators: request.coordinatorKeys.map((key) => ({ key, ...find(key) })) });
+    else exchange.respond({ coordinators: request.coordinatorKeys.map((key) => ({ key, ...find(key) })) });
   },
 });
 
@@ -73,12 +73,12 @@ function keyError({ request, version, connection }: FindCoordinatorExchange, key
   const isShare = request.keyType === keyType.share;
   const need = needOf(request.keyType, key);
   if (need === undefined || (isShare && version < shareVersion)) return errorCode.INVALID_REQUEST;
-  if (!connection.allows(need.operation, need.resource)) return refusals[need.resource.type].errorCode;
+  if (!connection.allows(need.operation, need.resource)) return authorizationErrors[need.resource.type].errorCode;
   return isShare && !shareKey.test(key) ? errorCode.INVALID_REQUEST : errorCode.NONE;
 }
 
 /** The permission that a client needs to look up the key's coordinator; undefined for an unknown key type. */
-function needOf(type: number, name: string): Need | undefined {
+function needOf(type: number, name: string): RequiredPermission | undefined {
   switch (type) {
     case keyType.group:
       return { operation: "DESCRIBE", resource: { type: "GROUP", name } };
@@ -114,5 +114,5 @@ function nowhere(error: number): Coordinator {
 const messages: ReadonlyMap<number, string> = new Map([
   [errorCode.COORDINATOR_NOT_AVAILABLE, "No coordinator is available."],
   [errorCode.INVALID_REQUEST, "The key type is unknown, or the key does not match it."],
-  ...Object.values(refusals).map(({ errorCode: code, errorMessage }) => [code, errorMessage] as const),
+  ...Object.values(authorizationErrors).map(({ errorCode: code, errorMessage }) => [code, errorMessage] as const),
 ]);

@@ -6,7 +6,7 @@ import { alterConfigsRequest } from "@samsa/protocol/messages/alter-configs-requ
 import { alterConfigsResponse } from "@samsa/protocol/messages/alter-configs-response";
 import { withNode } from "../../node/test-node.ts";
 
-test("what a request does not name goes back to its default", () =>
+test("AlterConfigs resets omitted keys to their defaults", () =>
   withNode(async ({ node, connect, createTopic }) => {
     await createTopic("t", { configs: { "retention.ms": "1000", "segment.ms": "2000" } });
     const properties = () => Object.fromEntries(node.inspect()?.image.configurations.properties(2, "t") ?? []);

@@ -25,12 +25,12 @@ export const alterConfigs = defineHandler({
       resources: [...named.keys()],
       validateOnly: request.validateOnly,
       connection,
-      ask: (lawful: readonly object[]) => {
-        const isLawful = new Set(lawful);
-        const resources = [...named].filter(([each]) => isLawful.has(each)).map(([, resource]) => resource);
+      send: (valid: readonly object[]) => {
+        const isValid = new Set(valid);
+        const resources = [...named].filter(([each]) => isValid.has(each)).map(([, resource]) => resource);
         return services.controller.alterConfigs({ ...request, resources }, context);
       },
     };
-    exchange.answer(await alterResources(altered, services));
+    exchange.respond(await alterResources(altered, services));
   },
 });

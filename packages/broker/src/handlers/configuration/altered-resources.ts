@@ -8,33 +8,33 @@ import { preprocessIncrementalAlterConfigs } from "@samsa/metadata";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import type { IncrementalAlterConfigsRequestAlterConfigsResource as Resource } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import type { IncrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
-import { refusals } from "../../authorization/authorizer.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { authorizedResource } from "../../authorization/configuration-access.ts";
-import { sortByPermission } from "../../authorization/permitted-items.ts";
+import { splitByPermission } from "../../authorization/permitted-items.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import type { NodeServices } from "../node-services.ts";
 
-export interface Alteration {
+export interface ConfigAlteration {
   readonly resources: Resource[];
   readonly validateOnly: boolean;
   readonly connection: ClientConnection;
   /** Sends the changes of these resources to the controller. */
-  ask(lawful: readonly Resource[]): Promise<IncrementalAlterConfigsResponse>;
+  send(valid: readonly Resource[]): Promise<IncrementalAlterConfigsResponse>;
 }
 
 export async function alterResources(
-  { resources, validateOnly, connection, ask }: Alteration,
+  { resources, validateOnly, connection, send }: ConfigAlteration,
   { partitions, config, tls }: NodeServices,
 ): Promise<IncrementalAlterConfigsResponse> {
   if (connection.role === "controller") {
-    const { lawful, refused } = sortOut(resources, connection);
-    const answered = await ask(lawful);
-    return { ...answered, responses: [...refused, ...answered.responses] };
+    const { valid, refused } = sortOut(resources, connection);
+    const response = await send(valid);
+    return { ...response, responses: [...refused, ...response.responses] };
   }
   const { configurations } = partitions.visible;
   const node = { nodeId: config.nodeId, staticProperties: config.properties };
   const own = preprocessIncrementalAlterConfigs({ resources, validateOnly }, configurations, node);
-  const { permitted, refused } = sortByPermission(own.request.resources, (resource) => mayAlter(connection, resource));
+  const { permitted, refused } = splitByPermission(own.request.resources, (resource) => mayAlter(connection, resource));
   // Certificates that the node could not use are refused before they are recorded.
   const changed = permitted.find(changesCertificates) && own.changed;
   const reason = changed === undefined ? undefined : await tls.refusal(changed);
@@ -42,7 +42,7 @@ export async function alterResources(
     const responses = [...permitted.map((each) => notDone(each, reason)), ...refused.map(refusalOf)];
     return own.merge({ throttleTimeMs: 0, responses });
   }
-  const { responses } = permitted.length === 0 ? { responses: [] } : await ask(permitted);
+  const { responses } = permitted.length === 0 ? { responses: [] } : await send(permitted);
   await partitions.settled();
   return own.merge({ throttleTimeMs: 0, responses: [...responses, ...refused.map(refusalOf)] });
 }
@@ -60,7 +60,7 @@ function mayAlter(connection: ClientConnection, resource: Resource): boolean {
 
 function refusalOf(resource: Resource) {
   const { resourceType: type, resourceName } = resource;
-  return { ...refusals[authorizedResource(resource).type], resourceType: type, resourceName };
+  return { ...authorizationErrors[authorizedResource(resource).type], resourceType: type, resourceName };
 }
 
 /**
@@ -68,7 +68,7 @@ function refusalOf(resource: Resource) {
  * both), unknown types, and changes for which the client is not authorized.
  */
 function sortOut(resources: readonly Resource[], connection: ClientConnection) {
-  const lawful: Resource[] = [];
+  const valid: Resource[] = [];
   const refused: IncrementalAlterConfigsResponse["responses"] = [];
   for (const [, same] of Map.groupBy(resources, ({ resourceType: type, resourceName }) => `${type} ${resourceName}`)) {
     const [resource] = same;
@@ -79,9 +79,9 @@ function sortOut(resources: readonly Resource[], connection: ClientConnection) {
     if (same.length > 1) refuse(errorCode.INVALID_REQUEST, "Duplicate resource.");
     else if (!knownTypes.has(type)) refuse(errorCode.UNSUPPORTED_VERSION, `Unknown resource type ${type}.`);
     else if (!mayAlter(connection, resource)) refused.push(refusalOf(resource));
-    else lawful.push(resource);
+    else valid.push(resource);
   }
-  return { lawful, refused };
+  return { valid, refused };
 }
 
 const knownTypes: ReadonlySet<number> = new Set(Object.values(configResourceType));

@@ -26,7 +26,7 @@ import {
   type DescribeConfigsResponseDescribeConfigsResult,
   describeConfigsResponse,
 } from "@samsa/protocol/messages/describe-configs-response";
-import { refusals } from "../../authorization/authorizer.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { authorizedResource } from "../../authorization/configuration-access.ts";
 import { unknownTopicError } from "../../topics/unknown-topic.ts";
 import { defineHandler } from "../handler.ts";
@@ -48,15 +48,15 @@ export const describeConfigs = defineHandler({
       const authorized = authorizedResource(resource);
       return connection.allows("DESCRIBE_CONFIGS", authorized)
         ? describeResource(resource, request, services)
-        : failed(resource, refusals[authorized.type]);
+        : failed(resource, authorizationErrors[authorized.type]);
     });
-    exchange.answer({ results });
+    exchange.respond({ results });
   },
 });
 
 /**
- * Duplicates are answered once: otherwise a request of half a megabyte could ask a hundred thousand times for all keys
- * of a broker, whose id may have any number of leading zeros.
+ * Duplicates are described once: otherwise a request of half a megabyte could name a broker a hundred thousand times,
+ * whose id may have any number of leading zeros.
  */
 function oncePerResource(resources: readonly Resource[]): Resource[] {
   const first = new Map<string, Resource>();
@@ -89,13 +89,13 @@ function describeResource(
   const { resourceType: type, resourceName } = resource;
   const keys = resource.configurationKeys ?? [];
   const scope = scopes.get(type);
-  const wanted = keys.length === 0 ? described.configs : described.configs.filter(({ name }) => keys.includes(name));
+  const requested = keys.length === 0 ? described.configs : described.configs.filter(({ name }) => keys.includes(name));
   return {
     errorCode: errorCode.NONE,
     errorMessage: "",
     resourceType: type,
     resourceName,
-    configs: wanted.map((config) => ({
+    configs: requested.map((config) => ({
       ...config,
       synonyms: includeSynonyms ? config.synonyms.map((synonym) => ({ ...synonym })) : [],
       documentation:

@@ -16,14 +16,14 @@ export const incrementalAlterConfigs = defineHandler({
   authorize: "each item",
   async handle(exchange, services) {
     const { request, context, connection } = exchange;
-    const ask = (resources: typeof request.resources) =>
+    const send = (resources: typeof request.resources) =>
       services.controller.incrementalAlterConfigs({ ...request, resources }, context);
-    const { answers, others } = alterLevels(request, connection, services);
+    const { results: responses, others } = alterLevels(request, connection, services);
     // A request with loggers alone is not sent to the controller.
     const altered =
-      others.length === 0 && answers.length > 0
+      others.length === 0 && responses.length > 0
         ? { throttleTimeMs: 0, responses: [] }
-        : await alterResources({ ...request, resources: others, connection, ask }, services);
-    exchange.answer({ ...altered, responses: [...answers, ...altered.responses] });
+        : await alterResources({ ...request, resources: others, connection, send }, services);
+    exchange.respond({ ...altered, responses: [...responses, ...altered.responses] });
   },
 });

@@ -25,15 +25,15 @@ export const listConfigResources = defineHandler({
     const { request, version, connection } = exchange;
     const known =
       version >= everyKindVersion ? Object.values(configResourceType) : [configResourceType["client-metrics"]];
-    const wanted = new Set<number>(request.resourceTypes.length === 0 ? known : request.resourceTypes);
-    if ([...wanted].some((type) => !known.some((each) => each === type))) {
-      exchange.answer({ errorCode: errorCode.UNSUPPORTED_VERSION });
+    const requested = new Set<number>(request.resourceTypes.length === 0 ? known : request.resourceTypes);
+    if ([...requested].some((type) => !known.some((each) => each === type))) {
+      exchange.respond({ errorCode: errorCode.UNSUPPORTED_VERSION });
       return;
     }
-    const configResources = [...wanted].flatMap((type) =>
+    const configResources = [...requested].flatMap((type) =>
       namesOf(type, connection.listenerName, services).map((resourceName) => ({ resourceName, resourceType: type })),
     );
-    exchange.answer({ configResources });
+    exchange.respond({ configResources });
   },
 });
 

@@ -33,13 +33,13 @@ function nodeWithLevels() {
     client: Pick<ClientConnection, "role" | "allows"> = { role: "broker", allows: () => true },
   ) => {
     const resource = { resourceType: brokerLogger, resourceName: node, configs: [{ name, configOperation, value }] };
-    return alterLevels({ resources: [resource], validateOnly }, client as ClientConnection, services).answers[0]
+    return alterLevels({ resources: [resource], validateOnly }, client as ClientConnection, services).results[0]
       ?.errorCode;
   };
   return { alter, levels: () => new Map(describedLevels(services).map(({ name, value }) => [name, value])) };
 }
 
-test("a level is set, and deleted again", () => {
+test("a logger's level can be set and deleted", () => {
   const { alter, levels } = nodeWithLevels();
   assert.equal(alter("Controller", set, "DEBUG"), errorCode.NONE);
   assert.deepEqual(
@@ -53,7 +53,7 @@ test("a level is set, and deleted again", () => {
   assert.equal(levels().get("Controller"), "INFO");
 });
 
-test("at a controller's listener levels take CLUSTER_ACTION, and at a broker's ALTER_CONFIGS", () => {
+test("logger levels require CLUSTER_ACTION on a controller listener and ALTER_CONFIGS on a broker listener", () => {
   const { alter } = nodeWithLevels();
   const codeFor = (role: ListenerRole, permission: string) =>
     alter("Controller", set, "DEBUG", "1", true, { role, allows: (operation) => operation === permission });
@@ -65,7 +65,7 @@ test("at a controller's listener levels take CLUSTER_ACTION, and at a broker's A
     assert.deepEqual([codeFor("broker", permission), codeFor("controller", permission)], [atBroker, atController]);
 });
 
-test("what cannot be is refused with Kafka's codes, and changes nothing", () => {
+test("invalid changes of logger levels get Kafka's error codes and change nothing", () => {
   const { alter, levels } = nodeWithLevels();
   assert.equal(alter("Nobody", set, "DEBUG"), errorCode.INVALID_CONFIG);
   assert.equal(alter("Controller", set, "LOUD"), errorCode.INVALID_CONFIG);
@@ -77,7 +77,7 @@ test("what cannot be is refused with Kafka's codes, and changes nothing", () => 
   assert.deepEqual([...levels().values()], ["INFO", "INFO"]);
 });
 
-test("a node without levels describes none", () =>
+test("a node whose logger has no levels describes no loggers", () =>
   withNode(async ({ connect }) => {
     const client = await connect();
     const resources = ["1", "2", ""].map((resourceName) => ({ resourceType: brokerLogger, resourceName }));

@@ -10,12 +10,12 @@ import type {
   IncrementalAlterConfigsRequestAlterConfigsResource as Resource,
 } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import type { IncrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
-import { refusals } from "../../authorization/authorizer.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { authorizedResource } from "../../authorization/configuration-access.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import type { NodeServices } from "../node-services.ts";
 
-type Answer = IncrementalAlterConfigsResponse["responses"][number];
+type AlterResult = IncrementalAlterConfigsResponse["responses"][number];
 
 /** Values in Kafka's protocol. */
 const noType = 0;
@@ -55,20 +55,20 @@ export function alterLevels(
   { resources, validateOnly }: Pick<IncrementalAlterConfigsRequest, "resources" | "validateOnly">,
   connection: ClientConnection,
   services: NodeServices,
-): { readonly answers: readonly Answer[]; readonly others: Resource[] } {
+): { readonly results: readonly AlterResult[]; readonly others: Resource[] } {
   const isLogger = (resource: Resource) => resource.resourceType === configResourceType["broker-logger"];
   // As in Kafka, this needs CLUSTER_ACTION on a controller's listener, which only other nodes and super users have.
   const operation = connection.role === "controller" ? "CLUSTER_ACTION" : "ALTER_CONFIGS";
-  const answers = resources.filter(isLogger).map((resource) => {
+  const responses = resources.filter(isLogger).map((resource) => {
     const authorized = authorizedResource(resource);
     const failure = connection.allows(operation, authorized)
       ? (otherNode(resource.resourceName, services) ?? changeFailure(resource, services))
-      : refusals[authorized.type];
+      : authorizationErrors[authorized.type];
     if (failure === undefined && !validateOnly) apply(resource, services);
     const { resourceType: type, resourceName } = resource;
     return { errorCode: errorCode.NONE, errorMessage: null, ...failure, resourceType: type, resourceName };
   });
-  return { answers, others: resources.filter((resource) => !isLogger(resource)) };
+  return { results: responses, others: resources.filter((resource) => !isLogger(resource)) };
 }
 
 /** Returns the error if the change is refused as a whole. */

@@ -1,5 +1,5 @@
 /**
- * Duplicates in one describe request are answered once, since each answer may be a thousand times as large as its part
+ * Duplicates in one describe request are described once, since each result may be a thousand times as large as its part
  * of the request.
  */
 import assert from "node:assert";
@@ -12,7 +12,7 @@ import { withNode } from "../../node/test-node.ts";
 
 const [topic, broker] = [2, 4];
 
-test("a topic's and a broker's configuration is described once, however the broker's id is written", () =>
+test("DescribeConfigs returns a duplicate topic or broker once, however the broker id is spelled", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("t");
     const client = await connect();
@@ -32,13 +32,13 @@ test("a topic's and a broker's configuration is described once, however the brok
       configurationKeys: null,
     }));
     const { results } = await client.call(describeConfigsRequest, describeConfigsResponse, 4, { resources });
-    const told = results.map(({ resourceType, resourceName, configs }) => [
+    const reported = results.map(({ resourceType, resourceName, configs }) => [
       resourceType,
       resourceName,
       configs.length > 0,
     ]);
     // All brokers use one `min.insync.replicas` (KIP-966).
-    assert.deepStrictEqual(told, [
+    assert.deepStrictEqual(reported, [
       [broker, "1", true],
       [topic, "t", true],
       [broker, "", true],
@@ -46,7 +46,7 @@ test("a topic's and a broker's configuration is described once, however the brok
     ]);
   }));
 
-test("a partition's producers are described once", () =>
+test("DescribeProducers returns a duplicate partition once", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("t", { partitions: 2 });
     const client = await connect();
@@ -56,8 +56,11 @@ test("a partition's producers are described once", () =>
       { name: "t", partitionIndexes: [0] },
     ];
     const described = await client.call(describeProducersRequest, describeProducersResponse, 0, { topics });
-    const told = described.topics.map(({ name, partitions }) => [name, partitions.map((each) => each.partitionIndex)]);
-    assert.deepStrictEqual(told, [
+    const reported = described.topics.map(({ name, partitions }) => [
+      name,
+      partitions.map((each) => each.partitionIndex),
+    ]);
+    assert.deepStrictEqual(reported, [
       ["t", [1, 0]],
       ["other", [0]],
     ]);

@@ -29,11 +29,11 @@ export const envelope = defineHandler({
     const header = headerOf(exchange.request);
     const handler = header === undefined ? undefined : services.handlers.controller.get(header.apiKey);
     if (typeof client === "number") {
-      exchange.answer({ errorCode: client });
+      exchange.respond({ errorCode: client });
     } else if (header !== undefined && !forwardable.has(header.apiKey)) {
-      exchange.answer({ errorCode: errorCode.INVALID_REQUEST });
+      exchange.respond({ errorCode: errorCode.INVALID_REQUEST });
     } else if (header === undefined || handler === undefined || !isServed(handler, header)) {
-      exchange.answer({ errorCode: errorCode.UNSUPPORTED_VERSION });
+      exchange.respond({ errorCode: errorCode.UNSUPPORTED_VERSION });
     } else {
       await new EnvelopedRequest({ exchange, header, client, handler, services }).handle();
     }

@@ -2,15 +2,15 @@
  * A request from an envelope, as its handler sees it: on the connection of the broker that forwards it, with the
  * client's principal.
  *
- * Invariant: the envelope is answered once, with the response to the request or with an error.
+ * Invariant: the envelope gets one response, with the response to the request or with an error.
  */
 import type { SharedBuffer } from "@samsa/env";
 import type { ForwardedClient } from "@samsa/metadata";
 import { errorCode, type RequestHeader } from "@samsa/protocol";
 import type { EnvelopeRequest } from "@samsa/protocol/messages/envelope-request";
 import type { EnvelopeResponse } from "@samsa/protocol/messages/envelope-response";
-import { outOfEnvelope } from "../../controller-channel/envelope.ts";
-import { saysNotController } from "../../controller-channel/not-controller.ts";
+import { unwrapEnvelopeResponse } from "../../controller-channel/envelope.ts";
+import { isNotControllerResponse } from "../../controller-channel/not-controller.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import type { Exchange, Handler, RequestSlot } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
@@ -51,7 +51,7 @@ export class EnvelopedRequest implements RequestSlot {
     };
   }
 
-  /** Resolves when the envelope is answered; rejects if the handler has a bug. */
+  /** Resolves when the envelope has its response; rejects if the handler has a bug. */
   async handle(): Promise<void> {
     const { handler, services } = this.#options;
     await Promise.all([handler.begin(this, services), this.#handled.promise]);
@@ -68,14 +68,17 @@ export class EnvelopedRequest implements RequestSlot {
   finish(response: readonly Buffer[] | undefined, sent: (() => void) | undefined): void {
     const { exchange, handler } = this.#options;
     const responseData = Buffer.concat(response ?? []).subarray(lengthBytes);
-    const answer = outOfEnvelope(handler.response, this.header.apiVersion, responseData);
-    exchange.answer(saysNotController(answer) ? { errorCode: errorCode.NOT_CONTROLLER } : { responseData }, sent);
+    const result = unwrapEnvelopeResponse(handler.response, this.header.apiVersion, responseData);
+    exchange.respond(
+      isNotControllerResponse(result) ? { errorCode: errorCode.NOT_CONTROLLER } : { responseData },
+      sent,
+    );
     this.#handled.resolve();
   }
 
   /** Called when the request cannot be decoded. */
   close(_reason: string): void {
-    this.#options.exchange.answer({ errorCode: errorCode.UNSUPPORTED_VERSION });
+    this.#options.exchange.respond({ errorCode: errorCode.UNSUPPORTED_VERSION });
     this.#handled.resolve();
   }
 
@@ -83,6 +86,6 @@ export class EnvelopedRequest implements RequestSlot {
     this.#handled.reject(error);
   }
 
-  /** The envelope holds the frame until it is answered. */
+  /** The envelope holds the frame until it has its response. */
   releaseFrame(): void {}
 }

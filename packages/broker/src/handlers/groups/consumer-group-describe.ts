@@ -1,7 +1,7 @@
 /**
  * ConsumerGroupDescribe (key 69): consumer groups with their members and assignments (KIP-848). Versions 0 and 1.
  *
- * 1: the protocol of each member. A duplicate group id is answered once: a group may have thousands of members.
+ * 1: the protocol of each member. A duplicate group id is described once: a group may have thousands of members.
  */
 import { consumerGroupDescribe as describeGroup } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
@@ -14,8 +14,8 @@ import {
   type ConsumerGroupDescribeResponseDescribedGroup,
   consumerGroupDescribeResponse,
 } from "@samsa/protocol/messages/consumer-group-describe-response";
-import { authorizedGroupOperations, operationsNotAsked } from "../../authorization/authorized-operations.ts";
-import { refusals } from "../../authorization/authorizer.ts";
+import { authorizedGroupOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import type { ClientConnection } from "../client-connection.ts";
@@ -32,7 +32,7 @@ export const consumerGroupDescribe = defineHandler({
   authorize: "each item",
   async handle(exchange, services) {
     const groupIds = [...new Set(exchange.request.groupIds)];
-    exchange.answer({ groups: await Promise.all(groupIds.map((groupId) => describe(exchange, groupId, services))) });
+    exchange.respond({ groups: await Promise.all(groupIds.map((groupId) => describe(exchange, groupId, services))) });
   },
 });
 
@@ -44,20 +44,20 @@ async function describe(
   const { request, connection } = exchange;
   if (!hasGroupProtocol(services, "consumer")) return { groupId, ...noGroupProtocol };
   if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) {
-    return { groupId, errorCode: refusals.GROUP.errorCode };
+    return { groupId, errorCode: authorizationErrors.GROUP.errorCode };
   }
   if (groupId === "") return { groupId, errorCode: errorCode.INVALID_GROUP_ID };
   const group = await services.groups.run(groupId, describeGroup, groupId, requestContextOf(exchange));
   if (group.members.some((member) => readsSecretTopic(member, connection))) return { groupId, ...secretTopic };
-  const isAsked = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE;
+  const isRequested = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE;
   return {
     ...group,
-    authorizedOperations: isAsked ? authorizedGroupOperations(connection, groupId) : operationsNotAsked,
+    authorizedOperations: isRequested ? authorizedGroupOperations(connection, groupId) : authorizedOperationsOmitted,
   };
 }
 
 const secretTopic = {
-  errorCode: refusals.TOPIC.errorCode,
+  errorCode: authorizationErrors.TOPIC.errorCode,
   errorMessage: "The group has described topic(s) that the client is not authorized to describe.",
 };
 

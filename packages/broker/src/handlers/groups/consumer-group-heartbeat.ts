@@ -7,7 +7,7 @@
 import { consumerGroupHeartbeat as heartbeat } from "@samsa/coordinator";
 import { consumerGroupHeartbeatRequest } from "@samsa/protocol/messages/consumer-group-heartbeat-request";
 import { consumerGroupHeartbeatResponse } from "@samsa/protocol/messages/consumer-group-heartbeat-response";
-import type { Need, Resource } from "../../authorization/authorizer.ts";
+import type { RequiredPermission, Resource } from "../../authorization/authorizer.ts";
 import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
@@ -19,18 +19,20 @@ export const consumerGroupHeartbeat = defineHandler({
   versions: { lowest: 0, highest: 1 },
   authorize: ({ request }) => [
     { operation: "READ", resource: { type: "GROUP", name: request.groupId } },
-    ...(request.subscribedTopicNames ?? []).map((name): Need => ({ operation: "DESCRIBE", resource: topic(name) })),
+    ...(request.subscribedTopicNames ?? []).map(
+      (name): RequiredPermission => ({ operation: "DESCRIBE", resource: topic(name) }),
+    ),
   ],
   refuse: (_exchange, refusal) => refusal,
   async handle(exchange, services) {
     if (!hasGroupProtocol(services, "consumer")) {
-      exchange.answer(noGroupProtocol);
+      exchange.respond(noGroupProtocol);
       return;
     }
     const { request, connection } = exchange;
     const mayDescribe = (name: string): boolean => connection.allows("DESCRIBE", topic(name), "choice");
     const context = { ...requestContextOf(exchange), mayDescribe };
-    exchange.answer(await services.groups.run(request.groupId, heartbeat, request, context));
+    exchange.respond(await services.groups.run(request.groupId, heartbeat, request, context));
   },
 });
 

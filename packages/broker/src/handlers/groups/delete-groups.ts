@@ -4,7 +4,7 @@
  */
 import { deleteGroupsRequest } from "@samsa/protocol/messages/delete-groups-request";
 import { deleteGroupsResponse } from "@samsa/protocol/messages/delete-groups-response";
-import { refusals } from "../../authorization/authorizer.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
@@ -20,8 +20,8 @@ export const deleteGroups = defineHandler({
       groupId,
       errorCode: connection.allows("DELETE", { type: "GROUP", name: groupId })
         ? await services.shareGroupRequests.deleteGroup(groupId, requestContextOf(exchange))
-        : refusals.GROUP.errorCode,
+        : authorizationErrors.GROUP.errorCode,
     }));
-    exchange.answer({ results: await Promise.all(results) });
+    exchange.respond({ results: await Promise.all(results) });
   },
 });

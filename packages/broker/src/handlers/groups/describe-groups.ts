@@ -2,14 +2,14 @@
  * DescribeGroups (key 15): classic groups with their members. Versions 0 to 6.
  *
  * 3: authorized operations (KIP-430); 4: static members; 5: flexible; 6: an error for a group that does not exist. A
- * duplicate group id is answered once: a group may have thousands of members.
+ * duplicate group id is described once: a group may have thousands of members.
  */
 import { type DescribedGroup, describeGroup } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { type DescribeGroupsRequest, describeGroupsRequest } from "@samsa/protocol/messages/describe-groups-request";
 import { type DescribeGroupsResponse, describeGroupsResponse } from "@samsa/protocol/messages/describe-groups-response";
-import { authorizedGroupOperations, operationsNotAsked } from "../../authorization/authorized-operations.ts";
-import { refusals } from "../../authorization/authorizer.ts";
+import { authorizedGroupOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
@@ -22,7 +22,7 @@ export const describeGroups = defineHandler({
   authorize: "each item",
   async handle(exchange, services) {
     const groupIds = [...new Set(exchange.request.groups)];
-    exchange.answer({ groups: await Promise.all(groupIds.map((groupId) => describe(exchange, groupId, services))) });
+    exchange.respond({ groups: await Promise.all(groupIds.map((groupId) => describe(exchange, groupId, services))) });
   },
 });
 
@@ -33,12 +33,12 @@ async function describe(
 ): Promise<DescribedGroup> {
   const { request, connection } = exchange;
   if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) {
-    return { groupId, errorCode: refusals.GROUP.errorCode };
+    return { groupId, errorCode: authorizationErrors.GROUP.errorCode };
   }
   const group = await groups.run(groupId, describeGroup, groupId, requestContextOf(exchange));
-  const isAsked = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE;
+  const isRequested = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE;
   return {
     ...group,
-    authorizedOperations: isAsked ? authorizedGroupOperations(connection, groupId) : operationsNotAsked,
+    authorizedOperations: isRequested ? authorizedGroupOperations(connection, groupId) : authorizedOperationsOmitted,
   };
 }

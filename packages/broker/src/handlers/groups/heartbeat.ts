@@ -17,6 +17,6 @@ export const heartbeat = defineHandler({
   refuse: (_exchange, refusal) => ({ errorCode: refusal.errorCode }),
   async handle(exchange, services) {
     const { request } = exchange;
-    exchange.answer(await services.groups.runNamed(request.groupId, beat, request, requestContextOf(exchange)));
+    exchange.respond(await services.groups.runNamed(request.groupId, beat, request, requestContextOf(exchange)));
   },
 });

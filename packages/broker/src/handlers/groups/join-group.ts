@@ -29,14 +29,14 @@ export const joinGroup = defineHandler({
     const rebalanceTimeoutMs =
       version < rebalanceTimeoutVersion ? request.sessionTimeoutMs : request.rebalanceTimeoutMs;
     exchange.releaseFrame();
-    const asked = { ...request, rebalanceTimeoutMs };
+    const requested = { ...request, rebalanceTimeoutMs };
     const context = requestContextOf(exchange);
-    const answer =
+    const response =
       groupId === "" || isSessionTimeout(sessionTimeoutMs, services)
-        ? await services.groups.runNamed(groupId, join, asked, context)
-        : join.refuse(asked, errorCode.INVALID_SESSION_TIMEOUT, context);
-    const protocolName = answer.protocolName ?? (version < noProtocolVersion ? "" : null);
-    exchange.answer({ ...answer, protocolName });
+        ? await services.groups.runNamed(groupId, join, requested, context)
+        : join.refuse(requested, errorCode.INVALID_SESSION_TIMEOUT, context);
+    const protocolName = response.protocolName ?? (version < noProtocolVersion ? "" : null);
+    exchange.respond({ ...response, protocolName });
   },
 });
 

@@ -22,9 +22,9 @@ export const leaveGroup = defineHandler({
     const { request, version } = exchange;
     const isAlone = version < severalMembersVersion;
     const alone = { memberId: request.memberId, groupInstanceId: null, reason: null };
-    const asked = isAlone ? { ...request, members: [alone] } : request;
-    const answer = await services.groups.runNamed(request.groupId, leave, asked, requestContextOf(exchange));
-    const error = answer.errorCode || answer.members?.[0]?.errorCode || errorCode.NONE;
-    exchange.answer(isAlone ? { errorCode: error } : answer);
+    const requested = isAlone ? { ...request, members: [alone] } : request;
+    const response = await services.groups.runNamed(request.groupId, leave, requested, requestContextOf(exchange));
+    const error = response.errorCode || response.members?.[0]?.errorCode || errorCode.NONE;
+    exchange.respond(isAlone ? { errorCode: error } : response);
   },
 });

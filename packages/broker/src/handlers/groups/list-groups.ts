@@ -23,12 +23,12 @@ export const listGroups = defineHandler({
     const isWhole = (error: number): boolean => error === errorCode.NONE || error === errorCode.NOT_COORDINATOR;
     const failed = partitions.find((partition) => !isWhole(partition.errorCode));
     if (failed !== undefined) {
-      exchange.answer({ errorCode: failed.errorCode });
+      exchange.respond({ errorCode: failed.errorCode });
       return;
     }
     const groups = partitions.flatMap((partition) => partition.groups);
     const isShown = (name: string): boolean => connection.allows("DESCRIBE", { type: "GROUP", name }, "choice");
     const mayKnowAll = connection.allows("DESCRIBE", clusterResource, "choice");
-    exchange.answer({ groups: mayKnowAll ? groups : groups.filter(({ groupId }) => isShown(groupId)) });
+    exchange.respond({ groups: mayKnowAll ? groups : groups.filter(({ groupId }) => isShown(groupId)) });
   },
 });

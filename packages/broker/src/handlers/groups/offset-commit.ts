@@ -7,7 +7,7 @@
 import { offsetCommit as commit, refusedTopics } from "@samsa/coordinator";
 import { offsetCommitRequest } from "@samsa/protocol/messages/offset-commit-request";
 import { offsetCommitResponse } from "@samsa/protocol/messages/offset-commit-response";
-import { joinAnswers, sortTopics } from "../../coordinators/known-topics.ts";
+import { mergeResults, validateTopics } from "../../coordinators/known-topics.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
@@ -22,14 +22,14 @@ export const offsetCommit = defineHandler({
   refuse: ({ request }, { errorCode }) => ({ topics: refusedTopics(request.topics, errorCode) }),
   async handle(exchange, services) {
     const { request, version, connection } = exchange;
-    const who = { connection, usesTopicIds: version >= topicIdVersion };
-    const { known, refused } = sortTopics(request.topics, services, who);
+    const requester = { connection, usesTopicIds: version >= topicIdVersion };
+    const { known, refused } = validateTopics(request.topics, services, requester);
     if (known.length === 0) {
-      exchange.answer({ topics: refused });
+      exchange.respond({ topics: refused });
       return;
     }
-    const asked = { ...request, topics: known };
-    const answered = await services.groups.run(request.groupId, commit, asked, requestContextOf(exchange));
-    exchange.answer({ topics: joinAnswers(refused, answered) });
+    const requested = { ...request, topics: known };
+    const result = await services.groups.run(request.groupId, commit, requested, requestContextOf(exchange));
+    exchange.respond({ topics: mergeResults(refused, result) });
   },
 });

@@ -5,7 +5,7 @@ import { offsetDelete as deleteOffsets } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { offsetDeleteRequest } from "@samsa/protocol/messages/offset-delete-request";
 import { offsetDeleteResponse } from "@samsa/protocol/messages/offset-delete-response";
-import { joinAnswers, sortTopics } from "../../coordinators/known-topics.ts";
+import { mergeResults, validateTopics } from "../../coordinators/known-topics.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
@@ -18,15 +18,15 @@ export const offsetDelete = defineHandler({
   refuse: (_exchange, refusal) => ({ errorCode: refusal.errorCode }),
   async handle(exchange, services) {
     const { request, connection } = exchange;
-    const { known, refused } = sortTopics(request.topics, services, { connection, usesTopicIds: false });
+    const { known, refused } = validateTopics(request.topics, services, { connection, usesTopicIds: false });
     // Runs even if no topic is left: the response must say if the group does not exist.
-    const asked = { ...request, topics: known };
+    const requested = { ...request, topics: known };
     const { errorCode: error, topics } = await services.groups.runNamed(
       request.groupId,
       deleteOffsets,
-      asked,
+      requested,
       requestContextOf(exchange),
     );
-    exchange.answer(error === errorCode.NONE ? { topics: joinAnswers(refused, topics) } : { errorCode: error });
+    exchange.respond(error === errorCode.NONE ? { topics: mergeResults(refused, topics) } : { errorCode: error });
   },
 });

@@ -14,8 +14,8 @@ import {
   offsetFetchRequest,
 } from "@samsa/protocol/messages/offset-fetch-request";
 import { type OffsetFetchResponse, offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
-import { refusals } from "../../authorization/authorizer.ts";
-import { sortByPermission } from "../../authorization/permitted-items.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
+import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
@@ -40,24 +40,24 @@ export const offsetFetch = defineHandler({
         groupId: group.groupId,
         ...(await fetchGroup(exchange, group, services)),
       }));
-      exchange.answer({ groups: await Promise.all(groups) });
+      exchange.respond({ groups: await Promise.all(groups) });
       return;
     }
     const named = request.topics?.map((topic) => ({ ...topic, topicId: zeroUuid })) ?? null;
     const group = { groupId: request.groupId, memberId: null, memberEpoch: -1, topics: named && mergeTopics(named) };
     const fetched = await fetchGroup(exchange, group, services);
     const hasOwnError = version >= groupErrorVersion || fetched.errorCode === errorCode.NONE;
-    exchange.answer(
+    exchange.respond(
       hasOwnError ? fetched : { topics: (named ?? []).map((topic) => withoutOffsets(topic, fetched.errorCode)) },
     );
   },
 });
 
-/** A group may have thousands of offsets, each with 4 KiB of metadata, so duplicates are answered once. */
+/** A group may have thousands of offsets, each with 4 KiB of metadata, so duplicates are returned once. */
 function withoutRepetitions(groups: readonly OffsetFetchRequestGroup[]): OffsetFetchRequestGroup[] {
   return Array.from(Map.groupBy(groups, ({ groupId }) => groupId).values(), (same) => {
-    const asksForAll = same.some(({ topics }) => topics === null);
-    const topics = asksForAll ? null : mergeTopics(same.flatMap((group) => group.topics ?? []));
+    const requestsAllTopics = same.some(({ topics }) => topics === null);
+    const topics = requestsAllTopics ? null : mergeTopics(same.flatMap((group) => group.topics ?? []));
     return { ...(same[0] as OffsetFetchRequestGroup), topics };
   });
 }
@@ -77,11 +77,11 @@ async function fetchGroup(
   const { connection, request } = exchange;
   const { groupId } = group;
   if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) {
-    return { errorCode: refusals.GROUP.errorCode, topics: [] };
+    return { errorCode: authorizationErrors.GROUP.errorCode, topics: [] };
   }
   const { known, refused } = sortFetched(exchange, group, services);
-  const asked = { ...group, topics: known, requireStable: request.requireStable };
-  const fetched = await services.groups.run(groupId, fetchOffsets, asked, requestContextOf(exchange));
+  const requested = { ...group, topics: known, requireStable: request.requireStable };
+  const fetched = await services.groups.run(groupId, fetchOffsets, requested, requestContextOf(exchange));
   if (fetched.errorCode !== errorCode.NONE) return fetched;
   const topics = known === null ? shownOf(exchange, fetched.topics, services) : fetched.topics;
   return { ...fetched, topics: [...topics, ...refused] };
@@ -100,21 +100,21 @@ function sortFetched(
     return { ...topic, name: image?.name ?? topic.name, topicId: image?.id ?? topic.topicId };
   });
   // An unknown topic id leaves the name empty.
-  const { permitted: named, refused: unknown } = sortByPermission(resolved, ({ name }) => name !== "");
-  const { permitted, refused } = sortByPermission(named, ({ name }) =>
+  const { permitted: named, refused: unknown } = splitByPermission(resolved, ({ name }) => name !== "");
+  const { permitted, refused } = splitByPermission(named, ({ name }) =>
     connection.allows("DESCRIBE", { type: "TOPIC", name }),
   );
   return {
     known: permitted,
     refused: [
       ...unknown.map((topic) => withoutOffsets(topic, errorCode.UNKNOWN_TOPIC_ID)),
-      ...refused.map((topic) => withoutOffsets(topic, refusals.TOPIC.errorCode)),
+      ...refused.map((topic) => withoutOffsets(topic, authorizationErrors.TOPIC.errorCode)),
     ],
   };
 }
 
 /**
- * If the client asks for all topics, those that it may not describe are left out, and with topic ids also deleted
+ * If the client requests all topics, those that it may not describe are left out, and with topic ids also deleted
  * topics.
  */
 function shownOf(

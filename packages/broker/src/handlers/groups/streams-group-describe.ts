@@ -2,7 +2,7 @@
  * StreamsGroupDescribe (key 89): streams groups with their topology, members and tasks (KIP-1071). Versions 0 and 1; 1:
  * the name of the assignor (KIP-1357), and a description of the topology, which is not stored here (KIP-1331).
  *
- * A duplicate group id is answered once, as in ConsumerGroupDescribe.
+ * A duplicate group id is described once, as in ConsumerGroupDescribe.
  */
 import { streamsGroupDescribe as describeGroup } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
@@ -15,8 +15,8 @@ import {
   type StreamsGroupDescribeResponseDescribedGroup,
   streamsGroupDescribeResponse,
 } from "@samsa/protocol/messages/streams-group-describe-response";
-import { authorizedGroupOperations, operationsNotAsked } from "../../authorization/authorized-operations.ts";
-import { refusals } from "../../authorization/authorizer.ts";
+import { authorizedGroupOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
@@ -32,7 +32,7 @@ export const streamsGroupDescribe = defineHandler({
   authorize: "each item",
   async handle(exchange, services) {
     const groupIds = [...new Set(exchange.request.groupIds)];
-    exchange.answer({ groups: await Promise.all(groupIds.map((groupId) => describe(exchange, groupId, services))) });
+    exchange.respond({ groups: await Promise.all(groupIds.map((groupId) => describe(exchange, groupId, services))) });
   },
 });
 
@@ -44,28 +44,28 @@ async function describe(
   const { request, connection } = exchange;
   if (!hasGroupProtocol(services, "streams")) return { groupId, ...noGroupProtocol };
   if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) {
-    return { groupId, errorCode: refusals.GROUP.errorCode };
+    return { groupId, errorCode: authorizationErrors.GROUP.errorCode };
   }
   if (groupId === "") return { groupId, errorCode: errorCode.INVALID_GROUP_ID };
   const group = await services.groups.run(groupId, describeGroup, groupId, requestContextOf(exchange));
   const isSecret = (name: string) => !connection.allows("DESCRIBE", { type: "TOPIC", name });
   if (topicsOf(group).some(isSecret)) return { groupId, ...secretTopic };
-  if (group.errorCode !== errorCode.NONE) return { ...group, authorizedOperations: operationsNotAsked };
+  if (group.errorCode !== errorCode.NONE) return { ...group, authorizedOperations: authorizedOperationsOmitted };
   return {
     ...group,
-    topologyDescriptionStatus: request.includeTopologyDescription ? descriptionNotStored : descriptionNotAsked,
+    topologyDescriptionStatus: request.includeTopologyDescription ? descriptionNotStored : descriptionNotRequested,
     authorizedOperations: request.includeAuthorizedOperations
       ? authorizedGroupOperations(connection, groupId)
-      : operationsNotAsked,
+      : authorizedOperationsOmitted,
   };
 }
 
 /** Values of `TopologyDescriptionStatus`. */
-const descriptionNotAsked = 0;
+const descriptionNotRequested = 0;
 const descriptionNotStored = 1;
 
 const secretTopic = {
-  errorCode: refusals.TOPIC.errorCode,
+  errorCode: authorizationErrors.TOPIC.errorCode,
   errorMessage: "The described group uses topics that the client is not authorized to describe.",
 };
 

@@ -15,7 +15,7 @@ import {
   type StreamsGroupHeartbeatResponse,
   streamsGroupHeartbeatResponse,
 } from "@samsa/protocol/messages/streams-group-heartbeat-response";
-import { clusterResource, type Need } from "../../authorization/authorizer.ts";
+import { clusterResource, type RequiredPermission } from "../../authorization/authorizer.ts";
 import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import type { ApplicationTopics } from "../../topics/application-topics.ts";
@@ -30,22 +30,24 @@ export const streamsGroupHeartbeat = defineHandler({
   versions: { lowest: 0, highest: 1 },
   authorize: ({ request }) => [
     { operation: "READ", resource: { type: "GROUP", name: request.groupId } },
-    ...topicsOf(request).map((name): Need => ({ operation: "DESCRIBE", resource: { type: "TOPIC", name } })),
+    ...topicsOf(request).map(
+      (name): RequiredPermission => ({ operation: "DESCRIBE", resource: { type: "TOPIC", name } }),
+    ),
   ],
   refuse: (_exchange, refusal) => refusal,
   async handle(exchange, services) {
     if (!hasGroupProtocol(services, "streams")) {
-      exchange.answer(noGroupProtocol);
+      exchange.respond(noGroupProtocol);
       return;
     }
     const { request, connection } = exchange;
     const topicError = topicNameError(topicsOf(request));
     if (topicError !== undefined) {
-      exchange.answer({ errorCode: errorCode.STREAMS_INVALID_TOPOLOGY, errorMessage: topicError });
+      exchange.respond({ errorCode: errorCode.STREAMS_INVALID_TOPOLOGY, errorMessage: topicError });
       return;
     }
-    const answer = await services.groups.run(request.groupId, heartbeat, request, requestContextOf(exchange));
-    exchange.answer(withTopics(answer, connection, services.applicationTopics));
+    const response = await services.groups.run(request.groupId, heartbeat, request, requestContextOf(exchange));
+    exchange.respond(withTopics(response, connection, services.applicationTopics));
   },
 });
 

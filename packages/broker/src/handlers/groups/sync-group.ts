@@ -1,5 +1,5 @@
 /**
- * SyncGroup (key 14): a member asks for its assignment, and gets the response when the leader has sent it. Versions 0
+ * SyncGroup (key 14): a member requests its assignment, and gets the response when the leader has sent it. Versions 0
  * to 5.
  *
  * 3: static members (KIP-345); 4: flexible; 5: the protocol that the member expects (KIP-559).
@@ -24,10 +24,10 @@ export const syncGroup = defineHandler({
   async handle(exchange, services) {
     const { request, version } = exchange;
     if (version >= protocolVersion && (request.protocolType === null || request.protocolName === null)) {
-      exchange.answer({ errorCode: errorCode.INCONSISTENT_GROUP_PROTOCOL });
+      exchange.respond({ errorCode: errorCode.INCONSISTENT_GROUP_PROTOCOL });
       return;
     }
     exchange.releaseFrame();
-    exchange.answer(await services.groups.runNamed(request.groupId, sync, request, requestContextOf(exchange)));
+    exchange.respond(await services.groups.runNamed(request.groupId, sync, request, requestContextOf(exchange)));
   },
 });

@@ -5,7 +5,7 @@
 import { apiKey, type RequestHeader } from "@samsa/protocol";
 import { saslAuthenticateResponse } from "@samsa/protocol/messages/sasl-authenticate-response";
 import { LoginRefusedError } from "../../logins/conversation.ts";
-import { loginsInForce } from "../../logins/login-conversation.ts";
+import { effectiveListenerLogins } from "../../logins/login-conversation.ts";
 import type { Handler } from "../handler.ts";
 import { refuseLogin } from "./refuse-login.ts";
 
@@ -29,12 +29,12 @@ export const bareLoginMessage: Handler = {
   advertisedLowestVersion: 0,
   async begin(slot, services) {
     const { connection, frame } = slot;
-    const { reauthMsMax } = loginsInForce(services.configuration.current, connection.listenerName);
+    const { reauthMsMax } = effectiveListenerLogins(services.configuration.current, connection.listenerName);
     try {
-      const { answer = Buffer.alloc(0) } = (await connection.login?.respond(frame.bytes, reauthMsMax)) ?? {};
+      const { response = Buffer.alloc(0) } = (await connection.login?.respond(frame.bytes, reauthMsMax)) ?? {};
       const length = Buffer.alloc(lengthBytes);
-      length.writeInt32BE(answer.length);
-      slot.finish([length, answer], undefined);
+      length.writeInt32BE(response.length);
+      slot.finish([length, response], undefined);
     } catch (error) {
       if (!(error instanceof LoginRefusedError)) throw error;
       await refuseLogin(connection, services, error.message);

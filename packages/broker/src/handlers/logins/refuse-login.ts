@@ -1,6 +1,6 @@
 /**
- * A failed login is answered after `connection.failed.authentication.delay.ms`, and then its connection is closed. The
- * node logs one line. It does not contain unknown user names, since people type passwords there too.
+ * A failed login gets its response after `connection.failed.authentication.delay.ms`, and then its connection is
+ * closed. The node logs one line. It does not contain unknown user names, since users type passwords there too.
  */
 import { sleep } from "@samsa/env";
 import type { ClientConnection } from "../client-connection.ts";

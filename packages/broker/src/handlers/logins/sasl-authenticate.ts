@@ -9,7 +9,7 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import { saslAuthenticateResponse } from "@samsa/protocol/messages/sasl-authenticate-response";
 import { LoginRefusedError } from "../../logins/conversation.ts";
-import { loginsInForce } from "../../logins/login-conversation.ts";
+import { effectiveListenerLogins } from "../../logins/login-conversation.ts";
 import { defineHandler, type Handler } from "../handler.ts";
 import { refuseLogin } from "./refuse-login.ts";
 
@@ -22,24 +22,24 @@ export const saslAuthenticate: Handler = defineHandler({
   async handle(exchange, services) {
     const { connection, request } = exchange;
     const { login, listenerName } = connection;
-    if (!login?.isUnderWay) {
+    if (!login?.isInProgress) {
       const errorMessage = "SaslAuthenticate request received after successful authentication";
-      exchange.answer({ errorCode: errorCode.ILLEGAL_SASL_STATE, errorMessage });
+      exchange.respond({ errorCode: errorCode.ILLEGAL_SASL_STATE, errorMessage });
       return;
     }
-    const { reauthMsMax } = loginsInForce(services.configuration.current, listenerName);
+    const { reauthMsMax } = effectiveListenerLogins(services.configuration.current, listenerName);
     try {
-      const { answer: authBytes, sessionMs: sessionLifetimeMs } = await login.respond(
+      const { response: authBytes, sessionMs: sessionLifetimeMs } = await login.respond(
         request.authBytes,
         reauthMsMax,
         (user) => addressIn(request.forwardedFor, user, services.partitions.visible),
       );
-      exchange.answer({ errorCode: errorCode.NONE, errorMessage: null, authBytes, sessionLifetimeMs });
+      exchange.respond({ errorCode: errorCode.NONE, errorMessage: null, authBytes, sessionLifetimeMs });
     } catch (error) {
       if (!(error instanceof LoginRefusedError)) throw error;
       const errorMessage = error.clientMessage ?? login.failure;
       await refuseLogin(connection, services, error.message);
-      exchange.answer({ errorCode: errorCode.SASL_AUTHENTICATION_FAILED, errorMessage });
+      exchange.respond({ errorCode: errorCode.SASL_AUTHENTICATION_FAILED, errorMessage });
     }
   },
 });

@@ -8,7 +8,7 @@ import { tokenSecretKey } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-request";
 import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-response";
-import { conversationBy, loginsInForce } from "../../logins/login-conversation.ts";
+import { effectiveListenerLogins, saslConversationFor } from "../../logins/login-conversation.ts";
 import { defineHandler, type Handler } from "../handler.ts";
 import { refuseLogin } from "./refuse-login.ts";
 
@@ -22,22 +22,22 @@ export const saslHandshake: Handler = defineHandler({
     const { connection, request, version } = exchange;
     const { login, listenerName } = connection;
     if (!login?.mayBegin) {
-      exchange.answer({ errorCode: errorCode.ILLEGAL_SASL_STATE });
+      exchange.respond({ errorCode: errorCode.ILLEGAL_SASL_STATE });
       return;
     }
     const { configuration, partitions, tokenChecks, world } = services;
-    const logins = loginsInForce(configuration.current, listenerName);
+    const logins = effectiveListenerLogins(configuration.current, listenerName);
     const mechanisms = [...logins.mechanisms];
     const mechanism = mechanisms.find((each) => each === request.mechanism);
     if (mechanism === undefined) {
       await refuseLogin(connection, services, `unsupported mechanism; supported are ${mechanisms.join(", ")}`);
-      exchange.answer({ errorCode: errorCode.UNSUPPORTED_SASL_MECHANISM, mechanisms });
+      exchange.respond({ errorCode: errorCode.UNSUPPORTED_SASL_MECHANISM, mechanisms });
       return;
     }
     const { security } = partitions.visible;
     const secretKey = tokenSecretKey(configuration.current);
-    const conversation = conversationBy(mechanism, logins, { security, secretKey, world, tokenChecks });
+    const conversation = saslConversationFor(mechanism, logins, { security, secretKey, world, tokenChecks });
     login.begin({ mechanism, conversation, isBare: version === 0 });
-    exchange.answer({ errorCode: errorCode.NONE, mechanisms });
+    exchange.respond({ errorCode: errorCode.NONE, mechanisms });
   },
 });

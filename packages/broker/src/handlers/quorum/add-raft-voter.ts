@@ -16,6 +16,6 @@ export const addRaftVoter = defineHandler({
   authorize: () => [{ operation: "ALTER", resource: clusterResource }],
   refuse: (_exchange, { errorCode, errorMessage }) => ({ errorCode, errorMessage }),
   async handle(exchange, { quorum }) {
-    exchange.answer(await quorum.addRaftVoter(exchange.request, exchange.context));
+    exchange.respond(await quorum.addRaftVoter(exchange.request, exchange.context));
   },
 });

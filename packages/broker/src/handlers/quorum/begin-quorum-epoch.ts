@@ -7,7 +7,7 @@ import { beginQuorumEpochRequest } from "@samsa/protocol/messages/begin-quorum-e
 import { beginQuorumEpochResponse } from "@samsa/protocol/messages/begin-quorum-epoch-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { askedAt } from "./asked-at.ts";
+import { quorumContextOf } from "./quorum-context.ts";
 
 export const beginQuorumEpoch = defineHandler({
   name: "BEGIN_QUORUM_EPOCH",
@@ -17,6 +17,6 @@ export const beginQuorumEpoch = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.answer(await raft.requests.beginQuorumEpoch(exchange.request, askedAt(exchange)));
+    exchange.respond(await raft.requests.beginQuorumEpoch(exchange.request, quorumContextOf(exchange)));
   },
 });

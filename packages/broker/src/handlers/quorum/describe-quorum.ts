@@ -16,6 +16,6 @@ export const describeQuorum = defineHandler({
   authorize: () => [{ operation: "DESCRIBE", resource: clusterResource }],
   refuse: ({ version }, { errorCode, errorMessage }) => (version < 2 ? { errorCode } : { errorCode, errorMessage }),
   async handle(exchange, { quorum }) {
-    exchange.answer(await quorum.describeQuorum(exchange.request, exchange.context));
+    exchange.respond(await quorum.describeQuorum(exchange.request, exchange.context));
   },
 });

@@ -8,7 +8,7 @@ import { endQuorumEpochRequest } from "@samsa/protocol/messages/end-quorum-epoch
 import { endQuorumEpochResponse } from "@samsa/protocol/messages/end-quorum-epoch-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { askedAt } from "./asked-at.ts";
+import { quorumContextOf } from "./quorum-context.ts";
 
 export const endQuorumEpoch = defineHandler({
   name: "END_QUORUM_EPOCH",
@@ -18,6 +18,6 @@ export const endQuorumEpoch = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.answer(await raft.requests.endQuorumEpoch(exchange.request, askedAt(exchange)));
+    exchange.respond(await raft.requests.endQuorumEpoch(exchange.request, quorumContextOf(exchange)));
   },
 });

@@ -6,7 +6,7 @@ import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { askedAt } from "./asked-at.ts";
+import { quorumContextOf } from "./quorum-context.ts";
 
 export const fetchMetadataLog = defineHandler({
   name: "FETCH",
@@ -16,6 +16,6 @@ export const fetchMetadataLog = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.answer(await raft.requests.fetch(exchange.request, askedAt(exchange)));
+    exchange.respond(await raft.requests.fetch(exchange.request, quorumContextOf(exchange)));
   },
 });

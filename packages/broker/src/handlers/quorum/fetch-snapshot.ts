@@ -8,7 +8,7 @@ import { fetchSnapshotRequest } from "@samsa/protocol/messages/fetch-snapshot-re
 import { fetchSnapshotResponse } from "@samsa/protocol/messages/fetch-snapshot-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { askedAt } from "./asked-at.ts";
+import { quorumContextOf } from "./quorum-context.ts";
 
 export const fetchSnapshot = defineHandler({
   name: "FETCH_SNAPSHOT",
@@ -18,6 +18,6 @@ export const fetchSnapshot = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.answer(await raft.requests.fetchSnapshot(exchange.request, askedAt(exchange)));
+    exchange.respond(await raft.requests.fetchSnapshot(exchange.request, quorumContextOf(exchange)));
   },
 });

@@ -12,6 +12,6 @@ export const removeRaftVoter = defineHandler({
   authorize: () => [{ operation: "ALTER", resource: clusterResource }],
   refuse: (_exchange, { errorCode, errorMessage }) => ({ errorCode, errorMessage }),
   async handle(exchange, { quorum }) {
-    exchange.answer(await quorum.removeRaftVoter(exchange.request, exchange.context));
+    exchange.respond(await quorum.removeRaftVoter(exchange.request, exchange.context));
   },
 });

@@ -3,7 +3,7 @@ import { updateRaftVoterRequest } from "@samsa/protocol/messages/update-raft-vot
 import { updateRaftVoterResponse } from "@samsa/protocol/messages/update-raft-voter-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { askedAt } from "./asked-at.ts";
+import { quorumContextOf } from "./quorum-context.ts";
 
 export const updateRaftVoter = defineHandler({
   name: "UPDATE_RAFT_VOTER",
@@ -13,6 +13,6 @@ export const updateRaftVoter = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.answer(await raft.requests.updateRaftVoter(exchange.request, askedAt(exchange)));
+    exchange.respond(await raft.requests.updateRaftVoter(exchange.request, quorumContextOf(exchange)));
   },
 });

@@ -1,5 +1,5 @@
 /**
- * Vote (key 52): a candidate for the leadership of the metadata log asks for a vote (KIP-595). Versions 0 to 2.
+ * Vote (key 52): a candidate for the leadership of the metadata log requests a vote (KIP-595). Versions 0 to 2.
  *
  * 1: voters' directory ids (KIP-853); 2: pre-votes (KIP-996).
  */
@@ -7,7 +7,7 @@ import { voteRequest } from "@samsa/protocol/messages/vote-request";
 import { voteResponse } from "@samsa/protocol/messages/vote-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { askedAt } from "./asked-at.ts";
+import { quorumContextOf } from "./quorum-context.ts";
 
 export const vote = defineHandler({
   name: "VOTE",
@@ -17,6 +17,6 @@ export const vote = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.answer(await raft.requests.vote(exchange.request, askedAt(exchange)));
+    exchange.respond(await raft.requests.vote(exchange.request, quorumContextOf(exchange)));
   },
 });

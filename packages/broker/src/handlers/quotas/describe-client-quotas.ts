@@ -15,6 +15,6 @@ export const describeClientQuotas: Handler = defineHandler({
   authorize: () => [{ operation: "DESCRIBE_CONFIGS", resource: clusterResource }],
   refuse: (_exchange, refusal) => ({ ...refusal, entries: null }),
   handle(exchange, { partitions }) {
-    exchange.answer(describe(partitions.visible.clientQuotas, exchange.request));
+    exchange.respond(describe(partitions.visible.clientQuotas, exchange.request));
   },
 });

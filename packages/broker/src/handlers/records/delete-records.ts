@@ -9,7 +9,7 @@ import type { Clock } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { type DeleteRecordsRequest, deleteRecordsRequest } from "@samsa/protocol/messages/delete-records-request";
 import { deleteRecordsResponse } from "@samsa/protocol/messages/delete-records-response";
-import { refusals } from "../../authorization/authorizer.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
 import type { Partition } from "../../partitions/partition.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
 import { missingPartitionError } from "../../topics/missing-partition.ts";
@@ -29,14 +29,14 @@ export const deleteRecords = defineHandler({
   authorize: "each item",
   async handle(exchange, services) {
     const topics = [...oncePerPartition(exchange.request)];
-    exchange.answer({
+    exchange.respond({
       topics: await Promise.all(
         topics.map(async ([name, partitions]) => {
           const isPermitted = exchange.connection.allows("DELETE", { type: "TOPIC", name });
           const outcomes = Array.from(partitions.values(), (deletion) =>
             isPermitted
               ? deleteBefore(services, name, { ...deletion, timeoutMs: exchange.request.timeoutMs })
-              : failed(deletion.partitionIndex, refusals.TOPIC.errorCode),
+              : failed(deletion.partitionIndex, authorizationErrors.TOPIC.errorCode),
           );
           return { name, partitions: await Promise.all(outcomes) };
         }),
@@ -60,18 +60,18 @@ async function deleteBefore(
   if (leaderError !== errorCode.NONE) return failed(partitionIndex, leaderError);
   const { log } = partition;
   if (log.config.cleanupCompact && !log.config.cleanupDelete) return failed(partitionIndex, errorCode.POLICY_VIOLATION);
-  const wanted = offset === highWatermarkOffset ? log.highWatermark : offset;
-  if (typeof wanted !== "number" || wanted < 0 || wanted > log.highWatermark) {
+  const requested = offset === highWatermarkOffset ? log.highWatermark : offset;
+  if (typeof requested !== "number" || requested < 0 || requested > log.highWatermark) {
     return failed(partitionIndex, errorCode.OFFSET_OUT_OF_RANGE);
   }
   try {
-    await log.incrementLogStartOffset(wanted);
+    await log.incrementLogStartOffset(requested);
   } catch {
     // The log has failed and logged the reason.
     return failed(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);
   }
-  if (partition.lowWatermark < wanted) {
-    const error = await replicasBegin(services.world.clock, { partition, offset: wanted, timeoutMs });
+  if (partition.lowWatermark < requested) {
+    const error = await replicasBegin(services.world.clock, { partition, offset: requested, timeoutMs });
     if (error !== errorCode.NONE) return failed(partitionIndex, error);
   }
   return { partitionIndex, lowWatermark: partition.lowWatermark, errorCode: errorCode.NONE };

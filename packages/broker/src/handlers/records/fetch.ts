@@ -8,10 +8,10 @@
  * Departures from Kafka:
  * - Responses have whole batches only; Kafka may truncate the last batch, and clients drop the rest.
  * - A response has at most 4 MiB of a partition, whatever the client allows, unless the first batch alone is larger. A
- *   fetch that waits for more than 2 MiB is answered when one partition has that much.
+ *   fetch that waits for more than 2 MiB returns when one partition has that much.
  * - A fetch waits at most 10 minutes.
  * - A fetch of more than 20,000 partitions gets no session.
- * - The partitions of a session are answered in the order in which they had something new; Kafka uses the session's
+ * - The partitions of a session are returned in the order in which they had something new; Kafka uses the session's
  *   order.
  * - While clients have not received too many records (`fetchBytesUnsentMax`), a fetch gets one batch.
  */

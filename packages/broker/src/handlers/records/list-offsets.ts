@@ -17,7 +17,7 @@ import {
   type ListOffsetsResponseListOffsetsPartitionResponse,
   listOffsetsResponse,
 } from "@samsa/protocol/messages/list-offsets-response";
-import { refusals } from "../../authorization/authorizer.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
 import type { Partition } from "../../partitions/partition.ts";
 import { missingPartitionError } from "../../topics/missing-partition.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
@@ -41,7 +41,7 @@ const specialTimestamps: ReadonlyMap<Int64, { name: SpecialTimestamp; since: num
   [-6, { name: "earliestPendingUpload", since: 11 }],
 ]);
 
-type PartitionAnswer = ListOffsetsResponseListOffsetsPartitionResponse;
+type PartitionResult = ListOffsetsResponseListOffsetsPartitionResponse;
 
 export const listOffsets = defineHandler({
   name: "LIST_OFFSETS",
@@ -52,11 +52,11 @@ export const listOffsets = defineHandler({
   async handle(exchange, services) {
     const topics = withoutRepetitions(exchange.request.topics);
     const lookup = new OffsetLookup(exchange, services);
-    exchange.answer({
+    exchange.respond({
       topics: await Promise.all(
         topics.map(async ({ name, partitions }) => {
           if (!exchange.connection.allows("DESCRIBE", { type: "TOPIC", name })) {
-            const { errorCode: error } = refusals.TOPIC;
+            const { errorCode: error } = authorizationErrors.TOPIC;
             return { name, partitions: partitions.map(({ partitionIndex }) => failed(partitionIndex, error)) };
           }
           const found = partitions.map(async (each) => inVersion(exchange.version, await lookup.find(name, each)));
@@ -67,8 +67,8 @@ export const listOffsets = defineHandler({
   },
 });
 
-function inVersion(version: number, answer: PartitionAnswer): PartitionAnswer {
-  return version < leaderEpochVersion ? { ...answer, leaderEpoch: -1 } : answer;
+function inVersion(version: number, response: PartitionResult): PartitionResult {
+  return version < leaderEpochVersion ? { ...response, leaderEpoch: -1 } : response;
 }
 
 class OffsetLookup {
@@ -84,8 +84,8 @@ class OffsetLookup {
     this.#twice = namedTwice(exchange.request);
   }
 
-  async find(topic: string, wanted: ListOffsetsRequestListOffsetsPartition): Promise<PartitionAnswer> {
-    const { partitionIndex, timestamp } = wanted;
+  async find(topic: string, requested: ListOffsetsRequestListOffsetsPartition): Promise<PartitionResult> {
+    const { partitionIndex, timestamp } = requested;
     if (this.#twice.has(`${topic}-${partitionIndex}`)) return failed(partitionIndex, errorCode.INVALID_REQUEST);
     const special = specialTimestamps.get(timestamp);
     const unknown = timestamp < 0 && (special === undefined || special.since > this.#version);
@@ -94,7 +94,7 @@ class OffsetLookup {
     const error =
       partition === undefined
         ? missingPartitionError(this.#services, { topic, partition: partitionIndex, usesTopicIds: false })
-        : this.#leaderError(partition, wanted.currentLeaderEpoch);
+        : this.#leaderError(partition, requested.currentLeaderEpoch);
     if (partition === undefined || error !== errorCode.NONE) return failed(partitionIndex, error);
     if (timestamp === latestTimestamp)
       return this.#isTooEarly(partition) ? failed(partitionIndex, this.#tooEarly) : this.#latest(partition);
@@ -128,7 +128,7 @@ class OffsetLookup {
     return this.#version < notAvailableVersion ? errorCode.LEADER_NOT_AVAILABLE : errorCode.OFFSET_NOT_AVAILABLE;
   }
 
-  #latest(partition: Partition): PartitionAnswer {
+  #latest(partition: Partition): PartitionResult {
     return {
       partitionIndex: partition.index,
       errorCode: errorCode.NONE,
@@ -138,7 +138,7 @@ class OffsetLookup {
     };
   }
 
-  async #lookUp(partition: Partition, timestamp: Int64 | SpecialTimestamp): Promise<PartitionAnswer> {
+  async #lookUp(partition: Partition, timestamp: Int64 | SpecialTimestamp): Promise<PartitionResult> {
     const found = await partition.offsetForTimestamp(timestamp);
     if (found.error !== errorCode.NONE) return failed(partition.index, found.error);
     // An offset found by timestamp that the reader may not see yet counts as not found.
@@ -158,7 +158,7 @@ class OffsetLookup {
 
 const nothingFound = { offset: -1, timestamp: -1, leaderEpoch: -1 };
 
-function failed(partitionIndex: number, error: number): PartitionAnswer {
+function failed(partitionIndex: number, error: number): PartitionResult {
   return { partitionIndex, errorCode: error, timestamp: -1, offset: -1, leaderEpoch: -1 };
 }
 
@@ -175,7 +175,7 @@ function namedTwice({ topics }: ListOffsetsRequest): Set<string> {
   return twice;
 }
 
-/** A duplicate partition is answered once. */
+/** A duplicate partition is returned once. */
 function withoutRepetitions(topics: ListOffsetsRequest["topics"]): ListOffsetsRequest["topics"] {
   return topics.map(({ name, partitions }) => ({
     name,

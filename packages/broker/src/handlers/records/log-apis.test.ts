@@ -40,7 +40,7 @@ async function earliest(client: TestClient): Promise<unknown> {
   return response.topics[0]?.partitions[0]?.offset;
 }
 
-test("deleted records stay deleted over a restart, and the log's size is told", () =>
+test("DeleteRecords survives a restart, and DescribeLogDirs reports the log's size", () =>
   withNode(async ({ connect, createTopic, restart }) => {
     await createTopic("t");
     const client = await connect();
@@ -58,7 +58,7 @@ test("deleted records stay deleted over a restart, and the log's size is told", 
     assert(Number(log?.partitionSize) > 61);
   }));
 
-test("a topic without the delete policy keeps its records", () =>
+test("DeleteRecords on a compacted topic gets POLICY_VIOLATION", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("t", { configs: { "cleanup.policy": "compact" } });
     assert.deepStrictEqual(await deleteBefore(await connect(), 0), {
@@ -67,7 +67,7 @@ test("a topic without the delete policy keeps its records", () =>
     });
   }));
 
-test("a partition that a marker names again gets it once", () =>
+test("WriteTxnMarkers writes one marker to a partition that is listed twice", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("t");
     const client = await connect();
@@ -84,7 +84,7 @@ test("a partition that a marker names again gets it once", () =>
     assert.strictEqual(topics[0]?.partitions[0]?.offset, 1);
   }));
 
-test("markers are written where the producer's state allows them, and fence over a restart", () =>
+test("WriteTxnMarkers validates the producer's state, and its fencing survives a restart", () =>
   withNode(async ({ connect, createTopic, restart }) => {
     await createTopic("t");
     const mark = async (client: TestClient, producerEpoch: number, coordinatorEpoch: number) => {
@@ -106,7 +106,7 @@ test("markers are written where the producer's state allows them, and fence over
     assert.deepStrictEqual([producer?.producerEpoch, producer?.coordinatorEpoch], [2, 4]);
   }));
 
-test("the end of a leader epoch, and who asks with the wrong one", () =>
+test("OffsetForLeaderEpoch returns the end of an epoch, and rejects a wrong current leader epoch", () =>
   withNode(async ({ connect, createTopic }) => {
     await createTopic("t");
     const client = await connect();
@@ -114,8 +114,8 @@ test("the end of a leader epoch, and who asks with the wrong one", () =>
     const endOf = async (leaderEpoch: number, currentLeaderEpoch: number) => {
       const topics = [{ topic: "t", partitions: [{ partition: 0, currentLeaderEpoch, leaderEpoch }] }];
       const response = await client.call(offsetForLeaderEpochRequest, offsetForLeaderEpochResponse, 4, { topics });
-      const answer = response.topics[0]?.partitions[0];
-      return [answer?.errorCode, answer?.leaderEpoch, answer?.endOffset];
+      const result = response.topics[0]?.partitions[0];
+      return [result?.errorCode, result?.leaderEpoch, result?.endOffset];
     };
     assert.deepStrictEqual(await endOf(0, -1), [0, 0, 2]);
     assert.deepStrictEqual(await endOf(3, 0), [0, -1, -1]);

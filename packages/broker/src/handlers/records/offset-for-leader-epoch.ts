@@ -10,12 +10,12 @@ import {
   offsetForLeaderEpochRequest,
 } from "@samsa/protocol/messages/offset-for-leader-epoch-request";
 import { offsetForLeaderEpochResponse } from "@samsa/protocol/messages/offset-for-leader-epoch-response";
-import { clusterResource, refusals } from "../../authorization/authorizer.ts";
+import { authorizationErrors, clusterResource } from "../../authorization/authorizer.ts";
 import { missingPartitionError } from "../../topics/missing-partition.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
-type AskedPartition = OffsetForLeaderEpochRequest["topics"][number]["partitions"][number];
+type RequestedPartition = OffsetForLeaderEpochRequest["topics"][number]["partitions"][number];
 
 const unknown = -1;
 
@@ -28,19 +28,21 @@ export const offsetForLeaderEpoch = defineHandler({
   handle(exchange, services) {
     const { request, connection } = exchange;
     const isReplica = connection.allows("CLUSTER_ACTION", clusterResource, "choice");
-    exchange.answer({
+    exchange.respond({
       topics: request.topics.map(({ topic, partitions }) => {
         const isPermitted = isReplica || connection.allows("DESCRIBE", { type: "TOPIC", name: topic });
-        const answer = (asked: AskedPartition) =>
-          isPermitted ? endOffset(services, topic, asked) : failed(asked.partition, refusals.TOPIC.errorCode);
-        return { topic, partitions: partitions.map(answer) };
+        const response = (requested: RequestedPartition) =>
+          isPermitted
+            ? endOffset(services, topic, requested)
+            : failed(requested.partition, authorizationErrors.TOPIC.errorCode);
+        return { topic, partitions: partitions.map(response) };
       }),
     });
   },
 });
 
-function endOffset(services: NodeServices, topic: string, asked: AskedPartition) {
-  const { partition: index, currentLeaderEpoch, leaderEpoch } = asked;
+function endOffset(services: NodeServices, topic: string, requested: RequestedPartition) {
+  const { partition: index, currentLeaderEpoch, leaderEpoch } = requested;
   const partition = services.partitions.get(topic, index);
   const error =
     partition?.checkLeader(currentLeaderEpoch) ??

@@ -1,5 +1,5 @@
 /**
- * Asks the transaction coordinator to verify or add the partitions of a Produce request, once for all of them. Converts
+ * Verifies or adds the partitions of a Produce request at the transaction coordinator, once for all of them. Converts
  * its errors into those that producers know.
  */
 import { partitionSet } from "@samsa/coordinator";
@@ -35,7 +35,7 @@ interface Refusal {
 /**
  * Whether the records are the first of their transaction in the partition, or follow records that are still waiting.
  */
-export function mustBeAdmitted({ transactions }: NodeServices, { log }: Partition, records: Buffer): boolean {
+export function needsTransactionCheck({ transactions }: NodeServices, { log }: Partition, records: Buffer): boolean {
   if (!isTransactionalBatch(records)) return false;
   const { producerId, producerEpoch } = producerOf(records);
   return transactions.admission.isAwaited(producerId) || !log.hasOpenTransaction(producerId, producerEpoch);

@@ -25,7 +25,7 @@ import { missingPartitionError } from "../../topics/missing-partition.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 import { AwaitedReplication } from "./awaited-replication.ts";
-import { admitRecords, mustBeAdmitted, transactionVersionOf, type WaitingRecords } from "./produce-admission.ts";
+import { admitRecords, needsTransactionCheck, transactionVersionOf, type WaitingRecords } from "./produce-admission.ts";
 import { isTransactionalBatch, produceRecordsError } from "./produce-validation.ts";
 
 const topicIdVersion = 13;
@@ -60,7 +60,7 @@ interface WaitingAppend extends WaitingRecords {
   readonly data: ProduceRequestPartitionProduceData;
 }
 
-/** The appends of one request, answered when all are done. */
+/** The appends of one request; it responds when all are done. */
 class ProduceOperation {
   readonly #exchange: Exchange<ProduceRequest, ProduceResponse>;
   readonly #services: NodeServices;
@@ -149,7 +149,7 @@ class ProduceOperation {
       noteRefused(partition, data.records, error);
       return;
     }
-    if (!isAdmitted && mustBeAdmitted(this.#services, partition, data.records)) {
+    if (!isAdmitted && needsTransactionCheck(this.#services, partition, data.records)) {
       this.#unadmitted ??= [];
       this.#unadmitted.push({ outcome, at, topic, data, partition: data.index, records: data.records });
       return;
@@ -204,11 +204,12 @@ class ProduceOperation {
     if (--this.#pending > 0) return;
     this.#replication?.end();
     if (this.#exchange.request.acks === 0) this.#finishSilently();
-    // Deferred until the fetches that the records have woken are answered, because consumers have been waiting longest.
-    else this.#services.world.clock.defer(() => this.#answer());
+    // Deferred until the fetches that the records have woken have responded, because consumers have been waiting
+    // longest.
+    else this.#services.world.clock.defer(() => this.#respond());
   }
 
-  #answer(): void {
+  #respond(): void {
     const leaders = new CurrentLeaders(this.#services, this.#exchange.connection.listenerName);
     const responses = this.#outcomes.map(({ topic, partitions }) => ({
       name: topic.name,
@@ -217,7 +218,7 @@ class ProduceOperation {
         this.#partitionResponse(topic.partitionData[at], outcome, leaders),
       ),
     }));
-    this.#exchange.answer({ responses, nodeEndpoints: leaders.endpoints });
+    this.#exchange.respond({ responses, nodeEndpoints: leaders.endpoints });
   }
 
   #partitionResponse(
@@ -255,7 +256,7 @@ class ProduceOperation {
         return;
       }
     }
-    this.#exchange.answerNothing();
+    this.#exchange.finishWithoutResponse();
   }
 }
 

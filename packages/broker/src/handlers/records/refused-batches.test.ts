@@ -7,7 +7,7 @@ import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import { TestCluster, topic, topicId } from "../../replication/test-cluster.ts";
 
-test("a new producer's later batches wait for its first one, which found too few replicas", async () => {
+test("after a new producer's first batch gets NOT_ENOUGH_REPLICAS, its later batches are rejected until the retry", async () => {
   const cluster = new TestCluster(1);
   await cluster.start(1);
   await cluster.start(2);
@@ -21,8 +21,8 @@ test("a new producer's later batches wait for its first one, which found too few
     const batch = buildRecordBatch({ records, producerId: 7, producerEpoch: 0, baseSequence });
     const topicData = [{ topicId, partitionData: [{ index: 0, records: batch }] }];
     const request = { transactionalId: null, acks: -1, timeoutMs: 10_000, topicData };
-    const answer = await cluster.settle(client.call(produceRequest, produceResponse, 13, request));
-    return errorByCode(answer.responses[0]?.partitionResponses[0]?.errorCode ?? -1).name;
+    const response = await cluster.settle(client.call(produceRequest, produceResponse, 13, request));
+    return errorByCode(response.responses[0]?.partitionResponses[0]?.errorCode ?? -1).name;
   };
   assert.strictEqual(await send(0), "NOT_ENOUGH_REPLICAS");
   await cluster.until(() => cluster.brokers.get(1)?.get()?.underMinInSyncReplicas === false);

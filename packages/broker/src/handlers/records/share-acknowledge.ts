@@ -27,7 +27,7 @@ export const shareAcknowledge = defineHandler({
     const { groupId, memberId } = request;
     const refusal = shareRequestError(request, services);
     if (refusal !== undefined || groupId === null || memberId === null) {
-      exchange.answer(refusal ?? { errorCode: errorCode.INVALID_REQUEST });
+      exchange.respond(refusal ?? { errorCode: errorCode.INVALID_REQUEST });
       return;
     }
     const epoch = request.shareSessionEpoch;
@@ -36,7 +36,7 @@ export const shareAcknowledge = defineHandler({
         ? errorCode.INVALID_SHARE_SESSION_EPOCH
         : shareGroups.sessions.use(groupId, memberId, epoch);
     if (typeof session === "number") {
-      exchange.answer({ errorCode: session });
+      exchange.respond({ errorCode: session });
       return;
     }
     const acknowledged = await acknowledgePartitions(
@@ -54,7 +54,7 @@ export const shareAcknowledge = defineHandler({
     }
     const leaders = new CurrentLeaders(services, connection.listenerName);
     const topics = Map.groupBy(acknowledged, ({ topicId }) => topicId);
-    exchange.answer({
+    exchange.respond({
       acquisitionLockTimeoutMs: shareGroups.settingsOf(groupId).lockMs,
       responses: Array.from(topics, ([topicId, partitions]) => ({
         topicId,

@@ -27,16 +27,16 @@ export const shareFetch = defineHandler({
     const { request, connection } = exchange;
     const refusal = shareRequestError(request, services) ?? renewError(request);
     if (refusal !== undefined) {
-      exchange.answer(refusal);
+      exchange.respond(refusal);
       return;
     }
     const session = sessionOf(request, connection, services.shareGroups.sessions);
     if (session === errorCode.SHARE_SESSION_LIMIT_REACHED) {
       // Delayed, because the client would retry at once, and so would all others without a session.
-      services.world.clock.setTimer(request.maxWaitMs, () => exchange.answer({ errorCode: session }));
+      services.world.clock.setTimer(request.maxWaitMs, () => exchange.respond({ errorCode: session }));
       return;
     }
-    if (typeof session === "number") exchange.answer({ errorCode: session });
+    if (typeof session === "number") exchange.respond({ errorCode: session });
     else return new ShareFetchExchange(exchange, services, session).run();
   },
 });
@@ -57,18 +57,18 @@ function sessionOf(
 ): ShareSession | number {
   const { shareSessionEpoch: epoch, topics } = request;
   const [groupId, memberId] = [request.groupId ?? "", request.memberId ?? ""];
-  const asked = topics.flatMap(({ topicId, partitions }) =>
+  const requested = topics.flatMap(({ topicId, partitions }) =>
     partitions.map(({ partitionIndex }) => ({ topicId, partition: partitionIndex })),
   );
   if (epoch === sessionEpoch.first) {
-    const saysSomething = topics.some(({ partitions }) =>
+    const hasAcknowledgements = topics.some(({ partitions }) =>
       partitions.some((each) => each.acknowledgementBatches.length > 0),
     );
-    return saysSomething ? errorCode.INVALID_REQUEST : sessions.open(groupId, memberId, asked, connection);
+    return hasAcknowledgements ? errorCode.INVALID_REQUEST : sessions.open(groupId, memberId, requested, connection);
   }
   const session = sessions.use(groupId, memberId, epoch);
   if (typeof session === "number" || epoch === sessionEpoch.last) return session;
-  session.add(asked);
+  session.add(requested);
   session.forget(
     request.forgottenTopicsData.flatMap(({ topicId, partitions }) =>
       partitions.map((partition) => ({ topicId, partition })),

@@ -5,8 +5,8 @@ import {
   alterShareGroupOffsetsRequest,
 } from "@samsa/protocol/messages/alter-share-group-offsets-request";
 import { alterShareGroupOffsetsResponse } from "@samsa/protocol/messages/alter-share-group-offsets-response";
-import { refusals } from "../../authorization/authorizer.ts";
-import { sortByPermission } from "../../authorization/permitted-items.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
+import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 import { administrationError } from "./administration-error.ts";
@@ -22,20 +22,20 @@ export const alterShareGroupOffsets = defineHandler({
     const { request, connection } = exchange;
     const error = administrationError(request.groupId, services);
     if (error !== undefined) {
-      exchange.answer(error);
+      exchange.respond(error);
       return;
     }
-    const { permitted: topics, refused } = sortByPermission(request.topics, ({ topicName: name }) =>
+    const { permitted: topics, refused } = splitByPermission(request.topics, ({ topicName: name }) =>
       connection.allows("READ", { type: "TOPIC", name }),
     );
-    const asked = { ...request, topics };
-    const response = await services.shareGroupRequests.alterOffsets(asked, requestContextOf(exchange));
+    const requested = { ...request, topics };
+    const response = await services.shareGroupRequests.alterOffsets(requested, requestContextOf(exchange));
     const isWhole = response.errorCode !== errorCode.NONE;
-    exchange.answer(isWhole ? response : { responses: [...refused.map(refusedTopic), ...response.responses] });
+    exchange.respond(isWhole ? response : { responses: [...refused.map(refusedTopic), ...response.responses] });
   },
 });
 
 function refusedTopic({ topicName, partitions }: AlterShareGroupOffsetsRequest["topics"][number]) {
-  const { errorCode: error } = refusals.TOPIC;
+  const { errorCode: error } = authorizationErrors.TOPIC;
   return { topicName, partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: error })) };
 }

@@ -5,8 +5,8 @@
 import { errorCode } from "@samsa/protocol";
 import { deleteShareGroupOffsetsRequest } from "@samsa/protocol/messages/delete-share-group-offsets-request";
 import { deleteShareGroupOffsetsResponse } from "@samsa/protocol/messages/delete-share-group-offsets-response";
-import { refusals } from "../../authorization/authorizer.ts";
-import { sortByPermission } from "../../authorization/permitted-items.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
+import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 import { administrationError } from "./administration-error.ts";
@@ -22,16 +22,16 @@ export const deleteShareGroupOffsets = defineHandler({
     const { request, connection } = exchange;
     const error = administrationError(request.groupId, services);
     if (error !== undefined) {
-      exchange.answer(error);
+      exchange.respond(error);
       return;
     }
-    const { permitted: topics, refused } = sortByPermission(request.topics, ({ topicName: name }) =>
+    const { permitted: topics, refused } = splitByPermission(request.topics, ({ topicName: name }) =>
       connection.allows("READ", { type: "TOPIC", name }),
     );
-    const asked = { ...request, topics };
-    const response = await services.shareGroupRequests.deleteOffsets(asked, requestContextOf(exchange));
-    const secret = refused.map(({ topicName }) => ({ topicName, errorCode: refusals.TOPIC.errorCode }));
+    const requested = { ...request, topics };
+    const response = await services.shareGroupRequests.deleteOffsets(requested, requestContextOf(exchange));
+    const secret = refused.map(({ topicName }) => ({ topicName, errorCode: authorizationErrors.TOPIC.errorCode }));
     const isWhole = response.errorCode !== errorCode.NONE;
-    exchange.answer(isWhole ? response : { responses: [...secret, ...response.responses] });
+    exchange.respond(isWhole ? response : { responses: [...secret, ...response.responses] });
   },
 });

@@ -16,16 +16,16 @@ import {
   type DescribeShareGroupOffsetsResponseTopic,
   describeShareGroupOffsetsResponse,
 } from "@samsa/protocol/messages/describe-share-group-offsets-response";
-import { refusals } from "../../authorization/authorizer.ts";
-import { sortByPermission } from "../../authorization/permitted-items.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
+import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
-import { LogEnds, type WantedEnd } from "../../metrics/log-ends.ts";
+import { LogEnds, type RequestedLogEnd } from "../../metrics/log-ends.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
-type AskedGroup = DescribeShareGroupOffsetsRequest["groups"][number];
-type AskedTopic = NonNullable<AskedGroup["topics"]>[number];
+type RequestedGroup = DescribeShareGroupOffsetsRequest["groups"][number];
+type RequestedTopic = NonNullable<RequestedGroup["topics"]>[number];
 type DescribedTopic = DescribeShareGroupOffsetsResponseTopic;
 type DescribeExchange = Exchange<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>;
 
@@ -40,23 +40,23 @@ export const describeShareGroupOffsets = defineHandler({
       groupId: group.groupId,
       ...(await describe(exchange, group, services)),
     }));
-    exchange.answer({ groups: await Promise.all(groups) });
+    exchange.respond({ groups: await Promise.all(groups) });
   },
 });
 
 async function describe(
   exchange: DescribeExchange,
-  { groupId, topics }: AskedGroup,
+  { groupId, topics }: RequestedGroup,
   services: NodeServices,
 ): Promise<Partial<DescribeShareGroupOffsetsResponseGroup>> {
   const { connection } = exchange;
   if (!hasGroupProtocol(services, "share")) return noGroupProtocol;
-  if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) return refusals.GROUP;
+  if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) return authorizationErrors.GROUP;
   const images = services.partitions.visible.topics;
-  const { permitted, refused } = sortByPermission(topics ?? [], ({ topicName: name }) =>
+  const { permitted, refused } = splitByPermission(topics ?? [], ({ topicName: name }) =>
     connection.allows("DESCRIBE", { type: "TOPIC", name }),
   );
-  const { permitted: known, refused: unknown } = sortByPermission(
+  const { permitted: known, refused: unknown } = splitByPermission(
     permitted,
     ({ topicName }) => images.topic(topicName) !== undefined,
   );
@@ -75,16 +75,16 @@ async function describe(
       ),
       // An unknown topic has no offsets; that is no error.
       ...unknown.map((topic) => withoutOffsets(topic, errorCode.NONE)),
-      ...refused.map((topic) => withoutOffsets(topic, refusals.TOPIC.errorCode)),
+      ...refused.map((topic) => withoutOffsets(topic, authorizationErrors.TOPIC.errorCode)),
     ],
   };
 }
 
 const unbegun = { startOffset: -1, leaderEpoch: 0, lag: -1, errorCode: errorCode.NONE, errorMessage: null };
 
-function withoutOffsets({ topicName, partitions }: AskedTopic, error: number): DescribedTopic {
-  const answered = partitions.map((partitionIndex) => ({ ...unbegun, partitionIndex, errorCode: error }));
-  return { topicName, topicId: zeroUuid, partitions: answered };
+function withoutOffsets({ topicName, partitions }: RequestedTopic, error: number): DescribedTopic {
+  const result = partitions.map((partitionIndex) => ({ ...unbegun, partitionIndex, errorCode: error }));
+  return { topicName, topicId: zeroUuid, partitions: result };
 }
 
 interface Summarized {
@@ -97,7 +97,7 @@ async function withLags(
   { world, partitions, replication }: NodeServices,
 ): Promise<DescribedTopic[]> {
   const { topics } = partitions.visible;
-  const found = summaries.flatMap(({ key, summary }): (Summarized & WantedEnd)[] => {
+  const found = summaries.flatMap(({ key, summary }): (Summarized & RequestedLogEnd)[] => {
     const topic = topics.topicById(key.topicId)?.name;
     return topic === undefined ? [] : [{ topic, partition: key.partition, key, summary, end: undefined }];
   });

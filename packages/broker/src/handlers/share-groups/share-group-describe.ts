@@ -1,7 +1,7 @@
 /**
  * ShareGroupDescribe (key 77): share groups with their members and assignments (KIP-932). Version 1.
  *
- * A duplicate group id is answered once, as in ConsumerGroupDescribe. A client that may not describe one of a member's
+ * A duplicate group id is described once, as in ConsumerGroupDescribe. A client that may not describe one of a member's
  * subscribed topics gets no description of the group at all; in Kafka only once the member has partitions of the topic.
  */
 import { shareGroupDescribe as describeGroup } from "@samsa/coordinator";
@@ -15,8 +15,8 @@ import {
   type ShareGroupDescribeResponseDescribedGroup,
   shareGroupDescribeResponse,
 } from "@samsa/protocol/messages/share-group-describe-response";
-import { authorizedGroupOperations, operationsNotAsked } from "../../authorization/authorized-operations.ts";
-import { refusals } from "../../authorization/authorizer.ts";
+import { authorizedGroupOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
@@ -32,7 +32,7 @@ export const shareGroupDescribe = defineHandler({
   authorize: "each item",
   async handle(exchange, services) {
     const groupIds = [...new Set(exchange.request.groupIds)];
-    exchange.answer({ groups: await Promise.all(groupIds.map((groupId) => describe(exchange, groupId, services))) });
+    exchange.respond({ groups: await Promise.all(groupIds.map((groupId) => describe(exchange, groupId, services))) });
   },
 });
 
@@ -44,21 +44,21 @@ async function describe(
   const { request, connection } = exchange;
   if (!hasGroupProtocol(services, "share")) return { groupId, ...noGroupProtocol };
   if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) {
-    return { groupId, errorCode: refusals.GROUP.errorCode };
+    return { groupId, errorCode: authorizationErrors.GROUP.errorCode };
   }
   if (groupId === "") return { groupId, errorCode: errorCode.INVALID_GROUP_ID };
   const group = await services.groups.run(groupId, describeGroup, groupId, requestContextOf(exchange));
   const isSecret = (name: string) => !connection.allows("DESCRIBE", { type: "TOPIC", name });
   if ([...topicsOf(group)].some(isSecret)) return { groupId, ...secretTopic };
-  const isAsked = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE;
+  const isRequested = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE;
   return {
     ...group,
-    authorizedOperations: isAsked ? authorizedGroupOperations(connection, groupId) : operationsNotAsked,
+    authorizedOperations: isRequested ? authorizedGroupOperations(connection, groupId) : authorizedOperationsOmitted,
   };
 }
 
 const secretTopic = {
-  errorCode: refusals.TOPIC.errorCode,
+  errorCode: authorizationErrors.TOPIC.errorCode,
   errorMessage: "The group has described topic(s) that the client is not authorized to describe.",
 };
 

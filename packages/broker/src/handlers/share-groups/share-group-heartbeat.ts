@@ -4,7 +4,7 @@
  */
 import { shareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-group-heartbeat-request";
 import { shareGroupHeartbeatResponse } from "@samsa/protocol/messages/share-group-heartbeat-response";
-import type { Need } from "../../authorization/authorizer.ts";
+import type { RequiredPermission } from "../../authorization/authorizer.ts";
 import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
@@ -17,12 +17,12 @@ export const shareGroupHeartbeat = defineHandler({
   authorize: ({ request }) => [
     { operation: "READ", resource: { type: "GROUP", name: request.groupId } },
     ...[...new Set(request.subscribedTopicNames)].map(
-      (name): Need => ({ operation: "DESCRIBE", resource: { type: "TOPIC", name } }),
+      (name): RequiredPermission => ({ operation: "DESCRIBE", resource: { type: "TOPIC", name } }),
     ),
   ],
   refuse: (_exchange, refusal) => refusal,
   async handle(exchange, services) {
-    exchange.answer(
+    exchange.respond(
       hasGroupProtocol(services, "share")
         ? await services.shareGroupRequests.heartbeat(exchange.request, requestContextOf(exchange))
         : noGroupProtocol,

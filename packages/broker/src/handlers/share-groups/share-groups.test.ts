@@ -38,19 +38,22 @@ async function joinedMember({ connect, simulation }: TestNode) {
   const beat = (message: Encodable<ShareGroupHeartbeatRequest>) =>
     client.call(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse, 1, { groupId, memberId, ...message });
   await client.call(findCoordinatorRequest, findCoordinatorResponse, 6, { keyType: 0, coordinatorKeys: [groupId] });
-  let answer = await beat({ memberEpoch: 0, subscribedTopicNames: ["t"] });
-  while (answer.errorCode === errorCode.COORDINATOR_LOAD_IN_PROGRESS || !answer.assignment?.topicPartitions.length) {
-    await sleep(clock, answer.heartbeatIntervalMs || 100);
-    answer = await beat({ memberEpoch: answer.memberEpoch, subscribedTopicNames: ["t"] });
+  let response = await beat({ memberEpoch: 0, subscribedTopicNames: ["t"] });
+  while (
+    response.errorCode === errorCode.COORDINATOR_LOAD_IN_PROGRESS ||
+    !response.assignment?.topicPartitions.length
+  ) {
+    await sleep(clock, response.heartbeatIntervalMs || 100);
+    response = await beat({ memberEpoch: response.memberEpoch, subscribedTopicNames: ["t"] });
   }
-  return { client, beat, answer };
+  return { client, beat, respond: response };
 }
 
-test("a member gets its partitions, is described, leaves, and the group is deleted", async () => {
+test("a share group member gets its assignment, is described and leaves, and the group is deleted", async () => {
   await withNode(async (node) => {
     await node.createTopic("t", { partitions: 3 });
-    const { client, beat, answer } = await joinedMember(node);
-    assert.deepEqual(answer.assignment?.topicPartitions[0]?.partitions, [0, 1, 2]);
+    const { client, beat, respond: response } = await joinedMember(node);
+    assert.deepEqual(response.assignment?.topicPartitions[0]?.partitions, [0, 1, 2]);
     const describe = async () => {
       const message = { groupIds: [groupId] };
       const { groups } = await client.call(shareGroupDescribeRequest, shareGroupDescribeResponse, 1, message);
@@ -74,7 +77,7 @@ test("a member gets its partitions, is described, leaves, and the group is delet
   });
 });
 
-test("offsets are altered, described with their lag, and deleted while nobody reads", async () => {
+test("share group offsets are altered, described with their lag, and deleted while the group is empty", async () => {
   await withNode(async (node) => {
     await node.createTopic("t", { partitions: 2 });
     const { client, beat } = await joinedMember(node);
@@ -113,13 +116,13 @@ test("offsets are altered, described with their lag, and deleted while nobody re
       { topicName: "t", partitions: [0, 9] },
     ];
     const { clock } = node.simulation.world("member");
-    const askedMs = clock.monotonicMs();
+    const requestedMs = clock.monotonicMs();
     assert.deepEqual(await describe(named), [
       ["t", 0, 1, 2],
       ["t", 9, -1, -1],
       ["missing", 3, -1, -1],
     ]);
-    assert(clock.monotonicMs() - askedMs < 1000, "nobody is asked again for what is not there");
+    assert(clock.monotonicMs() - requestedMs < 1000, "nobody is asked again for what is not there");
     const deletion = { groupId, topics: [{ topicName: "t" }, { topicName: "missing" }] };
     const deleted = await client.call(deleteShareGroupOffsetsRequest, deleteShareGroupOffsetsResponse, 0, deletion);
     assert.deepEqual(

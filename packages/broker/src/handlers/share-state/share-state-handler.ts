@@ -1,5 +1,6 @@
 /**
- * How the share coordinator answers other brokers (KIP-932): each partition individually, in the order of the request.
+ * How the share coordinator responds to other brokers (KIP-932): each partition individually, in the order of the
+ * request.
  *
  * As in Kafka, a request without a group, or with a topic without partitions, gets an empty response.
  */
@@ -7,23 +8,23 @@ import type { SharePartitionKey } from "@samsa/coordinator";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import type {
-  AskedOfGroup,
-  PartitionAnswered,
-  PartitionAsked,
+  GroupStateRequest,
+  PartitionRequest,
+  PartitionResponse,
   ShareStateApi,
 } from "../../coordinators/share-states/share-state-apis.ts";
 import { defineHandler, type Handler } from "../handler.ts";
 
 /** What the five APIs have in common. */
-type AnyApi = ShareStateApi<SharePartitionKey, unknown, PartitionAsked, PartitionAnswered>;
+type AnyApi = ShareStateApi<SharePartitionKey, unknown, PartitionRequest, PartitionResponse>;
 
 export function shareStateHandler<
   Request extends SharePartitionKey,
   Response,
-  Asked extends PartitionAsked,
-  Answered extends PartitionAnswered,
->(name: string, api: ShareStateApi<Request, Response, Asked, Answered>): Handler {
-  const { operation, request: codec, response, fromAsked, toAnswered } = api as unknown as AnyApi;
+  RequestItem extends PartitionRequest,
+  ResponseItem extends PartitionResponse,
+>(name: string, api: ShareStateApi<Request, Response, RequestItem, ResponseItem>): Handler {
+  const { operation, request: codec, response, fromPartitionRequest, toPartitionResponse } = api as unknown as AnyApi;
   return defineHandler({
     ...{ name, request: codec, response },
     versions: { lowest: codec.lowestVersion, highest: codec.highestVersion },
@@ -34,19 +35,19 @@ export function shareStateHandler<
       const context = requestContextOf(exchange);
       const isComplete = groupId !== "" && topics.every(({ partitions }) => partitions.length > 0);
       const results = (isComplete ? topics : []).map(async ({ topicId, partitions }) => {
-        const answers = partitions.map(async (asked) => {
-          const { partition } = asked;
-          const question = { groupId, topicId, partition, ...fromAsked(asked) };
-          return { ...toAnswered(await shareCoordinator.run(operation, question, context)), partition };
+        const responses = partitions.map(async (requested) => {
+          const { partition } = requested;
+          const question = { groupId, topicId, partition, ...fromPartitionRequest(requested) };
+          return { ...toPartitionResponse(await shareCoordinator.run(operation, question, context)), partition };
         });
-        return { topicId, partitions: await Promise.all(answers) };
+        return { topicId, partitions: await Promise.all(responses) };
       });
-      exchange.answer({ results: await Promise.all(results) });
+      exchange.respond({ results: await Promise.all(results) });
     },
   });
 }
 
-function refused({ topics }: AskedOfGroup<PartitionAsked>, refusal: object) {
+function refused({ topics }: GroupStateRequest<PartitionRequest>, refusal: object) {
   return topics.map(({ topicId, partitions }) => ({
     topicId,
     partitions: partitions.map(({ partition }) => ({ partition, ...refusal })),

@@ -1,4 +1,6 @@
-/** GetTelemetrySubscriptions (key 71): a client asks which of its metrics it should push (KIP-714). Version 0. */
+/**
+ * GetTelemetrySubscriptions (key 71): a client requests the list of metrics that it should push (KIP-714). Version 0.
+ */
 import { getTelemetrySubscriptionsRequest } from "@samsa/protocol/messages/get-telemetry-subscriptions-request";
 import { getTelemetrySubscriptionsResponse } from "@samsa/protocol/messages/get-telemetry-subscriptions-response";
 import { compression } from "@samsa/protocol/records";
@@ -15,13 +17,13 @@ export const getTelemetrySubscriptions = defineHandler({
   versions: { lowest: 0, highest: 0 },
   authorize: "nothing",
   handle(exchange, { clientMetrics, configuration }) {
-    const asked = clientMetrics.subscribe(exchange.request.clientInstanceId, pushingClientOf(exchange));
-    if (typeof asked === "number") {
-      exchange.answer({ errorCode: asked });
+    const requested = clientMetrics.subscribe(exchange.request.clientInstanceId, pushingClientOf(exchange));
+    if (typeof requested === "number") {
+      exchange.respond({ errorCode: requested });
       return;
     }
-    const { id, subscription } = asked;
-    exchange.answer({
+    const { id, subscription } = requested;
+    exchange.respond({
       clientInstanceId: id,
       subscriptionId: subscription.id,
       acceptedCompressionTypes: [ZSTD, LZ4, GZIP, SNAPPY],

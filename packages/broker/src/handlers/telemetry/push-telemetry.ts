@@ -11,6 +11,6 @@ export const pushTelemetry = defineHandler({
   versions: { lowest: 0, highest: 0 },
   authorize: "nothing",
   handle(exchange, { clientMetrics }) {
-    exchange.answer({ errorCode: clientMetrics.push(exchange.request, pushingClientOf(exchange)) });
+    exchange.respond({ errorCode: clientMetrics.push(exchange.request, pushingClientOf(exchange)) });
   },
 });

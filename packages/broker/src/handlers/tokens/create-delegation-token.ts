@@ -7,7 +7,7 @@ import { errorCode } from "@samsa/protocol";
 import { createDelegationTokenRequest } from "@samsa/protocol/messages/create-delegation-token-request";
 import { createDelegationTokenResponse } from "@samsa/protocol/messages/create-delegation-token-response";
 import { defineHandler, type Handler } from "../handler.ts";
-import { mayAskForTokens, noTimestamp } from "./token-requests.ts";
+import { mayRequestTokens, noTimestamp } from "./token-requests.ts";
 
 export const createDelegationToken: Handler = defineHandler({
   name: "CREATE_DELEGATION_TOKEN",
@@ -20,18 +20,18 @@ export const createDelegationToken: Handler = defineHandler({
     const parties = tokenOwnerAndRequester(request, context);
     const [owner, requester] = [principalText(parties.owner), principalText(parties.requester)];
     const refuse = (code: number) =>
-      exchange.answer({
+      exchange.respond({
         ...tokenPrincipalFields(parties, version),
         errorCode: code,
         issueTimestampMs: noTimestamp,
         expiryTimestampMs: noTimestamp,
         maxTimestampMs: noTimestamp,
       });
-    if (!mayAskForTokens(connection)) refuse(errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
+    if (!mayRequestTokens(connection)) refuse(errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
     else if (owner !== requester && !connection.allows("CREATE_TOKENS", { type: "USER", name: owner }))
       refuse(errorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
     else if (request.renewers.some(({ principalType }) => principalType !== "User"))
       refuse(errorCode.INVALID_PRINCIPAL_TYPE);
-    else exchange.answer(await controller.createDelegationToken(request, context));
+    else exchange.respond(await controller.createDelegationToken(request, context));
   },
 });

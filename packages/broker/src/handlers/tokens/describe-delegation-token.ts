@@ -7,7 +7,7 @@ import { errorCode } from "@samsa/protocol";
 import { describeDelegationTokenRequest } from "@samsa/protocol/messages/describe-delegation-token-request";
 import { describeDelegationTokenResponse } from "@samsa/protocol/messages/describe-delegation-token-response";
 import { defineHandler, type Handler } from "../handler.ts";
-import { mayAskForTokens } from "./token-requests.ts";
+import { mayRequestTokens } from "./token-requests.ts";
 
 /** From this version on the response names the requester too. */
 const requesterVersion = 3;
@@ -21,10 +21,10 @@ export const describeDelegationToken: Handler = defineHandler({
   handle(exchange, { configuration, partitions }) {
     const { request, connection, version } = exchange;
     const secretKey = tokenSecretKey(configuration.current);
-    if (!mayAskForTokens(connection)) {
-      exchange.answer({ errorCode: errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED });
+    if (!mayRequestTokens(connection)) {
+      exchange.respond({ errorCode: errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED });
     } else if (secretKey === undefined) {
-      exchange.answer({ errorCode: errorCode.DELEGATION_TOKEN_AUTH_DISABLED });
+      exchange.respond({ errorCode: errorCode.DELEGATION_TOKEN_AUTH_DISABLED });
     } else {
       const { type: principalType, name: principalName } = connection.principal;
       const tokens = describeDelegationTokens(partitions.visible.security, request, {
@@ -36,7 +36,7 @@ export const describeDelegationToken: Handler = defineHandler({
             connection.allows("DESCRIBE_TOKENS", { type: "USER", name: owner }, "choice"),
         },
       });
-      exchange.answer({ tokens: version < requesterVersion ? tokens.map(withoutRequester) : tokens });
+      exchange.respond({ tokens: version < requesterVersion ? tokens.map(withoutRequester) : tokens });
     }
   },
 });

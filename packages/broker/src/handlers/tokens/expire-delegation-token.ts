@@ -3,7 +3,7 @@ import { errorCode } from "@samsa/protocol";
 import { expireDelegationTokenRequest } from "@samsa/protocol/messages/expire-delegation-token-request";
 import { expireDelegationTokenResponse } from "@samsa/protocol/messages/expire-delegation-token-response";
 import { defineHandler, type Handler } from "../handler.ts";
-import { mayAskForTokens, noTimestamp } from "./token-requests.ts";
+import { mayRequestTokens, noTimestamp } from "./token-requests.ts";
 
 export const expireDelegationToken: Handler = defineHandler({
   name: "EXPIRE_DELEGATION_TOKEN",
@@ -13,7 +13,8 @@ export const expireDelegationToken: Handler = defineHandler({
   authorize: "each item",
   async handle(exchange, { controller }) {
     const { request, connection, context } = exchange;
-    if (mayAskForTokens(connection)) exchange.answer(await controller.expireDelegationToken(request, context));
-    else exchange.answer({ errorCode: errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: noTimestamp });
+    if (mayRequestTokens(connection)) exchange.respond(await controller.expireDelegationToken(request, context));
+    else
+      exchange.respond({ errorCode: errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: noTimestamp });
   },
 });

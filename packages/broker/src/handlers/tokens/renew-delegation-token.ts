@@ -3,7 +3,7 @@ import { errorCode } from "@samsa/protocol";
 import { renewDelegationTokenRequest } from "@samsa/protocol/messages/renew-delegation-token-request";
 import { renewDelegationTokenResponse } from "@samsa/protocol/messages/renew-delegation-token-response";
 import { defineHandler, type Handler } from "../handler.ts";
-import { mayAskForTokens, noTimestamp } from "./token-requests.ts";
+import { mayRequestTokens, noTimestamp } from "./token-requests.ts";
 
 export const renewDelegationToken: Handler = defineHandler({
   name: "RENEW_DELEGATION_TOKEN",
@@ -13,7 +13,8 @@ export const renewDelegationToken: Handler = defineHandler({
   authorize: "each item",
   async handle(exchange, { controller }) {
     const { request, connection, context } = exchange;
-    if (mayAskForTokens(connection)) exchange.answer(await controller.renewDelegationToken(request, context));
-    else exchange.answer({ errorCode: errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: noTimestamp });
+    if (mayRequestTokens(connection)) exchange.respond(await controller.renewDelegationToken(request, context));
+    else
+      exchange.respond({ errorCode: errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: noTimestamp });
   },
 });

@@ -6,7 +6,7 @@ import type { ClientConnection } from "../client-connection.ts";
 export const noTimestamp = -1;
 
 /** A broker that forwards a request has already checked everything but the token. */
-export function mayAskForTokens({ principal, login, isForwarded }: ClientConnection): boolean {
+export function mayRequestTokens({ principal, login, isForwarded }: ClientConnection): boolean {
   if (principal.isTokenAuthenticated === true) return false;
   const isAnonymous = principal.type === anonymous.type && principal.name === anonymous.name;
   return isForwarded === true || login !== undefined || !isAnonymous;

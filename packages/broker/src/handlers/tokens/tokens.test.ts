@@ -55,7 +55,7 @@ function withTokens(body: (node: TestNode) => Promise<void>, authorizer?: Author
 async function as<Result>(
   { simulation }: TestNode,
   login: PasswordLogin,
-  ask: (connection: Awaited<ReturnType<Connections["to"]>>) => Promise<Result>,
+  send: (connection: Awaited<ReturnType<Connections["to"]>>) => Promise<Result>,
 ): Promise<Result> {
   const connections = new Connections(simulation.world("client"), {
     clientId: "test",
@@ -65,7 +65,7 @@ async function as<Result>(
     authenticate: authenticator(login),
   });
   try {
-    return await ask(await connections.to({ host: nodeHost, port: clientPort }));
+    return await send(await connections.to({ host: nodeHost, port: clientPort }));
   } finally {
     await connections.close();
   }
@@ -79,22 +79,22 @@ interface Token {
 /** With SCRAM and `tokenauth=true`, step by step: a simulated world does not wait for the thread pool. */
 async function logInByToken({ connect }: TestNode, { tokenId, hmac }: Token, extension = ",tokenauth=true") {
   const client = await connect();
-  const say = (text: string) =>
+  const send = (text: string) =>
     client.call(saslAuthenticateRequest, saslAuthenticateResponse, 2, { authBytes: Buffer.from(text) });
   const sign = (key: Buffer, text: string) => createHmac("sha256", key).update(text).digest();
   await client.call(saslHandshakeRequest, saslHandshakeResponse, 1, { mechanism: "SCRAM-SHA-256" });
   const first = `n=${tokenId},r=nonce${extension}`;
-  const offer = (await say(`n,,${first}`)).authBytes.toString();
+  const offer = (await send(`n,,${first}`)).authBytes.toString();
   const [, nonce = "", salt = "", iterations = ""] = /^r=(.*),s=(.*),i=(.*)$/.exec(offer) ?? [];
   const salted = pbkdf2Sync(hmac.toString("base64"), Buffer.from(salt, "base64"), Number(iterations), 32, "sha256");
   const clientKey = sign(salted, "Client Key");
   const unproved = `c=biws,r=${nonce}`;
   const signature = sign(createHash("sha256").update(clientKey).digest(), `${first},${offer},${unproved}`);
   const proof = Buffer.from(clientKey.map((byte, index) => byte ^ (signature[index] ?? 0))).toString("base64");
-  return { client, ...(await say(`${unproved},p=${proof}`)) };
+  return { client, ...(await send(`${unproved},p=${proof}`)) };
 }
 
-test("whoever knows a token logs in as its owner, and gets no further token by it", () =>
+test("a delegation token authenticates as its owner, and cannot be used to create another token", () =>
   withTokens(async (node) => {
     const token = await as(node, mia, (connection) => connection.call(createApi, () => forMe));
     const { client, errorCode: code, sessionLifetimeMs } = await logInByToken(node, token);
@@ -112,7 +112,7 @@ test("whoever knows a token logs in as its owner, and gets no further token by i
     assert(!node.lines.join("\n").includes(token.hmac.toString("base64")));
   }));
 
-test("a login by a token ends with the token", () =>
+test("a session authenticated with a delegation token expires with the token", () =>
   withTokens(async (node) => {
     const short = { ...forMe, maxLifetimeMs: 5000 };
     const token = await as(node, mia, (connection) => connection.call(createApi, () => short));
@@ -125,13 +125,13 @@ test("a login by a token ends with the token", () =>
     assert.match(node.lines.join("\n"), /a request after its session had expired.*\n.*delegation token .* has expired/);
   }));
 
-test("tokens are for those who have logged in; others' need permissions", () => {
-  const asked: string[] = [];
+test("delegation tokens require an authenticated client, and other users' tokens require ACLs", () => {
+  const requested: string[] = [];
   let isAllowed = false;
   const authorizer: Authorizer = {
     allows({ principal }, operation, { type, name }) {
       if (principal.name === "ANONYMOUS") return true;
-      asked.push(`${operation} ${type} ${name}`);
+      requested.push(`${operation} ${type} ${name}`);
       return isAllowed;
     },
   };
@@ -153,15 +153,15 @@ test("tokens are for those who have logged in; others' need permissions", () => 
       isAllowed = true;
       const { tokenId } = await connection.call(createApi, () => forJoe);
       const owners = async (names: string[] | null) => {
-        const wanted = names?.map((name) => ({ principalType: "User", principalName: name })) ?? null;
-        const { tokens } = await connection.call(describeApi, () => ({ owners: wanted }));
+        const requested = names?.map((name) => ({ principalType: "User", principalName: name })) ?? null;
+        const { tokens } = await connection.call(describeApi, () => ({ owners: requested }));
         return tokens.map(({ principalName }) => principalName);
       };
       assert.deepEqual([await owners(null), await owners([]), await owners(["mia"])], [["joe"], [], []]);
       isAllowed = false;
-      asked.length = 0;
+      requested.length = 0;
       assert.deepEqual(await owners(null), []);
-      assert.deepEqual(asked, [`DESCRIBE DELEGATION_TOKEN ${tokenId}`, "DESCRIBE_TOKENS USER User:joe"]);
+      assert.deepEqual(requested, [`DESCRIBE DELEGATION_TOKEN ${tokenId}`, "DESCRIBE_TOKENS USER User:joe"]);
     });
     const own = await as(node, joe, (connection) => connection.call(describeApi, () => ({ owners: null })));
     assert.deepEqual(

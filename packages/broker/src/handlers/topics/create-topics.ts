@@ -11,8 +11,8 @@ import {
   type CreateTopicsResponseCreatableTopicResult,
   createTopicsResponse,
 } from "@samsa/protocol/messages/create-topics-response";
-import { clusterResource, refusals } from "../../authorization/authorizer.ts";
-import { sortByPermission } from "../../authorization/permitted-items.ts";
+import { authorizationErrors, clusterResource } from "../../authorization/authorizer.ts";
+import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { defineHandler } from "../handler.ts";
 
 /** Opening this many partitions takes a few milliseconds each. */
@@ -27,7 +27,7 @@ export const createTopics = defineHandler({
   async handle(exchange, { controller, partitions }) {
     const { request, context, connection } = exchange;
     const mayCreateAll = connection.allows("CREATE", clusterResource, "choice");
-    const { permitted, refused } = sortByPermission(
+    const { permitted, refused } = splitByPermission(
       request.topics,
       ({ name }) => mayCreateAll || connection.allows("CREATE", { type: "TOPIC", name }),
     );
@@ -35,13 +35,13 @@ export const createTopics = defineHandler({
     const created = topics.reduce((sum, { numPartitions }) => sum + Math.max(0, numPartitions), 0);
     if (created <= awaitedPartitionsMax) await partitions.settled();
     const mayDescribe = (name: string) => connection.allows("DESCRIBE_CONFIGS", { type: "TOPIC", name }, "choice");
-    exchange.answer({
+    exchange.respond({
       throttleTimeMs,
       topics: [
         ...topics.map((topic) =>
           topic.errorCode !== errorCode.NONE || mayDescribe(topic.name) ? topic : withoutConfigs(topic),
         ),
-        ...refused.map(({ name }) => ({ name, ...refusals.TOPIC })),
+        ...refused.map(({ name }) => ({ name, ...authorizationErrors.TOPIC })),
       ],
     });
   },
@@ -52,5 +52,5 @@ export const createTopics = defineHandler({
  * partitions either.
  */
 function withoutConfigs({ name, topicId }: CreateTopicsResponseCreatableTopicResult) {
-  return { name, topicId, errorMessage: null, topicConfigErrorCode: refusals.TOPIC.errorCode };
+  return { name, topicId, errorMessage: null, topicConfigErrorCode: authorizationErrors.TOPIC.errorCode };
 }

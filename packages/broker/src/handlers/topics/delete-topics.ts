@@ -8,7 +8,7 @@ import {
   type DeleteTopicsResponseDeletableTopicResult,
   deleteTopicsResponse,
 } from "@samsa/protocol/messages/delete-topics-response";
-import { clusterResource, refusals } from "../../authorization/authorizer.ts";
+import { authorizationErrors, clusterResource } from "../../authorization/authorizer.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
 
@@ -25,7 +25,7 @@ export const deleteTopics = defineHandler({
       : withoutRefused(exchange.request, connection, partitions.visible.topics);
     const { responses, throttleTimeMs } = await controller.deleteTopics(request, context);
     await partitions.settled();
-    exchange.answer({ throttleTimeMs, responses: [...responses, ...refused] });
+    exchange.respond({ throttleTimeMs, responses: [...responses, ...refused] });
   },
 });
 
@@ -57,5 +57,5 @@ function refusalOf({ name, topicId }: Named, connection: ClientConnection, topic
   const isShown = connection.allows("DESCRIBE", resource);
   if (connection.allows("DELETE", resource) && (isShown || name === null)) return undefined;
   if (isShown && topic === undefined) return { name, topicId, errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION };
-  return { name: isShown ? knownName : name, topicId, ...refusals.TOPIC };
+  return { name: isShown ? knownName : name, topicId, ...authorizationErrors.TOPIC };
 }

@@ -15,9 +15,9 @@ import {
   type DescribeTopicPartitionsResponseTopic,
   describeTopicPartitionsResponse,
 } from "@samsa/protocol/messages/describe-topic-partitions-response";
-import { authorizedTopicOperations, operationsNotAsked } from "../../authorization/authorized-operations.ts";
-import { refusals } from "../../authorization/authorizer.ts";
-import { sortByPermission } from "../../authorization/permitted-items.ts";
+import { authorizedOperationsOmitted, authorizedTopicOperations } from "../../authorization/authorized-operations.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
+import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
 import { type DescribeOptions, describePartition, reachableIds } from "../../topics/topic-description.ts";
 import { unknownTopicError } from "../../topics/unknown-topic.ts";
@@ -33,7 +33,7 @@ export const describeTopicPartitions = defineHandler({
   handle(exchange, services) {
     const { request, connection } = exchange;
     if (isMalformed(request)) {
-      exchange.answer({ topics: request.topics.map(({ name }) => failed(name, errorCode.INVALID_REQUEST)) });
+      exchange.respond({ topics: request.topics.map(({ name }) => failed(name, errorCode.INVALID_REQUEST)) });
       return;
     }
     const limit = Math.max(1, Math.min(services.config.topics.describePartitionsMax, request.responsePartitionLimit));
@@ -45,14 +45,14 @@ export const describeTopicPartitions = defineHandler({
       hasMissingListenerError: true,
     };
     const purpose = request.topics.length === 0 ? "choice" : "use";
-    const { permitted, refused } = sortByPermission(requestedNames(request, image), (name) =>
+    const { permitted, refused } = splitByPermission(requestedNames(request, image), (name) =>
       connection.allows("DESCRIBE", { type: "TOPIC", name }, purpose),
     );
     const { topics, nextCursor } = new Page(connection, options, limit).fill(permitted, request);
-    // If a request asks for all topics, the response leaves out those that the client may not describe.
+    // If a request is for all topics, the response leaves out those that the client may not describe.
     const named = request.topics.length === 0 ? [] : refused;
-    exchange.answer({
-      topics: [...topics, ...named.map((name) => failed(name, refusals.TOPIC.errorCode))],
+    exchange.respond({
+      topics: [...topics, ...named.map((name) => failed(name, authorizationErrors.TOPIC.errorCode))],
       nextCursor,
     });
   },
@@ -69,7 +69,7 @@ function failed(name: string, error: number): Partial<DescribeTopicPartitionsRes
     errorCode: error,
     name,
     topicId: zeroUuid,
-    topicAuthorizedOperations: operationsNotAsked,
+    topicAuthorizedOperations: authorizedOperationsOmitted,
   };
 }
 

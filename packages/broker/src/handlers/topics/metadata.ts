@@ -5,7 +5,7 @@
  * leader epochs; 8: authorized operations (KIP-430); 9: flexible; 10: topic ids; 12: by topic id; 13: a top-level error
  * (KIP-1102).
  *
- * Responses about all topics are cached, if the client may describe them all and does not ask for authorized
+ * Responses about all topics are cached, if the client may describe them all and does not request authorized
  * operations. They are valid as long as the image's topics and brokers are unchanged: if a hundred clients start
  * together, only the first one's response is encoded.
  */
@@ -21,11 +21,11 @@ import {
 } from "@samsa/protocol/messages/metadata-response";
 import {
   authorizedClusterOperations,
+  authorizedOperationsOmitted,
   authorizedTopicOperations,
-  operationsNotAsked,
 } from "../../authorization/authorized-operations.ts";
-import { clusterResource, refusals } from "../../authorization/authorizer.ts";
-import { sortByPermission } from "../../authorization/permitted-items.ts";
+import { authorizationErrors, clusterResource } from "../../authorization/authorizer.ts";
+import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
 import {
   type DescribeOptions,
@@ -42,7 +42,7 @@ const byTopicIdVersion = 12;
 const clusterOperationsVersions = { lowest: 8, highest: 10 };
 const missingListenerVersion = 6;
 /** The number of cached responses about all topics: one for each version, listener and whatever else they depend on. */
-const keptAnswersMax = 4;
+const cachedResponsesMax = 4;
 
 export const metadata = defineHandler({
   name: "METADATA",
@@ -51,9 +51,9 @@ export const metadata = defineHandler({
   versions: { lowest: 0, highest: 13 },
   authorize: "each item",
   handle(exchange, services) {
-    if (isMalformed(exchange)) exchange.answer(refusal(exchange.request));
-    else if (asksAsEverybody(exchange, services)) exchange.answerEncoded(() => answerAboutAll(exchange, services));
-    else exchange.answer(describe(exchange, services, services.randomAliveBrokerId()));
+    if (isMalformed(exchange)) exchange.respond(refusal(exchange.request));
+    else if (isCacheable(exchange, services)) exchange.respondEncoded(() => respondWithAllTopics(exchange, services));
+    else exchange.respond(describe(exchange, services, services.randomAliveBrokerId()));
   },
 });
 
@@ -71,43 +71,47 @@ function refusal(request: MetadataRequest) {
     errorCode: error,
     name: name ?? "",
     topicId,
-    topicAuthorizedOperations: operationsNotAsked,
+    topicAuthorizedOperations: authorizedOperationsOmitted,
   }));
-  return { errorCode: error, topics, controllerId: -1, clusterAuthorizedOperations: operationsNotAsked };
+  return { errorCode: error, topics, controllerId: -1, clusterAuthorizedOperations: authorizedOperationsOmitted };
 }
 
-function asksForAll({ request, version }: MetadataExchange): boolean {
+function requestsAllTopics({ request, version }: MetadataExchange): boolean {
   return request.topics === null || (version === 0 && request.topics.length === 0);
 }
 
 /** Whether the response is the same for every client. */
-function asksAsEverybody(exchange: MetadataExchange, services: NodeServices): boolean {
+function isCacheable(exchange: MetadataExchange, services: NodeServices): boolean {
   const { request } = exchange;
-  if (!asksForAll(exchange)) return false;
+  if (!requestsAllTopics(exchange)) return false;
   if (request.includeClusterAuthorizedOperations || request.includeTopicAuthorizedOperations) return false;
   return [...services.partitions.visible.topics.byName.keys()].every((name) => maySee(exchange, name));
 }
 
 function maySee(exchange: MetadataExchange, name: string): boolean {
-  return exchange.connection.allows("DESCRIBE", { type: "TOPIC", name }, asksForAll(exchange) ? "choice" : "use");
+  return exchange.connection.allows(
+    "DESCRIBE",
+    { type: "TOPIC", name },
+    requestsAllTopics(exchange) ? "choice" : "use",
+  );
 }
 
-interface KeptAnswers {
+interface CachedResponses {
   readonly cluster: ClusterImage;
   readonly bodies: Map<string, Buffer>;
 }
 
-const answersAboutAll = new WeakMap<TopicsImage, KeptAnswers>();
+const allTopicsResponses = new WeakMap<TopicsImage, CachedResponses>();
 
-function answerAboutAll(exchange: MetadataExchange, services: NodeServices): Buffer {
+function respondWithAllTopics(exchange: MetadataExchange, services: NodeServices): Buffer {
   const { topics, cluster } = services.partitions.visible;
   const { version, connection } = exchange;
   const controllerId = services.randomAliveBrokerId();
   const key = `${version} ${controllerId} ${services.clusterId} ${connection.listenerName}`;
-  let kept = answersAboutAll.get(topics);
+  let kept = allTopicsResponses.get(topics);
   if (kept?.cluster !== cluster) {
-    kept = { cluster, bodies: new BoundedMap(keptAnswersMax) };
-    answersAboutAll.set(topics, kept);
+    kept = { cluster, bodies: new BoundedMap(cachedResponsesMax) };
+    allTopicsResponses.set(topics, kept);
   }
   const known = kept.bodies.get(key);
   if (known !== undefined) return known;
@@ -121,13 +125,13 @@ function describe(exchange: MetadataExchange, services: NodeServices, controller
   const image = services.partitions.visible;
   const brokers = reachableBrokers(image, connection.listenerName);
   const { lowest, highest } = clusterOperationsVersions;
-  const asked = request.includeClusterAuthorizedOperations && version >= lowest && version <= highest;
+  const requested = request.includeClusterAuthorizedOperations && version >= lowest && version <= highest;
   return {
     brokers,
     clusterId: services.clusterId,
     controllerId,
     topics: describeTopics(exchange, services),
-    clusterAuthorizedOperations: asked ? authorizedClusterOperations(connection) : operationsNotAsked,
+    clusterAuthorizedOperations: requested ? authorizedClusterOperations(connection) : authorizedOperationsOmitted,
   };
 }
 
@@ -141,7 +145,7 @@ function describeTopics(exchange: MetadataExchange, services: NodeServices): Met
     hasMissingListenerError: version >= missingListenerVersion,
   };
   const described = (topic: TopicImage) => describeTopic(topic, operationsOn(topic.name, exchange), options);
-  if (request.topics === null || asksForAll(exchange)) {
+  if (request.topics === null || requestsAllTopics(exchange)) {
     return [...image.topics.byName.values()].filter(({ name }) => maySee(exchange, name)).map(described);
   }
   const ids = new Set(request.topics.map(({ topicId }) => topicId).filter((id) => id !== zeroUuid));
@@ -151,7 +155,9 @@ function describeTopics(exchange: MetadataExchange, services: NodeServices): Met
 }
 
 function operationsOn(topic: string, { request, connection }: MetadataExchange): number {
-  return request.includeTopicAuthorizedOperations ? authorizedTopicOperations(connection, topic) : operationsNotAsked;
+  return request.includeTopicAuthorizedOperations
+    ? authorizedTopicOperations(connection, topic)
+    : authorizedOperationsOmitted;
 }
 
 type Describe = (topic: TopicImage) => MetadataResponseTopic;
@@ -159,11 +165,11 @@ type Describe = (topic: TopicImage) => MetadataResponseTopic;
 function topicsById(exchange: MetadataExchange, topics: TopicsImage, ids: ReadonlySet<string>, described: Describe) {
   const unknown = [...ids].filter((id) => topics.topicById(id) === undefined);
   const known = [...ids].flatMap((id) => topics.topicById(id) ?? []);
-  const { permitted, refused } = sortByPermission(known, ({ name }) => maySee(exchange, name));
+  const { permitted, refused } = splitByPermission(known, ({ name }) => maySee(exchange, name));
   return [
     ...unknown.map((id) => withoutTopic(errorCode.UNKNOWN_TOPIC_ID, null, id)),
     ...permitted.map(described),
-    ...refused.map(({ id }) => withoutTopic(refusals.TOPIC.errorCode, null, id)),
+    ...refused.map(({ id }) => withoutTopic(authorizationErrors.TOPIC.errorCode, null, id)),
   ];
 }
 
@@ -174,14 +180,16 @@ function topicsByName(
   described: Describe,
 ) {
   const { topics } = services.partitions.visible;
-  const { permitted, refused } = sortByPermission([...names], (name) => maySee(exchange, name));
+  const { permitted, refused } = splitByPermission([...names], (name) => maySee(exchange, name));
   const known = permitted.flatMap((name) => topics.topic(name) ?? []);
   const unknown = permitted.filter((name) => topics.topic(name) === undefined);
   const missing = createMissing(unknown, exchange, services);
   return [
     ...known.map(described),
     ...missing.permitted.map((name) => unknownTopic(name, operationsOn(name, exchange))),
-    ...[...missing.refused, ...refused].map((name) => withoutTopic(refusals.TOPIC.errorCode, name, zeroUuid)),
+    ...[...missing.refused, ...refused].map((name) =>
+      withoutTopic(authorizationErrors.TOPIC.errorCode, name, zeroUuid),
+    ),
   ];
 }
 
@@ -191,10 +199,10 @@ function topicsByName(
  */
 function createMissing(names: readonly string[], exchange: MetadataExchange, services: NodeServices) {
   const { request, connection, context } = exchange;
-  const isWanted = request.allowAutoTopicCreation && services.config.topics.autoCreateEnable;
-  if (!isWanted || names.length === 0) return { permitted: names, refused: [] };
+  const isRequested = request.allowAutoTopicCreation && services.config.topics.autoCreateEnable;
+  if (!isRequested || names.length === 0) return { permitted: names, refused: [] };
   const mayCreateAll = connection.allows("CREATE", clusterResource, "choice");
-  const sorted = sortByPermission(
+  const sorted = splitByPermission(
     names,
     (name) => mayCreateAll || connection.allows("CREATE", { type: "TOPIC", name }),
   );
@@ -232,6 +240,6 @@ function withoutTopic(error: number, name: string | null, topicId: string): Meta
     topicId,
     isInternal: false,
     partitions: [],
-    topicAuthorizedOperations: operationsNotAsked,
+    topicAuthorizedOperations: authorizedOperationsOmitted,
   };
 }

@@ -1,13 +1,13 @@
 /**
- * RecoverTopics (key 1000, Samsa's own): shows the topics in remote storage, and brings them back. Version 0.
+ * RecoverTopics (key 1000, Samsa's own): shows the topics in remote storage, and recovers them. Version 0.
  *
- * Clients repeat the request until no topic is under way.
+ * Clients repeat the request until no topic is in progress.
  */
 import { messageOf } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { type RecoverTopicsResponse, recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
-import type { RecoveryAnswer, RecoveryState } from "@samsa/tiered";
+import type { RecoveryResponse, RecoveryState } from "@samsa/tiered";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { schemasTopic } from "../../remote-storage/schemas-backup.ts";
 import { defineHandler } from "../handler.ts";
@@ -34,25 +34,25 @@ export const recoverTopics = defineHandler({
     const { topics: names, validateOnly, includeSchemas } = exchange.request;
     if (recoveries === undefined) {
       const errorMessage = "This broker has no remote storage.";
-      exchange.answer({ errorCode: errorCode.INVALID_REQUEST, errorMessage });
+      exchange.respond({ errorCode: errorCode.INVALID_REQUEST, errorMessage });
       return;
     }
     try {
-      const recovery = await recoveries.ask({ names: names ?? undefined, validateOnly, includeSchemas });
+      const recovery = await recoveries.recover({ names: names ?? undefined, validateOnly, includeSchemas });
       if (recovery.schemas.length === 0 || exchange.connection.allows("READ", { type: "TOPIC", name: schemasTopic })) {
-        exchange.answer(answerOf(recovery));
+        exchange.respond(resultOf(recovery));
         return;
       }
-      const errorMessage = `The saved schemas need READ for the topic ${schemasTopic}.`;
-      exchange.answer({ errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage });
+      const errorMessage = `Reading the saved schemas requires READ on the topic ${schemasTopic}.`;
+      exchange.respond({ errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage });
     } catch (error) {
       const errorMessage = messageOf(error);
-      exchange.answer({ errorCode: errorCode.KAFKA_STORAGE_ERROR, errorMessage });
+      exchange.respond({ errorCode: errorCode.KAFKA_STORAGE_ERROR, errorMessage });
     }
   },
 });
 
-function answerOf({ isReading, objectsRead, topics, schemas }: RecoveryAnswer): Partial<RecoverTopicsResponse> {
+function resultOf({ isReading, objectsRead, topics, schemas }: RecoveryResponse): Partial<RecoverTopicsResponse> {
   return {
     isReading,
     objectsRead,
@@ -65,8 +65,8 @@ function answerOf({ isReading, objectsRead, topics, schemas }: RecoveryAnswer): 
       state: states[state],
       errorCode: state === "refused" ? errorCode.INVALID_REQUEST : errorCode.NONE,
       errorMessage: problem ?? null,
-      hasSettings: found?.note !== undefined,
-      schemasTopicId: found?.note?.schemasTopicId ?? noTopicId,
+      hasSettings: found?.manifest !== undefined,
+      schemasTopicId: found?.manifest?.schemasTopicId ?? noTopicId,
       unknownTransactions: unknownTransactions.map(({ partition, firstOffset }) => ({
         partitionIndex: partition,
         firstOffset,

@@ -28,12 +28,12 @@ export const addOffsetsToTxn = defineHandler({
     await groups.topic.ensure();
     const partition = groups.topic.partitionOf(groupId);
     if (partition === undefined) {
-      exchange.answer({ errorCode: errorCode.COORDINATOR_NOT_AVAILABLE });
+      exchange.respond({ errorCode: errorCode.COORDINATOR_NOT_AVAILABLE });
       return;
     }
     const partitions = partitionSet([{ name: groups.topic.name, partitions: [partition] }]);
     const request = { transactionalId, producerId: Number(producerId), producerEpoch, partitions, version: 0 };
     const error = await transactions.run(transactionalId, addPartitions, request, requestContextOf(exchange));
-    exchange.answer({ errorCode: fencedErrorFor(error, { knowsFenced: exchange.version >= knowsFencedVersion }) });
+    exchange.respond({ errorCode: fencedErrorFor(error, { knowsFenced: exchange.version >= knowsFencedVersion }) });
   },
 });

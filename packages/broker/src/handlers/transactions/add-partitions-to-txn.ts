@@ -62,13 +62,13 @@ export const addPartitionsToTxn = defineHandler({
   async handle(exchange, services) {
     const { request, version } = exchange;
     if (version < ofBrokersVersion) {
-      exchange.answer({ resultsByTopicV3AndBelow: await add(exchange, services, ofClient(request)) });
+      exchange.respond({ resultsByTopicV3AndBelow: await add(exchange, services, ofClient(request)) });
       return;
     }
     const results = request.transactions.map(async (addition) => {
       return { transactionalId: addition.transactionalId, topicResults: await add(exchange, services, addition) };
     });
-    exchange.answer({ resultsByTransaction: await Promise.all(results) });
+    exchange.respond({ resultsByTransaction: await Promise.all(results) });
   },
 });
 
@@ -86,7 +86,7 @@ async function add(exchange: AddExchange, services: NodeServices, addition: Addi
   const partitions = partitionSet(addition.topics);
   const objection = objectionTo(exchange, services);
   const isFaulty = [...eachPartition(partitions)].some((at) => objection(at.topic, at.partition) !== errorCode.NONE);
-  if (!isFaulty) return resultsOf(partitions, await ask(exchange, services, addition, partitions));
+  if (!isFaulty) return resultsOf(partitions, await send(exchange, services, addition, partitions));
   return resultsOf(partitions, (topic, partition) => objection(topic, partition) || errorCode.OPERATION_NOT_ATTEMPTED);
 }
 
@@ -102,20 +102,20 @@ function objectionTo({ version, connection }: AddExchange, { partitions }: NodeS
   };
 }
 
-async function ask(
+async function send(
   exchange: AddExchange,
   { transactions }: NodeServices,
   { transactionalId, producerId, producerEpoch, verifyOnly }: Addition,
   partitions: PartitionSet,
 ): Promise<ErrorOf> {
   const context = requestContextOf(exchange);
-  const asked = { transactionalId, producerId: Number(producerId), producerEpoch, partitions };
+  const requested = { transactionalId, producerId: Number(producerId), producerEpoch, partitions };
   if (verifyOnly) {
-    const { errorCode: error, absent } = await transactions.run(transactionalId, verifyPartitions, asked, context);
+    const { errorCode: error, absent } = await transactions.run(transactionalId, verifyPartitions, requested, context);
     return (topic, partition) => (absent.get(topic)?.has(partition) ? errorCode.TRANSACTION_ABORTABLE : error);
   }
   const version = exchange.version >= ofBrokersVersion ? raisedEpochVersion : 0;
-  const error = await transactions.run(transactionalId, addPartitions, { ...asked, version }, context);
+  const error = await transactions.run(transactionalId, addPartitions, { ...requested, version }, context);
   return () => fencedErrorFor(error, { knowsFenced: exchange.version >= knowsFencedVersion });
 }
 

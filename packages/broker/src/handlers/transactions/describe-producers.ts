@@ -1,7 +1,7 @@
 /**
  * DescribeProducers (key 61): the active idempotent and transactional producers of partitions (KIP-664). Version 0.
  *
- * A duplicate partition is answered once: each may have many thousands of producers.
+ * A duplicate partition is described once: each may have many thousands of producers.
  */
 import { invalidTopicName } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
@@ -10,7 +10,7 @@ import {
   describeProducersRequest,
 } from "@samsa/protocol/messages/describe-producers-request";
 import { describeProducersResponse } from "@samsa/protocol/messages/describe-producers-response";
-import { type Refusal, refusals } from "../../authorization/authorizer.ts";
+import { type AuthorizationError, authorizationErrors } from "../../authorization/authorizer.ts";
 import { missingPartitionError } from "../../topics/missing-partition.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
@@ -23,7 +23,7 @@ export const describeProducers = defineHandler({
   versions: { lowest: 0, highest: 0 },
   authorize: "each item",
   handle(exchange, services) {
-    exchange.answer({
+    exchange.respond({
       topics: Array.from(oncePerPartition(exchange.request), ([name, partitionIndexes]) => {
         const problem = topicProblem(services, exchange.connection, name);
         return {
@@ -47,10 +47,14 @@ function oncePerPartition({ topics }: DescribeProducersRequest): Map<string, Set
   return byTopic;
 }
 
-function topicProblem(services: NodeServices, connection: ClientConnection, name: string): Refusal | undefined {
+function topicProblem(
+  services: NodeServices,
+  connection: ClientConnection,
+  name: string,
+): AuthorizationError | undefined {
   const invalid = invalidTopicName(name);
   if (invalid !== undefined) return { errorCode: errorCode.INVALID_TOPIC_EXCEPTION, errorMessage: invalid };
-  if (!connection.allows("READ", { type: "TOPIC", name })) return refusals.TOPIC;
+  if (!connection.allows("READ", { type: "TOPIC", name })) return authorizationErrors.TOPIC;
   if (services.partitions.visible.topics.topic(name) !== undefined) return undefined;
   const errorMessage = "This server does not host this topic-partition.";
   return { errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage };

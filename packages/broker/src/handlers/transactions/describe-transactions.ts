@@ -2,7 +2,7 @@
 import { describeTransaction } from "@samsa/coordinator";
 import { describeTransactionsRequest } from "@samsa/protocol/messages/describe-transactions-request";
 import { describeTransactionsResponse } from "@samsa/protocol/messages/describe-transactions-response";
-import { refusals } from "../../authorization/authorizer.ts";
+import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
@@ -17,11 +17,11 @@ export const describeTransactions = defineHandler({
     const context = requestContextOf(exchange);
     const describe = async (id: string) => {
       if (!connection.allows("DESCRIBE", { type: "TRANSACTIONAL_ID", name: id }))
-        return describeTransaction.refuse(id, refusals.TRANSACTIONAL_ID.errorCode, context);
+        return describeTransaction.refuse(id, authorizationErrors.TRANSACTIONAL_ID.errorCode, context);
       const state = await transactions.run(id, describeTransaction, id, context);
       const isShown = ({ topic }: { topic: string }) => connection.allows("DESCRIBE", { type: "TOPIC", name: topic });
       return { ...state, topics: state.topics.filter(isShown) };
     };
-    exchange.answer({ transactionStates: await Promise.all(request.transactionalIds.map(describe)) });
+    exchange.respond({ transactionStates: await Promise.all(request.transactionalIds.map(describe)) });
   },
 });

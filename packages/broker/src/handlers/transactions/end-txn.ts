@@ -21,7 +21,7 @@ export const endTxn = defineHandler({
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { transactions }) {
     const { request } = exchange;
-    exchange.answer(
+    exchange.respond(
       await transactions.run(request.transactionalId, endTransaction, request, requestContextOf(exchange)),
     );
   },

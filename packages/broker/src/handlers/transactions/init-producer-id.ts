@@ -8,7 +8,7 @@
 import { errorCode } from "@samsa/protocol";
 import { initProducerIdRequest } from "@samsa/protocol/messages/init-producer-id-request";
 import { initProducerIdResponse } from "@samsa/protocol/messages/init-producer-id-response";
-import { clusterResource, type Need } from "../../authorization/authorizer.ts";
+import { clusterResource, type RequiredPermission } from "../../authorization/authorizer.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
@@ -29,18 +29,19 @@ export const initProducerId = defineHandler({
     const { transactionalId, producerId, producerEpoch, transactionTimeoutMs: timeoutMs } = request;
     const timeoutMsMax = services.configuration.current.number("transaction.max.timeout.ms");
     const isHalfClaim = (producerId === none) !== (producerEpoch === none);
-    if (isHalfClaim || transactionalId === "") exchange.answer(failed(errorCode.INVALID_REQUEST));
-    else if (transactionalId === null) exchange.answer(await nextProducer(services));
-    else if (timeoutMs <= 0 || timeoutMs > timeoutMsMax) exchange.answer(failed(errorCode.INVALID_TRANSACTION_TIMEOUT));
+    if (isHalfClaim || transactionalId === "") exchange.respond(failed(errorCode.INVALID_REQUEST));
+    else if (transactionalId === null) exchange.respond(await nextProducer(services));
+    else if (timeoutMs <= 0 || timeoutMs > timeoutMsMax)
+      exchange.respond(failed(errorCode.INVALID_TRANSACTION_TIMEOUT));
     else {
       const context = requestContextOf(exchange);
-      exchange.answer(await services.transactions.initProducerId(transactionalId, request, context));
+      exchange.respond(await services.transactions.initProducerId(transactionalId, request, context));
     }
   },
 });
 
 /** A client that may write to any topic may also write idempotently. */
-const idempotentWrite: Need = {
+const idempotentWrite: RequiredPermission = {
   operation: "IDEMPOTENT_WRITE",
   resource: clusterResource,
   or: { operation: "WRITE", resource: { type: "TOPIC", name: null } },

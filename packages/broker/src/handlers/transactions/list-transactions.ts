@@ -20,7 +20,7 @@ export const listTransactions = defineHandler({
     const { request, connection } = exchange;
     const filter = await transactionFilter(request);
     if (filter === undefined) {
-      exchange.answer({
+      exchange.respond({
         errorCode: errorCode.INVALID_REGULAR_EXPRESSION,
         unknownStateFilters: [],
         transactionStates: [],
@@ -31,7 +31,7 @@ export const listTransactions = defineHandler({
     const failed = lists.find((list) => list.errorCode !== errorCode.NONE);
     const isShown = ({ transactionalId: name }: { transactionalId: string }) =>
       connection.allows("DESCRIBE", { type: "TRANSACTIONAL_ID", name }, "choice");
-    exchange.answer({
+    exchange.respond({
       errorCode: failed?.errorCode ?? errorCode.NONE,
       unknownStateFilters: failed === undefined ? unknownStates(request) : [],
       transactionStates: failed === undefined ? lists.flatMap((list) => list.transactionStates).filter(isShown) : [],

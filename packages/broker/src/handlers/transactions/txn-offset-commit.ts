@@ -15,7 +15,7 @@ import {
   type TxnOffsetCommitResponse,
   txnOffsetCommitResponse,
 } from "@samsa/protocol/messages/txn-offset-commit-response";
-import { joinAnswers, type KnownTopic, sortTopics } from "../../coordinators/known-topics.ts";
+import { type KnownTopic, mergeResults, validateTopics } from "../../coordinators/known-topics.ts";
 import { requestContextOf } from "../../coordinators/request-context.ts";
 import { defineHandler, type Exchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
@@ -39,9 +39,9 @@ export const txnOffsetCommit = defineHandler({
   refuse: ({ request }, refusal) => ({ topics: refusedTopics(request.topics, refusal.errorCode) }),
   async handle(exchange, services) {
     const { request, version, connection } = exchange;
-    const sorted = sortTopics(request.topics, services, { connection, usesTopicIds: version >= topicIdVersion });
-    const answered = sorted.known.length === 0 ? [] : await commitKnown(exchange, services, sorted.known);
-    exchange.answer({ topics: joinAnswers(sorted.refused, answered) });
+    const sorted = validateTopics(request.topics, services, { connection, usesTopicIds: version >= topicIdVersion });
+    const result = sorted.known.length === 0 ? [] : await commitKnown(exchange, services, sorted.known);
+    exchange.respond({ topics: mergeResults(sorted.refused, result) });
   },
 });
 
@@ -53,13 +53,8 @@ async function commitKnown(
   const { request, version } = exchange;
   const error = request.groupId === "" ? errorCode.INVALID_GROUP_ID : await admissionError(exchange, services);
   if (error !== errorCode.NONE) return refusedTopics(topics, errorForClient(error, version));
-  const answered = await services.groups.run(
-    request.groupId,
-    commit,
-    { ...request, topics },
-    requestContextOf(exchange),
-  );
-  return answered.map((topic) => ({
+  const result = await services.groups.run(request.groupId, commit, { ...request, topics }, requestContextOf(exchange));
+  return result.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map((each) => ({ ...each, errorCode: errorForClient(each.errorCode, version) })),
   }));
@@ -86,7 +81,7 @@ async function admissionError(
   });
   const error = admission(name, partition);
   if (error === errorCode.NOT_LEADER_OR_FOLLOWER) return errorCode.NOT_COORDINATOR;
-  // Kafka returns this error if the transaction coordinator did not answer.
+  // Kafka returns this error if the transaction coordinator did not respond.
   return error === errorCode.NETWORK_EXCEPTION ? errorCode.COORDINATOR_LOAD_IN_PROGRESS : error;
 }
 

@@ -11,7 +11,7 @@ import {
   writeTxnMarkersRequest,
 } from "@samsa/protocol/messages/write-txn-markers-request";
 import { writeTxnMarkersResponse } from "@samsa/protocol/messages/write-txn-markers-response";
-import { clusterResource, type Need } from "../../authorization/authorizer.ts";
+import { clusterResource, type RequiredPermission } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
@@ -44,7 +44,7 @@ export const writeTxnMarkers = defineHandler({
         return writeMarker(services, marker, outcomes);
       }),
     );
-    exchange.answer({
+    exchange.respond({
       markers: Array.from(byProducer, ([producerId, outcomes]) => ({
         producerId,
         topics: Array.from(outcomes, ([name, partitions]) => ({
@@ -56,7 +56,7 @@ export const writeTxnMarkers = defineHandler({
   },
 });
 
-const alterOrClusterAction: Need = {
+const alterOrClusterAction: RequiredPermission = {
   operation: "ALTER",
   resource: clusterResource,
   or: { operation: "CLUSTER_ACTION", resource: clusterResource },

@@ -13,6 +13,6 @@ export const describeUserScramCredentials: Handler = defineHandler({
   authorize: () => [{ operation: "DESCRIBE", resource: clusterResource }],
   refuse: (_exchange, refusal) => refusal,
   handle(exchange, { partitions }) {
-    exchange.answer({ results: describe(partitions.visible.security, exchange.request) });
+    exchange.respond({ results: describe(partitions.visible.security, exchange.request) });
   },
 });

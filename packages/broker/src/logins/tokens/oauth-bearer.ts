@@ -1,16 +1,16 @@
 /**
  * Logins with OAUTHBEARER (RFC 7628): the client sends a token that an authorization server has issued.
  *
- * Apache Kafka reports an invalid token in a login message, which the client has to answer before it gets an error.
+ * Apache Kafka reports an invalid token in a login message, which the client has to respond to before it gets an error.
  * Here the error comes at once: some clients mistake that message for a success.
  */
-import { type Conversation, LoginRefusedError, refuseOtherIdentity } from "../conversation.ts";
+import { checkAuthorizationId, LoginRefusedError, type SaslConversation } from "../conversation.ts";
 import type { CheckToken } from "./token-claims.ts";
 
 const separator = "\x01";
 const scheme = "bearer ";
 
-export function oauthBearer(check: CheckToken): Conversation {
+export function oauthBearerConversation(check: CheckToken): SaslConversation {
   return async (message) => {
     const [header = "", ...pairs] = message.toString("utf8").split(separator);
     const identity = /^n,(?:a=([^,]+))?,$/.exec(header);
@@ -19,7 +19,7 @@ export function oauthBearer(check: CheckToken): Conversation {
     if (identity === null || !isWhole || !credentials.toLowerCase().startsWith(scheme))
       throw new LoginRefusedError("invalid OAUTHBEARER message");
     const { user, endsMs } = await check(credentials.slice(scheme.length));
-    refuseOtherIdentity((identity[1] ?? "").replaceAll("=2C", ",").replaceAll("=3D", "="), user);
-    return { answer: Buffer.alloc(0), user, endsMs };
+    checkAuthorizationId((identity[1] ?? "").replaceAll("=2C", ",").replaceAll("=3D", "="), user);
+    return { response: Buffer.alloc(0), user, endsMs };
   };
 }

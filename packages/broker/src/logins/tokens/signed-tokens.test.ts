@@ -6,7 +6,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import type { SignedTokenCheck } from "@samsa/metadata/configuration";
 import { CompactSign, type CryptoKey, exportJWK, exportSPKI, generateKeyPair, type JWK } from "jose";
 import { unknownKeyReadsMsMin } from "../../limits.ts";
-import { TokenChecks, warningsOf } from "./token-checks.ts";
+import { TokenChecks, tokenSettingsWarnings } from "./token-checks.ts";
 
 const check: SignedTokenCheck = {
   kind: "signed",
@@ -71,10 +71,10 @@ async function provider() {
   };
 }
 
-test("who has a token of the provider is let in while it holds; whatever is wrong with one is told", async () => {
+test("a signed OAUTHBEARER token is accepted while it is valid, and each invalid token is rejected with a reason", async () => {
   const { newKey, sign, judge, nowSeconds, close } = await provider();
   const { privateKey, publicKey } = await newKey("one");
-  const stranger = await generateKeyPair("RS256");
+  const unknownKey = await generateKeyPair("RS256");
   assert.deepEqual(await judge(await sign(privateKey, { kid: "one", exp: nowSeconds() + 5 })), {
     user: "shop",
     endsMs: (nowSeconds() + 5) * 1000,
@@ -95,35 +95,35 @@ test("who has a token of the provider is let in while it holds; whatever is wron
   ] as const;
   for (const [claims, reason] of wrong)
     await assert.rejects(judge(await sign(privateKey, { kid: "one", ...claims })), reason);
-  await assert.rejects(judge(await sign(stranger.privateKey, { kid: "one" })), /has an invalid signature/);
+  await assert.rejects(judge(await sign(unknownKey.privateKey, { kid: "one" })), /has an invalid signature/);
   await assert.rejects(judge("no token"), /cannot be parsed/);
   const parts = (await sign(privateKey, { kid: "one" })).split(".");
   const header = (fields: object) => Buffer.from(JSON.stringify({ kid: "one", ...fields })).toString("base64url");
   await assert.rejects(judge(`${header({ alg: "none" })}.${parts[1]}.`), /the token/);
   // Uses the public key as the secret of another algorithm.
-  const said = `${header({ alg: "HS256" })}.${parts[1]}`;
+  const message = `${header({ alg: "HS256" })}.${parts[1]}`;
   for (const secret of [
     await exportSPKI(publicKey),
     createPublicKey(await exportSPKI(publicKey)).export({ type: "spki", format: "der" }),
   ])
     await assert.rejects(
-      judge(`${said}.${createHmac("sha256", secret).update(said).digest("base64url")}`),
+      judge(`${message}.${createHmac("sha256", secret).update(message).digest("base64url")}`),
       /algorithm/,
     );
   close();
 });
 
-test("without an expected audience a token for anybody in particular is refused", async () => {
+test("a token with an audience is rejected if no expected audience is configured", async () => {
   const { newKey, sign, judge, close } = await provider();
   const { privateKey } = await newKey("one");
   const open = { ...check, audiences: [], issuer: undefined };
-  assert.deepEqual([warningsOf(check).length, warningsOf(open).length], [0, 2]);
+  assert.deepEqual([tokenSettingsWarnings(check).length, tokenSettingsWarnings(open).length], [0, 2]);
   await assert.rejects(judge(await sign(privateKey, {}), open), /another audience/);
   assert.equal((await judge(await sign(privateKey, { aud: undefined, iss: "any" }), open)).user, "shop");
   close();
 });
 
-test("a new key counts with its first token, and strangers cannot make the provider be asked all the time", async () => {
+test("an unknown key id reloads the JWKS, at a rate that unauthenticated clients cannot raise", async () => {
   const { newKey, sign, judge, state, wait, close } = await provider();
   const old = await newKey("old");
   await judge(await sign(old.privateKey, { kid: "old" }));
@@ -139,7 +139,7 @@ test("a new key counts with its first token, and strangers cannot make the provi
   close();
 });
 
-test("the old keys stay while the provider is away, which is told once, and when it is back", async () => {
+test("the old keys stay in use while the JWKS endpoint is down, and its failure and recovery are logged once", async () => {
   const { newKey, sign, judge, state, lines, wait, close } = await provider();
   const { privateKey } = await newKey("one");
   await judge(await sign(privateKey, { kid: "one" }));
@@ -151,13 +151,13 @@ test("the old keys stay while the provider is away, which is told once, and when
   state.isAway = false;
   await wait(2000);
   assert.deepEqual(lines, [
-    "The keys that verify tokens could not be loaded; the previous ones stay in force until that succeeds: nobody answers",
+    "The keys that verify tokens could not be loaded; the previous ones stay in effect until that succeeds: nobody answers",
     "The keys that verify tokens were reloaded successfully",
   ]);
   close();
 });
 
-test("a token that names no key may be from any that fits", async () => {
+test("a token without a key id is verified with any matching key", async () => {
   const { newKey, sign, judge, close } = await provider();
   await newKey("");
   const { privateKey } = await newKey("");

@@ -7,7 +7,7 @@
  */
 import { errorOf } from "@samsa/env";
 import { type CompactVerifyGetKey, compactVerify, createLocalJWKSet, errors } from "jose";
-import { refusedToken } from "./token-claims.ts";
+import { invalidTokenError } from "./token-claims.ts";
 
 const algorithms = [
   ...["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"],
@@ -25,7 +25,7 @@ export function parseKeys(text: string): PublicKeys {
  * Returns the payload of a token that one of these keys has signed; undefined if the key that it names is missing.
  * Rejects with `LoginRefusedError`.
  */
-export async function signedText(token: string, keys: PublicKeys): Promise<string | undefined> {
+export async function verifiedPayload(token: string, keys: PublicKeys): Promise<string | undefined> {
   try {
     return textOf(await compactVerify(token, keys, { algorithms }));
   } catch (error) {
@@ -53,8 +53,8 @@ function textOf({ payload }: { readonly payload: Uint8Array }): string {
 }
 
 function refusal(error: unknown): Error {
-  if (error instanceof errors.JWSSignatureVerificationFailed) return refusedToken("has an invalid signature");
-  if (error instanceof errors.JOSEAlgNotAllowed) return refusedToken("is not signed with a public-key algorithm");
-  if (error instanceof errors.JOSEError) return refusedToken("cannot be parsed");
+  if (error instanceof errors.JWSSignatureVerificationFailed) return invalidTokenError("has an invalid signature");
+  if (error instanceof errors.JOSEAlgNotAllowed) return invalidTokenError("is not signed with a public-key algorithm");
+  if (error instanceof errors.JOSEError) return invalidTokenError("cannot be parsed");
   return errorOf(error);
 }

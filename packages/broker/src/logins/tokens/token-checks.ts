@@ -2,9 +2,9 @@
 import type { World } from "@samsa/env";
 import type { SignedTokenCheck, TokenCheck } from "@samsa/metadata/configuration";
 import type { PublicKeys } from "./signed-tokens.ts";
-import { type CheckToken, type ProvedToken, proved, refusedToken } from "./token-claims.ts";
+import { type CheckToken, invalidTokenError, type ValidatedToken, validateClaims } from "./token-claims.ts";
 import { type ReadTokenKeys, TokenKeys } from "./token-keys.ts";
-import { checkUnsigned } from "./unsigned-tokens.ts";
+import { checkUnsignedToken } from "./unsigned-tokens.ts";
 
 export class TokenChecks {
   readonly #world: World;
@@ -19,7 +19,7 @@ export class TokenChecks {
   /** Starts loading the keys. */
   checkBy(check: TokenCheck): CheckToken {
     const { clock } = this.#world;
-    if (check.kind === "unsigned") return (token) => checkUnsigned(token, check, clock.nowMs());
+    if (check.kind === "unsigned") return (token) => checkUnsignedToken(token, check, clock.nowMs());
     const keys = this.#keysOf(check);
     return (token) => this.#checkSigned(token, check, keys);
   }
@@ -28,29 +28,29 @@ export class TokenChecks {
     for (const keys of this.#keys.values()) keys.close();
   }
 
-  async #checkSigned(token: string, check: SignedTokenCheck, keys: TokenKeys<PublicKeys>): Promise<ProvedToken> {
-    const { signedText } = await import("./signed-tokens.ts");
+  async #checkSigned(token: string, check: SignedTokenCheck, keys: TokenKeys<PublicKeys>): Promise<ValidatedToken> {
+    const { verifiedPayload } = await import("./signed-tokens.ts");
     const signedBy = async (known: PublicKeys | undefined) =>
-      known === undefined ? undefined : signedText(token, known);
+      known === undefined ? undefined : verifiedPayload(token, known);
     const text = (await signedBy(await keys.current())) ?? (await signedBy(await keys.renewed()));
-    if (text === undefined) throw refusedToken("is signed with an unknown key");
-    return proved(text, { ...check, needsIssuedAt: true }, this.#world.clock.nowMs());
+    if (text === undefined) throw invalidTokenError("is signed with an unknown key");
+    return validateClaims(text, { ...check, needsIssuedAt: true }, this.#world.clock.nowMs());
   }
 
-  #keysOf({ keys: place }: SignedTokenCheck): TokenKeys<PublicKeys> {
-    const id = JSON.stringify([place, ...place.tls]);
+  #keysOf({ keys: endpoint }: SignedTokenCheck): TokenKeys<PublicKeys> {
+    const id = JSON.stringify([endpoint, ...endpoint.tls]);
     const known = this.#keys.get(id);
     if (known !== undefined) return known;
     const { clock, logger } = this.#world;
     const parse = async (text: string) => (await import("./signed-tokens.ts")).parseKeys(text);
-    const keys = new TokenKeys({ clock, logger: logger.child("Logins"), place, read: this.#read, parse });
+    const keys = new TokenKeys({ clock, logger: logger.child("Logins"), endpoint, read: this.#read, parse });
     this.#keys.set(id, keys);
     return keys;
   }
 }
 
 /** Warnings about settings that the operator has probably forgotten. */
-export function warningsOf(check: TokenCheck): readonly string[] {
+export function tokenSettingsWarnings(check: TokenCheck): readonly string[] {
   if (check.kind === "unsigned")
     return ["unsigned tokens are accepted, so anybody can log in as any user; use this only for tests"];
   const { issuer, audiences } = check;

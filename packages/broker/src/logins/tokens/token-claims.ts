@@ -1,14 +1,14 @@
 /** The claims of a token, and whether they are sufficient for a login. Signatures are verified elsewhere. */
 import { LoginRefusedError } from "../conversation.ts";
 
-export interface ProvedToken {
+export interface ValidatedToken {
   readonly user: string;
   /** When the token expires, by the wall clock. */
   readonly endsMs: number;
 }
 
 /** Throws `LoginRefusedError`, or rejects with it. */
-export type CheckToken = (token: string) => ProvedToken | Promise<ProvedToken>;
+export type CheckToken = (token: string) => ValidatedToken | Promise<ValidatedToken>;
 
 export interface ClaimRules {
   readonly clockSkewMs: number;
@@ -25,28 +25,28 @@ export interface ClaimRules {
 }
 
 /** Validates the claims in `text` (JSON). `nowMs` is the wall clock's time. */
-export function proved(text: string, rules: ClaimRules, nowMs: number): ProvedToken {
+export function validateClaims(text: string, rules: ClaimRules, nowMs: number): ValidatedToken {
   const claims = claimsOf(text);
   const endsMs = endOf(claims, rules, nowMs);
   const { issuer, audiences, requiredScopes = [] } = rules;
   if (issuer !== undefined && claims.get("iss") !== issuer)
-    throw refusedToken("has another issuer than sasl.oauthbearer.expected.issuer");
+    throw invalidTokenError("has another issuer than sasl.oauthbearer.expected.issuer");
   if (audiences !== undefined) requireAudience(claims.get("aud"), audiences);
   const scopes = textsOf(claims.get(rules.scopeClaim) ?? []);
-  if (scopes === undefined) throw refusedToken("has a scope that is not a string");
+  if (scopes === undefined) throw invalidTokenError("has a scope that is not a string");
   const missing = requiredScopes.filter((scope) => !scopes.includes(scope));
   if (missing.length > 0)
-    throw refusedToken(
+    throw invalidTokenError(
       "has no scope",
       JSON.stringify({ status: "insufficient_scope", scope: requiredScopes.join(" ") }),
     );
   const user = claims.get(rules.subjectClaim);
-  if (typeof user !== "string" || user.trim() === "") throw refusedToken("has no subject");
+  if (typeof user !== "string" || user.trim() === "") throw invalidTokenError("has no subject");
   return { user: user.trim(), endsMs };
 }
 
 /** The default message for the client is Apache Kafka's. */
-export function refusedToken(reason: string, clientMessage = '{"status":"invalid_token"}'): LoginRefusedError {
+export function invalidTokenError(reason: string, clientMessage = '{"status":"invalid_token"}'): LoginRefusedError {
   return new LoginRefusedError(`the token ${reason}`, clientMessage);
 }
 
@@ -55,7 +55,7 @@ function claimsOf(text: string): ReadonlyMap<string, unknown> {
   try {
     claims = JSON.parse(text);
   } catch {}
-  if (typeof claims !== "object" || claims === null) throw refusedToken("cannot be parsed");
+  if (typeof claims !== "object" || claims === null) throw invalidTokenError("cannot be parsed");
   return new Map(Object.entries(claims));
 }
 
@@ -67,14 +67,14 @@ function endOf(
   const timeMs = (name: string, isNeeded: boolean) => {
     const seconds = claims.get(name);
     if (seconds === undefined && !isNeeded) return undefined;
-    if (typeof seconds !== "number" || !Number.isFinite(seconds)) throw refusedToken(`has no claim ${name}`);
+    if (typeof seconds !== "number" || !Number.isFinite(seconds)) throw invalidTokenError(`has no claim ${name}`);
     return seconds * 1000;
   };
   const endMs = timeMs("exp", true) ?? 0;
   const beginMs = timeMs("nbf", false) ?? 0;
   timeMs("iat", needsIssuedAt);
-  if (endMs + clockSkewMs <= nowMs) throw refusedToken("has expired");
-  if (beginMs - clockSkewMs > nowMs) throw refusedToken("is not valid yet");
+  if (endMs + clockSkewMs <= nowMs) throw invalidTokenError("has expired");
+  if (beginMs - clockSkewMs > nowMs) throw invalidTokenError("is not valid yet");
   // Allows for a difference between this clock and the issuer's.
   return endMs > nowMs ? endMs : endMs + clockSkewMs;
 }
@@ -83,7 +83,7 @@ function requireAudience(claim: unknown, expected: readonly string[]): void {
   if (claim === undefined && expected.length === 0) return;
   const meant = textsOf(claim) ?? [];
   if (!meant.some((each) => expected.includes(each)))
-    throw refusedToken("has another audience than sasl.oauthbearer.expected.audience");
+    throw invalidTokenError("has another audience than sasl.oauthbearer.expected.audience");
 }
 
 /** Accepts a string or a list of strings. */

@@ -1,7 +1,7 @@
 /**
  * The keys that verify tokens, reloaded periodically.
  *
- * If loading fails, the old ones stay in force. A token may name an unknown key because its issuer has a new one: then
+ * If loading fails, the old ones stay in effect. A token may name an unknown key because its issuer has a new one: then
  * the keys are reloaded at once, but at most every `unknownKeyReadsMsMin`, as any client can name unknown keys.
  */
 import { backoffMs, type Clock, type Logger, messageOf, type Timer } from "@samsa/env";
@@ -9,12 +9,12 @@ import type { JwksEndpoint } from "@samsa/metadata/configuration";
 import { unknownKeyReadsMsMin } from "../../limits.ts";
 
 /** Rejects with the reason. Has a timeout. */
-export type ReadTokenKeys = (place: JwksEndpoint) => Promise<string>;
+export type ReadTokenKeys = (endpoint: JwksEndpoint) => Promise<string>;
 
 export interface TokenKeysOptions<Keys> {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly place: JwksEndpoint;
+  readonly endpoint: JwksEndpoint;
   readonly read: ReadTokenKeys;
   readonly parse: (text: string) => Keys | Promise<Keys>;
 }
@@ -59,16 +59,16 @@ export class TokenKeys<Keys> {
   }
 
   async #readOnce(): Promise<void> {
-    const { clock, place, read, parse } = this.#options;
+    const { clock, endpoint, read, parse } = this.#options;
     this.#timer?.cancel();
     this.#readMs = clock.monotonicMs();
-    let waitMs = place.refreshMs;
+    let waitMs = endpoint.refreshMs;
     try {
-      this.#keys = await parse(await read(place));
+      this.#keys = await parse(await read(endpoint));
       if (this.#failures > 0) this.#options.logger.info("The keys that verify tokens were reloaded successfully");
       this.#failures = 0;
     } catch (error) {
-      waitMs = backoffMs({ min: place.retryBackoffMs, max: place.retryBackoffMsMax }, this.#failures);
+      waitMs = backoffMs({ min: endpoint.retryBackoffMs, max: endpoint.retryBackoffMsMax }, this.#failures);
       this.#failures++;
       if (this.#failures === 1 && !this.#isClosed) this.#logFailure(error);
     }
@@ -79,7 +79,7 @@ export class TokenKeys<Keys> {
   /** Logs only the first failure until loading succeeds again. */
   #logFailure(error: unknown): void {
     const reason = messageOf(error);
-    const meanwhile = this.#keys === undefined ? "OAUTHBEARER logins fail" : "the previous ones stay in force";
+    const meanwhile = this.#keys === undefined ? "OAUTHBEARER logins fail" : "the previous ones stay in effect";
     this.#options.logger.warn(
       `The keys that verify tokens could not be loaded; ${meanwhile} until that succeeds: ${reason}`,
     );

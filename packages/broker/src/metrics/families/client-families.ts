@@ -2,12 +2,12 @@
 
 import type { PushingClient } from "../../telemetry/client-metrics.ts";
 import type { ClientSample } from "../../telemetry/read-samples.ts";
-import { labelsOf, type MetricsText, type Steps } from "../metrics-text.ts";
+import { labelsOf, type MetricsPageSteps, type MetricsText } from "../metrics-text.ts";
 
 /** Omitted, because it changes with each connection and would start new time series. */
 const changing = "client_source_port";
 
-export function* clientFamilies(text: MetricsText, clients: readonly PushingClient[]): Steps {
+export function* clientFamilies(text: MetricsText, clients: readonly PushingClient[]): MetricsPageSteps {
   /** By name and labels: two samples with the same labels would make the page invalid. */
   const families = new Map<string, Map<string, ClientSample>>();
   for (const { properties, samples } of clients) {

@@ -3,7 +3,15 @@ import type { Controller, MetadataRecord } from "@samsa/metadata";
 import { type MetadataImage, noLeader } from "@samsa/metadata/image";
 import type { RaftClient } from "@samsa/raft";
 import type { ChannelTraffic } from "../../quorum/channel-traffic.ts";
-import { counter, type Family, gauge, labelsOf, type MetricsText, type Steps, unlabelled } from "../metrics-text.ts";
+import {
+  counter,
+  gauge,
+  labelsOf,
+  type MetricFamily,
+  type MetricsPageSteps,
+  type MetricsText,
+  unlabelled,
+} from "../metrics-text.ts";
 import { RecentRate } from "../recent-rate.ts";
 
 interface ClusterCounts {
@@ -20,7 +28,7 @@ interface ClusterCounts {
 
 const controller = "kafka_controller_kafkacontroller";
 
-const ofCluster: readonly Family<ClusterCounts>[] = [
+const ofCluster: readonly MetricFamily<ClusterCounts>[] = [
   gauge(`${controller}_activecontrollercount`, "1: this node is the active controller", ({ active }) => active),
   gauge(`${controller}_offlinepartitionscount`, "Partitions without a leader", ({ offline }) => offline),
   gauge(
@@ -53,7 +61,7 @@ const ofCluster: readonly Family<ClusterCounts>[] = [
 export function* controllerFamilies(
   text: MetricsText,
   { image, own, nowMs }: { readonly image: MetadataImage; readonly own: Controller; readonly nowMs: number },
-): Steps {
+): MetricsPageSteps {
   const { cluster, topics, provenance } = image;
   const alive = cluster.aliveBrokers().length;
   const counts: ClusterCounts = {
@@ -78,7 +86,7 @@ export function* controllerFamilies(
   yield* text.write(ofCluster, unlabelled(counts));
 }
 
-interface QuorumFigures {
+interface QuorumMetrics {
   readonly leaderId: number;
   readonly epoch: number;
   readonly votedId: number;
@@ -91,11 +99,11 @@ interface QuorumFigures {
 
 const raftMetrics = "kafka_server_raftmetrics";
 
-const ofState: readonly Family<number>[] = [
+const ofState: readonly MetricFamily<number>[] = [
   gauge(`${raftMetrics}_current_state`, "1, with the role of this replica of the metadata log", (one) => one),
 ];
 
-const ofQuorum: readonly Family<QuorumFigures>[] = [
+const ofQuorum: readonly MetricFamily<QuorumMetrics>[] = [
   gauge(`${raftMetrics}_current_leader`, "Leader of the metadata log; -1 if unknown", ({ leaderId }) => leaderId),
   gauge(`${raftMetrics}_current_epoch`, "Its epoch", ({ epoch }) => epoch),
   gauge(
@@ -112,7 +120,7 @@ const ofQuorum: readonly Family<QuorumFigures>[] = [
 
 const channel = "kafka_server_raftchannelmetrics";
 
-const ofTraffic: readonly Family<ChannelTraffic>[] = [
+const ofTraffic: readonly MetricFamily<ChannelTraffic>[] = [
   counter(
     `${channel}_incoming_byte_total`,
     "Bytes received from other controllers",
@@ -120,7 +128,7 @@ const ofTraffic: readonly Family<ChannelTraffic>[] = [
   ),
   counter(`${channel}_outgoing_byte_total`, "Bytes sent to other controllers", ({ outgoingBytes }) => outgoingBytes),
   counter(`${channel}_request_total`, "Requests to other controllers", ({ requests }) => requests),
-  counter(`${channel}_response_total`, "Responses from other controllers", ({ answers }) => answers),
+  counter(`${channel}_response_total`, "Responses from other controllers", ({ responses }) => responses),
 ];
 
 /** Rates of one replica over the last minute. */
@@ -139,22 +147,22 @@ export class QuorumFamilies {
     this.#commitMs = new RecentRate(nowMs);
   }
 
-  *write(text: MetricsText, nowMs: number): Steps {
-    const { leader, metrics: figures, highWatermark = -1, logEndOffset } = this.#raft;
-    const isLeader = figures.role === "leader";
+  *write(text: MetricsText, nowMs: number): MetricsPageSteps {
+    const { leader, metrics, highWatermark = -1, logEndOffset } = this.#raft;
+    const isLeader = metrics.role === "leader";
     const recordRate = this.#records.at(logEndOffset, nowMs);
-    const commitRate = this.#commits.at(figures.commits, nowMs);
-    const commitMsRate = this.#commitMs.at(figures.commitMs, nowMs);
-    const subject: QuorumFigures = {
+    const commitRate = this.#commits.at(metrics.commits, nowMs);
+    const commitMsRate = this.#commitMs.at(metrics.commitMs, nowMs);
+    const subject: QuorumMetrics = {
       ...leader,
-      votedId: figures.votedId,
+      votedId: metrics.votedId,
       highWatermark,
       logEndOffset,
       commitMs: commitRate === 0 ? 0 : commitMsRate / commitRate,
       appendRate: isLeader ? recordRate : 0,
       fetchRate: isLeader ? 0 : recordRate,
     };
-    yield* text.write(ofState, [{ labels: labelsOf({ current_state: figures.role }), subject: 1 }]);
+    yield* text.write(ofState, [{ labels: labelsOf({ current_state: metrics.role }), subject: 1 }]);
     yield* text.write(ofQuorum, unlabelled(subject));
     yield* text.write(ofTraffic, unlabelled(this.#traffic));
   }

@@ -1,18 +1,18 @@
 /**
  * The groups that this node coordinates, and their lag. That needs the end offsets of partitions that other nodes lead:
- * their leaders are asked once for each page.
+ * their leaders are queried once for each page.
  */
 import type { GroupState } from "@samsa/coordinator";
 import type { Int64 } from "@samsa/protocol";
 import type { GroupCoordinator } from "../../coordinators/group-coordinator.ts";
 import type { LogEnds } from "../log-ends.ts";
 import {
-  type Family,
   gauge,
   type Labelled,
   labelsOf,
+  type MetricFamily,
+  type MetricsPageSteps,
   type MetricsText,
-  type Steps,
   unlabelled,
 } from "../metrics-text.ts";
 
@@ -35,7 +35,7 @@ const inState = (name: string, state: string) =>
     ({ byState }) => byState.get(state) ?? 0,
   );
 
-const ofManager: readonly Family<GroupCounts>[] = [
+const ofManager: readonly MetricFamily<GroupCounts>[] = [
   gauge(`${manager}_numgroups`, "Groups that this node coordinates", ({ groups }) => groups),
   inState("stable", "Stable"),
   inState("empty", "Empty"),
@@ -51,18 +51,18 @@ interface Committed {
   readonly topic: string;
   readonly partition: number;
   readonly offset: Int64;
-  /** Undefined if its leader does not answer. */
+  /** Undefined if its leader does not respond. */
   end: number | undefined;
 }
 
-const ofOffsets: readonly Family<Committed>[] = [
+const ofOffsets: readonly MetricFamily<Committed>[] = [
   gauge("kafka_consumergroup_current_offset", "The group's committed offset", ({ offset }) => Number(offset)),
   gauge("kafka_consumergroup_lag", "Lag of the group in records", ({ offset, end }) => {
     return end === undefined ? undefined : Math.max(0, end - Number(offset));
   }),
 ];
 
-export function* groupFamilies(text: MetricsText, groups: GroupCoordinator, logEnds: LogEnds): Steps {
+export function* groupFamilies(text: MetricsText, groups: GroupCoordinator, logEnds: LogEnds): MetricsPageSteps {
   const counts = new GroupCounts();
   const committed: Labelled<Committed>[] = [];
   for (const state of groups.states()) {

@@ -3,22 +3,22 @@ import { X509Certificate } from "node:crypto";
 import type { World } from "@samsa/env";
 import type { RequestListener } from "../../connections/request-listener.ts";
 import type { NodeServices } from "../../handlers/node-services.ts";
-import type { ClientQuotas, HeldClient } from "../../quotas/client-quotas.ts";
+import type { ClientQuotas, ClientQuotaUsage } from "../../quotas/client-quotas.ts";
 import {
   counter,
-  type Family,
   gauge,
   type Labelled,
   labelsOf,
+  type MetricFamily,
+  type MetricsPageSteps,
   type MetricsText,
-  type Steps,
   unlabelled,
 } from "../metrics-text.ts";
 import type { NodeMetricsParts } from "../node-metrics.ts";
 import { RecentRate } from "../recent-rate.ts";
 
 /** Values that only the process itself knows. */
-export interface ProcessFigures {
+export interface ProcessMetrics {
   /** The share of time in which the event loop was idle: 0 to 1. */
   readonly idleShare: number;
   readonly cpuSeconds: number;
@@ -30,7 +30,7 @@ export interface ProcessFigures {
 }
 
 /** One event loop does the work of Kafka's handler and network threads. */
-const ofProcess: readonly Family<ProcessFigures>[] = [
+const ofProcess: readonly MetricFamily<ProcessMetrics>[] = [
   gauge(
     "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
     "Idle fraction of the event loop, 0 to 1",
@@ -55,7 +55,7 @@ const ofProcess: readonly Family<ProcessFigures>[] = [
 /** Kafka's value for a running broker. */
 const running = 3;
 
-const ofServices: readonly Family<NodeServices>[] = [
+const ofServices: readonly MetricFamily<NodeServices>[] = [
   gauge("kafka_server_kafkaserver_brokerstate", "3: the broker is running", () => running),
   gauge("kafka_log_logmanager_offlinelogdirectorycount", "Offline log directories", ({ partitions }) => {
     return partitions.store.directories.filter(({ state }) => state === "offline").length;
@@ -63,26 +63,26 @@ const ofServices: readonly Family<NodeServices>[] = [
 ];
 
 /** kafka_exporter reports this for each broker; here each broker reports its own. */
-const ofBroker: readonly Family<number>[] = [
+const ofBroker: readonly MetricFamily<number>[] = [
   gauge("kafka_broker_info", "1, with the broker's id and address", (one) => one),
 ];
 
-const waiting: readonly Family<number>[] = [
+const waiting: readonly MetricFamily<number>[] = [
   gauge("kafka_server_delayedoperationpurgatory_purgatorysize", "Waiting requests", (count) => count),
 ];
 
-const fetchedBytes: readonly Family<number>[] = [
+const fetchedBytes: readonly MetricFamily<number>[] = [
   counter("samsa_fetch_sent_bytes_total", "Bytes of records in Fetch responses, by path: sendfile or copy", (n) => n),
 ];
 
-interface ListenerFigures {
+interface ListenerMetrics {
   readonly listener: RequestListener;
   readonly creationRate: number;
   readonly certificateDays: number | undefined;
 }
 
 const prefix = "kafka_server_socket_server_metrics";
-const ofListener: readonly Family<ListenerFigures>[] = [
+const ofListener: readonly MetricFamily<ListenerMetrics>[] = [
   gauge(`${prefix}_connection_count`, "Open connections", ({ listener }) => listener.connectionCount),
   gauge(`${prefix}_connection_creation_rate`, "New connections per second in the last minute", (of) => of.creationRate),
   counter(`${prefix}_successful_authentication_total`, "Logins", ({ listener }) => listener.loginCounts.successful),
@@ -94,12 +94,12 @@ const ofListener: readonly Family<ListenerFigures>[] = [
   ),
 ];
 
-const ofSoftware: readonly Family<number>[] = [
+const ofSoftware: readonly MetricFamily<number>[] = [
   gauge(`${prefix}_connections_software`, "Open connections by client software", (count) => count),
 ];
 
 const quota = "kafka_server_quota";
-const ofHeldClients: readonly Family<HeldClient>[] = [
+const ofHeldClients: readonly MetricFamily<ClientQuotaUsage>[] = [
   gauge(
     `${quota}_throttle_time`,
     "Remaining throttle time of a client with a quota (ms)",
@@ -130,7 +130,7 @@ export class NodeFamilies {
     }));
   }
 
-  *write(text: MetricsText, process: ProcessFigures): Steps {
+  *write(text: MetricsText, process: ProcessMetrics): MetricsPageSteps {
     const services = this.#services;
     yield* text.write(ofProcess, unlabelled(process));
     yield* text.write(ofServices, unlabelled(services));
@@ -150,7 +150,7 @@ export class NodeFamilies {
         subject,
       })),
     );
-    yield* text.write(ofListener, this.#listenerFigures());
+    yield* text.write(ofListener, this.#listenerMetrics());
     yield* text.write(
       ofHeldClients,
       this.#quotas.held(this.#world.clock.monotonicMs()).map((subject) => {
@@ -162,7 +162,7 @@ export class NodeFamilies {
     yield* text.write(ofSoftware, this.#software());
   }
 
-  #listenerFigures(): Labelled<ListenerFigures>[] {
+  #listenerMetrics(): Labelled<ListenerMetrics>[] {
     const { clock } = this.#world;
     return this.#listeners.map(({ listener, rate }) => ({
       labels: listenerLabels(listener),

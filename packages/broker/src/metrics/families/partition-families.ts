@@ -7,19 +7,19 @@ import type { Partitions } from "../../partitions/partitions.ts";
 import type { Replication } from "../../replication/replication.ts";
 import {
   counter,
-  type Family,
   gauge,
   type Labelled,
   labelsOf,
+  type MetricFamily,
+  type MetricsPageSteps,
   type MetricsText,
-  type Steps,
   unlabelled,
 } from "../metrics-text.ts";
 
 const isUnderReplicated = (partition: Partition) =>
-  partition.isLeader && partition.inSyncReplicas < partition.wantedReplicas;
+  partition.isLeader && partition.inSyncReplicas < partition.assignedReplicas;
 
-const ofEach: readonly Family<Partition>[] = [
+const ofEach: readonly MetricFamily<Partition>[] = [
   gauge("kafka_log_log_size", "Bytes on disk", ({ log }) => log.sizeInBytes),
   gauge("kafka_log_log_logstartoffset", "Log start offset", ({ log }) => log.logStartOffset),
   gauge("kafka_log_log_logendoffset", "Log end offset", ({ log }) => log.logEndOffset),
@@ -36,7 +36,7 @@ const ofEach: readonly Family<Partition>[] = [
     (partition) => partition.isLeader && partition.isAtMinInSyncReplicas,
   ),
   gauge("kafka_cluster_partition_replicascount", "Number of replicas, reported by the leader", (partition) =>
-    partition.isLeader ? partition.wantedReplicas : 0,
+    partition.isLeader ? partition.assignedReplicas : 0,
   ),
   gauge(
     "kafka_cluster_partition_insyncreplicascount",
@@ -50,12 +50,12 @@ const ofEach: readonly Family<Partition>[] = [
   ),
 ];
 
-const ofLed: readonly Family<Partition>[] = [
+const ofLed: readonly MetricFamily<Partition>[] = [
   gauge("kafka_topic_partition_current_offset", "High watermark", ({ log }) => {
     return log.highWatermark;
   }),
   gauge("kafka_topic_partition_oldest_offset", "Log start offset", ({ log }) => log.logStartOffset),
-  gauge("kafka_topic_partition_replicas", "Replicas", ({ wantedReplicas }) => wantedReplicas),
+  gauge("kafka_topic_partition_replicas", "Replicas", ({ assignedReplicas }) => assignedReplicas),
   gauge("kafka_topic_partition_leader_is_preferred", "1: led by the preferred replica", (partition) => {
     return partition.isLedByPreferredReplica;
   }),
@@ -63,7 +63,7 @@ const ofLed: readonly Family<Partition>[] = [
   gauge("kafka_topic_partition_under_replicated_partition", "1: under-replicated", isUnderReplicated),
 ];
 
-const partitionsOfTopic: readonly Family<number>[] = [
+const partitionsOfTopic: readonly MetricFamily<number>[] = [
   gauge("kafka_topic_partitions", "Partitions of the topic", (count) => count),
 ];
 
@@ -89,7 +89,7 @@ class ReplicaCounts {
 }
 
 const replicaManager = "kafka_server_replicamanager";
-const counted: readonly Family<ReplicaCounts>[] = [
+const counted: readonly MetricFamily<ReplicaCounts>[] = [
   gauge(`${replicaManager}_partitioncount`, "Replicas here", ({ partitions }) => partitions),
   gauge(`${replicaManager}_leadercount`, "Partitions led by this node", ({ led }) => led),
   gauge(`${replicaManager}_underreplicatedpartitions`, "Under-replicated partitions led by this node", (counts) => {
@@ -115,7 +115,7 @@ const counted: readonly Family<ReplicaCounts>[] = [
   ),
 ];
 
-const ofReplication: readonly Family<Replication>[] = [
+const ofReplication: readonly MetricFamily<Replication>[] = [
   counter(
     `${replicaManager}_isrshrinks_total`,
     "Replicas removed from in-sync sets, in partitions led by this node",
@@ -133,7 +133,7 @@ const ofReplication: readonly Family<Replication>[] = [
   ),
 ];
 
-const ofFetchers: readonly Family<Replication>[] = [
+const ofFetchers: readonly MetricFamily<Replication>[] = [
   gauge(
     "kafka_server_replicafetchermanager_maxlag",
     "Largest lag of a replica behind its leader, in records",
@@ -144,7 +144,7 @@ const ofFetchers: readonly Family<Replication>[] = [
 export function* partitionFamilies(
   text: MetricsText,
   { partitions, replication }: { readonly partitions: Partitions; readonly replication: Replication },
-): Steps {
+): MetricsPageSteps {
   const here: Labelled<Partition>[] = [];
   const counts = new ReplicaCounts();
   for (const subject of partitions.all()) {

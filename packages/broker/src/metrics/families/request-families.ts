@@ -1,7 +1,14 @@
 /** Requests by API, with Kafka's metric names: their number, errors, and the time of each phase. */
 import { errorByCode } from "@samsa/protocol";
 import { inCamelCase } from "../../authorization/audit-log.ts";
-import { counter, type Family, type Labelled, labelsOf, type MetricsText, type Steps } from "../metrics-text.ts";
+import {
+  counter,
+  type Labelled,
+  labelsOf,
+  type MetricFamily,
+  type MetricsPageSteps,
+  type MetricsText,
+} from "../metrics-text.ts";
 import type { ApiCounters, RequestCounters, RequestTimes } from "../request-counters.ts";
 
 const quantiles = [0.5, 0.75, 0.95, 0.98, 0.99, 0.999];
@@ -22,9 +29,9 @@ const parts: readonly { readonly name: string; readonly time: keyof RequestTimes
 
 const prefix = "kafka_network_requestmetrics";
 const itself = (value: number) => value;
-const count = (name: string, help: string): Family<number>[] => [counter(`${prefix}_${name}`, help, itself)];
+const count = (name: string, help: string): MetricFamily<number>[] => [counter(`${prefix}_${name}`, help, itself)];
 
-export function* requestFamilies(text: MetricsText, counters: RequestCounters, nowMs: number): Steps {
+export function* requestFamilies(text: MetricsText, counters: RequestCounters, nowMs: number): MetricsPageSteps {
   // APIs without requests are left out to keep the page short.
   const called = [...counters.all()]
     .filter(([, { requests }]) => requests.length > 0)

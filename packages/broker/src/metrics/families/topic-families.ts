@@ -1,14 +1,14 @@
 /** The rates of records and bytes: for each topic, and without a label for all together. */
-import { counter, type Family, labelsOf, type MetricsText, type Steps } from "../metrics-text.ts";
+import { counter, labelsOf, type MetricFamily, type MetricsPageSteps, type MetricsText } from "../metrics-text.ts";
 import type { TopicCounters, TrafficCounters } from "../topic-counters.ts";
 
-const family = (name: string, help: string, value: Family<TopicCounters>["value"]): Family<TopicCounters> =>
+const family = (name: string, help: string, value: MetricFamily<TopicCounters>["value"]): MetricFamily<TopicCounters> =>
   counter(`kafka_server_brokertopicmetrics_${name}_total`, help, value);
 
 /** Always 0: batches in older formats are refused when produced, and stored ones are sent unconverted. */
 const conversions = () => 0;
 
-const families: readonly Family<TopicCounters>[] = [
+const families: readonly MetricFamily<TopicCounters>[] = [
   family("messagesin", "Records produced by clients", (counters) => counters.messagesIn),
   family("bytesin", "Bytes produced by clients", (counters) => counters.bytesIn),
   family("bytesout", "Bytes fetched by clients", (counters) => counters.bytesOut),
@@ -27,7 +27,7 @@ const families: readonly Family<TopicCounters>[] = [
   family("fetchmessageconversions", "Fetched messages that were converted", conversions),
 ];
 
-export function* topicFamilies(text: MetricsText, traffic: TrafficCounters): Steps {
+export function* topicFamilies(text: MetricsText, traffic: TrafficCounters): MetricsPageSteps {
   const topics = Array.from(traffic.topics(), ([topic, subject]) => ({ labels: labelsOf({ topic }), subject }));
   yield* text.write(families, [{ labels: "", subject: traffic.sum() }, ...topics]);
 }

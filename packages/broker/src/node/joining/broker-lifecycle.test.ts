@@ -1,4 +1,4 @@
-/** The broker's life cycle with a controller that answers late, never, or with an error. */
+/** The broker's life cycle with a controller that responds late, never, or with an error. */
 import assert from "node:assert";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
@@ -17,17 +17,17 @@ const none = { throttleTimeMs: 0, errorCode: errorCode.NONE };
 const registered = { ...none, brokerEpoch: 7 };
 const alive = { ...none, isCaughtUp: true, isFenced: false, shouldShutDown: false };
 
-interface Answers {
+interface Responses {
   readonly registerBroker?: () => Promise<object>;
   readonly brokerHeartbeat?: (request: BrokerHeartbeatRequest) => Promise<BrokerHeartbeatResponse>;
 }
 
-function lifecycleWith(simulation: Simulation, answers: Answers): BrokerLifecycle {
+function lifecycleWith(simulation: Simulation, responses: Responses): BrokerLifecycle {
   const always = { registerBroker: () => Promise.resolve(registered), brokerHeartbeat: () => Promise.resolve(alive) };
   return new BrokerLifecycle({
     clock: simulation.world("node").clock,
     logger: silentLogger,
-    controller: { ...always, ...answers } as unknown as ControllerRequests,
+    controller: { ...always, ...responses } as unknown as ControllerRequests,
     config,
     brokerId: 1,
     clusterId: "testclustertestcluster",
@@ -48,7 +48,7 @@ async function started(lifecycle: BrokerLifecycle): Promise<void> {
   await lifecycle.becomeUnfenced();
 }
 
-test("a heartbeat that is not answered is followed by the next one while the session lasts, and so on", async () => {
+test("a heartbeat without a response is retried before the broker's session expires", async () => {
   const simulation = createSimulation({ seed: 1 });
   const sentMs: number[] = [];
   const lifecycle = lifecycleWith(simulation, {
@@ -71,7 +71,7 @@ test("a heartbeat that is not answered is followed by the next one while the ses
   assert.strictEqual(sentMs.length, sent);
 });
 
-test("a broker that is not answered becomes unfenced with a later heartbeat", async () => {
+test("a broker whose heartbeat gets no response is unfenced by a later one", async () => {
   const simulation = createSimulation({ seed: 1 });
   let beats = 0;
   const lifecycle = lifecycleWith(simulation, {
@@ -82,7 +82,7 @@ test("a broker that is not answered becomes unfenced with a later heartbeat", as
   await simulation.settle(lifecycle.stop(), { eventsMax });
 });
 
-test("a broker that gets no answer leaves when its time is up, also with a heartbeat under way", async () => {
+test("a controlled shutdown without a response ends at its timeout, also with a heartbeat in flight", async () => {
   const simulation = createSimulation({ seed: 1 });
   const wantShutDown: boolean[] = [];
   const lifecycle = lifecycleWith(simulation, {
@@ -103,7 +103,7 @@ test("a broker that gets no answer leaves when its time is up, also with a heart
   assert.strictEqual(wantShutDown.length, 3);
 });
 
-test("what changes of the directories behind the last heartbeat of the start is told at once", async () => {
+test("a log directory change after the last heartbeat of the startup is reported at once", async () => {
   const simulation = createSimulation({ seed: 1 });
   const sentMs: number[] = [];
   const lifecycle: BrokerLifecycle = lifecycleWith(simulation, {
@@ -119,7 +119,7 @@ test("what changes of the directories behind the last heartbeat of the start is 
   await simulation.settle(lifecycle.stop(), { eventsMax });
 });
 
-test("a registration that is refused for good says to the operator what the controller said", async () => {
+test("a permanently rejected broker registration reports the controller's error", async () => {
   const simulation = createSimulation({ seed: 1 });
   const errorMessage = "The broker does not support finalized version 31 of metadata.version.";
   const refused = { ...registered, errorCode: errorCode.UNSUPPORTED_VERSION, brokerEpoch: -1, errorMessage };

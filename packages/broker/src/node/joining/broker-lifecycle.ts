@@ -3,7 +3,7 @@
  * up with the metadata, and requests a controlled shutdown when it stops. A change of the log directories is reported
  * at once, not with the next heartbeat.
  *
- * The controller answers when the metadata log is durable, and may move to another node meanwhile. The broker waits
+ * The controller responds when the metadata log is durable, and may move to another node meanwhile. The broker waits
  * half a session timeout for a response, as in Kafka, and then sends the next heartbeat, which restarts the session. A
  * fenced broker continues with heartbeats until it has caught up.
  *
@@ -91,7 +91,7 @@ export class BrokerLifecycle {
       if (response.errorCode === errorCode.DUPLICATE_BROKER_REGISTRATION) this.#logOnce(waitsForSession);
       if (!mayPass || this.#options.clock.monotonicMs() > deadlineMs) {
         const what = `The controller rejected the registration of broker ${this.#options.brokerId}`;
-        throw NodeRefusedError.byAnswer(what, response);
+        throw NodeRefusedError.fromResponse(what, response);
       }
       await this.#pause(retryMs);
     }
@@ -109,8 +109,8 @@ export class BrokerLifecycle {
 
   /**
    * A broker that was killed and has lost nothing continues as the same incarnation, with its epoch, its session and
-   * its places in the in-sync sets: for the others it was a pause. Any other broker is a new incarnation, and has to
-   * wait until its old session expires.
+   * its membership of the in-sync sets: for the others it was a pause. Any other broker is a new incarnation, and has
+   * to wait until its old session expires.
    */
   get #incarnation(): { incarnationId: string; previousBrokerEpoch: number } {
     const { incarnationId, previousBrokerEpoch, brokerId } = this.#options;
@@ -131,12 +131,12 @@ export class BrokerLifecycle {
    */
   async becomeUnfenced(): Promise<void> {
     for (let pauseMs = waitingHeartbeatMs.min; ; pauseMs = longer(pauseMs)) {
-      const answer = await this.#heartbeat();
+      const response = await this.#heartbeat();
       if (this.#hasStopped) throw stoppedError();
-      if (answer?.errorCode === errorCode.NONE && !answer.isFenced) break;
-      if (answer !== undefined && isFinal(answer.errorCode)) {
+      if (response?.errorCode === errorCode.NONE && !response.isFenced) break;
+      if (response !== undefined && isFinal(response.errorCode)) {
         const what = `The controller rejected the heartbeat of broker ${this.#options.brokerId}`;
-        throw NodeRefusedError.byAnswer(what, answer);
+        throw NodeRefusedError.fromResponse(what, response);
       }
       await this.#pause(pauseMs);
     }
@@ -161,10 +161,11 @@ export class BrokerLifecycle {
     const deadlineMs = clock.monotonicMs() + waitMsMax;
     const leftMs = () => deadlineMs - clock.monotonicMs();
     for (let pauseMs = waitingHeartbeatMs.min; leftMs() > 0 && !this.#hasStopped; pauseMs = longer(pauseMs)) {
-      const answer = await this.#heartbeat(leftMs());
-      if (answer === undefined) continue;
+      const response = await this.#heartbeat(leftMs());
+      if (response === undefined) continue;
       // NOT_CONTROLLER: this node no longer learns who is the active controller.
-      if (answer.shouldShutDown || isFinal(answer.errorCode) || answer.errorCode === errorCode.NOT_CONTROLLER) break;
+      if (response.shouldShutDown || isFinal(response.errorCode) || response.errorCode === errorCode.NOT_CONTROLLER)
+        break;
       await this.#pause(Math.min(pauseMs, Math.max(0, leftMs())));
     }
     this.#state = "stopped";
@@ -187,11 +188,11 @@ export class BrokerLifecycle {
     while (this.#isRunning) {
       if (!this.#isHeartbeatDue) await this.#pause(pauseMs);
       if (!this.#isRunning) return;
-      const answer = await this.#heartbeat();
+      const response = await this.#heartbeat();
       if (!this.#isRunning) return;
-      this.#logOnce(problemOf(answer));
-      if (answer === undefined) this.#isHeartbeatDue = true;
-      const isWell = answer?.errorCode === errorCode.NONE && !answer.isFenced;
+      this.#logOnce(problemOf(response));
+      if (response === undefined) this.#isHeartbeatDue = true;
+      const isWell = response?.errorCode === errorCode.NONE && !response.isFenced;
       pauseMs = isWell ? heartbeatIntervalMs : Math.min(retryMs, heartbeatIntervalMs);
     }
   }
@@ -254,7 +255,7 @@ export class BrokerLifecycle {
   #heartbeat(waitMsMax = Number.POSITIVE_INFINITY): Promise<BrokerHeartbeatResponse | undefined> {
     this.#isHeartbeatDue = false;
     const cordonedLogDirs = this.#options.cordonedDirectoryIds();
-    const answer = this.#options.controller.brokerHeartbeat(
+    const response = this.#options.controller.brokerHeartbeat(
       {
         brokerId: this.#options.brokerId,
         brokerEpoch: this.#epoch,
@@ -266,7 +267,7 @@ export class BrokerLifecycle {
       },
       { apiVersion: heartbeatVersion },
     );
-    return this.#within(Math.min(waitMsMax, this.#options.config.sessionTimeoutMs / 2), answer);
+    return this.#within(Math.min(waitMsMax, this.#options.config.sessionTimeoutMs / 2), response);
   }
 }
 
@@ -277,11 +278,13 @@ function longer(pauseMs: number): number {
   return Math.min(2 * pauseMs, waitingHeartbeatMs.max);
 }
 
-function problemOf(answer: BrokerHeartbeatResponse | undefined): string | undefined {
-  if (answer === undefined || answer.errorCode === errorCode.REQUEST_TIMED_OUT)
+function problemOf(response: BrokerHeartbeatResponse | undefined): string | undefined {
+  if (response === undefined || response.errorCode === errorCode.REQUEST_TIMED_OUT)
     return "A heartbeat timed out after half a session: the controller is unreachable or not elected, or its metadata log is slow";
-  if (answer.errorCode !== errorCode.NONE) return `Heartbeat failed: ${errorByCode(answer.errorCode).name}`;
-  return answer.isFenced ? "The controller has fenced this broker until it has caught up with the metadata" : undefined;
+  if (response.errorCode !== errorCode.NONE) return `Heartbeat failed: ${errorByCode(response.errorCode).name}`;
+  return response.isFenced
+    ? "The controller has fenced this broker until it has caught up with the metadata"
+    : undefined;
 }
 
 function isFinal(code: number): boolean {

@@ -38,7 +38,7 @@ export class ControllerRegistration {
    * Resolves when the active controller has recorded the registration. Rejects with `NodeRefusedError` if it refuses.
    */
   register(): Promise<void> {
-    this.#registering ??= this.#ask().finally(() => {
+    this.#registering ??= this.#request().finally(() => {
       this.#registering = undefined;
     });
     return this.#registering;
@@ -56,7 +56,7 @@ export class ControllerRegistration {
     this.#isStopped = true;
   }
 
-  async #ask(): Promise<void> {
+  async #request(): Promise<void> {
     const { clock, controller, nodeId, incarnationId, listeners } = this.#options;
     const request = {
       controllerId: nodeId,
@@ -66,10 +66,10 @@ export class ControllerRegistration {
       features: supportedFeatures.map((feature) => ({ ...feature })),
     };
     while (!this.#isStopped) {
-      const answer = await controller.registerController(request, { apiVersion: registrationVersion });
-      if (answer.errorCode === errorCode.NONE) return;
-      if (!errorByCode(answer.errorCode).retriable)
-        throw NodeRefusedError.byAnswer("The controller failed to register", answer);
+      const response = await controller.registerController(request, { apiVersion: registrationVersion });
+      if (response.errorCode === errorCode.NONE) return;
+      if (!errorByCode(response.errorCode).retriable)
+        throw NodeRefusedError.fromResponse("The controller failed to register", response);
       await sleep(clock, retryMs);
     }
   }

@@ -8,7 +8,7 @@ import type { Simulation } from "@samsa/env/simulated";
 import type { NodeConfig } from "../../configuration/node-config.ts";
 import { NodeRefusedError } from "../../configuration/node-refused-error.ts";
 import { nodeHost, testNodeConfig, withNode } from "../test-node.ts";
-import { refuseForeignController, refuseLivingBroker } from "./identity-check.ts";
+import { checkBrokerIdNotInUse, checkControllerIdentity } from "./identity-check.ts";
 
 const controller = { host: nodeHost, port: 9093 };
 const clusterId = "testclustertestcluster";
@@ -26,10 +26,10 @@ async function refusal(work: Promise<void>): Promise<string | undefined> {
 function started(simulation: Simulation, changes: Partial<NodeConfig>, ofCluster = clusterId) {
   const listeners = testNodeConfig.listeners.map((listener) => ({ ...listener, host: "other" }));
   const config = { ...testNodeConfig, listeners, quorumVoters: [], ...changes };
-  return refusal(refuseForeignController(simulation.world("other"), { config, clusterId: ofCluster }));
+  return refusal(checkControllerIdentity(simulation.world("other"), { config, clusterId: ofCluster }));
 }
 
-test("a node of another cluster, and one with the id of a controller that lives, are refused before they start", () =>
+test("a node with another cluster id, or with the id of a running controller, is rejected before it starts", () =>
   withNode(async ({ simulation }) => {
     const quorumBootstrapServers = [controller];
     assert.strictEqual(await started(simulation, { nodeId: 2, quorumBootstrapServers }), undefined);
@@ -47,26 +47,26 @@ test("a node of another cluster, and one with the id of a controller that lives,
     assert.strictEqual(await started(simulation, { nodeId: 2, quorumVoters }), undefined);
   }));
 
-test("a node that may not ask the controllers is not taken for another cluster's", () =>
+test("a node that is not authorized to query the controllers does not report a cluster id mismatch", () =>
   withNode(
     async ({ simulation }) =>
       assert.strictEqual(await started(simulation, { nodeId: 2, quorumBootstrapServers: [controller] }), undefined),
     { authorizer: { allows: () => false } },
   ));
 
-test("a broker is refused while one with its id answers at another address", () =>
+test("a broker is rejected while a broker with the same id responds at another address", () =>
   withNode(async ({ simulation, node }) => {
     const image = node.inspect()?.image;
     assert(image !== undefined);
     const world = simulation.world("other");
     const own = { host: nodeHost, port: 9092 };
-    const message = await refusal(refuseLivingBroker(world, testNodeConfig, image, [{ host: "other", port: 9092 }]));
+    const message = await refusal(checkBrokerIdNotInUse(world, testNodeConfig, image, [{ host: "other", port: 9092 }]));
     assert.match(String(message), /node.id=1 is already used by a running node .* at node:9092/);
-    assert.strictEqual(await refusal(refuseLivingBroker(world, testNodeConfig, image, [own])), undefined);
+    assert.strictEqual(await refusal(checkBrokerIdNotInUse(world, testNodeConfig, image, [own])), undefined);
     assert.strictEqual(
-      await refusal(refuseLivingBroker(world, { ...testNodeConfig, nodeId: 2 }, image, [])),
+      await refusal(checkBrokerIdNotInUse(world, { ...testNodeConfig, nodeId: 2 }, image, [])),
       undefined,
     );
     await node.stop();
-    assert.strictEqual(await refusal(refuseLivingBroker(world, testNodeConfig, image, [])), undefined);
+    assert.strictEqual(await refusal(checkBrokerIdNotInUse(world, testNodeConfig, image, [])), undefined);
   }));

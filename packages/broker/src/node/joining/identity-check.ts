@@ -3,7 +3,7 @@
  * takes part in anything. To find out whether an id is in use, this node connects to the address that the cluster has
  * for it.
  *
- * A node that does not answer in time does not prevent the start.
+ * A node that does not respond in time does not prevent the start.
  */
 import { Connections, KafkaError } from "@samsa/client/connections";
 import type { World } from "@samsa/env";
@@ -16,43 +16,43 @@ import {
 } from "@samsa/protocol/messages/describe-cluster-response";
 import type { Endpoint, NodeConfig } from "../../configuration/node-config.ts";
 import { NodeRefusedError } from "../../configuration/node-refused-error.ts";
-import { betweenNodes, type NodeWay } from "../../other-nodes/between-nodes.ts";
-import { type NodeWays, plainWays } from "../../other-nodes/node-ways.ts";
+import { type ConnectionSecurity, interNodeConnectionOptions } from "../../other-nodes/connection-options.ts";
+import { type InterNodeSecurity, plaintextSecurity } from "../../other-nodes/inter-node-security.ts";
 
-const answerMsMax = 1500;
+const responseTimeoutMs = 1500;
 const endpointType = { broker: 1, controller: 2 } as const;
 const api = { request: describeClusterRequest, response: describeClusterResponse };
 
 interface Identity {
   readonly config: NodeConfig;
   readonly clusterId: string;
-  readonly ways?: NodeWays;
+  readonly interNodeSecurity?: InterNodeSecurity;
 }
 
 type BrokerIdentity = Pick<NodeConfig, "nodeId" | "interBrokerListenerName">;
 
 /** How to query brokers or controllers. */
-interface Way {
+interface QueryOptions {
   readonly type: number;
-  readonly way: NodeWay;
+  readonly security: ConnectionSecurity;
 }
 
 /**
  * Queries the controllers. Call it before this node listens, so that it cannot reach itself. Rejects with
  * `NodeRefusedError`.
  */
-export async function refuseForeignController(
+export async function checkControllerIdentity(
   world: World,
-  { config, clusterId, ways = plainWays }: Identity,
+  { config, clusterId, interNodeSecurity = plaintextSecurity }: Identity,
 ): Promise<void> {
   const { nodeId, quorumVoters } = config;
   const type = endpointType.controller;
-  const way = ways.atControllers;
+  const security = interNodeSecurity.atControllers;
   const addresses = otherControllers(config);
   if (addresses.length === 0) return;
   const known: DescribeClusterResponse["brokers"] = [];
-  const asked = addresses.map(async (address) => {
-    const cluster = await describeCluster(world, address, { type, way });
+  const requested = addresses.map(async (address) => {
+    const cluster = await describeCluster(world, address, { type, security });
     // Without authorization there is no cluster id, and the node may belong to this cluster all the same.
     if (cluster === undefined || cluster.errorCode !== errorCode.NONE) return;
     if (cluster.clusterId !== clusterId)
@@ -61,52 +61,52 @@ export async function refuseForeignController(
       );
     known.push(...cluster.brokers);
   });
-  await Promise.all(asked);
+  await Promise.all(requested);
   const others = known.filter(({ brokerId }) => brokerId !== nodeId);
   const own = [
     ...quorumVoters.filter((voter) => voter.nodeId === nodeId),
     ...known.filter(({ brokerId }) => brokerId === nodeId),
   ];
-  await refuseLiving(world, nodeId, { own, others, type, way });
+  await checkIdNotInUse(world, nodeId, { own, others, type, security });
 }
 
 /**
  * Queries the broker's address in the metadata, if it is not this node's. Call it before the registration. Rejects with
  * `NodeRefusedError`.
  */
-export async function refuseLivingBroker(
+export async function checkBrokerIdNotInUse(
   world: World,
   { nodeId, interBrokerListenerName }: BrokerIdentity,
   { cluster }: MetadataImage,
   advertised: readonly Endpoint[],
-  way: NodeWay = {},
+  security: ConnectionSecurity = {},
 ): Promise<void> {
   const registered = cluster.broker(nodeId);
   if (registered === undefined || registered.fenced) return;
   const others = [...cluster.brokers.values()].filter(({ id }) => id !== nodeId).flatMap(({ endPoints }) => endPoints);
-  await refuseLiving(world, nodeId, {
+  await checkIdNotInUse(world, nodeId, {
     own: registered.endPoints.filter(({ name }) => name === interBrokerListenerName),
     others: [...others, ...advertised],
     type: endpointType.broker,
-    way,
+    security,
   });
 }
 
 /** `own`: the addresses that the cluster has for the id. Those that are also in `others` belong to another node now. */
-async function refuseLiving(
+async function checkIdNotInUse(
   world: World,
   nodeId: number,
-  addresses: Way & { readonly own: readonly Endpoint[]; readonly others: readonly Endpoint[] },
+  addresses: QueryOptions & { readonly own: readonly Endpoint[]; readonly others: readonly Endpoint[] },
 ): Promise<void> {
-  const { own, others, ...asking } = addresses;
+  const { own, others, ...connection } = addresses;
   const mayLive = own.filter((address) => address.port !== 0 && !others.some((other) => isSame(other, address)));
-  const answers = mayLive.map(async (address) => {
-    if ((await describeCluster(world, address, asking)) === undefined) return;
+  const responses = mayLive.map(async (address) => {
+    if ((await describeCluster(world, address, connection)) === undefined) return;
     throw new NodeRefusedError(
       `node.id=${nodeId} is already used by a running node of this cluster at ${shown(address)}; choose another id`,
     );
   });
-  await Promise.all(answers);
+  await Promise.all(responses);
 }
 
 /** Empty for the only voter of a quorum, and if the bootstrap servers are this node's own listener. */
@@ -116,14 +116,14 @@ function otherControllers({ nodeId, quorumVoters, quorumBootstrapServers, listen
   return [...voters, ...servers];
 }
 
-/** Returns undefined if no Kafka node answers in time. */
+/** Returns undefined if no Kafka node responds in time. */
 async function describeCluster(
   world: World,
   address: Endpoint,
-  { type, way }: Way,
+  { type, security }: QueryOptions,
 ): Promise<DescribeClusterResponse | undefined> {
-  const timeouts = { connectTimeoutMs: answerMsMax, requestTimeoutMs: answerMsMax };
-  const connections = new Connections(world, betweenNodes("identity-check", timeouts, way));
+  const timeouts = { connectTimeoutMs: responseTimeoutMs, requestTimeoutMs: responseTimeoutMs };
+  const connections = new Connections(world, interNodeConnectionOptions("identity-check", timeouts, security));
   try {
     const connection = await connections.to(address);
     return await connection.call(api, (version) => (version === 0 ? {} : { endpointType: type }));

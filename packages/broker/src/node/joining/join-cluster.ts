@@ -11,10 +11,10 @@ import { NodeRefusedError } from "../../configuration/node-refused-error.ts";
 import type { ReplicaDirectories } from "../../partitions/directories/replica-directories.ts";
 import type { Partitions } from "../../partitions/partitions.ts";
 import type { Replication } from "../../replication/replication.ts";
-import type { Opening } from "../opening/opening.ts";
+import type { NodeStartup } from "../opening/node-startup.ts";
 import type { BrokerLifecycle } from "./broker-lifecycle.ts";
 import { ControllerRegistration } from "./controller-registration.ts";
-import { refuseLivingBroker } from "./identity-check.ts";
+import { checkBrokerIdNotInUse } from "./identity-check.ts";
 import type { ImageWatch } from "./image-watch.ts";
 
 /** How long a controller waits for the others before it logs that. */
@@ -28,7 +28,10 @@ export interface JoiningParts {
 }
 
 /** Resolves when this node has an image: there is a leader, and this replica knows what is committed. */
-export async function waitForMetadata({ world, options }: Opening, { partitions, watch }: JoiningParts): Promise<void> {
+export async function waitForMetadata(
+  { world, options }: NodeStartup,
+  { partitions, watch }: JoiningParts,
+): Promise<void> {
   const { roles, brokerLifecycle, quorumVoters, quorumBootstrapServers } = options.config;
   const isController = roles.includes("controller");
   const isThere = ({ provenance }: MetadataImage) => provenance.lastContainedOffset >= 0;
@@ -46,13 +49,13 @@ export async function waitForMetadata({ world, options }: Opening, { partitions,
 }
 
 export async function registerController(
-  opening: Opening,
+  startup: NodeStartup,
   parts: JoiningParts & {
     readonly advertised: readonly RegisteredListener[];
     readonly whenVisible: (notify: (image: MetadataImage) => void) => void;
   },
 ): Promise<void> {
-  const { world, options } = opening;
+  const { world, options } = startup;
   const { config } = options;
   const registration = new ControllerRegistration({
     clock: world.clock,
@@ -61,14 +64,14 @@ export async function registerController(
     incarnationId: randomUuid(world.random.bytes(16)),
     listeners: parts.advertised.filter(({ name }) => isControllerListener(config, name)),
   });
-  opening.closeWith(async () => registration.stop());
+  startup.closeWith(async () => registration.stop());
   parts.whenVisible((image) => registration.update(image));
   await registration.register();
   await parts.partitions.settled();
 }
 
 export async function registerBroker(
-  { world, options }: Opening,
+  { world, options }: NodeStartup,
   parts: JoiningParts & {
     readonly lifecycle: BrokerLifecycle;
     readonly replicaDirectories: ReplicaDirectories;
@@ -79,7 +82,7 @@ export async function registerBroker(
   const { config } = options;
   const { nodeId } = config;
   const { controller, partitions, watch, lifecycle, replicaDirectories, replication, advertised } = parts;
-  await refuseLivingBroker(world, config, partitions.visible, advertised, options.ways.atBrokers);
+  await checkBrokerIdNotInUse(world, config, partitions.visible, advertised, options.interNodeSecurity.atBrokers);
   await lifecycle.register();
   await partitions.store.registered(lifecycle.brokerEpoch);
   replicaDirectories.register({ controller, brokerEpoch: lifecycle.brokerEpoch });

@@ -2,8 +2,8 @@
  * Opens the parts that follow the metadata log on every node: the images, this node's own controller, and the channel
  * to the active one.
  *
- * Invariant: images are notified of a commit before the controller answers, so that whoever gets the response finds the
- * change.
+ * Invariant: images are notified of a commit before the controller responds, so that whoever gets the response finds
+ * the change.
  */
 import { FileSystemError } from "@samsa/env";
 import {
@@ -19,9 +19,9 @@ import {
 import { type RaftClient, readBootstrapCheckpoint } from "@samsa/raft";
 import { controllerConfig } from "../../configuration/controller-options.ts";
 import { ControllerChannel } from "../../controller-channel/controller-channel.ts";
-import { ownQuorum } from "../../controller-channel/quorum-administration.ts";
+import { localQuorum } from "../../controller-channel/quorum-administration.ts";
 import { ImageWatch } from "../joining/image-watch.ts";
-import type { Opening } from "./opening.ts";
+import type { NodeStartup } from "./node-startup.ts";
 
 export interface OpenedController {
   /** This node's controller, which may not be the active one. */
@@ -31,8 +31,11 @@ export interface OpenedController {
 }
 
 /** Does not start the replica yet. */
-export async function openController(opening: Opening, raft: RaftClient<MetadataRecord>): Promise<OpenedController> {
-  const { world, options } = opening;
+export async function openController(
+  startup: NodeStartup,
+  raft: RaftClient<MetadataRecord>,
+): Promise<OpenedController> {
+  const { world, options } = startup;
   const { config, clusterId } = options;
   const bootstrap = await readBootstrapCheckpoint(world, config.metadataLogDirectory, metadataRecordSerde);
   const controller = new Controller({
@@ -50,20 +53,20 @@ export async function openController(opening: Opening, raft: RaftClient<Metadata
       published.changed(image);
     },
   };
-  const loader = new MetadataLoader(world.logger, [snapshotGenerator(opening, raft), toWatch], raft);
+  const loader = new MetadataLoader(world.logger, [snapshotGenerator(startup, raft), toWatch], raft);
   const channel = new ControllerChannel(world, {
     nodeId: config.nodeId,
     controller,
-    quorum: ownQuorum(() => raft.requests),
+    quorum: localQuorum(() => raft.requests),
     // Undefined if this node leads: its own controller is about to become active.
     leaderEndpoint: () => (raft.leader.leaderId === config.nodeId ? undefined : raft.leaderEndpoint),
     knows: (endOffset, waitMsMax) =>
       published.until(loader.image, ({ provenance }) => provenance.lastContainedOffset + 1 >= endOffset, waitMsMax),
     requestTimeoutMs: config.requestTimeoutMs,
-    way: options.ways.atControllers,
+    security: options.interNodeSecurity.atControllers,
     heartbeatTimeoutMs: config.brokerLifecycle.sessionTimeoutMs / 2,
   });
-  opening.closeWith(() => channel.close());
+  startup.closeWith(() => channel.close());
   raft.register(loader);
   raft.register({
     handleCommit: (batch) => controller.handleCommit(batch),
@@ -74,7 +77,7 @@ export async function openController(opening: Opening, raft: RaftClient<Metadata
       } catch (error) {
         // The log is intact and this is not a bug: the operator has to act first.
         if (!(error instanceof UnsupportedFeatureLevelError)) throw error;
-        opening.refuse(error);
+        startup.refuse(error);
       }
       channel.leaderChanged();
     },
@@ -86,7 +89,7 @@ export async function openController(opening: Opening, raft: RaftClient<Metadata
   return { controller, channel, loader };
 }
 
-function snapshotGenerator({ world, options }: Opening, raft: RaftClient<MetadataRecord>): SnapshotGenerator {
+function snapshotGenerator({ world, options }: NodeStartup, raft: RaftClient<MetadataRecord>): SnapshotGenerator {
   const { metadataLog } = options.config;
   return new SnapshotGenerator({
     clock: world.clock,

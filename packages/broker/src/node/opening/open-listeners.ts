@@ -11,20 +11,20 @@ import { RequestListener } from "../../connections/request-listener.ts";
 import type { ListenerRole } from "../../handlers/client-connection.ts";
 import { handlersByRole } from "../../handlers/handler-tables.ts";
 import type { NodeServices } from "../../handlers/node-services.ts";
-import { partialRequestBytesMax, requestBytesHeldMax, strangerBytesMax } from "../../limits.ts";
+import { partialRequestBytesMax, requestBytesHeldMax, unauthenticatedBytesMax } from "../../limits.ts";
 import { RequestCounters } from "../../metrics/request-counters.ts";
 import type { NodeQuotas } from "../../quotas/node-quotas.ts";
-import type { Opening } from "./opening.ts";
+import type { NodeStartup } from "./node-startup.ts";
 
 /** The services for the handlers of each kind of listener; undefined until the node's parts are put together. */
 export type ServicesByRole = Readonly<Record<ListenerRole, { current: NodeServices | undefined }>>;
 
 export async function openListeners(
-  opening: Opening,
+  startup: NodeStartup,
   services: ServicesByRole,
   quotas: NodeQuotas,
 ): Promise<RequestListener[]> {
-  const { world, options } = opening;
+  const { world, options } = startup;
   const { config, pool, tls } = options;
   const { network } = config;
   const budget = new RequestBudget({
@@ -37,7 +37,7 @@ export async function openListeners(
       BrokerConfig.ofFile(config.properties).number("sasl.server.max.receive.size"),
       network.requestBytesMax,
     ),
-    partialFrames: new PartialRequests({ bytesMax: strangerBytesMax }),
+    partialFrames: new PartialRequests({ bytesMax: unauthenticatedBytesMax }),
   };
   const counts = { broker: new ConnectionCounts(), controller: new ConnectionCounts() };
   const counters = new RequestCounters();
@@ -67,7 +67,7 @@ export async function openListeners(
       pace: quotas.connections[role].ofListener(listenerConfig.name, isBetweenBrokers),
       tls: tls.ofListener(listenerConfig.name),
     });
-    opening.closeWith(() => listener.close());
+    startup.closeWith(() => listener.close());
     listeners.push(listener);
   }
   return listeners;

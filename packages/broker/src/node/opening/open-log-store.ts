@@ -6,9 +6,9 @@ import { emptyImage, type MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
 import { NodeRefusedError } from "../../configuration/node-refused-error.ts";
 import type { TopicLogConfigs } from "../../configuration/topic-log-configs.ts";
-import { publishDamage } from "../../connections/diagnostics-channels.ts";
+import { publishCorruptBatch } from "../../connections/diagnostics-channels.ts";
 import type { BrokerLifecycle } from "../joining/broker-lifecycle.ts";
-import type { Opening } from "./opening.ts";
+import type { NodeStartup } from "./node-startup.ts";
 
 /**
  * The logs of a node, which may take long to load after an unclean shutdown. The node's part in the quorum does not
@@ -20,21 +20,21 @@ export class LoadingLogs {
   readonly loaded: Promise<LogStore>;
   /** Called when a write of a partition failed because its disk is full. */
   foundNoRoom: (partition: string) => void = () => {};
-  readonly #opening: Opening;
+  readonly #opening: NodeStartup;
   readonly #locked = Promise.withResolvers<readonly LogDirectory[]>();
   readonly #metadata = Promise.withResolvers<MetadataImage>();
   #current: LogStore | undefined;
 
   constructor(
-    opening: Opening,
+    startup: NodeStartup,
     logConfigs: TopicLogConfigs,
     lifecycle: { readonly current: BrokerLifecycle | undefined },
   ) {
-    this.#opening = opening;
+    this.#opening = startup;
     this.loaded = this.#load(logConfigs, lifecycle);
     this.#locked.promise.catch(() => {});
     this.loaded.catch((error: unknown) => this.#locked.reject(error));
-    opening.closeWith(async () => {
+    startup.closeWith(async () => {
       this.#metadata.resolve(emptyImage);
       // An aborted start waits too, so that nothing is read or written afterwards.
       await this.loaded.catch(() => {});
@@ -70,13 +70,13 @@ export class LoadingLogs {
     logConfigs: TopicLogConfigs,
     lifecycle: { readonly current: BrokerLifecycle | undefined },
   ): Promise<LogStore> {
-    const opening = this.#opening;
-    const { world, options } = opening;
+    const startup = this.#opening;
+    const { world, options } = startup;
     const { config, pool, clusterId } = options;
     const store = await LogStore.open(world, {
       directories: [...config.logDirectories],
       mayBeOffline: (path) => path !== config.metadataLogDirectory,
-      isGivenUp: () => opening.isGivenUp,
+      isGivenUp: () => startup.isGivenUp,
       locked: (directories) => this.#locked.resolve(directories),
       nodeId: config.nodeId,
       clusterId,
@@ -90,20 +90,20 @@ export class LoadingLogs {
       limits: { ...config.logs, cleaner: logConfigs.cleaner(emptyImage) },
       directoryFailed: ({ path }, error) => {
         world.logger.error(`Log directory ${path} failed and is offline`, { error });
-        if (this.#current !== undefined) stopWithoutDirectories(opening, this.#current);
+        if (this.#current !== undefined) stopWithoutDirectories(startup, this.#current);
         lifecycle.current?.directoriesChanged();
       },
       foundNoRoom: (partition) => this.foundNoRoom(partition),
-      damageFound: publishDamage,
+      damageFound: publishCorruptBatch,
     });
     this.#current = store;
-    stopWithoutDirectories(opening, store);
+    stopWithoutDirectories(startup, store);
     return store;
   }
 }
 
 /** A node survives the failure of a log directory, unless it is the metadata's or the last one. */
-function stopWithoutDirectories({ world, options }: Opening, { directories }: LogStore): void {
+function stopWithoutDirectories({ world, options }: NodeStartup, { directories }: LogStore): void {
   const { config, onFault } = options;
   const failed = directories.filter(({ state }) => state === "offline");
   const ofMetadata = failed.find(({ path }) => path === config.metadataLogDirectory);

@@ -1,7 +1,7 @@
 /** The partitions of a node, and the parts that follow the images that become visible. */
 import type { MetadataImage } from "@samsa/metadata/image";
-import type { ConfigurationInForce } from "../../configuration/configuration-in-force.ts";
 import type { DynamicLimits } from "../../configuration/dynamic-limits.ts";
+import type { EffectiveConfiguration } from "../../configuration/effective-configuration.ts";
 import type { TopicLogConfigs } from "../../configuration/topic-log-configs.ts";
 import type { RequestListener } from "../../connections/request-listener.ts";
 import { ReplicaDirectories } from "../../partitions/directories/replica-directories.ts";
@@ -9,11 +9,11 @@ import { Partitions } from "../../partitions/partitions.ts";
 import { openReplication } from "../../replication/open-replication.ts";
 import type { Replication } from "../../replication/replication.ts";
 import { ImageWatch } from "../joining/image-watch.ts";
+import type { NodeStartup } from "./node-startup.ts";
 import type { LoadingLogs } from "./open-log-store.ts";
-import type { Opening } from "./opening.ts";
 
 export interface PartitionsParts {
-  readonly configuration: ConfigurationInForce;
+  readonly configuration: EffectiveConfiguration;
   readonly logConfigs: TopicLogConfigs;
   readonly limits: DynamicLimits;
   readonly listeners: readonly RequestListener[];
@@ -30,12 +30,12 @@ export interface OpenedPartitions {
 }
 
 /** They must not get images before the logs are loaded. */
-export function openPartitions({ world, options }: Opening, parts: PartitionsParts): OpenedPartitions {
+export function openPartitions({ world, options }: NodeStartup, parts: PartitionsParts): OpenedPartitions {
   const { configuration, logConfigs, limits, listeners, logs } = parts;
-  const { config, pool, ways } = options;
+  const { config, pool, interNodeSecurity } = options;
   const { nodeId } = config;
   const watch = new ImageWatch(world.clock);
-  const replication = openReplication(world, { config, configuration, pool, way: ways.atBrokers });
+  const replication = openReplication(world, { config, configuration, pool, security: interNodeSecurity.atBrokers });
   const notified: ((image: MetadataImage) => void)[] = [
     (image) => watch.changed(image),
     (image) => limits.update(image, listeners),
@@ -52,7 +52,7 @@ export function openPartitions({ world, options }: Opening, parts: PartitionsPar
     },
     replicaDirectories,
     logger: world.logger.child("Partitions"),
-    surroundings: replication,
+    context: replication,
     logConfigFor: (topic, image) => logConfigs.for(topic, image),
     onVisible(image) {
       for (const notify of notified) notify(image);

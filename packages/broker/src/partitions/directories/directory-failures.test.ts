@@ -55,7 +55,7 @@ async function until({ simulation }: TestNode, condition: () => boolean): Promis
   assert.fail("it did not come to pass");
 }
 
-test("a directory's failure is told at once: what lies there loses its leader, the rest goes on", () => {
+test("a failed log directory is reported at once, and only its partitions lose their leader", () => {
   // The next heartbeat would be sent after the test.
   const brokerLifecycle = { ...testNodeConfig.brokerLifecycle, heartbeatIntervalMs: 60_000, sessionTimeoutMs: 600_000 };
   return withNode(
@@ -76,7 +76,7 @@ test("a directory's failure is told at once: what lies there loses its leader, t
   );
 });
 
-test("after a start with a directory that cannot be read only the others are registered, and lead what lies in them", () =>
+test("a broker that starts with an unreadable log directory registers the others and leads their partitions", () =>
   withNode(
     async (running) => {
       await createTwoTopics(running);
@@ -94,7 +94,7 @@ test("after a start with a directory that cannot be read only the others are reg
     { config: twoDirectories },
   ));
 
-test("a node stops when the last of its log directories fails, although its metadata lies elsewhere", () =>
+test("a node stops when its last log directory fails, also with a separate metadata directory", () =>
   withNode(
     async (running) => {
       await createTwoTopics(running);
@@ -110,7 +110,7 @@ test("a node stops when the last of its log directories fails, although its meta
     { config: metadataElsewhere, expectFault: true },
   ));
 
-test("a node none of whose log directories can be read does not start, although its metadata lies elsewhere", () =>
+test("a node without a readable log directory does not start, also with a separate metadata directory", () =>
   withNode(
     async ({ simulation, node: first, pool }) => {
       await first.stop();

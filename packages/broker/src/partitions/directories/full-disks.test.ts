@@ -43,7 +43,7 @@ function partitionOf(cluster: TestCluster, topic = "t") {
   return cluster.imageOf(2).topics.topic(topic)?.partitions.get(0) ?? assert.fail(`${topic} is there`);
 }
 
-test("another replica takes over within a second, and with room again the first one may lead", () =>
+test("a leader with a full disk hands over within a second, and can lead again when there is space", () =>
   withFullDisk(async (cluster, kafka, makeRoom) => {
     const { clock } = cluster.simulation.world("client");
     const beganMs = clock.monotonicMs();
@@ -62,7 +62,7 @@ test("another replica takes over within a second, and with room again the first 
     assert.strictEqual(cluster.imageOf(1).topics.topic("t")?.partitions.get(0)?.leader, 1);
   }));
 
-test("nobody waits for a replica that follows and finds no room", () =>
+test("producers do not wait for a follower whose disk is full", () =>
   withFullDisk(async (cluster, kafka) => {
     const { clock } = cluster.simulation.world("client");
     await kafka.admin().topics.create([{ name: "led-elsewhere", assignments: [[2, 1]] }]);
@@ -72,7 +72,7 @@ test("nobody waits for a replica that follows and finds no room", () =>
     assert(clock.monotonicMs() - beganMs < 1000, `it took ${clock.monotonicMs() - beganMs} ms`);
   }));
 
-test("what no other broker has is read while the disk is full, and written again when there is room", () =>
+test("a partition with one replica is readable while its disk is full, and writable when there is space again", () =>
   withFullDisk(async (cluster, kafka, makeRoom) => {
     const producer = kafka.producer({ deliveryTimeoutMs: 2000 });
     await assert.rejects(producer.send("alone", { value: "refused" }));

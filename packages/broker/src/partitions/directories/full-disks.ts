@@ -31,7 +31,7 @@ export class FullDisks {
   /** Partitions whose disks are full, or whose directories the controller takes for lost. */
   readonly #full = new Set<Partition>();
   /** The directory ids to report to the controller at the end of this turn, by partition. */
-  #wanted = new Map<Partition, string>();
+  #pending = new Map<Partition, string>();
   #timer: Timer | undefined;
   #isClosed = false;
 
@@ -102,7 +102,7 @@ export class FullDisks {
       const room = await this.#roomIn(directory.path);
       for (const partition of here) if (room >= partition.log.config.segmentBytes) this.#hasRoom(partition);
     }
-    for (const partition of this.#full) if (partition.isGone) this.#full.delete(partition);
+    for (const partition of this.#full) if (partition.isRemoved) this.#full.delete(partition);
     this.#timer = undefined;
     this.#checkLater();
   }
@@ -130,15 +130,15 @@ export class FullDisks {
   }
 
   #assign(partition: Partition, directoryId: string): void {
-    if (this.#wanted.size === 0) this.#options.world.clock.defer(() => this.#ask());
-    this.#wanted.set(partition, directoryId);
+    if (this.#pending.size === 0) this.#options.world.clock.defer(() => this.#request());
+    this.#pending.set(partition, directoryId);
   }
 
-  #ask(): void {
-    const wanted = this.#wanted;
-    this.#wanted = new Map();
+  #request(): void {
+    const requested = this.#pending;
+    this.#pending = new Map();
     const replicas: ReplicaDirectory[] = [];
-    for (const [{ topicId, index, log }, directoryId] of wanted) {
+    for (const [{ topicId, index, log }, directoryId] of requested) {
       replicas.push({ topicId, index, directoryId });
       const isLost = directoryId === lostDirectory;
       const message = isLost

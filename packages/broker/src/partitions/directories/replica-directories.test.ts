@@ -23,8 +23,8 @@ async function assign(replicas: number, codeOf: (index: number) => number, whole
       id,
       topics: topics.map(({ partitions, ...topic }) => {
         requests.push(partitions.length);
-        const answers = partitions.map((each) => ({ ...each, errorCode: codeOf(each.partitionIndex) }));
-        return { ...topic, partitions: answers };
+        const responses = partitions.map((each) => ({ ...each, errorCode: codeOf(each.partitionIndex) }));
+        return { ...topic, partitions: responses };
       }),
     }));
     return Promise.resolve(
@@ -42,7 +42,7 @@ async function assign(replicas: number, codeOf: (index: number) => number, whole
   return { requests, warnings };
 }
 
-test("a partition that the controller does not take is logged, with a line for each error", async () => {
+test("partitions that AssignReplicasToDirs rejects are logged, with one line for each error", async () => {
   const { UNKNOWN_TOPIC_ID, NOT_LEADER_OR_FOLLOWER, NONE } = errorCode;
   const codes: readonly number[] = [NONE, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_ID, NOT_LEADER_OR_FOLLOWER];
   const { warnings } = await assign(10, (index) => codes[index] ?? NONE);
@@ -52,7 +52,7 @@ test("a partition that the controller does not take is logged, with a line for e
   ]);
 });
 
-test("a request that is refused is logged with what it was about, one that is taken is not", async () => {
+test("a rejected AssignReplicasToDirs request is logged with its partitions, and an accepted one is not", async () => {
   const none = () => errorCode.NONE;
   assert.deepStrictEqual((await assign(3, none, errorCode.STALE_BROKER_EPOCH)).warnings, [
     { error: "STALE_BROKER_EPOCH", partitions: 3, first: `${topicId}-0` },
@@ -61,7 +61,7 @@ test("a request that is refused is logged with what it was about, one that is ta
   assert.deepStrictEqual(await assign(3, none), { requests: [3], warnings: [] });
 });
 
-test("many replicas are told in requests that the controller takes", async () => {
+test("AssignReplicasToDirs for many replicas is split into requests within the controller's limit", async () => {
   const { requests, warnings } = await assign(10_001, () => errorCode.NONE);
   assert.deepStrictEqual(requests, [2250, 2250, 2250, 2250, 1001]);
   assert.deepStrictEqual(warnings, []);

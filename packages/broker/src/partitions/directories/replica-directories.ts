@@ -1,7 +1,7 @@
 /**
  * Reports to the controller in which of this node's log directories replicas are, where the metadata says otherwise
- * (AssignReplicasToDirs, KIP-858). When the node starts without one of its directories, this tells it which logs it
- * must not create again in another one.
+ * (AssignReplicasToDirs, KIP-858). When the node starts without one of its directories, it learns from this which logs
+ * it must not create again in another one.
  *
  * Invariants: reports nothing before the broker is registered; `assign` also resolves when the controller refuses some
  * or all replicas, which is logged.

@@ -35,7 +35,7 @@ async function move(client: TestClient, path: string, topic = "t", partition = 0
 }
 
 /** "<directory> <size> <lag>", with a mark for future replicas. */
-async function places(client: TestClient): Promise<string[]> {
+async function replicaLocations(client: TestClient): Promise<string[]> {
   const { results } = await client.call(describeLogDirsRequest, describeLogDirsResponse, 4, { topics: null });
   return results.flatMap(({ logDir, topics }) =>
     topics.flatMap(({ name, partitions }) =>
@@ -49,9 +49,9 @@ async function places(client: TestClient): Promise<string[]> {
 async function produce(client: TestClient, value: string): Promise<unknown> {
   const topicData = [{ name: "t", partitionData: [{ index: 0, records: batchOf(value) }] }];
   const response = await client.call(produceRequest, produceResponse, 9, { acks: -1, timeoutMs: 1000, topicData });
-  const answer = response.responses[0]?.partitionResponses[0];
-  assert.strictEqual(answer?.errorCode, 0);
-  return answer?.baseOffset;
+  const result = response.responses[0]?.partitionResponses[0];
+  assert.strictEqual(result?.errorCode, 0);
+  return result?.baseOffset;
 }
 
 async function until(test: TestNode, condition: () => Promise<boolean>): Promise<void> {
@@ -70,13 +70,13 @@ async function slowDown(client: TestClient, rate: string): Promise<void> {
   assert.strictEqual(response.responses[0]?.errorCode, 0, response.responses[0]?.errorMessage ?? "");
 }
 
-test("a replica moves under its clients; the controller knows, also after a restart", () =>
+test("a replica in use moves to another log directory, and the controller knows it, also after a restart", () =>
   withNode(
     async (node) => {
       await node.createTopic("t");
       const client = await node.connect();
       await produce(client, "a");
-      const [before] = await places(client);
+      const [before] = await replicaLocations(client);
       const [from, to] = before === "/data t-0" ? ["/data", "/other"] : ["/other", "/data"];
       const directoryBefore = replicaDirectoryId(node.node, "t");
       const waiting = client.call(fetchRequest, fetchResponse, 12, {
@@ -88,53 +88,53 @@ test("a replica moves under its clients; the controller knows, also after a rest
       });
       const writer = await node.connect();
       assert.strictEqual(await move(writer, to), 0);
-      await until(node, async () => (await places(writer)).join() === `${to} t-0`);
+      await until(node, async () => (await replicaLocations(writer)).join() === `${to} t-0`);
       assert.notStrictEqual(replicaDirectoryId(node.node, "t"), directoryBefore);
       assert.strictEqual(await produce(writer, "b"), 1);
       const fetched = (await waiting).responses[0]?.partitions[0];
       assert.strictEqual(fetched?.errorCode, 0);
-      assert((fetched?.records?.length ?? 0) > 0, "the parked fetch was answered out of the new place");
+      assert((fetched?.records?.length ?? 0) > 0, "the parked fetch read from the new directory");
       await node.restart();
       const again = await node.connect();
-      assert.deepStrictEqual(await places(again), [`${to} t-0`]);
+      assert.deepStrictEqual(await replicaLocations(again), [`${to} t-0`]);
       assert.strictEqual(await produce(again, "c"), 2);
       assert.strictEqual(await move(again, from), 0);
-      await until(node, async () => (await places(again)).join() === `${from} t-0`);
+      await until(node, async () => (await replicaLocations(again)).join() === `${from} t-0`);
       assert.strictEqual(replicaDirectoryId(node.node, "t"), directoryBefore);
     },
     { config },
   ));
 
-test("a move that a stop cut short is shown and continued", () =>
+test("a move between log directories that a shutdown interrupted is reported and resumed", () =>
   withNode(
     async (node) => {
       await node.createTopic("t");
       let client = await node.connect();
       for (const value of ["a", "b", "c"]) await produce(client, value.repeat(300_000));
-      const [before] = await places(client);
+      const [before] = await replicaLocations(client);
       const [from, to] = before === "/data t-0" ? ["/data", "/other"] : ["/other", "/data"];
       await slowDown(client, "10");
       assert.strictEqual(await move(client, to), 0);
-      const copy = (lag: number) => async () => (await places(client)).includes(`${to} t-0 copy lag ${lag}`);
+      const copy = (lag: number) => async () => (await replicaLocations(client)).includes(`${to} t-0 copy lag ${lag}`);
       await until(node, copy(2));
       await node.restart();
       client = await node.connect();
-      assert((await places(client)).includes(`${from} t-0`));
+      assert((await replicaLocations(client)).includes(`${from} t-0`));
       await until(node, copy(1));
       await slowDown(client, "100000000");
-      await until(node, async () => (await places(client)).join() === `${to} t-0`);
+      await until(node, async () => (await replicaLocations(client)).join() === `${to} t-0`);
       assert.strictEqual(await produce(client, "d"), 3);
     },
     { config },
   ));
 
-test("a copy that can be neither continued nor set aside does not keep the node from its start", () =>
+test("a future replica that can be neither resumed nor renamed does not fail the start", () =>
   withNode(
     async (node) => {
       await node.createTopic("t");
       const client = await node.connect();
       for (const value of ["a", "b", "c"]) await produce(client, value.repeat(300_000));
-      const [before] = await places(client);
+      const [before] = await replicaLocations(client);
       const to = before === "/data t-0" ? "/other" : "/data";
       await slowDown(client, "10");
       assert.strictEqual(await move(client, to), 0);
@@ -149,7 +149,7 @@ test("a copy that can be neither continued nor set aside does not keep the node 
     { config },
   ));
 
-test("what cannot be moved is refused by Kafka's codes, and a partition to come is made where it was asked for", () =>
+test("AlterReplicaLogDirs rejects invalid moves with Kafka's errors, and remembers the directory of a future partition", () =>
   withNode(
     async (node) => {
       await node.createTopic("t");
@@ -157,12 +157,12 @@ test("what cannot be moved is refused by Kafka's codes, and a partition to come 
       assert.strictEqual(await move(client, "/nowhere"), errorCode.LOG_DIR_NOT_FOUND);
       assert.strictEqual(await move(client, "/other", "x".repeat(220)), errorCode.INVALID_TOPIC_EXCEPTION);
       assert.strictEqual(await move(client, "/data", "t", 7), errorCode.UNKNOWN_TOPIC_OR_PARTITION);
-      const [here] = await places(client);
+      const [here] = await replicaLocations(client);
       assert.strictEqual(await move(client, here?.split(" ")[0] ?? ""), 0, "it lies there already");
       for (const [topic, path] of Object.entries({ u: "/other", v: "/data", w: "/other" })) {
         assert.strictEqual(await move(client, path, topic), errorCode.UNKNOWN_TOPIC_OR_PARTITION);
         await node.createTopic(topic);
-        assert((await places(client)).includes(`${path} ${topic}-0`));
+        assert((await replicaLocations(client)).includes(`${path} ${topic}-0`));
       }
     },
     { config },

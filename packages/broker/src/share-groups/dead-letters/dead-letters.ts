@@ -13,7 +13,7 @@ import { configResourceType, errorByCode, errorCode } from "@samsa/protocol";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch, compression, type RecordToWrite } from "@samsa/protocol/records";
-import { BoundedLines } from "../../authorization/bounded-lines.ts";
+import { RateLimitedLog } from "../../authorization/rate-limited-log.ts";
 import type { OtherBrokers } from "../../other-nodes/other-brokers.ts";
 import type { Partition } from "../../partitions/partition.ts";
 import type { Partitions } from "../../partitions/partitions.ts";
@@ -22,7 +22,7 @@ import type { StateBatch } from "../partition-state/share-partition.ts";
 import type { DeadLetterSettings } from "../share-settings.ts";
 import { type FoundRecords, recordsBetween } from "./records-between.ts";
 
-export interface GivenUp extends StateBatch, DeadLetterSettings {
+export interface ArchivedRecords extends StateBatch, DeadLetterSettings {
   readonly groupId: string;
 }
 
@@ -37,9 +37,9 @@ export interface DeadLettersOptions {
 }
 
 interface Delivery {
-  readonly given: GivenUp;
+  readonly given: ArchivedRecords;
   readonly source: Partition;
-  readonly isWanted: () => boolean;
+  readonly isNeeded: () => boolean;
 }
 
 /** The share partition is no longer led here. */
@@ -67,19 +67,19 @@ const retriable: ReadonlySet<number> = new Set([
 
 export class DeadLetters {
   readonly #options: DeadLettersOptions;
-  readonly #lines: BoundedLines;
+  readonly #lines: RateLimitedLog;
 
   constructor(options: DeadLettersOptions) {
     this.#options = options;
-    this.#lines = new BoundedLines(options.clock, (line, fields) => options.logger.error(line, fields));
+    this.#lines = new RateLimitedLog(options.clock, (line, fields) => options.logger.error(line, fields));
   }
 
   /**
-   * Resolves to true when the records are written, or when that has failed for good. Resolves to false if `isWanted`
+   * Resolves to true when the records are written, or when that has failed for good. Resolves to false if `isNeeded`
    * ended the retries; the records must then stay in the state "archiving".
    */
-  async write(given: GivenUp, source: Partition, isWanted: () => boolean): Promise<boolean> {
-    const delivery: Delivery = { given, source, isWanted };
+  async write(given: ArchivedRecords, source: Partition, isNeeded: () => boolean): Promise<boolean> {
+    const delivery: Delivery = { given, source, isNeeded };
     try {
       const refusal = this.#refusalOf(given) ?? (await this.#createTopic(given.topic));
       if (refusal !== undefined) throw new Error(refusal);
@@ -95,7 +95,7 @@ export class DeadLetters {
     return true;
   }
 
-  #log({ groupId }: GivenUp, problem: string): void {
+  #log({ groupId }: ArchivedRecords, problem: string): void {
     this.#lines.add(groupId, `Records that share group ${groupId} archived ${problem}`);
   }
 
@@ -147,7 +147,7 @@ export class DeadLetters {
     this.#lines.close();
   }
 
-  #refusalOf({ topic }: GivenUp): string | undefined {
+  #refusalOf({ topic }: ArchivedRecords): string | undefined {
     const { partitions, broker } = this.#options;
     const { topics, configurations } = partitions.visible;
     const prefix = broker().string("errors.deadletterqueue.topic.name.prefix");
@@ -197,11 +197,11 @@ export class DeadLetters {
   }
 
   /** Rejects with `Abandoned`. */
-  async #backOff({ given, isWanted }: Delivery, attempt: number, problem: string): Promise<void> {
+  async #backOff({ given, isNeeded }: Delivery, attempt: number, problem: string): Promise<void> {
     if (attempt >= quietAttempts) this.#log(given, `wait for their dead letters: ${problem}`);
     const delayMs = backoffMs(retryMs, attempt - 1);
     await sleep(this.#options.clock, delayMs, { background: true });
-    if (!isWanted()) throw new Abandoned();
+    if (!isNeeded()) throw new Abandoned();
   }
 
   /** Resolves with an error code. */
@@ -241,7 +241,7 @@ function append(partition: Partition | undefined, records: Buffer): Promise<numb
   );
 }
 
-function headersOf(given: GivenUp, source: Partition, offset: number): NonNullable<RecordToWrite["headers"]> {
+function headersOf(given: ArchivedRecords, source: Partition, offset: number): NonNullable<RecordToWrite["headers"]> {
   const message = given.isRejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold.";
   return Object.entries({
     topic: source.topic,

@@ -12,7 +12,7 @@ interface Batches {
 }
 
 /** New records, in ranges of about the size that the member wants to acknowledge at once. */
-export function inBatches({ first, last }: OffsetRange, { batches, size }: Batches): AcquiredRecords[] {
+export function splitIntoBatchRanges({ first, last }: OffsetRange, { batches, size }: Batches): AcquiredRecords[] {
   const ranges: AcquiredRecords[] = [];
   let from = first;
   if (last - first + 1 > size)
@@ -26,7 +26,7 @@ export function inBatches({ first, last }: OffsetRange, { batches, size }: Batch
 }
 
 /** Removes the ranges in `others`. Both are sorted. */
-export function without(ranges: readonly AcquiredRecords[], others: readonly OffsetRange[]): AcquiredRecords[] {
+export function subtractRanges(ranges: readonly AcquiredRecords[], others: readonly OffsetRange[]): AcquiredRecords[] {
   if (others.length === 0) return [...ranges];
   return ranges.flatMap((range) => {
     const left: AcquiredRecords[] = [];

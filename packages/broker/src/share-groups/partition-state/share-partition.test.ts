@@ -5,7 +5,7 @@ import { errorCode } from "@samsa/protocol";
 import type { OffsetRange } from "./record-runs.ts";
 import { type AcquireRequest, SharePartition, type ShareSettings, type StateBatch } from "./share-partition.ts";
 
-const usual: ShareSettings = {
+const defaults: ShareSettings = {
   deliveriesMax: 5,
   locksMax: 2000,
   lockMs: 30_000,
@@ -13,7 +13,7 @@ const usual: ShareSettings = {
   hasDeadLetters: false,
 };
 const partition = (settings: Partial<ShareSettings> = {}, start = 0, stored: readonly StateBatch[] = []) =>
-  new SharePartition(() => ({ ...usual, ...settings }), start, stored);
+  new SharePartition(() => ({ ...defaults, ...settings }), start, stored);
 
 /** The batches of a log, with ten records each. */
 const log = (first: number, last: number): OffsetRange[] => {
@@ -43,7 +43,7 @@ const release = 2;
 const reject = 3;
 const renew = 4;
 
-test("records are taken in whole batches, and once they are accepted the start moves", () => {
+test("records are acquired in whole batches, and accepting them advances the start offset", () => {
   const queue = partition();
   assert.deepEqual(take(queue, { recordsMax: 15 }), ["0-19 ×1"]);
   assert.deepEqual(take(queue, { member: "ben", recordsMax: 1 }), ["20-29 ×1"]);
@@ -57,14 +57,14 @@ test("records are taken in whole batches, and once they are accepted the start m
   assert.deepEqual([queue.start, queue.end, queue.finishedCount], [30, 30, 0]);
 });
 
-test("new records come in ranges of the wanted size, which end where batches do; or in the exact number", () => {
+test("records are acquired in ranges of the requested size on batch boundaries, or in the exact number", () => {
   assert.deepEqual(take(partition(), { recordsMax: 35, batchSize: 15 }), ["0-19 ×1", "20-39 ×1"]);
   const exact = partition();
   assert.deepEqual(take(exact, { recordsMax: 7, isExact: true }), ["0-6 ×1"]);
   assert.deepEqual(take(exact, { recordsMax: 7, isExact: true }), ["7-13 ×1"]);
 });
 
-test("a record that always fails is found by halves, comes alone, and is given up after five deliveries", () => {
+test("a record that always fails is isolated by halving, delivered alone, and archived after five deliveries", () => {
   const queue = partition();
   const seen: string[] = [];
   // The member that gets offset 7 fails, with all of its records.
@@ -83,7 +83,7 @@ test("a record that always fails is found by halves, comes alone, and is given u
   assert.equal(queue.start, 10);
 });
 
-test("a lock that ends gives the records to the next, and its old owner may no longer finish them", () => {
+test("an expired acquisition lock frees its records, and the previous member can no longer acknowledge them", () => {
   const queue = partition();
   take(queue, { recordsMax: 10 });
   assert.equal(queue.nextLockEndMs(), 30_000);
@@ -97,7 +97,7 @@ test("a lock that ends gives the records to the next, and its old owner may no l
   assert.equal(queue.start, 5);
 });
 
-test("what could not be stored is with its member as before, until his lock ends", () => {
+test("records whose acknowledgement could not be stored stay acquired until their lock expires", () => {
   const queue = partition();
   take(queue, { recordsMax: 10 });
   const accepted = queue.acknowledge("mia", [{ first: 0, last: 9, types: [accept] }], 0);
@@ -109,7 +109,7 @@ test("what could not be stored is with its member as before, until his lock ends
   assert.deepEqual(take(queue, { recordsMax: 10 }), ["0-9 ×2"]);
 });
 
-test("a member that goes leaves his records to the others", () => {
+test("the records of a member that leaves become available to the others", () => {
   const queue = partition();
   take(queue, { recordsMax: 10 });
   take(queue, { recordsMax: 10, member: "ben" });
@@ -117,7 +117,7 @@ test("a member that goes leaves his records to the others", () => {
   assert.deepEqual(take(queue, { member: "ben", recordsMax: 12 }), ["0-9 ×2", "20-29 ×1"]);
 });
 
-test("acknowledgements are taken whole or not at all", () => {
+test("acknowledgements are applied atomically", () => {
   const queue = partition({ mayRenew: false });
   assert.equal(queue.acknowledge("mia", [{ first: 0, last: 0, types: [accept] }], 0), errorCode.INVALID_RECORD_STATE);
   take(queue, { recordsMax: 20 });
@@ -140,7 +140,7 @@ test("acknowledgements are taken whole or not at all", () => {
   assert.deepEqual(queue.acknowledge("ben", [{ first: 0, last: 1, types: [accept] }], 0), []);
 });
 
-test("a group has at most so many records open; those that come back may be taken all the same", () => {
+test("a share partition limits its in-flight records, but released ones can still be acquired", () => {
   const queue = partition({ locksMax: 20 });
   assert.deepEqual(take(queue), ["0-19 ×1"]);
   assert.deepEqual(take(queue), ["full"]);
@@ -152,7 +152,7 @@ test("a group has at most so many records open; those that come back may be take
   assert.deepEqual(take(queue), ["20-39 ×1"]);
 });
 
-test("a new leader goes on with what was stored, and gives out again what was not finished", () => {
+test("a new leader continues from the stored share state, and redelivers unfinished records", () => {
   const stored = [
     { first: 10, last: 19, state: 2, deliveries: 1 },
     { first: 25, last: 29, state: 0, deliveries: 2 },
@@ -162,7 +162,7 @@ test("a new leader goes on with what was stored, and gives out again what was no
   assert.deepEqual(take(queue, { recordsMax: 17 }), ["5-9 ×1", "20-24 ×1", "25-29 ×3", "30-39 ×1"]);
 });
 
-test("records that the log has no more are no longer waited for", () => {
+test("a share partition no longer waits for records below the log start offset", () => {
   const queue = partition();
   take(queue, { recordsMax: 30 });
   store(queue, queue.release("mia"));
@@ -176,7 +176,7 @@ test("records that the log has no more are no longer waited for", () => {
   assert.equal(queue.start, 70);
 });
 
-test("records of aborted transactions are finished unseen", () => {
+test("records of aborted transactions are archived without a delivery", () => {
   const queue = partition();
   const aborted = [{ first: 10, last: 19 }];
   assert.deepEqual(take(queue, { recordsMax: 25, aborted }), ["0-9 ×1", "20-29 ×1"]);
@@ -184,10 +184,10 @@ test("records of aborted transactions are finished unseen", () => {
   assert.equal(queue.start, 20);
 });
 
-test("records that are given up are not finished before their topic has them", () => {
+test("archived records are not final until they are in the dead letter topic", () => {
   const queue = partition({ hasDeadLetters: true, deliveriesMax: 2 });
   assert.deepEqual(take(queue, { recordsMax: 1 }), ["0-9 ×1"]);
-  const said = queue.acknowledge(
+  const acknowledged = queue.acknowledge(
     "mia",
     [
       { first: 0, last: 4, types: [reject] },
@@ -195,7 +195,7 @@ test("records that are given up are not finished before their topic has them", (
     ],
     0,
   );
-  assert.deepEqual(store(queue, said), [
+  assert.deepEqual(store(queue, acknowledged), [
     { first: 0, last: 4, state: 3, deliveries: 1, isRejected: true },
     { first: 5, last: 9, state: 0, deliveries: 1 },
   ]);

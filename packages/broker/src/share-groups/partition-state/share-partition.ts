@@ -11,7 +11,7 @@
  */
 import type { ShareStateBatch } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
-import { type AcquiredRecords, inBatches, without } from "./acquired-records.ts";
+import { type AcquiredRecords, splitIntoBatchRanges, subtractRanges } from "./acquired-records.ts";
 import {
   availableRun,
   isFinal,
@@ -137,7 +137,7 @@ export class SharePartition {
     const isRoomFor = request.recordsMax - again.reduce((sum, range) => sum + lengthOf(range), 0);
     const isAlone = again.some(({ deliveryCount }) => this.#togetherMax(deliveryCount - 1) !== undefined);
     const fresh = isAlone ? [] : this.#acquireFresh(request, isRoomFor);
-    const acquired = without([...again, ...fresh], request.aborted);
+    const acquired = subtractRanges([...again, ...fresh], request.aborted);
     for (const range of request.aborted)
       this.#runs.update(range, (run) =>
         run.member === request.member && run.next === undefined ? finished(run, recordState.archived) : run,
@@ -155,8 +155,8 @@ export class SharePartition {
       if (room <= 0) break;
       const together = this.#togetherMax(run.deliveries);
       if (together !== undefined && acquired.length > 0) break;
-      const wanted = run.first + room - 1;
-      const soft = isExact ? wanted : lastOfBatch(batches, wanted);
+      const requested = run.first + room - 1;
+      const soft = isExact ? requested : lastOfBatch(batches, requested);
       const few = together === undefined ? run.last : run.first + together(lengthOf(run)) - 1;
       const range = { first: run.first, last: Math.min(run.last, soft, few) };
       this.#markAcquired(range, request);
@@ -177,11 +177,11 @@ export class SharePartition {
       const gap = availableRun({ first: this.#endOffset, last: first - 1 });
       this.#append(finished(gap, recordState.archived));
     }
-    const wanted = first + room - 1;
-    const last = Math.min(batches.at(-1)?.last ?? -1, isExact ? wanted : lastOfBatch(batches, wanted));
+    const requested = first + room - 1;
+    const last = Math.min(batches.at(-1)?.last ?? -1, isExact ? requested : lastOfBatch(batches, requested));
     this.#append(availableRun({ first, last }));
     this.#markAcquired({ first, last }, request);
-    return inBatches({ first, last }, { batches, size: isExact ? Number.POSITIVE_INFINITY : batchSize });
+    return splitIntoBatchRanges({ first, last }, { batches, size: isExact ? Number.POSITIVE_INFINITY : batchSize });
   }
 
   #markAcquired(range: OffsetRange, { member, nowMs }: Pick<AcquireRequest, "member" | "nowMs">): void {
@@ -287,11 +287,11 @@ export class SharePartition {
     this.#moveStart();
   }
 
-  #begin(range: OffsetRange, wanted: RecordState): StateBatch[] {
+  #begin(range: OffsetRange, requested: RecordState): StateBatch[] {
     const changed: StateBatch[] = [];
     this.#runs.update(this.#fromStart(range), (run) => {
-      const isTooOften = wanted === recordState.available && run.deliveries >= this.#settings().deliveriesMax;
-      const next = isTooOften ? this.#failedState : wanted;
+      const isTooOften = requested === recordState.available && run.deliveries >= this.#settings().deliveriesMax;
+      const next = isTooOften ? this.#failedState : requested;
       changed.push({ first: run.first, last: run.last, state: next, deliveries: run.deliveries });
       return { ...run, next };
     });

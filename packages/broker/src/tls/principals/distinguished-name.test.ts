@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { nameOf } from "./distinguished-name.ts";
 
-test("subjects are written as by X500Principal.getName() of Java 17", () => {
+test("certificate subjects are formatted like X500Principal.getName() of Java 17", () => {
   const lines = readFileSync(join(import.meta.dirname, "testdata", "java-names.tsv"), "utf8")
     .trimEnd()
     .split("\n");
@@ -18,6 +18,6 @@ test("subjects are written as by X500Principal.getName() of Java 17", () => {
   }
 });
 
-test("what ends too early is refused", () => {
+test("a truncated certificate is rejected", () => {
   assert.throws(() => nameOf(Buffer.from("300d310b30090603", "hex")), RangeError);
 });

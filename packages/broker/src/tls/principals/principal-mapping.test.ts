@@ -12,7 +12,7 @@ const subjects = [
   "CN=a",
 ];
 
-test("rules say what they say in Kafka 4.3.1", () => {
+test("ssl.principal.mapping.rules give the same results as in Kafka 4.3.1", () => {
   const lines = readFileSync(join(import.meta.dirname, "testdata", "kafka-mapping-rules.jsonl"), "utf8").trimEnd();
   for (const line of lines.split("\n")) {
     const [rules, expected] = JSON.parse(line) as [string, string | (string | null)[]];
@@ -27,11 +27,11 @@ test("rules say what they say in Kafka 4.3.1", () => {
   }
 });
 
-test("a reference to a group that is not there stands for itself", () => {
+test("a mapping rule's reference to a missing capture group stays literal text", () => {
   assert.equal(principalMapping("RULE:CN=([^,]*),.*/$1 $2/")("CN=a,O=b"), "a $2");
 });
 
-test("a pattern that could take for ever takes no longer than the name", () => {
+test("a mapping rule with catastrophic backtracking runs in linear time", () => {
   assert.equal(principalMapping("RULE:CN=(a+)+/$1/")(`CN=${"a".repeat(2000)}!`), undefined);
   assert.throws(() => principalMapping("RULE:(?=CN)(.*)/$1/"), /invalid pattern/);
 });

@@ -2,7 +2,7 @@
 import type { QuorumRequestContext } from "@samsa/raft";
 import type { Exchange } from "../handler.ts";
 
-export function askedAt({
+export function quorumContextOf({
   connection,
   version,
 }: Pick<Exchange<unknown, unknown>, "connection" | "version">): QuorumRequestContext {

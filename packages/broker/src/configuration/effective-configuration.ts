@@ -1,13 +1,13 @@
 /**
- * The configuration in force on this node. What the metadata sets for this broker takes precedence, then what it sets
+ * The configuration in effect on this node. What the metadata sets for this broker takes precedence, then what it sets
  * for all brokers, then the node's file.
  *
  * Recorded configuration may be invalid for this broker. A controller's listener validates only names and types, and a
  * metadata log from Apache Kafka may contain what is not built here. As in Kafka, a key with an invalid value is
- * ignored. While the rest is invalid as a whole, the previous configuration stays in force; at a start that is the
+ * ignored. While the rest is invalid as a whole, the previous configuration stays in effect; at a start that is the
  * file. An error is logged, and nothing fails.
  *
- * Invariant: the configuration in force is always valid; the file was validated before the node was created.
+ * Invariant: the configuration in effect is always valid; the file was validated before the node was created.
  */
 import type { Logger } from "@samsa/env";
 import {
@@ -24,7 +24,7 @@ import type { NodeConfig } from "./node-config.ts";
 
 const noKeys: ReadonlyMap<string, string> = new Map();
 
-export class ConfigurationInForce {
+export class EffectiveConfiguration {
   readonly #nodeId: number;
   readonly #logger: Logger;
   /** The layers in the newest image, valid or not. */
@@ -65,7 +65,7 @@ export class ConfigurationInForce {
     const isFileAlone = clusterWide.size === 0 && perBroker.size === 0;
     const problem = isFileAlone ? undefined : wholeError(whole);
     if (problem === undefined) this.#inForce = whole;
-    else this.#logger.error(`Dynamic configuration could not be applied, the previous one stays in force: ${problem}`);
+    else this.#logger.error(`Dynamic configuration could not be applied, the previous one stays in effect: ${problem}`);
   }
 
   #possibleKeys(layer: ReadonlyMap<string, string>, level: DynamicLevel): ReadonlyMap<string, string> {

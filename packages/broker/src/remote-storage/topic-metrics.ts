@@ -1,5 +1,5 @@
-/** What the metrics say of a topic's remote storage, for all its partitions that this node leads. */
-export class RemoteTopicFigures {
+/** The metrics of a topic's remote storage, for all its partitions that this node leads. */
+export class RemoteTopicMetrics {
   copyRequests = 0;
   copyErrors = 0;
   copyBytes = 0;

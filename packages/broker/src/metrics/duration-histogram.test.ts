@@ -1,23 +1,23 @@
 /** Quantiles compared with the recorded durations. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Durations } from "./durations.ts";
+import { DurationHistogram } from "./duration-histogram.ts";
 
-test("quantiles are within 6% of the true ones, from microseconds to minutes", () => {
+test("quantiles of durations are accurate to 6%, from microseconds to minutes", () => {
   for (const unit of [0.001, 0.02, 1, 100, 2000]) {
-    const durations = new Durations();
+    const durations = new DurationHistogram();
     for (let step = 1; step <= 1000; step++) durations.add(step * unit);
     const [median = 0, late = 0] = durations.quantiles([0.5, 0.999], 0);
-    for (const [told, exact] of [
+    for (const [reported, exact] of [
       [median, 500 * unit],
       [late, 999 * unit],
     ] as const)
-      assert.ok(Math.abs(told - exact) <= 0.06 * exact + 0.001, `${told} for ${exact}`);
+      assert.ok(Math.abs(reported - exact) <= 0.06 * exact + 0.001, `${reported} for ${exact}`);
   }
 });
 
-test("what is older than two looks a minute apart counts no more", () => {
-  const durations = new Durations();
+test("durations expire after two scrapes that are a minute apart", () => {
+  const durations = new DurationHistogram();
   durations.add(5000);
   const medianAt = (nowMs: number) => durations.quantiles([0.5], nowMs)[0] ?? -1;
   assert.ok(medianAt(60_000) > 4000);
@@ -26,8 +26,8 @@ test("what is older than two looks a minute apart counts no more", () => {
   assert.equal(medianAt(180_000), 0);
 });
 
-test("what no clock says is taken for the nearest that can be", () => {
-  const durations = new Durations();
+test("durations outside the histogram's range are clamped", () => {
+  const durations = new DurationHistogram();
   durations.add(-1);
   durations.add(Number.POSITIVE_INFINITY);
   const [least = -1, most = -1] = durations.quantiles([0.5, 1], 0);

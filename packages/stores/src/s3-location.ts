@@ -1,6 +1,6 @@
 /** The address of a bucket and its credentials, from settings and from the variables that AWS's tools read. */
 import { ObjectStoreError } from "@samsa/env";
-import type { S3Place } from "./s3-requests.ts";
+import type { S3Location } from "./s3-requests.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -17,7 +17,7 @@ export interface S3Settings {
 }
 
 /** Throws `ObjectStoreError` if the endpoint is invalid. */
-export function s3PlaceOf(name: string, settings: S3Settings, environment: Environment): S3Place {
+export function s3LocationOf(name: string, settings: S3Settings, environment: Environment): S3Location {
   const { bucket = name } = settings;
   // An empty variable counts as not set, as in AWS's tools.
   const variable = (name: string): string | undefined => environment[name]?.trim() || undefined;

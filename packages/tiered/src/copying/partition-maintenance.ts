@@ -1,5 +1,5 @@
 /**
- * Keeps the remote part of a partition that this node leads: copies closed segments, removes expired ones, and what
+ * Maintains the remote part of a partition that this node leads: copies closed segments, removes expired ones, and what
  * interrupted copies have left behind.
  *
  * Invariants: every object is preceded by a record that names its segment, so nothing is forgotten in the store; local
@@ -15,15 +15,15 @@ import type { RemoteLogRecord } from "../metadata/remote-log-record.ts";
 import { type RemoteSegment, segmentState } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 import { copySegment } from "./copy-segment.ts";
-import { expiredUpTo } from "./log-start.ts";
+import { expiredEndOffset } from "./log-start.ts";
 
 /** How many failures end a run. */
 const problemsMax = 3;
 
-export interface UpkeepOptions {
+export interface MaintenanceOptions {
   readonly world: World;
   readonly store: ObjectStore;
-  /** What all keys begin with. */
+  /** The prefix of all keys. */
   readonly prefix: string;
   readonly brokerId: number;
   /** Resolves when the record is in `__remote_log_metadata` and was replayed. */
@@ -38,15 +38,20 @@ export interface UpkeepOptions {
 type KnownSegments = TieredPartition & Pick<RemotePartition, "remote">;
 
 /**
- * Does what is due now. `isOver` ends it between two parts, because the partition is led elsewhere or the node stops.
- * Rejects with `ObjectStoreError`, with `FileSystemError`, or with the error of `write`; the next run continues.
+ * Runs the maintenance that is due now. `isOver` ends it between two parts, because the partition is led elsewhere or
+ * the node stops. Rejects with `ObjectStoreError`, with `FileSystemError`, or with the error of `write`; the next run
+ * continues.
  */
-export async function keepUp(options: UpkeepOptions, partition: RemotePartition, isOver: () => boolean): Promise<void> {
+export async function maintainPartition(
+  options: MaintenanceOptions,
+  partition: RemotePartition,
+  isOver: () => boolean,
+): Promise<void> {
   const { remote, log } = partition;
   const steps = new Steps(isOver);
   await steps.run(async () => {
     while (!log.config.remoteLogCopyDisable) {
-      const segment = isOver() ? undefined : await log.openClosedSegment(copiedUpTo(partition));
+      const segment = isOver() ? undefined : await log.openClosedSegment(copiedEndOffset(partition));
       if (segment === undefined) break;
       try {
         await options.beforeCopy(partition);
@@ -72,9 +77,9 @@ interface Removal {
   readonly beforeEach?: () => Promise<void>;
 }
 
-/** Removes the objects of the segments. Rejects like `keepUp`. */
+/** Removes the objects of the segments. Rejects like `maintainPartition`. */
 export async function removeSegments(
-  options: UpkeepOptions,
+  options: MaintenanceOptions,
   partition: KnownSegments,
   { segments, isOver, beforeEach }: Removal,
 ): Promise<void> {
@@ -93,7 +98,7 @@ export async function removeSegments(
  * Cancels the removals that were decided while remote storage was disabled. Resolves to false if there is no copy yet,
  * which the record needs; otherwise, when all earlier records were replayed. Rejects with the error of `write`.
  */
-export async function writeFence(options: UpkeepOptions, partition: KnownSegments): Promise<boolean> {
+export async function writeFence(options: MaintenanceOptions, partition: KnownSegments): Promise<boolean> {
   const last = [...partition.remote.all].findLast(({ state }) => state === segmentState.copied);
   if (last === undefined) return false;
   const fence = randomUuid(options.world.random.bytes(16));
@@ -126,7 +131,7 @@ class Steps {
 }
 
 /** The end (exclusive) of what retention may delete from the log's files. */
-export function copiedUpTo({ remote, log }: RemotePartition): number {
+export function copiedEndOffset({ remote, log }: RemotePartition): number {
   return remote.endFrom(log.localStartOffset, log);
 }
 
@@ -134,14 +139,14 @@ export function copiedUpTo({ remote, log }: RemotePartition): number {
  * Whether the segment's objects have to go. A copy that another leader has begun may still become complete, and other
  * replicas would rely on it: it stays until its records are copied again, or expired.
  */
-function isDone({ brokerId }: UpkeepOptions, { remote, log }: RemotePartition, segment: RemoteSegment): boolean {
+function isDone({ brokerId }: MaintenanceOptions, { remote, log }: RemotePartition, segment: RemoteSegment): boolean {
   if (segment.state === segmentState.deleting || segment.endOffset < log.logStartOffset) return true;
   if (segment.state !== segmentState.copying) return false;
   return segment.brokerId === brokerId || remote.endFrom(segment.startOffset, log) > segment.endOffset;
 }
 
 async function copyOne(
-  options: UpkeepOptions,
+  options: MaintenanceOptions,
   partition: RemotePartition,
   { segment, isOver }: { readonly segment: ClosedSegment; readonly isOver: () => boolean },
 ): Promise<void> {
@@ -160,14 +165,14 @@ async function copyOne(
     sizeInBytes: segment.sizeInBytes,
     hasAbortedTransactions: segment.transactionIndex.length > 0,
   };
-  const before = copiedUpTo(partition);
+  const before = copiedEndOffset(partition);
   await write(identity, recordOf(described));
   // All earlier records are known now, perhaps also that the previous leader has copied the segment.
-  if (copiedUpTo(partition) > before) return;
+  if (copiedEndOffset(partition) > before) return;
   const content: ClosedSegment = {
     ...segment,
     read: (target, position) => {
-      if (isOver()) throw new ObjectStoreError("unavailable", "the partition is led elsewhere");
+      if (isOver()) throw new ObjectStoreError("unavailable", "this broker is no longer the partition's leader");
       return segment.read(target, position);
     },
   };
@@ -179,7 +184,7 @@ async function copyOne(
 }
 
 async function removeSegment(
-  options: UpkeepOptions,
+  options: MaintenanceOptions,
   partition: KnownSegments,
   { segment, fence }: { readonly segment: RemoteSegment; readonly fence: string | undefined },
 ): Promise<void> {
@@ -195,7 +200,7 @@ async function removeSegment(
 }
 
 async function removeObjects(
-  { store, prefix }: UpkeepOptions,
+  { store, prefix }: MaintenanceOptions,
   partition: TieredPartition,
   segment: { readonly id: string; readonly startOffset: number },
 ): Promise<void> {
@@ -206,10 +211,18 @@ async function removeObjects(
 }
 
 /** Applies the topic's retention to both parts of the log. */
-async function raiseStart({ world }: UpkeepOptions, partition: RemotePartition, isOver: () => boolean): Promise<void> {
+async function raiseStart(
+  { world }: MaintenanceOptions,
+  partition: RemotePartition,
+  isOver: () => boolean,
+): Promise<void> {
   const { log } = partition;
   const hasSizeLimit = log.config.retentionBytes !== Number.POSITIVE_INFINITY;
-  const startOffset = expiredUpTo(partition, hasSizeLimit ? await log.describeSegments() : [], world.clock.nowMs());
+  const startOffset = expiredEndOffset(
+    partition,
+    hasSizeLimit ? await log.describeSegments() : [],
+    world.clock.nowMs(),
+  );
   if (startOffset > log.logStartOffset && !isOver()) await log.incrementLogStartOffset(startOffset);
 }
 
@@ -246,7 +259,7 @@ interface StateUpdate {
 }
 
 function stateRecord(
-  { brokerId, world }: UpkeepOptions,
+  { brokerId, world }: MaintenanceOptions,
   { topic, topicId, partition }: TieredPartition,
   { id, state, fence }: StateUpdate,
 ): RemoteLogRecord {

@@ -11,12 +11,12 @@ import {
   type RemoteLogRecord,
 } from "../metadata/remote-log-record.ts";
 import { segmentState } from "../metadata/remote-segment.ts";
-import { recordOf, removeSegments, type UpkeepOptions, writeFence } from "./partition-upkeep.ts";
+import { type MaintenanceOptions, recordOf, removeSegments, writeFence } from "./partition-maintenance.ts";
 
 const identity = { topic: "orders", topicId: "k6EFdqF1SeSUB4lpgtoMyw", partition: 0 };
 const segment = { id: "xrD4nxuVRc2F5uBXhC7pTg", startOffset: 0, endOffset: 9, maxTimestamp: 1, sizeInBytes: 1 };
 
-test("a removal that was decided before a fence has no effect, however late its record arrives", async () => {
+test("a segment deletion that was decided before a fence record has no effect, however late it arrives", async () => {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("node");
   const bucket = new SimulatedBucket();
@@ -26,7 +26,7 @@ test("a removal that was decided before a fence has no effect, however late its 
     const decoded = decodeRemoteLogRecord(encodeRemoteLogRecord(record), headersOfRemoteLogRecord(record));
     if (decoded.type !== "partition") partition.remote.replay(decoded);
   };
-  const options: UpkeepOptions = {
+  const options: MaintenanceOptions = {
     ...{ world, store: bucket.from(world.clock), prefix: "", brokerId: 1, copied() {}, beforeCopy: async () => {} },
     write: async (_, record) => replay(record),
   };
@@ -41,7 +41,7 @@ test("a removal that was decided before a fence has no effect, however late its 
   replay({ type: "update", message: { ...message, remoteLogSegmentState: segmentState.copied } });
 
   const removal = { segments: [...partition.remote.all], isOver: () => false, beforeEach: async () => {} };
-  const late: UpkeepOptions["write"] = async (_, record) => {
+  const late: MaintenanceOptions["write"] = async (_, record) => {
     assert.equal(await writeFence(options, partition), true);
     replay(record);
   };

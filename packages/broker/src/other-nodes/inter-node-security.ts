@@ -1,14 +1,14 @@
 /** How a node connects to the brokers and to the controllers of its cluster. */
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
-import type { NodeWay } from "./between-nodes.ts";
+import type { ConnectionSecurity } from "./connection-options.ts";
 
-export interface NodeWays {
-  readonly atBrokers: NodeWay;
-  readonly atControllers: NodeWay;
+export interface InterNodeSecurity {
+  readonly atBrokers: ConnectionSecurity;
+  readonly atControllers: ConnectionSecurity;
 }
 
-export function nodeWays({ ownLogins, encryptedAt }: NodeConfig, tls: NodeTls): NodeWays {
+export function interNodeSecurityOf({ ownLogins, encryptedAt }: NodeConfig, tls: NodeTls): InterNodeSecurity {
   return {
     atBrokers: { login: ownLogins?.atBrokers, tls: encryptedAt?.brokers === undefined ? undefined : tls.atBrokers },
     atControllers: {
@@ -19,4 +19,4 @@ export function nodeWays({ ownLogins, encryptedAt }: NodeConfig, tls: NodeTls): 
 }
 
 /** For nodes that need neither authentication nor TLS. */
-export const plainWays: NodeWays = { atBrokers: {}, atControllers: {} };
+export const plaintextSecurity: InterNodeSecurity = { atBrokers: {}, atControllers: {} };

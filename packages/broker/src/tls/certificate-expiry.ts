@@ -4,7 +4,7 @@ import type { Clock, Logger, TlsListenerOptions } from "@samsa/env";
 
 const noticeMs = 14 * 24 * 60 * 60 * 1000;
 
-export class CertificateAges {
+export class CertificateExpiryWarnings {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #logger: Logger;
   #logged: ReadonlySet<string> = new Set();

@@ -38,12 +38,12 @@ function run(chance: readonly number[], make: Make): void {
     isBeingStored: false,
   }));
   const modelOf = (offset: number) => model[offset] as Modelled;
-  const each = ({ first, last }: OffsetRange, tell: (record: Modelled, offset: number) => void) => {
-    for (let offset = first; offset <= last; offset++) tell(modelOf(offset), offset);
+  const each = ({ first, last }: OffsetRange, notify: (record: Modelled, offset: number) => void) => {
+    for (let offset = first; offset <= last; offset++) notify(modelOf(offset), offset);
   };
   const queue = make();
   let nowMs = 0;
-  let underWay: StateBatch[][] = [];
+  let pending: StateBatch[][] = [];
 
   const taken = (member: string, acquired: readonly AcquiredRecords[]) => {
     for (const range of acquired)
@@ -62,7 +62,7 @@ function run(chance: readonly number[], make: Make): void {
     const read = batches.filter(({ last }) => last >= fetchOffset).slice(0, 1 + below(5));
     const isExact = below(2) === 0;
     const recordsMax = 1 + below(20);
-    const wanted: AcquireRequest = {
+    const requested: AcquireRequest = {
       member,
       nowMs,
       fetchOffset,
@@ -72,7 +72,7 @@ function run(chance: readonly number[], make: Make): void {
       batchSize: 10,
       isExact,
     };
-    const acquired = queue.acquire(wanted);
+    const acquired = queue.acquire(requested);
     assert(acquired.length > 0, `nothing is to be had at ${fetchOffset}`);
     taken(member, acquired);
     if (isExact) assert(acquired.reduce((sum, { first, last }) => sum + last - first + 1, 0) <= recordsMax);
@@ -87,7 +87,7 @@ function run(chance: readonly number[], make: Make): void {
   };
   const begin = (changed: StateBatch[]) => {
     for (const range of changed) each(range, (record) => Object.assign(record, { isBeingStored: true }));
-    underWay.push(changed);
+    pending.push(changed);
   };
   const apply = (changed: readonly StateBatch[]) => {
     for (const range of changed)
@@ -96,7 +96,7 @@ function run(chance: readonly number[], make: Make): void {
       );
   };
   const store = (isStored: boolean) => {
-    const [changed = []] = underWay.splice(below(underWay.length), 1);
+    const [changed = []] = pending.splice(below(pending.length), 1);
     queue.finish(changed, isStored);
     if (isStored) apply(changed);
     else for (const range of changed) each(range, (record) => Object.assign(record, { isBeingStored: false }));
@@ -121,15 +121,15 @@ function run(chance: readonly number[], make: Make): void {
     );
   }
   // From here on nothing fails, and each record is finished.
-  while (underWay.length > 0) store(true);
+  while (pending.length > 0) store(true);
   for (let round = 0; queue.start < records; round++) {
     assert(round < 2000, "the group does not come to its end");
     wait(settings.lockMs);
     take("mia");
     acknowledge("mia", 1);
-    while (underWay.length > 0) store(true);
+    while (pending.length > 0) store(true);
   }
-  underWay = [];
+  pending = [];
   assert(model.every(({ isFinished }) => isFinished));
 }
 
@@ -140,12 +140,12 @@ const outcome = (make: Make) =>
     { numRuns: 100 },
   );
 
-test("no record is lost, delivered too often or held for ever", () => {
+test("in random histories of a share partition, no record is lost, delivered too often or locked forever", () => {
   const { failed, errorInstance, counterexample } = outcome(() => new SharePartition(() => settings, 0));
   assert(!failed, `${errorInstance} ${counterexample}`);
 });
 
-test("the model finds a lock that never ends, a release that lowers the count, and a start that passes an open record", () => {
+test("the model detects a lock that never expires, a lowered delivery count, and a start offset past an open record", () => {
   const caught = (make: Make, message: RegExp) => assert.match(`${outcome(make).errorInstance}`, message);
   class EndlessLocks extends SharePartition {
     override endLocks(): StateBatch[] {

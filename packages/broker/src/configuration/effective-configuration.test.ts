@@ -19,8 +19,8 @@ import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import { batchOf, nodeHost, type TestClient, type TestNode, testNodeConfig, withNode } from "../node/test-node.ts";
-import { ConfigurationInForce } from "./configuration-in-force.ts";
 import { DynamicLimits } from "./dynamic-limits.ts";
+import { EffectiveConfiguration } from "./effective-configuration.ts";
 import type { ConnectionLimitsConfig } from "./node-config.ts";
 
 const allBrokers = "";
@@ -29,12 +29,12 @@ const thisBroker = String(testNodeConfig.nodeId);
 /** A metadata image that gets ConfigRecords, and the resulting configuration of a broker. */
 class Recorded {
   readonly errors: string[] = [];
-  readonly configuration: ConfigurationInForce;
+  readonly configuration: EffectiveConfiguration;
   image: MetadataImage = emptyImage;
 
   constructor(properties: ReadonlyMap<string, string> = testNodeConfig.properties) {
     const logger: Logger = { ...silentLogger, error: (message) => void this.errors.push(message) };
-    this.configuration = new ConfigurationInForce({ config: { nodeId: testNodeConfig.nodeId, properties }, logger });
+    this.configuration = new EffectiveConfiguration({ config: { nodeId: testNodeConfig.nodeId, properties }, logger });
   }
 
   /** Records a value for a broker, or for a resource of another `type`. */
@@ -49,7 +49,7 @@ class Recorded {
   }
 }
 
-test("while the whole is not lawful what was in force goes on, until it is put right", () => {
+test("an invalid dynamic configuration leaves the previous one in effect until it is corrected", () => {
   const t = new Recorded();
   t.record(allBrokers, "log.retention.ms", "70000");
   const before = t.inForce;
@@ -68,7 +68,7 @@ test("while the whole is not lawful what was in force goes on, until it is put r
   assert.strictEqual(t.errors.length, 2);
 });
 
-test("at a start with what is not lawful the file holds alone", () => {
+test("a broker that starts with an invalid dynamic configuration uses only its static configuration", () => {
   const t = new Recorded(new Map([...testNodeConfig.properties, ["log.retention.ms", "60000"]]));
   t.record(allBrokers, "log.retention.ms", "70000");
   t.record(allBrokers, "max.connections.per.ip.overrides", "foo");
@@ -77,7 +77,7 @@ test("at a start with what is not lawful the file holds alone", () => {
   assert.match(t.errors[0] ?? "", /could not be applied.*'max\.connections\.per\.ip\.overrides': foo/);
 });
 
-test("a key that cannot be by itself is left out, and the others hold", () => {
+test("a dynamic key with an invalid value is ignored, and the other keys apply", () => {
   const t = new Recorded();
   t.record(allBrokers, "listener.name.plaintext.max.connections", "x");
   t.record(allBrokers, "listeners", "PLAINTEXT://node:1");
@@ -100,7 +100,7 @@ test("a key that cannot be by itself is left out, and the others hold", () => {
   );
 });
 
-test("what is recorded of others is not gone into", () => {
+test("a change to the configuration of another broker or of a topic does not recompute this broker's", () => {
   const t = new Recorded();
   t.record(thisBroker, "log.retention.ms", "70000");
   const before = t.inForce;
@@ -109,7 +109,7 @@ test("what is recorded of others is not gone into", () => {
   assert.strictEqual(t.inForce, before);
 });
 
-test("a host with a limit of its own may be named; one that nobody knows stops the start", async () => {
+test("max.connections.per.ip.overrides accepts host names, and an unknown host fails the start", async () => {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("here");
   simulation.world("there");
@@ -119,25 +119,25 @@ test("a host with a limit of its own may be named; one that nobody knows stops t
     configuration: t.configuration,
     world,
   });
-  let told: Record<string, number> = {};
+  let reported: Record<string, number> = {};
   const setLimits = ({ connectionsPerIpOverrides }: ConnectionLimitsConfig) => {
-    told = Object.fromEntries(connectionsPerIpOverrides);
+    reported = Object.fromEntries(connectionsPerIpOverrides);
   };
   const limits = new DynamicLimits(overridesOf("there"));
   await simulation.settle(limits.findHosts(), { eventsMax: 10 });
   limits.update(t.image, [{ config: { name: "PLAINTEXT" }, setLimits }]);
-  assert.deepStrictEqual(told, { "10.0.0.2": 5 });
+  assert.deepStrictEqual(reported, { "10.0.0.2": 5 });
   t.record(allBrokers, "max.connections.per.ip.overrides", "here:6,127.0.0.1:7");
   limits.update(t.image, [{ config: { name: "PLAINTEXT" }, setLimits }]);
   await simulation.run({ eventsMax: 10 });
-  assert.deepStrictEqual(told, { "10.0.0.1": 6, "127.0.0.1": 7 });
+  assert.deepStrictEqual(reported, { "10.0.0.1": 6, "127.0.0.1": 7 });
   await assert.rejects(simulation.settle(new DynamicLimits(overridesOf("nowhere")).findHosts(), { eventsMax: 10 }), {
     name: "NodeRefusedError",
     message: "max.connections.per.ip.overrides: unknown host nowhere",
   });
 });
 
-test("listeners get the broker's bound and their own; what cannot be in force changes none", () => {
+test("listeners get the broker's and their own connection limits, and an invalid change alters neither", () => {
   const t = new Recorded();
   const bounds = new Map<string, readonly number[]>();
   const listeners = ["PLAINTEXT", "CONTROLLER"].map((name) => ({
@@ -179,7 +179,7 @@ function passes({ simulation }: TestNode, durationMs: number): Promise<void> {
   return sleep(simulation.world(nodeHost).clock, durationMs);
 }
 
-test("what the controller's listener takes and the broker cannot be harms neither the node nor its next start", () =>
+test("an invalid broker configuration set through the controller listener breaks neither the node nor its restart", () =>
   withNode(async (node) => {
     const key = "max.connections.per.ip.overrides";
     const errors = () => node.lines.filter((line) => line.includes("could not be applied") && line.includes(key));
@@ -195,7 +195,7 @@ test("what the controller's listener takes and the broker cannot be harms neithe
     assert.strictEqual(errors().length, 2);
   }));
 
-test("a value that is lawful by itself and not with the others does not reach the logs", () =>
+test("a valid value that conflicts with other settings is not applied to the logs", () =>
   withNode(async (node) => {
     await node.createTopic("t");
     assert.strictEqual(await alter(await node.connect("controller"), thisBroker, "log.roll.ms", "0"), errorCode.NONE);
@@ -206,7 +206,7 @@ test("a value that is lawful by itself and not with the others does not reach th
     assert.strictEqual(files.filter((name) => name.endsWith(".log")).length, 1);
   }));
 
-test("the time after which producers are forgotten changes while the node runs", () =>
+test("producer.id.expiration.ms can be changed dynamically", () =>
   withNode(
     async (node) => {
       await node.createTopic("t");
@@ -230,25 +230,25 @@ test("the time after which producers are forgotten changes while the node runs",
 
 const listenerBound = "listener.name.plaintext.max.connections";
 
-test("one listener may have a bound on connections of its own, from the file and while the node runs", () =>
+test("max.connections can be set for one listener, statically and dynamically", () =>
   withNode(
     async ({ connect }) => {
       const served: string[] = [];
-      const ask = async (client: TestClient, name: string) => {
+      const send = async (client: TestClient, name: string) => {
         await client.call(metadataRequest, metadataResponse, 12, { topics: [] });
         served.push(name);
       };
       const [first, second, third] = [await connect(), await connect(), await connect()];
-      const answers = [ask(second, "second"), ask(third, "third")];
-      await ask(first, "first");
-      await ask(first, "first");
+      const responses = [send(second, "second"), send(third, "third")];
+      await send(first, "first");
+      await send(first, "first");
       assert.deepStrictEqual(served, ["first", "first"]);
       assert.strictEqual(await alter(first, thisBroker, listenerBound, "2"), errorCode.NONE);
-      await answers[0];
-      await ask(first, "first");
+      await responses[0];
+      await send(first, "first");
       assert.deepStrictEqual(served, ["first", "first", "second", "first"]);
       first.frames.close();
-      await answers[1];
+      await responses[1];
       for (let count = 0; count < 3; count++) {
         const controller = await connect("controller");
         assert.strictEqual(await alter(controller, thisBroker, listenerBound, "2"), errorCode.NONE);

@@ -10,15 +10,15 @@ import { isTiered } from "@samsa/metadata/configuration";
 import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import {
-  copiedUpTo,
+  copiedEndOffset,
   firstStoredOffset,
-  keepUp,
+  type MaintenanceOptions,
+  maintainPartition,
   type RemoteLog,
   type RemotePartition,
   removeSegments,
   type StoreClaims,
   type TieredPartition,
-  type UpkeepOptions,
   writeFence,
 } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
@@ -28,9 +28,10 @@ import type { MetadataTopic } from "./metadata-topic.ts";
 import { PartitionTasks } from "./partition-tasks.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 import type { SchemasBackup } from "./schemas-backup.ts";
-import { RemoteTopicFigures } from "./topic-figures.ts";
+import { RemoteTopicMetrics } from "./topic-metrics.ts";
 
-export interface UpkeepScheduleOptions extends Omit<UpkeepOptions, "write" | "beforeCopy" | "copied" | "brokerId"> {
+export interface MaintenanceScheduleOptions
+  extends Omit<MaintenanceOptions, "write" | "beforeCopy" | "copied" | "brokerId"> {
   readonly world: World;
   readonly logger: Logger;
   readonly nodeId: number;
@@ -43,13 +44,13 @@ export interface UpkeepScheduleOptions extends Omit<UpkeepOptions, "write" | "be
   readonly taskIntervalMs: number;
   /** `remote.log.manager.copier.thread.pool.size` */
   readonly tasksMax: () => number;
-  /** Resolves when this node has all metadata that was committed before the call. Rejects if it cannot tell. */
+  /** Resolves when this node has all metadata that was committed before the call. Rejects if that is unknown. */
   readonly metadataCaughtUp: () => Promise<void>;
 }
 
-export class UpkeepSchedule {
-  readonly #options: UpkeepScheduleOptions;
-  readonly #upkeep: UpkeepOptions;
+export class MaintenanceSchedule {
+  readonly #options: MaintenanceScheduleOptions;
+  readonly #maintenance: MaintenanceOptions;
   readonly #tasks: PartitionTasks;
   readonly #disks: DiskTimeLeft;
   /** The partitions that this node was the last to lead, as far as it knows. */
@@ -61,34 +62,34 @@ export class UpkeepSchedule {
   readonly #unfenced = new WeakMap<PartitionLog, Promise<boolean> | undefined>();
   #configurations: ConfigurationsImage | undefined;
   /** The counters of each topic since the start; gauges are computed for each page of metrics. */
-  readonly #counts = new Map<string, RemoteTopicFigures>();
+  readonly #counts = new Map<string, RemoteTopicMetrics>();
   #timer: Timer | undefined;
   /** Why the metadata topic could not be created, as it was logged last. */
   #creationProblem: string | undefined;
   #isClosed = false;
 
-  constructor(options: UpkeepScheduleOptions) {
+  constructor(options: MaintenanceScheduleOptions) {
     const { world, store, prefix, nodeId, topic, tasksMax, logger, partitions } = options;
     this.#options = options;
-    const write: UpkeepOptions["write"] = (partition, record) => topic.write(partition, record);
-    const copied: UpkeepOptions["copied"] = (partition, sizeInBytes) => {
+    const write: MaintenanceOptions["write"] = (partition, record) => topic.write(partition, record);
+    const copied: MaintenanceOptions["copied"] = (partition, sizeInBytes) => {
       const counts = this.#countsOf(partition.topic);
       counts.copyRequests++;
       counts.copyBytes += sizeInBytes;
       this.#tasks.forget(partition);
     };
-    const beforeCopy: UpkeepOptions["beforeCopy"] = async (partition) => {
+    const beforeCopy: MaintenanceOptions["beforeCopy"] = async (partition) => {
       await options.schemas.save();
-      await this.#writeNote(partition).catch(unlessOfStore);
+      await this.#writeTopicManifest(partition).catch(unlessOfStore);
     };
-    this.#upkeep = { world, store, prefix, brokerId: nodeId, write, beforeCopy, copied };
+    this.#maintenance = { world, store, prefix, brokerId: nodeId, write, beforeCopy, copied };
     const failed = (partition: TieredPartition, error: unknown, delayMs: number): void =>
       this.#failed(partition, error, delayMs);
     this.#tasks = new PartitionTasks({ clock: world.clock, tasksMax, failed });
     const directories = () => partitions.store.directories.map(({ path }) => path);
     this.#disks = new DiskTimeLeft({
       ...{ world, logger, directories },
-      problem: `Segments cannot be copied to ${store.location} and stay here`,
+      problem: `Segments cannot be copied to ${store.location} and stay on the local disk`,
       recovery: `Segments are copied to ${store.location} again`,
     });
   }
@@ -97,7 +98,7 @@ export class UpkeepSchedule {
     return this.#timer !== undefined;
   }
 
-  /** Nothing new begins, and what runs comes to its end. */
+  /** Starts no more tasks, and lets running ones finish. */
   end(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
@@ -112,26 +113,26 @@ export class UpkeepSchedule {
     return this.#disks.seconds;
   }
 
-  figures(): ReadonlyMap<string, RemoteTopicFigures> {
-    const figures = new Map<string, RemoteTopicFigures>();
+  metrics(): ReadonlyMap<string, RemoteTopicMetrics> {
+    const metrics = new Map<string, RemoteTopicMetrics>();
     for (const partition of this.#options.partitions.all()) {
       const { log, topic } = partition;
       const remote = log.isTiered && partition.isLeader ? this.#remoteLogOf(identityOf(partition)) : undefined;
       if (remote === undefined) continue;
-      const ofTopic = figures.get(topic) ?? Object.assign(new RemoteTopicFigures(), this.#countsOf(topic));
-      figures.set(topic, ofTopic);
+      const ofTopic = metrics.get(topic) ?? Object.assign(new RemoteTopicMetrics(), this.#countsOf(topic));
+      metrics.set(topic, ofTopic);
       const uncopied = log.closedFrom(remote.endFrom(log.localStartOffset, log));
       ofTopic.lagSegments += uncopied.segments;
       ofTopic.lagBytes += uncopied.sizeInBytes;
       ofTopic.sizeInBytes += remote.sizeInBytes(log);
     }
-    return figures;
+    return metrics;
   }
 
-  #countsOf(topic: string): RemoteTopicFigures {
+  #countsOf(topic: string): RemoteTopicMetrics {
     let counts = this.#counts.get(topic);
     if (counts === undefined) {
-      counts = new RemoteTopicFigures();
+      counts = new RemoteTopicMetrics();
       this.#counts.set(topic, counts);
     }
     return counts;
@@ -148,14 +149,14 @@ export class UpkeepSchedule {
     if (!log.isTiered || log.config.remoteLogCopyDisable || !this.#options.topic.isLoaded(identity)) return;
     const known = this.#options.known.of(identity);
     const isUnfenced = this.#unfenced.has(log);
-    log.holdRetention(remoteStorageHolder, isUnfenced ? 0 : copiedUpTo({ ...known, log }));
+    log.holdRetention(remoteStorageHolder, isUnfenced ? 0 : copiedEndOffset({ ...known, log }));
     if (isUnfenced) void this.#fence(log, known);
   }
 
   /** The next `release` frees the files, or repeats a failed write. */
   async #fence(log: PartitionLog, known: KnownPartition): Promise<void> {
     if (this.#isClosed || this.#unfenced.get(log) !== undefined || this.#isUnwanted(known)) return;
-    const writing = writeFence(this.#upkeep, known).catch(() => false);
+    const writing = writeFence(this.#maintenance, known).catch(() => false);
     this.#unfenced.set(log, writing);
     const isWritten = await writing;
     // Remote storage may have been disabled again meanwhile.
@@ -172,7 +173,10 @@ export class UpkeepSchedule {
     const offset = remote === undefined ? log.logStartOffset : firstStoredOffset({ ...identity, remote, log });
     if (partition.isLeader && Math.min(offset, log.highWatermark) > log.logStartOffset) {
       const fields = { from: log.logStartOffset, to: offset };
-      this.#options.logger.info(`The start of ${log.name} is raised, because older records were deleted`, fields);
+      this.#options.logger.info(
+        `The log start offset of ${log.name} is raised, because older records were deleted`,
+        fields,
+      );
       // A log that fails reports the reason.
       log.incrementLogStartOffset(offset).catch(() => {});
     }
@@ -192,7 +196,7 @@ export class UpkeepSchedule {
       if (!partition.log.isTiered || this.#isUnwanted(partition)) this.#unfenced.set(partition.log, undefined);
   }
 
-  /** Does what is due now, and again after each interval. */
+  /** Runs the tasks that are due now, and again after each interval. */
   run(): void {
     if (this.#isClosed) return;
     const { world, taskIntervalMs, partitions } = this.#options;
@@ -220,7 +224,7 @@ export class UpkeepSchedule {
         this.#tasks.forget(known);
       }
     }
-    const isBehind = this.#tasks.areFailing && [...this.figures().values()].some(({ lagSegments }) => lagSegments > 0);
+    const isBehind = this.#tasks.areFailing && [...this.metrics().values()].some(({ lagSegments }) => lagSegments > 0);
     void this.#disks.check({ isFailing: isBehind });
   }
 
@@ -230,20 +234,20 @@ export class UpkeepSchedule {
     const isOver = () => this.#isClosed || !partition.log.isTiered || partition.checkLeader(epoch) !== errorCode.NONE;
     const remote: RemotePartition = { ...known, log: partition.log };
     const run = async (): Promise<void> => {
-      // If the store refuses the note alone, segments are copied all the same, and the second attempt reports it.
-      await this.#keepNote(known).catch(unlessOfStore);
-      await keepUp(this.#upkeep, remote, isOver);
-      await this.#keepNote(known);
+      // If the store refuses only the topic manifest, segments are copied all the same, and the second attempt reports it.
+      await this.#updateTopicManifest(known).catch(unlessOfStore);
+      await maintainPartition(this.#maintenance, remote, isOver);
+      await this.#updateTopicManifest(known);
     };
     this.#tasks.add({ partition: known, isOver, run });
   }
 
-  /** A topic without segments in the store needs no note. */
-  async #keepNote(known: KnownPartition): Promise<void> {
-    if (!known.remote.isEmpty) await this.#writeNote(known);
+  /** A topic without segments in the store needs no topic manifest. */
+  async #updateTopicManifest(known: KnownPartition): Promise<void> {
+    if (!known.remote.isEmpty) await this.#writeTopicManifest(known);
   }
 
-  async #writeNote({ topic: name, topicId }: TieredPartition): Promise<void> {
+  async #writeTopicManifest({ topic: name, topicId }: TieredPartition): Promise<void> {
     const { partitions, claims, schemas } = this.#options;
     const { topics, configurations } = partitions.visible;
     const topic = topics.topicById(topicId);
@@ -295,7 +299,7 @@ export class UpkeepSchedule {
       if (isOver() || !(await claims.mayRemove(known))) return;
       // Remote storage may be enabled again at any time, and other brokers may learn that first.
       const beforeEach = async (): Promise<void> => (isDeleted() ? undefined : metadataCaughtUp());
-      await removeSegments(this.#upkeep, known, { segments, isOver, beforeEach });
+      await removeSegments(this.#maintenance, known, { segments, isOver, beforeEach });
       if (!isOver()) await claims.forget(known);
     };
     this.#tasks.add({ partition: known, isOver, run });
@@ -308,7 +312,7 @@ export class UpkeepSchedule {
     if (!isRemoved) this.#countsOf(topic).copyErrors++;
     const problem = messageOf(error);
     const state = isRemoved ? `is not removed from ${store.location} yet` : `is not copied to ${store.location}`;
-    logger.warn(`${topic}-${index} ${state}; next attempt follows`, { problem, delayMs });
+    logger.warn(`${topic}-${index} ${state}; retrying`, { problem, delayMs });
   }
 }
 

@@ -12,7 +12,7 @@ const longest = 2 ** 31 - 1;
 const buckets = bucketOf(longest) + 1;
 const turnMs = 60_000;
 
-export class Durations {
+export class DurationHistogram {
   #recent = new Uint32Array(buckets);
   #before = new Uint32Array(buckets);
   #sinceMs = 0;
@@ -23,14 +23,14 @@ export class Durations {
   }
 
   /** In milliseconds; all 0 if nothing was recorded. `nowMs`: `Clock.monotonicMs`. */
-  quantiles(wanted: readonly number[], nowMs: number): number[] {
+  quantiles(requested: readonly number[], nowMs: number): number[] {
     const counts = this.#recent.map((count, bucket) => count + (this.#before[bucket] ?? 0));
     if (nowMs - this.#sinceMs >= turnMs) {
       [this.#before, this.#recent] = [this.#recent, this.#before.fill(0)];
       this.#sinceMs = nowMs;
     }
     const total = counts.reduce((sum, count) => sum + count, 0);
-    return wanted.map((quantile) => (total === 0 ? 0 : middleOf(bucketAt(counts, quantile * total)) / 1000));
+    return requested.map((quantile) => (total === 0 ? 0 : middleOf(bucketAt(counts, quantile * total)) / 1000));
   }
 }
 

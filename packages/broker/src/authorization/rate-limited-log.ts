@@ -5,7 +5,7 @@
  */
 import type { Clock, Timer } from "@samsa/env";
 
-export const roundMs = 60_000;
+export const logWindowMs = 60_000;
 /** The number of different lines that one client may cause in a round. */
 export const clientLinesMax = 20;
 /** The number of clients with a limit of their own in a round; the rest share one. */
@@ -20,7 +20,7 @@ interface ClientLines {
   unwritten: number;
 }
 
-export class BoundedLines {
+export class RateLimitedLog {
   readonly #clock: Clock;
   readonly #write: (line: string, fields?: Record<string, unknown>) => void;
   readonly #clients = new Map<string, ClientLines>();
@@ -32,7 +32,7 @@ export class BoundedLines {
   }
 
   add(client: string, line: string): void {
-    this.#round ??= this.#clock.setTimer(roundMs, () => this.close(), { background: true });
+    this.#round ??= this.#clock.setTimer(logWindowMs, () => this.close(), { background: true });
     const lines = this.#linesOf(client);
     const repeated = lines.repeated.get(line);
     if (repeated !== undefined) lines.repeated.set(line, repeated + 1);

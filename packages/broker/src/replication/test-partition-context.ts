@@ -1,16 +1,16 @@
-/** For tests of partitions without a cluster: all brokers are alive, and the test answers for the controller. */
+/** For tests of partitions without a cluster: all brokers are alive, and the test responds for the controller. */
 import type { Clock } from "@samsa/env";
 import { TrafficCounters } from "../metrics/topic-counters.ts";
-import type { Partition, PartitionSurroundings } from "../partitions/partition.ts";
+import type { Partition, PartitionContext } from "../partitions/partition.ts";
 import type { InSyncSetChange } from "../partitions/partition-leadership.ts";
 
-export class TestSurroundings implements PartitionSurroundings {
+export class TestPartitionContext implements PartitionContext {
   readonly nodeId: number;
   readonly brokerEpoch = 100;
   readonly lagTimeMaxMs = 30_000;
   readonly traffic = new TrafficCounters();
   /** The changes that were requested from the controller. */
-  readonly asked: InSyncSetChange[] = [];
+  readonly requested: InSyncSetChange[] = [];
   readonly #clock: Clock;
 
   constructor(nodeId: number, clock: Clock) {
@@ -31,7 +31,7 @@ export class TestSurroundings implements PartitionSurroundings {
   }
 
   alterInSyncSet(_partition: Partition, change: InSyncSetChange): void {
-    this.asked.push(change);
+    this.requested.push(change);
   }
 
   leadershipChanged(): void {}

@@ -6,7 +6,7 @@
 import type { BufferPool, World } from "@samsa/env";
 import type { Authorizer } from "../../authorization/authorizer.ts";
 import type { NodeConfig } from "../../configuration/node-config.ts";
-import type { NodeWays } from "../../other-nodes/node-ways.ts";
+import type { InterNodeSecurity } from "../../other-nodes/inter-node-security.ts";
 import type { NodeTls } from "../../tls/node-tls.ts";
 
 export interface OpenNodeOptions {
@@ -19,21 +19,21 @@ export interface OpenNodeOptions {
   onFault(error: unknown): void;
 }
 
-export interface Closing {
+export interface Closeable {
   readonly waitMsMax: number;
 }
 
 /** The options, with what the start loads first. */
-export interface OpeningOptions extends OpenNodeOptions {
+export interface NodeStartupOptions extends OpenNodeOptions {
   readonly tls: NodeTls;
-  readonly ways: NodeWays;
+  readonly interNodeSecurity: InterNodeSecurity;
 }
 
-type Closer = (closing: Closing) => Promise<void>;
+type Closer = (closing: Closeable) => Promise<void>;
 
-export class Opening {
+export class NodeStartup {
   readonly world: World;
-  readonly options: OpeningOptions;
+  readonly options: NodeStartupOptions;
   /** In the order of opening; closed from the end. */
   readonly #closers: Closer[] = [];
   /** Rejects if a part of the node fails, or if the node is stopped; never resolves. */
@@ -41,7 +41,7 @@ export class Opening {
   #givenUp = false;
   #isStarted = false;
 
-  constructor(world: World, options: OpeningOptions) {
+  constructor(world: World, options: NodeStartupOptions) {
     this.world = world;
     this.#broken.promise.catch(() => {});
     options.aborted.catch((error: unknown) => {
@@ -83,7 +83,7 @@ export class Opening {
   }
 
   /** Closes all open parts, the last one first. If one fails to close, the others are closed all the same. */
-  async close(closing: Closing): Promise<void> {
+  async close(closing: Closeable): Promise<void> {
     this.#givenUp = true;
     for (let closer = this.#closers.pop(); closer !== undefined; closer = this.#closers.pop()) {
       try {

@@ -6,7 +6,7 @@ import { usesSasl } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { RaftClient } from "@samsa/raft";
 import type { Recoveries } from "@samsa/tiered";
-import type { ConfigurationInForce } from "../../configuration/configuration-in-force.ts";
+import type { EffectiveConfiguration } from "../../configuration/effective-configuration.ts";
 import type { RequestListener } from "../../connections/request-listener.ts";
 import type { QuorumAdministration } from "../../controller-channel/quorum-administration.ts";
 import { GroupCoordinator } from "../../coordinators/group-coordinator.ts";
@@ -19,18 +19,18 @@ import { UnsentFetchBytes } from "../../fetching/unsent-fetch-bytes.ts";
 import { handlersByRole } from "../../handlers/handler-tables.ts";
 import type { NodeServices } from "../../handlers/node-services.ts";
 import { fetchBytesUnsentMax } from "../../limits.ts";
-import { loginsInForce } from "../../logins/login-conversation.ts";
-import { TokenChecks, warningsOf } from "../../logins/tokens/token-checks.ts";
+import { effectiveListenerLogins } from "../../logins/login-conversation.ts";
+import { TokenChecks, tokenSettingsWarnings } from "../../logins/tokens/token-checks.ts";
 import type { Partitions } from "../../partitions/partitions.ts";
 import type { Replication } from "../../replication/replication.ts";
 import { ShareGroups, type ShareGroupsOptions } from "../../share-groups/share-groups.ts";
 import { ClientMetrics } from "../../telemetry/client-metrics.ts";
 import { ApplicationTopics } from "../../topics/application-topics.ts";
 import { AutoCreation } from "../../topics/auto-creation.ts";
-import type { Opening } from "./opening.ts";
+import type { NodeStartup } from "./node-startup.ts";
 
-export interface JoinedParts {
-  readonly configuration: ConfigurationInForce;
+export interface ServiceParts {
+  readonly configuration: EffectiveConfiguration;
   readonly listeners: readonly RequestListener[];
   readonly raft: RaftClient<MetadataRecord>;
   readonly controller: ControllerRequests;
@@ -41,15 +41,15 @@ export interface JoinedParts {
   readonly recoveries: Recoveries | undefined;
 }
 
-export function joinServices(opening: Opening, parts: JoinedParts): NodeServices {
-  const { world, options } = opening;
-  const { config, clusterId, authorizer, ways, tls } = options;
+export function createNodeServices(startup: NodeStartup, parts: ServiceParts): NodeServices {
+  const { world, options } = startup;
+  const { config, clusterId, authorizer, interNodeSecurity, tls } = options;
   const { configuration, listeners, raft, controller, quorum, partitions, replication, brokerEpoch, recoveries } =
     parts;
   const { clock, random } = world;
   const coordinated = { world, config, configuration, controller, partitions, brokerEpoch };
   const groups = new GroupCoordinator(coordinated);
-  const shareCoordinator = new ShareCoordinator({ ...coordinated, way: ways.atBrokers });
+  const shareCoordinator = new ShareCoordinator({ ...coordinated, security: interNodeSecurity.atBrokers });
   const producerIds = new ProducerIds({ controller, brokerId: config.nodeId, brokerEpoch });
   return {
     world,
@@ -58,7 +58,7 @@ export function joinServices(opening: Opening, parts: JoinedParts): NodeServices
     clusterId,
     authorizer,
     tls,
-    tokenChecks: openTokenChecks(opening, configuration),
+    tokenChecks: openTokenChecks(startup, configuration),
     raft,
     controller,
     quorum,
@@ -66,9 +66,14 @@ export function joinServices(opening: Opening, parts: JoinedParts): NodeServices
     replication,
     recoveries,
     groups,
-    transactions: new TransactionCoordinator({ ...coordinated, groups, producerIds, way: ways.atBrokers }),
+    transactions: new TransactionCoordinator({
+      ...coordinated,
+      groups,
+      producerIds,
+      security: interNodeSecurity.atBrokers,
+    }),
     shareCoordinator,
-    shareGroups: openShareGroups(opening, {
+    shareGroups: openShareGroups(startup, {
       ...{ world, partitions, configuration, store: shareCoordinator.states },
       deadLetters: { nodeId: config.nodeId, brokers: shareCoordinator.brokers, controller },
     }),
@@ -97,22 +102,22 @@ export function joinServices(opening: Opening, parts: JoinedParts): NodeServices
   };
 }
 
-function openShareGroups(opening: Opening, options: ShareGroupsOptions): ShareGroups {
+function openShareGroups(startup: NodeStartup, options: ShareGroupsOptions): ShareGroups {
   const groups = new ShareGroups(options);
-  opening.closeWith(async () => groups.close());
+  startup.closeWith(async () => groups.close());
   return groups;
 }
 
 /** Loads the keys now, so that they are available for the first login, and a wrong address is logged at the start. */
-function openTokenChecks(opening: Opening, configuration: ConfigurationInForce): TokenChecks {
-  const { listeners, readTokenKeys = noTokenKeys } = opening.options.config;
-  const checks = new TokenChecks(opening.world, readTokenKeys);
-  opening.closeWith(async () => checks.close());
+function openTokenChecks(startup: NodeStartup, configuration: EffectiveConfiguration): TokenChecks {
+  const { listeners, readTokenKeys = noTokenKeys } = startup.options.config;
+  const checks = new TokenChecks(startup.world, readTokenKeys);
+  startup.closeWith(async () => checks.close());
   for (const { name, securityProtocol } of listeners) {
-    const tokens = usesSasl(securityProtocol) ? loginsInForce(configuration.current, name).tokens : undefined;
+    const tokens = usesSasl(securityProtocol) ? effectiveListenerLogins(configuration.current, name).tokens : undefined;
     if (tokens === undefined) continue;
     checks.checkBy(tokens);
-    for (const warning of warningsOf(tokens)) opening.world.logger.warn(`Listener ${name}: ${warning}`);
+    for (const warning of tokenSettingsWarnings(tokens)) startup.world.logger.warn(`Listener ${name}: ${warning}`);
   }
   return checks;
 }

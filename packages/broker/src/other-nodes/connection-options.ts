@@ -2,17 +2,17 @@
 import { authenticator, type ConnectionSettings, type SaslOptions } from "@samsa/client/connections";
 
 /** How this node authenticates and encrypts its connections to others. */
-export interface NodeWay {
+export interface ConnectionSecurity {
   /** Undefined if no authentication is needed. */
   readonly login?: SaslOptions | undefined;
   readonly tls?: ConnectionSettings["tls"];
 }
 
 /** `clientId`: the name of this node in the other node's log. */
-export function betweenNodes(
+export function interNodeConnectionOptions(
   clientId: string,
   { connectTimeoutMs, requestTimeoutMs }: Pick<ConnectionSettings, "connectTimeoutMs" | "requestTimeoutMs">,
-  { login, tls }: NodeWay,
+  { login, tls }: ConnectionSecurity,
 ): ConnectionSettings {
   return {
     clientId,
