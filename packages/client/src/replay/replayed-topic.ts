@@ -40,10 +40,13 @@ export interface ReplayedTopicOptions {
   /** If it throws, reading has failed. */
   readonly replay: (record: ReplayedRecord) => void;
   /**
-   * What follows when reading has failed. `clear` discards the state, and the topic is replayed again. `stop` ends the
-   * replay, and returns the error for all callers that wait.
+   * What follows when reading has failed. `clear` discards the state, and the topic is replayed again; `replayed`
+   * resolves when that has ended, and stays pending if the topic is closed. `stop` ends the replay, and returns
+   * the error for all callers that wait.
    */
-  readonly onFailure: { readonly clear: () => void } | { readonly stop: (error: unknown) => Error };
+  readonly onFailure:
+    | { readonly clear: (replayed: Promise<void>) => void }
+    | { readonly stop: (error: unknown) => Error };
   /** Returns the error for a caller that waits when the topic is closed, or when too many wait. */
   readonly errorFor: (reason: "closed" | "overloaded") => Error;
 }
@@ -124,9 +127,13 @@ export class ReplayedTopic {
     for (let isRetry = false; !signal.aborted; isRetry = true) {
       try {
         if (isRetry && "clear" in onFailure) {
-          await source.open();
+          const ends = await source.open();
           if (signal.aborted) return;
-          onFailure.clear();
+          const replayed = Promise.withResolvers<void>();
+          if (this.#hasReached(ends)) replayed.resolve();
+          // It is first, so that other callers continue after its user.
+          else this.#waiting.unshift({ ends, resolve: replayed.resolve, reject() {} });
+          onFailure.clear(replayed.promise);
         }
         for await (const part of source.read(signal)) if (!signal.aborted) this.#replay(part);
       } catch (error) {

@@ -50,9 +50,11 @@ export interface ConfigurationEvents {
 
 export class Configurations {
   readonly #events: ConfigurationEvents;
-  readonly #connectors = new Map<string, Stored>();
+  #connectors = new Map<string, Stored>();
   /** The number of tasks for which earlier ones were fenced. Tasks of a deleted connector may still run somewhere. */
-  readonly #fencedFor = new Map<string, number>();
+  #fencedFor = new Map<string, number>();
+  /** Gets the records during a second replay. */
+  #next: Configurations | undefined;
 
   constructor(events: ConfigurationEvents) {
     this.#events = events;
@@ -81,12 +83,28 @@ export class Configurations {
     return new Map(this.names.map((name) => [name, this.#connectors.get(name)?.tasks.length ?? 0]));
   }
 
-  clear(): void {
-    this.#connectors.clear();
-    this.#fencedFor.clear();
+  /** Only the result of a second replay counts: an earlier deletion would drop the slot of the current connector. */
+  clear(replayed: Promise<void>): void {
+    const changed = new Set<string>();
+    const next = new Configurations({ changed: (name) => changed.add(name), restart() {}, leveled() {} });
+    this.#next = next;
+    void replayed.then(() => {
+      if (this.#next !== next) return;
+      const before = this.counts;
+      this.#next = undefined;
+      this.#connectors = next.#connectors;
+      this.#fencedFor = next.#fencedFor;
+      const after = this.counts;
+      for (const name of changed) this.#events.changed(name, (before.get(name) ?? 0) !== (after.get(name) ?? 0));
+    });
   }
 
   replay(key: string, text: string | undefined): void {
+    if (this.#next === undefined) this.#apply(key, text);
+    else this.#next.replay(key, text);
+  }
+
+  #apply(key: string, text: string | undefined): void {
     const value = text === undefined ? undefined : parseObject(text);
     const [, kind, name = ""] =
       /^(connector|target-state|tasks-fencing|task|commit|restart-connector|logger-cluster)-(.+)$/s.exec(key) ?? [];

@@ -13,8 +13,8 @@ export interface TopicSettings {
 
 export interface TopicReplay {
   replay(key: string, value: string | undefined, partition: number): void;
-  /** The topic has lost records, so everything is replayed again. */
-  clear(): void;
+  /** The topic has lost records, so everything is replayed again. `replayed` resolves after that. */
+  clear(replayed: Promise<void>): void;
 }
 
 /** Its `open` rejects with ConnectError if the records would be deleted after a while. */
@@ -39,7 +39,7 @@ export function storageTopic(kafka: Kafka, logger: Logger, settings: TopicSettin
         logger.warn(`The record ${key.slice(0, 200)} of ${name} is ignored: ${reasonOf(error)}`);
       }
     },
-    onFailure: { clear: () => state.clear() },
+    onFailure: { clear: (replayed) => state.clear(replayed) },
     errorFor: (reason) =>
       new ConnectError(503, reason === "closed" ? "The worker is stopping." : `Too many requests wait for ${name}.`),
   });

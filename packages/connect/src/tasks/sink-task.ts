@@ -21,7 +21,7 @@ import { isRefusal } from "./refused-records.ts";
 import type { RecordForTopic } from "./send-records.ts";
 import { connectorContext, endMsMax, sleep, type TaskContext, unlessAborted } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
-import { droppedTruncate, isTruncateEvent } from "./truncate-records.ts";
+import { droppedTruncate, isTruncateDropped } from "./truncate-records.ts";
 import { DeclaredTypesReader } from "./types-header.ts";
 
 type Consumed = ConsumedRecord<Buffer | null, Buffer | null>;
@@ -259,11 +259,10 @@ class SinkTask {
         if (key !== typesHeaderName) headers.push({ key, ...(await converters.header.fromBytes(topic, value)) });
       const typed = this.#types.apply(header(typesHeaderName), topic, key, value, consumed.key);
       stage = "TRANSFORMATION";
-      const changed = transform({ topic, partition, offset, ...typed, headers, timestampMs: timestamp });
-      if (changed === undefined) {
-        if (isTruncateEvent(value)) this.#context.progress.problem(droppedTruncate(topic));
-        return undefined;
-      }
+      const given = { topic, partition, offset, ...typed, headers, timestampMs: timestamp };
+      const changed = transform(given);
+      if (isTruncateDropped(given, changed)) this.#context.progress.problem(droppedTruncate(topic));
+      if (changed === undefined) return undefined;
       // A transform may choose another table by the topic. Partition and offset stay those of Kafka.
       const timestampMs = changed.timestampMs ?? timestamp;
       return { ...changed, originalTopic: topic, topicId, partition, offset, timestampMs };

@@ -17,7 +17,7 @@ import { ReportedLag } from "./source-lag.ts";
 import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
 import { aborted, connectorContext, endMsMax, type TaskContext } from "./task-context.ts";
 import { KnownTopics } from "./topics.ts";
-import { droppedTruncate, isTruncateEvent, Routes } from "./truncate-records.ts";
+import { droppedTruncate, isTruncateDropped, Routes } from "./truncate-records.ts";
 import { TypesHeaders } from "./types-header.ts";
 
 export interface SourceStorage {
@@ -309,10 +309,8 @@ class SourceTask {
       if (record.refused !== undefined) throw new Error(record.refused);
       stage = "TRANSFORMATION";
       const transformed = transform(given);
-      if (transformed === undefined) {
-        if (isTruncateEvent(given.value)) this.#options.reportLoss(droppedTruncate(topic));
-        return undefined;
-      }
+      if (isTruncateDropped(given, transformed)) this.#options.reportLoss(droppedTruncate(topic));
+      if (transformed === undefined) return undefined;
       const changed = this.#routes.add(given, transformed);
       stage = "KEY_CONVERTER";
       const key = await converters.key.toBytes(changed.topic, changed.key);

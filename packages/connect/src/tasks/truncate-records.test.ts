@@ -3,10 +3,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SinkRecord } from "../connector/index.ts";
+import { truncateHeader } from "../connector/truncate-header.ts";
 import { isRow } from "../connectors/redis/stored-rows.ts";
 import { hasMergedTables, rowChangeOf } from "../connectors/row-changes/row-change.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { Routes } from "./truncate-records.ts";
+import { isTruncateDropped, Routes } from "./truncate-records.ts";
 
 function routed(routes: Routes, table: string, op: string): ConnectRecord {
   const value = { op, before: null, after: op === "t" ? null : { id: 1 }, source: { schema: "public", table } };
@@ -32,6 +33,16 @@ test("a truncate record does not apply to a target with other tables of its topi
   assert.equal(isMerged(truncate, "${schema}.${table}"), false);
   const [merged] = second.take();
   assert.equal(isMerged(routed(new Routes(() => merged?.offset), "a", "t"), "${topic}"), true);
+});
+
+test("a truncate record is dropped if the transforms leave neither a value nor its header", () => {
+  const envelope = routed(new Routes(() => undefined), "a", "t");
+  const empty = { ...envelope, value: { value: null } };
+  const unwrapped = { ...empty, headers: [{ key: truncateHeader, value: true }] };
+  assert.equal(isTruncateDropped(envelope, unwrapped), false);
+  assert.equal(isTruncateDropped(envelope, empty), true);
+  assert.equal(isTruncateDropped(unwrapped, undefined), true);
+  assert.equal(isTruncateDropped(empty, undefined), false);
 });
 
 test("a key of Redis is a row only if its name consists of its values", () => {

@@ -4,15 +4,24 @@
  */
 import { isPlainObject } from "@samsa/values";
 import type { Data, SourceOffset, SourcePartition } from "../connector/index.ts";
-import { mergedHeader } from "../connector/truncate-header.ts";
+import { mergedHeader, truncateHeader } from "../connector/truncate-header.ts";
 import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 
-export const isTruncateEvent = (data: Data): boolean =>
+const isTruncateEvent = (data: Data): boolean =>
   isPlainObject(data.value) && data.value.op === "t" && isChangeEvent(data);
 
+const hasTruncateHeader = ({ headers }: Pick<ConnectRecord, "headers">): boolean =>
+  headers.some(({ key }) => key === truncateHeader);
+
+/** `changed`: the result of the transforms. */
+export function isTruncateDropped(given: ConnectRecord, changed: ConnectRecord | undefined): boolean {
+  if (changed !== undefined && (changed.value.value !== null || hasTruncateHeader(changed))) return false;
+  return isTruncateEvent(given.value) || hasTruncateHeader(given);
+}
+
 export const droppedTruncate = (topic: string): string =>
-  `The table of ${topic} was truncated, but a transform has dropped that record, so copies keep its earlier rows. The transform unwrap keeps such records if the source has column.propagate.source.type=.*`;
+  `The table of ${topic} was truncated or is read again, but a transform has dropped that record, so copies keep its earlier rows. The transform unwrap keeps such records if the source has column.propagate.source.type=.*`;
 
 export interface Route {
   readonly partition: SourcePartition;
