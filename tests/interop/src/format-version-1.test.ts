@@ -23,7 +23,7 @@ const orders = codecs.flatMap((codec) =>
   })),
 );
 
-test("a directory of format version 1 opens whole, and goes on", async () => {
+test("a data directory of format version 1 opens with all its data, and accepts new records", async () => {
   cpSync(fixture, directory, { recursive: true });
   await using node = await startNode({ directory });
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
@@ -45,7 +45,7 @@ test("a directory of format version 1 opens whole, and goes on", async () => {
   assert.equal(last.offset, 6);
 });
 
-test("starting has left the old records as they were, byte for byte", () => {
+test("a start leaves the records of format version 1 unchanged, byte for byte", () => {
   for (const log of ["orders-0", "orders-1", "customers-0"]) {
     const file = join(log, "00000000000000000000.log");
     const before = readFileSync(join(fixture, file));

@@ -41,7 +41,7 @@ async function advertised(address: string): Promise<Map<string, string>> {
   );
 }
 
-test("served APIs and docs/gaps.md are together Kafka's APIs, in all their versions", async () => {
+test("the served APIs and those in docs/gaps.md together cover all of Kafka's APIs and versions", async () => {
   await using node = await startNode();
   // Two APIs are only advertised while there is a subscription to client metrics.
   await using kafka = new Kafka({ brokers: node.bootstrapServers });

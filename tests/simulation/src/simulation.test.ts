@@ -16,7 +16,7 @@ const met = new Map<string, number>();
 const chosen = chosenSeeds(seeds);
 
 for (const seed of chosen) {
-  test(`seed ${seed}: a node keeps its promises under every fault`, async () => {
+  test(`seed ${seed}: a simulated node keeps its invariants under every fault`, async () => {
     try {
       const first = await runScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
       if (runsTwice(seed, chosen))
@@ -32,7 +32,7 @@ for (const seed of chosen) {
   });
 }
 
-test("faults met over all seeds", () => {
+test("every kind of fault occurs in at least one seed", () => {
   for (const [kind, count] of met) console.log(`  ${kind.padEnd(24)} ${count}`);
   assert([...met.values()].every((count) => count > 0));
 });

@@ -62,7 +62,7 @@ async function sha256(stream: NodeJS.ReadableStream): Promise<string> {
   return hash.digest("hex");
 }
 
-test(`1 GB of text goes in by kcat and comes out identical (${brokerUnderTest})`, async () => {
+test(`1 GB of text produced with kcat is consumed unchanged (${brokerUnderTest})`, async () => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-bulk-"));
   const setup = await setUpNode();
   const broker = await startBroker(brokerUnderTest, setup);

@@ -67,7 +67,7 @@ async function expectedRecords(
 
 for (const [index, producer] of producers.entries()) {
   for (const codec of producer.codecs) {
-    test(`${producer.name} produces ${codec}, everybody reads it back (${brokerUnderTest})`, async (context) => {
+    test(`${producer.name} produces with ${codec}, and all clients consume the records (${brokerUnderTest})`, async (context) => {
       const topic = `matrix-${producer.name.replace(/[^a-zA-Z0-9]/g, "")}-${codec}`;
       await createTopics(setup.bootstrap, [{ name: topic }]);
       const where = { bootstrap: setup.bootstrap, topic, partition: 0, directory: setup.directory };

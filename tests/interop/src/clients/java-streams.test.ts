@@ -183,7 +183,7 @@ async function sendUntilWithinTransaction(from: number): Promise<number> {
   return assert.fail("the application was never seen within a transaction");
 }
 
-test("a killed application goes on where its last transaction ended", async () => {
+test("a killed Kafka Streams application resumes after its last committed transaction", async () => {
   const firstHalf = clicks.slice(0, clicksOfHalf);
   await send("towns", towns);
   await send("clicks", firstHalf);

@@ -15,7 +15,7 @@ test("npm clients produce with every codec they have and read everything back", 
   await using node = await startNode();
   for (const [index, producer] of npmProducers.entries()) {
     for (const codec of producer.codecs) {
-      await context.test(`${producer.name}, ${codec}`, async () => {
+      await context.test(`records that ${producer.name} produces with ${codec} are read back`, async () => {
         const topic = `npm-${index}-${codec}`;
         const where = { bootstrap: node.bootstrapServers, topic, partition: 0, directory: node.directory };
         const records = producer.records(index * 10 + codec.length, recordsPerCell);

@@ -77,7 +77,7 @@ async function partitionsOf(topic: string): Promise<Topic["partitions"]> {
   return described?.partitions ?? [];
 }
 
-test("a topic of one node gets three replicas and a leader on each, and throttles are gone in the end", async () => {
+test("a reassignment gives a topic three replicas and a leader on each broker, and then removes its throttles", async () => {
   await samsa("topics create orders --replica-assignment 1,1,1");
   await samsa("produce orders", { input: "an order\n".repeat(1000) });
   const shown = await samsa("reassign --topics orders --replication-factor 3");
@@ -94,7 +94,7 @@ test("a topic of one node gets three replicas and a leader on each, and throttle
   assert.match(await refused("reassign --topics orders --replication-factor 4"), /^Cannot place 4 replicas: 3 brokers/);
 });
 
-test("Kafka's tool carries out our plan, and we one of its form", async () => {
+test("Kafka's reassignment tool executes Samsa's plan, and Samsa executes a plan in Kafka's format", async () => {
   const file = join(first().directory, "plan.json");
   await samsa("topics create paid --replica-assignment 1:2,1:2,1:2,1:2,1:2,1:2");
   writeFileSync(file, await said("reassign --topics paid --brokers 1,2,3 --json"));
@@ -120,7 +120,7 @@ test("Kafka's tool carries out our plan, and we one of its form", async () => {
   ]);
 });
 
-test("a reassignment that is held back is listed and cancelled", async () => {
+test("a throttled reassignment can be listed and cancelled", async () => {
   const file = join(first().directory, "back.json");
   await samsa("topics create large --replica-assignment 1");
   await samsa("produce large", { input: `${"x".repeat(100_000)}\n`.repeat(50) });
@@ -136,7 +136,7 @@ test("a reassignment that is held back is listed and cancelled", async () => {
   assert.deepEqual((await partitionsOf("large"))[0]?.replicas, [1]);
 });
 
-test("features: the levels of each release are those of Kafka's tool, and one goes down and up again", async () => {
+test("feature levels of each release match Kafka's tool, and a feature can be downgraded and upgraded", async () => {
   // The tools of 4.3.1 do not know later releases.
   const known = kafkaReleases.filter((release) => release !== "4.4");
   const theirs = await kafka(...known.map((release) => `kafka-features version-mapping --release-version ${release}`));
@@ -153,7 +153,7 @@ test("features: the levels of each release are those of Kafka's tool, and one go
   assert.match(await refused("features disable metadata.version"), /INVALID_UPDATE_VERSION/);
 });
 
-test("controllers get a vote by their own configuration file, and lose it", async () => {
+test("quorum add-controller adds voters from their configuration files, and they can be removed", async () => {
   const voters = async () => (await json<{ voters: { id: number }[] }>("quorum")).voters.map(({ id }) => id);
   for (const { setup } of nodes.slice(1))
     assert.match(await said(`quorum add-controller ${setup.configFile}`), /^Added controller/);
@@ -162,7 +162,7 @@ test("controllers get a vote by their own configuration file, and lose it", asyn
   assert.deepEqual(await voters(), [1, 2]);
 });
 
-test("a broker that will not come back: its partitions are found, copied from the others, and it is struck off", async () => {
+test("a permanently lost broker's partitions are reassigned from other replicas, and it is unregistered", async () => {
   await nodes[2]?.broker.kill();
   const lagging = async () => (await json<Topic[]>("topics --under-replicated")).map(({ name }) => name);
   while (!(await lagging()).includes("orders"));

@@ -42,7 +42,7 @@ async function underLoad(
   }
 }
 
-test(`five nodes of which two are killed, ${rounds} times (${brokerUnderTest}, seed ${seed})`, async (context) => {
+test(`a cluster of five nodes survives ${rounds} rounds of killing two (${brokerUnderTest}, seed ${seed})`, async (context) => {
   const random = createRandom(seed);
   const topic = "killed";
   const seen = await underLoad(5, topic, async (cluster, programs, kafka) => {
@@ -59,7 +59,7 @@ test(`five nodes of which two are killed, ${rounds} times (${brokerUnderTest}, s
   context.diagnostic(seen);
 });
 
-test(`three nodes are restarted one by one, and no client sees an error (${brokerUnderTest})`, async (context) => {
+test(`a rolling restart of three nodes causes no client errors (${brokerUnderTest})`, async (context) => {
   const topic = "restarted";
   const seen = await underLoad(3, topic, async (cluster, programs, kafka) => {
     for (const id of cluster.ids) {

@@ -185,7 +185,7 @@ function withoutTimes(answer: unknown): unknown {
 }
 
 for (let seed = firstSeed; seed < firstSeed + walks; seed++) {
-  test(`walk ${seed}: both controllers answer alike and show the same partitions`, async () => {
+  test(`random controller requests get the same responses and partitions as on Apache Kafka (seed ${seed})`, async () => {
     const walk = new Walk(seed);
     await walk.begin();
     for (let step = 0; step < stepsPerWalk; step++) await walk.next();

@@ -63,7 +63,7 @@ async function until(isTrue: () => Promise<boolean>): Promise<void> {
   while (!(await isTrue())) await pause(200);
 }
 
-test("both kinds lead, follow and copy one topic, and all records are read once and in order", async () => {
+test("Samsa and Apache Kafka brokers share one tiered topic, and all records are read once and in order", async () => {
   const folder = mkdtempSync(join(tmpdir(), "samsa-tiered-"));
   const cluster = await RunningCluster.start({
     nodes: kinds.size,

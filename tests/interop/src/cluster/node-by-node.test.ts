@@ -10,7 +10,7 @@ import { RunningCluster } from "./running-cluster.ts";
 const topic = "moved";
 const partitions = 3;
 
-test("from Apache Kafka to Samsa and back, node by node", async (context) => {
+test("a cluster migrates from Apache Kafka to Samsa and back, one node at a time", async (context) => {
   const cluster = await RunningCluster.start({ nodes: 3, kind: "apache-kafka" });
   const brokers = cluster.bootstrap;
   await using kafka = new Kafka({ brokers });

@@ -84,7 +84,7 @@ async function killOrFreeze(registry: RunningRegistry): Promise<void> {
   Object.assign(registry, await startRegistry());
 }
 
-test(`each schema has one id in ${kills} kills and freezes of two registries (${brokerUnderTest})`, async () => {
+test(`each schema keeps one id while two registries are killed or frozen ${kills} times (${brokerUnderTest})`, async () => {
   const ids = new Map<string, number>();
   let isOver = false;
   const work = async (worker: number) => {

@@ -18,7 +18,7 @@ async function arrived(file: string, lines: readonly string[]): Promise<void> {
   }
 }
 
-test("each worker continues where the other has stopped", async (context) => {
+test("Samsa's and Apache Kafka's Connect workers resume from each other's offsets", async (context) => {
   const place = await openPlace(context);
   const { folder } = place;
   const [input, output] = [join(folder, "in.txt"), join(folder, "out.txt")];

@@ -7,7 +7,7 @@ import { paths } from "../install.ts";
 import { run } from "../processes.ts";
 import { openPlace } from "./workers.ts";
 
-test("kc runs all its commands", async (context) => {
+test("all commands of the Connect CLI kc work with Samsa's worker", async (context) => {
   const place = await openPlace(context);
   const { url, daemon } = await place.startSamsa();
 

@@ -111,7 +111,7 @@ const rowsOf = async (sql: Sql, table: string): Promise<string[]> =>
     .map(({ id, changes }) => `${id} ${changes}`)
     .sort();
 
-test(`every change arrives once over ${kills} kills`, { timeout: 1_200_000 }, async (context) => {
+test(`every PostgreSQL change arrives exactly once despite ${kills} kills`, { timeout: 1_200_000 }, async (context) => {
   const load = new ShopLoad(shop);
   await load.start();
   const readable = {

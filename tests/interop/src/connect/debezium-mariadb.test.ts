@@ -55,7 +55,7 @@ function configOf(prefix: string, serverId: number, bootstrap: string) {
   };
 }
 
-test("both write the same records", { timeout: 600_000 }, async (context) => {
+test("Samsa's MariaDB source writes the same records as Debezium", { timeout: 600_000 }, async (context) => {
   const sql = await server.connect();
   context.after(() => sql.destroy());
   await sql.query(`CREATE DATABASE shop; USE shop; SET time_zone = '+00:00'; ${tables}`);
@@ -79,7 +79,7 @@ test("both write the same records", { timeout: 600_000 }, async (context) => {
   }
 });
 
-test("each continues where the other has stopped", { timeout: 900_000 }, async (context) => {
+test("Samsa's MariaDB source and Debezium resume from each other's offsets", { timeout: 900_000 }, async (context) => {
   const sql = await server.connect();
   context.after(() => sql.destroy());
   await sql.query("DROP DATABASE IF EXISTS shop; CREATE DATABASE shop; USE shop; CREATE TABLE counted (id serial)");

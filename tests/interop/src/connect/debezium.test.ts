@@ -80,7 +80,7 @@ async function openDatabase(context: TestContext, name: string): Promise<Sql> {
   return sql;
 }
 
-test("both write the same records", { timeout: 600_000 }, async (context) => {
+test("Samsa's PostgreSQL source writes the same records as Debezium", { timeout: 600_000 }, async (context) => {
   const sql = await openDatabase(context, "every_type");
   await sql.unsafe(tables);
   const change = (statement: string) =>
@@ -107,7 +107,7 @@ test("both write the same records", { timeout: 600_000 }, async (context) => {
   }
 });
 
-test("each continues where the other has stopped", { timeout: 900_000 }, async (context) => {
+test("Samsa's PostgreSQL source and Debezium resume from each other's offsets", { timeout: 900_000 }, async (context) => {
   const sql = await openDatabase(context, "handover");
   await sql.unsafe("CREATE SCHEMA shop; CREATE TABLE shop.counted (id serial PRIMARY KEY)");
   let rows = 0;

@@ -100,7 +100,7 @@ function workerFile(next: NodeSetup): string {
   return file;
 }
 
-test("each continues where the other has stopped", async (context) => {
+test("Samsa's mirror connectors and MirrorMaker 2 resume from each other's offsets", async (context) => {
   const { old, next, startMirrorMaker, startSamsa } = await openClusters(context);
   const create = (name: string) => old.admin().topics.create([{ name, partitions: 2 }]);
   await create("orders");

@@ -153,7 +153,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
   },
 };
 
-test("redis and opensearch", { timeout: 600_000 }, async (context) => {
+test("the Redis and OpenSearch sinks keep copies of a topic's rows", { timeout: 600_000 }, async (context) => {
   const [started, place] = await Promise.all([OtherCopies.start(), openPlace(context)]);
   copies = started;
   context.after(() => copies.close());

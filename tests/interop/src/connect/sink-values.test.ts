@@ -273,13 +273,13 @@ async function checkTable(
   for (const name of [table, ...kinds.map((kind) => `${table}-${kind}`)]) await opened.worker.delete(name);
 }
 
-test("values in sinks", { timeout: 600_000 }, async (context) => {
+test("sinks preserve the values and types of records", { timeout: 600_000 }, async (context) => {
   const services = await start(context);
   for (const name of ["plain", "json", "avro", "protobuf", "json-schema"]) {
     const registry =
       name === "plain" || name === "json" ? {} : { "value.converter.schema.registry.url": services.registryUrl };
     for (const encodings of ["text", "binary"] as const) {
-      await context.test(`extremes as ${encodings} in the converter ${name} arrive equal, or are reported`, () =>
+      await context.test(`extreme values as ${encodings} with the converter ${name} arrive unchanged, or are reported as errors`, () =>
         checkExtremes(services, `${name.replace("-", "_")}_${encodings}`, encodings, {
           "value.converter": name,
           ...registry,

@@ -136,7 +136,7 @@ function copied(): Map<number, string[]> {
   );
 }
 
-test(`twenty tasks at three workers in ${kills} kills and freezes`, async () => {
+test(`20 tasks on three Connect workers survive ${kills} kills and freezes`, async () => {
   const following = follow();
   const [first, last] = [workers[0], workers.at(-1)];
   assert(first !== undefined && last !== undefined);

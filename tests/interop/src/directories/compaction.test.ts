@@ -43,7 +43,7 @@ after(() => {
   for (const setup of setups) removeSetup(setup);
 });
 
-test("Apache Kafka and Samsa clean a directory to the same batches, twice", async (context) => {
+test("Apache Kafka and Samsa compact the same log to identical batches, in two rounds", async (context) => {
   const kafka = await setUpNode({ formatBy: "apache-kafka", quorum: "static" });
   setups.push(kafka);
   const load = new KeyedLoad(size);

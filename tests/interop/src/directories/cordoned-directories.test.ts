@@ -113,7 +113,7 @@ async function placing(error: number): Promise<void> {
   assert.fail(`creation is not answered ${error}`);
 }
 
-test("what the file cordons is shown and gets no new replicas", async () => {
+test("a statically cordoned log directory is reported and gets no new replicas", async () => {
   await createTopics(
     setup.bootstrap,
     ["a", "b", "c"].map((name) => ({ name })),
@@ -138,7 +138,7 @@ test("what the file cordons is shown and gets no new replicas", async () => {
   );
 });
 
-test("kafka-configs cordons another directory: what is there goes on, new replicas go elsewhere", async () => {
+test("a directory cordoned with kafka-configs keeps its replicas, and new ones go elsewhere", async () => {
   await cordon(first);
   await become({ first: { isCordoned: true, topics: ["a", "b", "c"] }, second: { isCordoned: false, topics: [] } });
   const created = await topics("--create", "--topic", "d", "--partitions", "3");
@@ -152,7 +152,7 @@ test("kafka-configs cordons another directory: what is there goes on, new replic
   assert.match(offsets.text, /^a:0:1$/m);
 });
 
-test("with all directories cordoned a topic is refused, and new partitions, but for replicas placed by hand", async () => {
+test("with all directories cordoned, new topics and partitions require a manual assignment", async () => {
   await cordon("*");
   await placing(errorCode.INVALID_REPLICATION_FACTOR);
   const none = /All brokers are currently fenced, or have all their log directories cordoned\./;
@@ -171,7 +171,7 @@ test("with all directories cordoned a topic is refused, and new partitions, but 
   });
 });
 
-test("the node remembers over a restart", async () => {
+test("cordoned directories survive a restart", async () => {
   await stop();
   await start();
   await become({
@@ -181,7 +181,7 @@ test("the node remembers over a restart", async () => {
   await placing(errorCode.INVALID_REPLICATION_FACTOR);
 });
 
-test("changes that cannot be are refused", async () => {
+test("invalid changes of cordoned.log.dirs are rejected", async () => {
   const cases: [string, string[], RegExp][] = [
     [
       "/nowhere",
@@ -211,7 +211,7 @@ test("changes that cannot be are refused", async () => {
   }
 });
 
-test("by the controller directories are opened again; without the key the file holds", async () => {
+test("directories can be uncordoned through the controller, and deleting the key restores the static value", async () => {
   await cordon(`[${first},${second}]`);
   await placing(errorCode.INVALID_REPLICATION_FACTOR);
   const byController = ofBroker(["--bootstrap-controller", setup.controller]);
@@ -229,7 +229,7 @@ test("by the controller directories are opened again; without the key the file h
   });
 });
 
-test("a start with a directory that is none of the node's is refused by name", async () => {
+test("a start fails with the path if cordoned.log.dirs names an unknown directory", async () => {
   await stop();
   await assert.rejects(
     startBroker(brokerUnderTest, setup, { "cordoned.log.dirs": "/nowhere" }),

@@ -45,7 +45,7 @@ async function refusedStart(overrides: Record<string, string> = {}): Promise<str
   return daemon.output();
 }
 
-test("without the meta.properties of one of two directories there is no start, and nothing is made there", async () => {
+test("a node does not start, and writes nothing, if one of two log directories lacks meta.properties", async () => {
   renameSync(metaProperties, aside);
   const names = readdirSync(second).sort();
   assert.match(await refusedStart(), /No `?meta\.properties`? found in .*\/second/);
@@ -53,7 +53,7 @@ test("without the meta.properties of one of two directories there is no start, a
   renameSync(aside, metaProperties);
 });
 
-test("with the directories in another order there is no start: the metadata log would begin anew", async () => {
+test("a node does not start if reordered log directories would give it an empty metadata log", async () => {
   assert.match(
     await refusedStart({ "log.dirs": `${second},${first}` }),
     /Found unexpected metadata location in data directory .*\/first\/__cluster_metadata-0/,
@@ -69,7 +69,7 @@ async function directoryErrors(): Promise<Record<string, number>> {
   return Object.fromEntries(results.map((result) => [result.logDir.slice(root.length + 1), result.errorCode]));
 }
 
-test("a broker setting that cannot be in force does not end the node, nor keep it from starting", async () => {
+test("an invalid dynamic broker setting neither stops the node nor prevents its restart", async () => {
   let broker = await startBroker(brokerUnderTest, setup);
   const connection = await openRawConnection(setup.controller);
   const configs = [{ name: "max.connections.per.ip.overrides", configOperation: 0, value: "foo" }];
@@ -88,7 +88,7 @@ test("a broker setting that cannot be in force does not end the node, nor keep i
   await broker.stop();
 });
 
-test("a directory that cannot be read is left out", async () => {
+test("a node starts without a log directory that it cannot read", async () => {
   renameSync(metaProperties, aside);
   mkdirSync(metaProperties);
   const broker = await startBroker(brokerUnderTest, setup);

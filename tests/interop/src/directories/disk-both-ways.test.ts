@@ -87,10 +87,10 @@ const turns: readonly [BrokerKind, "stop" | "kill"][] = [
 ];
 
 // Two at a time, because most of the time is spent waiting for a JVM to start.
-describe("one directory, two brokers", { concurrency: 2 }, () => {
+describe("Samsa and Apache Kafka alternate on one log directory", { concurrency: 2 }, () => {
   for (const quorum of ["static", "standalone"] as const) {
     for (const formatBy of ["samsa", "apache-kafka"] as const) {
-      test(`a ${quorum} directory formatted by ${formatBy} goes from broker to broker`, async (context) => {
+      test(`a ${quorum} directory formatted by ${formatBy} is usable by both brokers in turn`, async (context) => {
         const setup = await setUpNode({
           quorum,
           formatBy,
@@ -99,7 +99,7 @@ describe("one directory, two brokers", { concurrency: 2 }, () => {
         try {
           const model: Model = { records: new Map(), turn: 0 };
           for (const [index, [kind, how]] of turns.entries()) {
-            await context.test(`turn ${index + 1}: ${kind}, then ${how}`, async () => {
+            await context.test(`turn ${index + 1}: ${kind} uses the directory, then: ${how}`, async () => {
               const broker = await startBroker(kind, setup);
               try {
                 if (index === 0) {
@@ -131,7 +131,7 @@ describe("one directory, two brokers", { concurrency: 2 }, () => {
   }
 });
 
-test("a directory of an older metadata.version is refused with what to do, and Apache Kafka goes on in it, snapshots and all", async () => {
+test("a directory with an older metadata.version is rejected with a hint, and Apache Kafka can still use it", async () => {
   const setup = await setUpNode({
     formatBy: "apache-kafka",
     releaseVersion: "3.6",

@@ -301,15 +301,15 @@ async function takeTurn(setup: NodeSetup, model: Model, kind: BrokerKind, how: "
   model.turn++;
 }
 
-describe("topics with a past, two brokers", { concurrency: 2 }, () => {
+describe("Samsa and Apache Kafka alternate on topics with a history", { concurrency: 2 }, () => {
   for (const formatBy of ["samsa", "apache-kafka"] as const) {
-    test(`a directory formatted by ${formatBy}`, async (context) => {
+    test(`both brokers read the same topic histories from a directory formatted by ${formatBy}`, async (context) => {
       const setup = await setUpNode({ formatBy, properties: unverifiedTransactions });
       const model = new Model();
       try {
         const order = formatBy === "samsa" ? turns : turns.slice(1).concat(turns.slice(1, 2));
         for (const [index, [kind, how]] of order.entries()) {
-          await context.test(`turn ${index + 1}: ${kind}, then ${how}`, async () => {
+          await context.test(`turn ${index + 1}: ${kind} reads the histories, then: ${how}`, async () => {
             assert.equal(model.turn, index, "an earlier turn failed");
             await takeTurn(setup, model, kind, how);
             if (how === "kill") return;

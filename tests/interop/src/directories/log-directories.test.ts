@@ -85,7 +85,7 @@ async function setBrokerConfig(name: string, value: string | null): Promise<void
   assert.equal(answer?.errorCode, 0, answer?.errorMessage ?? "");
 }
 
-test("what cannot be moved is refused alike", async () => {
+test("AlterReplicaLogDirs rejects invalid moves like Apache Kafka", async () => {
   await createTopics(setup.bootstrap, [{ name: "refused", partitions: 2 }]);
   const here = await replicas.home("refused");
   const long = "x".repeat(220);
@@ -123,7 +123,7 @@ test("what cannot be moved is refused alike", async () => {
   await replicas.arrived("refused", other(here));
 });
 
-test("a partition to come is made where it was asked for", async () => {
+test("a future partition is created in the log directory that was requested for it", async () => {
   const wanted = ["to-come-a", "to-come-b", "to-come-c", "to-come-d"];
   for (const [index, topic] of wanted.entries()) {
     const path = index % 2 === 0 ? second : first;
@@ -137,7 +137,7 @@ test("a partition to come is made where it was asked for", async () => {
 const value = Buffer.alloc(60_000, "v");
 const batch = (): Buffer => buildRecordBatch({ records: [{ timestamp: 1_700_000_000_000, key: null, value }] });
 
-test("a move is shown with how far it is, is called off by naming the replica's own directory, and is made in the end", async () => {
+test("a replica move reports its progress, is cancelled by naming the current directory, and completes", async () => {
   await createTopics(setup.bootstrap, [{ name: "moved" }]);
   const here = await replicas.home("moved");
   for (let index = 0; index < 100; index++) await produce(connection, "moved", batch());
@@ -172,7 +172,7 @@ test("a move is shown with how far it is, is called off by naming the replica's 
 const whereSteady = { skip: brokerUnderTest === "apache-kafka" };
 
 test(
-  "a stop between the two halves of the exchange leaves a copy alone, which takes the partition's place",
+  "after a stop between the two renames of a move, the future replica becomes the partition's log",
   whereSteady,
   async () => {
     await createTopics(setup.bootstrap, [{ name: "alone" }]);
@@ -202,7 +202,7 @@ async function topicIdOf(name: string): Promise<string> {
   return topicId;
 }
 
-test("AssignReplicasToDirs is answered alike", async () => {
+test("AssignReplicasToDirs gets the same responses as on Apache Kafka", async () => {
   const controller = await openRawConnection(setup.controller);
   const assign = async (brokerId: number, brokerEpoch: number, id: string, topicId: string, ...indexes: number[]) => {
     const partitions = indexes.map((partitionIndex) => ({ partitionIndex }));
@@ -264,7 +264,7 @@ async function read(count?: number): Promise<string> {
   return hash;
 }
 
-test(`a partition moves to and fro while it is written and read (${brokerUnderTest})`, async () => {
+test(`a partition moves between log directories and back while it is written and read (${brokerUnderTest})`, async () => {
   await createTopics(setup.bootstrap, [{ name: "load", configs: { "segment.bytes": "20000000" } }]);
   await replicas.home("load");
   const sent = createHash("sha256");

@@ -49,7 +49,7 @@ const journeys: readonly (readonly [formatted: Stay & SetupOptions, stays: reado
 
 for (const [{ kind, ...options }, stays] of journeys) {
   const road = stays.map(nameOf).join(", ");
-  test(`formatted by ${nameOf({ kind, ...options })} (${options.quorum}): ${road}`, async () => {
+  test(`a directory formatted by ${nameOf({ kind, ...options })} (${options.quorum}) is usable by ${road}`, async () => {
     const setup = await setUpNode({ ...options, formatBy: kind });
     try {
       await goRound(setup, stays);

@@ -42,7 +42,7 @@ async function assertWhole({ bootstrap }: NodeSetup): Promise<void> {
   assert(stdout.toString() === expected, `${stdout.length} bytes instead of ${expected.length}, or others`);
 }
 
-test("a replica that Apache Kafka wrote is moved by Samsa, and Apache Kafka goes on with it", async () => {
+test("Samsa moves a replica that Apache Kafka wrote to another log directory, and Apache Kafka can still use it", async () => {
   const root = mkdtempSync(join(tmpdir(), "samsa-interop-"));
   const directories = [join(root, "first"), join(root, "second")];
   const setup = await setUpNode({

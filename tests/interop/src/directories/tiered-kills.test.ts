@@ -2,6 +2,6 @@
 import { test } from "node:test";
 import { surviveKills } from "./tiered-kills.ts";
 
-test("every record is read once, in order, over five kills", { timeout: 300_000 }, (context) =>
+test("every record of a tiered topic is read once and in order after five kills", { timeout: 300_000 }, (context) =>
   surviveKills({ kills: 5, store: "folder", tell: (line) => context.diagnostic(line) }),
 );

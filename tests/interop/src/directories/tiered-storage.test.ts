@@ -84,7 +84,7 @@ async function compareDumps({ logDirectory }: NodeSetup): Promise<void> {
   assert.equal(ours.stdout.toString(), theirs.stdout.toString());
 }
 
-test("both brokers read and continue one topic, most of which is in the object store", async () => {
+test("Samsa and Apache Kafka both read and extend a tiered topic that is mostly in the object store", async () => {
   const place = await Place.start();
   const setup = await setUpNode({
     quorum: "standalone",
@@ -117,6 +117,6 @@ test("both brokers read and continue one topic, most of which is in the object s
 
 const kills = Number(process.env.SAMSA_STORE_KILLS ?? 50);
 
-test(`every record is read once, in order, over ${kills} kills`, { timeout: 1_200_000 }, (context) =>
+test(`every record of a tiered topic is read once and in order after ${kills} kills`, { timeout: 1_200_000 }, (context) =>
   surviveKills({ kills, store: "s3", tell: (line) => context.diagnostic(line) }),
 );

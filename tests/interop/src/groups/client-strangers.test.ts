@@ -116,9 +116,9 @@ async function walk(
   }
 }
 
-describe("each partition has one reader, whoever comes and goes", { concurrency: true }, () => {
+describe("in a group of Samsa's and other clients, each partition has one consumer while members join and leave", { concurrency: true }, () => {
   for (const balance of ["range", "cooperative-sticky", "consumer"] as const) {
-    test(`${balance} (${brokerUnderTest})`, async () => {
+    test(`each partition has one consumer with the assignor ${balance} (${brokerUnderTest})`, async () => {
       const topic = `strangers-${balance}`;
       await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
       const group = new MemberGroup(setup.bootstrap, topic);
@@ -134,7 +134,7 @@ describe("each partition has one reader, whoever comes and goes", { concurrency:
   }
 });
 
-describe("a service moves from another client and back, one instance after the other", { concurrency: 2 }, () => {
+describe("a group migrates from another client to Samsa's and back, one instance at a time", { concurrency: 2 }, () => {
   for (const client of ["kafkajs", "@platformatic/kafka", "librdkafka", "Java", "franz-go"] as const) {
     const move: readonly Step[] = [
       ["joins", client, 0],
@@ -147,7 +147,7 @@ describe("a service moves from another client and back, one instance after the o
       ["leaves", "Samsa", 0],
       ["leaves", "Samsa", 1],
     ];
-    test(`${client} (${brokerUnderTest})`, async () => {
+    test(`a group migrates from ${client} and back (${brokerUnderTest})`, async () => {
       const topic = `moving-${client.replace(/\W/g, "")}`;
       await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
       const group = new MemberGroup(setup.bootstrap, topic);

@@ -81,7 +81,7 @@ async function history(kind: BrokerKind): Promise<Record<string, Map<string, str
   return written;
 }
 
-test("coordinators write what Apache Kafka's write", async () => {
+test("the coordinators write the same records to the internal topics as Apache Kafka's", async () => {
   const theirs = await history("apache-kafka");
   assert(logs.every(([name]) => (theirs[name]?.size ?? 0) > 0));
   assert.deepEqual(await history("samsa"), theirs);

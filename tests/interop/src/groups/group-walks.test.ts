@@ -280,10 +280,10 @@ class Walk {
 }
 
 for (let seed = firstSeed; seed < firstSeed + walks; seed++) {
-  test(`walk ${seed} goes as it goes at Apache Kafka`, () => new Walk(seed).go());
+  test(`random group requests get the same responses as on Apache Kafka (seed ${seed})`, () => new Walk(seed).go());
 }
 
-test("members get the topics that their regular expressions stand for", async () => {
+test("members that subscribe with regular expressions get the matching topics", async () => {
   const member = { name: "m0", instanceId: null, topics: [], epoch: 0, owned: {} };
   const subscription = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: [], subscribedTopicRegex: "[a-b]" };
   const outcomes = await Promise.all(

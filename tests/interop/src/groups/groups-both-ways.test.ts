@@ -207,14 +207,14 @@ async function readCommitted(bootstrap: string): Promise<string[]> {
   return stdout.toString().split("\n").slice(0, -1);
 }
 
-test("groups and transactions go from broker to broker", async (context) => {
+test("groups and transactions survive when Samsa and Apache Kafka alternate on one directory", async (context) => {
   const directory = await setUpNode({ formatBy: "samsa", properties });
   setup = directory;
   let clients: Clients | undefined;
   const committed: Committed = { transfers: {} };
   const values: string[] = [];
   for (const [turn, [kind, how]] of turns.entries()) {
-    await context.test(`turn ${turn}: ${kind}, then ${how}`, async () => {
+    await context.test(`turn ${turn}: ${kind} continues the groups and transactions, then: ${how}`, async () => {
       broker = await startBroker(kind, directory);
       const connection = await openRawConnection(directory.bootstrap);
       if (clients === undefined) {

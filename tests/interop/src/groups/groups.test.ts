@@ -122,7 +122,7 @@ const persistent: readonly (readonly [client: MemberClient, balance: Balance])[]
 ];
 
 // Must be the first test: with the topics of all others Apache Kafka takes minutes to restart.
-test(`groups go on after the node was killed and started again (${brokerUnderTest})`, async () => {
+test(`consumer groups continue after the node is killed and restarted (${brokerUnderTest})`, async () => {
   const all = await Promise.all(persistent.map((member) => newGroup(topicName("persistent", ...member))));
   try {
     for (const [index, [client, balance]] of persistent.entries()) all[index]?.group.start(client, balance);
@@ -135,9 +135,9 @@ test(`groups go on after the node was killed and started again (${brokerUnderTes
   }
 });
 
-describe("members come and go", { concurrency: groupsAtOnce }, () => {
+describe("groups rebalance when members join and leave", { concurrency: groupsAtOnce }, () => {
   for (const [clients, balance] of groups) {
-    test(`${clients.join(" and ")}, ${balance} (${brokerUnderTest})`, () =>
+    test(`a group of ${clients.join(" and ")} rebalances with ${balance} (${brokerUnderTest})`, () =>
       inGroup(topicName(...clients, balance), (group, feed) => comeAndGo(group, feed, clients, balance)));
   }
 });
@@ -186,14 +186,14 @@ async function restart(group: MemberGroup, feed: Feed, client: MemberClient, bal
   await feed.stop();
 }
 
-describe("a group changes its protocol while its members go on", { concurrency: groupsAtOnce }, () => {
+describe("a group migrates between the classic and the consumer protocol while its members consume", { concurrency: groupsAtOnce }, () => {
   const changing = [
     ["librdkafka", "range"],
     ["Java", "range"],
     ["franz-go", "cooperative-sticky"],
   ] as const;
   for (const [client, classic] of changing) {
-    test(`${client}, ${classic} (${brokerUnderTest})`, () =>
+    test(`a group of ${client} changes its protocol from ${classic} (${brokerUnderTest})`, () =>
       inGroup(`changing-${client}-${classic}`, (group, feed) => changeProtocol(group, feed, client, classic)));
   }
 });
@@ -205,11 +205,11 @@ const restarted: readonly (readonly [client: MemberClient, balance: Balance])[] 
   ["Java", "consumer"],
 ];
 
-describe("a static member that restarts keeps its partitions, and nobody else hears of it", {
+describe("a static member that restarts keeps its partitions, without a rebalance", {
   concurrency: groupsAtOnce,
 }, () => {
   for (const [client, balance] of restarted) {
-    test(`${client}, ${balance} (${brokerUnderTest})`, () =>
+    test(`a static member of ${client} keeps its partitions with ${balance} (${brokerUnderTest})`, () =>
       inGroup(`static-${client}-${balance}`, (group, feed) => restart(group, feed, client, balance)));
   }
 });

@@ -52,7 +52,7 @@ async function work(kafka: Kafka, turn: number): Promise<void> {
   assert.deepEqual(seen.sort(), [...expected].sort());
 }
 
-test("a share group and the limits of clients move between the brokers and back", async (context) => {
+test("share group state and client quotas survive a move from Apache Kafka to Samsa and back", async (context) => {
   setup = await setUpNode({
     formatBy: "apache-kafka",
     properties: { "share.coordinator.state.topic.num.partitions": "3" },

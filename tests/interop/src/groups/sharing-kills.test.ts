@@ -86,7 +86,7 @@ async function nothingIsLeft(admin: Admin): Promise<void> {
   }
 }
 
-test(`${records} records, ten consumers, ${kills} kills (${brokerUnderTest}, seed ${seed})`, async (context) => {
+test(`ten share consumers get all ${records} records despite ${kills} kills (${brokerUnderTest}, seed ${seed})`, async (context) => {
   const random = createRandom(seed);
   const cluster = await RunningCluster.start({
     nodes: 3,

@@ -136,7 +136,7 @@ async function hasCounted(): Promise<void> {
   assert.equal(counts.length, sent.length);
 }
 
-test("instances share the tasks, and go on without the one that is killed", async () => {
+test("Kafka Streams instances share the tasks, and take over those of a killed instance", async () => {
   await sendWords(100);
   const first = startInstance("first");
   await hasCounted();
@@ -159,7 +159,7 @@ test("instances share the tasks, and go on without the one that is killed", asyn
   assert.match(second.output(), /state RUNNING/);
 });
 
-test("the application's own topics are as its graph wants them", async () => {
+test("a streams application's internal topics are created as its topology specifies", async () => {
   const names = [`${application}-by-word-repartition`, `${application}-counts-store-changelog`];
   const { topics } = await ask(connection, metadata, { topics: names.map((name) => ({ name })) });
   assert.deepEqual(
@@ -176,7 +176,7 @@ test("the application's own topics are as its graph wants them", async () => {
   ]);
 });
 
-test("the application goes on when its broker is killed and comes back", async () => {
+test("a streams application continues after its broker is killed and restarted", async () => {
   const { members: before } = await describeGroup();
   connection.close();
   await broker.kill();
@@ -191,13 +191,13 @@ test("the application goes on when its broker is killed and comes back", async (
   );
 });
 
-test("an instance with another graph is refused", async () => {
+test("a streams instance with a different topology is rejected", async () => {
   const stranger = startInstance("stranger", "another-store");
   await stranger.said(/failed: .*Topology updates are not supported yet/);
   await until("the others go on", () => isShared(1));
 });
 
-test("an emptied group keeps its graph", async () => {
+test("an empty streams group keeps its topology", async () => {
   const [, second] = instances;
   // After a clean shutdown by SIGTERM the JVM exits with code 143.
   assert.equal(await second?.end("SIGTERM"), 143);

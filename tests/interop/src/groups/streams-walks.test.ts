@@ -250,5 +250,5 @@ class Walk {
 }
 
 for (let seed = firstSeed; seed < firstSeed + walks; seed++) {
-  test(`walk ${seed} goes as it goes at Apache Kafka`, () => new Walk(seed).go());
+  test(`random streams group requests get the same responses as on Apache Kafka (seed ${seed})`, () => new Walk(seed).go());
 }

@@ -81,7 +81,7 @@ async function createByTool(setup: NodeSetup): Promise<Token> {
   return { id: id ?? "", hmac: hmac ?? "" };
 }
 
-test("both answer alike, and their tokens live on under the other", async () => {
+test("Samsa and Apache Kafka respond alike to delegation token requests, and accept each other's stored tokens", async () => {
   const answers: Map<string, unknown>[] = [];
   const made: { kind: BrokerKind; setup: Awaited<ReturnType<typeof setUp>>; token: Token }[] = [];
   for (const kind of ["samsa", "apache-kafka"] as const) {

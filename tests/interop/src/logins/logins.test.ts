@@ -69,12 +69,12 @@ for (const client of loginClients) {
   describe(client.name, () => {
     for (const login of logins) {
       let letInMs = 0;
-      test(`is let in by ${login.mechanism}`, async () => {
+      test(`the client authenticates with ${login.mechanism}`, async () => {
         const startedMs = performance.now();
         await client.listTopics(setup.bootstrap, login, setup.directory);
         letInMs = performance.now() - startedMs;
       });
-      test(`hears of a wrong password by ${login.mechanism}`, async () => {
+      test(`the client gets an authentication error for a wrong ${login.mechanism} password`, async () => {
         const startedMs = performance.now();
         const refused = client.listTopics(setup.bootstrap, { ...login, password: wrong }, setup.directory);
         await assert.rejects(refused, (error) => {
@@ -88,7 +88,7 @@ for (const client of loginClients) {
   });
 }
 
-test("Samsa's log has a line for each refusal, and no secret", { skip: brokerUnderTest !== "samsa" }, () => {
+test("Samsa logs each failed authentication, without secrets", { skip: brokerUnderTest !== "samsa" }, () => {
   const output = broker.daemon.output();
   const refusals = output.split("\n").filter((line) => /Login from .* failed/.test(line));
   assert(refusals.length >= loginClients.length * logins.length);

@@ -12,7 +12,7 @@ import { nodePassword, securedSettings } from "./secured-settings.ts";
 const loginMsMax = 3000;
 const timeoutMs = 60_000;
 
-test("nodes log in to each other, and again, while clients go on", async () => {
+test("nodes authenticate and re-authenticate to each other without disturbing clients", async () => {
   const cluster = await RunningCluster.start({
     nodes: 3,
     properties: { ...securedSettings(), "connections.max.reauth.ms": String(loginMsMax) },

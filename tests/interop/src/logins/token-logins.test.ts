@@ -138,9 +138,9 @@ const clients: readonly TokenClient[] = [
 
 for (const client of clients) {
   describe(client.name, () => {
-    test("is let in with a good token", () => client.listTopics("shop"));
+    test("the client authenticates with a valid OAUTHBEARER token", () => client.listTopics("shop"));
     for (const kind of ["stranger", "late"] as const)
-      test(`hears that its token is refused: ${kind}`, async () => {
+      test(`the client gets an authentication error for an invalid token: ${kind}`, async () => {
         const startedMs = performance.now();
         await assert.rejects(client.listTopics(kind), (error) => {
           // Some clients report it as the cause of another error.
@@ -152,7 +152,7 @@ for (const client of clients) {
   });
 }
 
-test("Samsa's log has a line for each refusal, and no token", { skip: brokerUnderTest !== "samsa" }, () => {
+test("Samsa logs each rejected token, without the token itself", { skip: brokerUnderTest !== "samsa" }, () => {
   const output = broker.daemon.output();
   const refusals = output.split("\n").filter((line) => /Login from .* failed/.test(line));
   assert(refusals.length >= clients.length, output);

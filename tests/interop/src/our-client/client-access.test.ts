@@ -53,7 +53,7 @@ async function refusal(password: string): Promise<string | undefined> {
   return topic?.error?.code;
 }
 
-test("a user logs in with her password, and may do what she is allowed to", async () => {
+test("a user authenticates with a password, and is authorized by the ACLs", async () => {
   const { users, acls, topics } = kafka.admin();
   const mia = { name: "mia", mechanism: "SCRAM-SHA-512" } as const;
   const short = { name: "ben", mechanism: "SCRAM-SHA-256", password: "b" } as const;
@@ -102,7 +102,7 @@ test("a user logs in with her password, and may do what she is allowed to", asyn
   assert.equal((await users.delete([mia]))[0]?.error?.code, "RESOURCE_NOT_FOUND");
 });
 
-test("quotas are for users, clients, both together, addresses, and all others", async () => {
+test("quotas can be set for users, client ids, both together, IP addresses and defaults", async () => {
   const { quotas } = kafka.admin();
   const both = { user: "mia", clientId: "shop" };
   const entities = [{ user: "mia" }, both, { clientId: null }, { ip: "127.0.0.9" }];
@@ -125,7 +125,7 @@ test("quotas are for users, clients, both together, addresses, and all others", 
   await until(async () => (await quotas.describe()).length === 0);
 });
 
-test("samsa configs does the same, by Kafka's options and by words", async () => {
+test("samsa configs alters quotas, with Kafka's options and with positional arguments", async () => {
   const shop = ["--entity-type", "users", "--entity-name", "zoe", "--entity-type", "clients", "--entity-name", "shop"];
   const changed = await samsa("configs", "--alter", ...shop, "--add-config", "consumer_byte_rate=1024");
   assert.deepEqual(changed, {

@@ -11,14 +11,14 @@ import { compileExamples } from "./compiled-examples.ts";
 const directory = mkdtempSync(join(tmpdir(), "samsa-examples-"));
 after(() => rmSync(directory, { recursive: true, force: true }));
 
-test("each example compiles and runs", async (context) => {
+test("each example of the client manual compiles and runs", async (context) => {
   await using node = await startNode();
   const { bootstrapServers } = node;
   const page = ["docs/client.md", "docs/moving.md"];
   const files = await compileExamples({ page, entry: "client", bootstrapServers, directory });
   assert(files.length >= 7);
   for (const [index, file] of files.entries()) {
-    await context.test(`example ${index + 1}`, async () => {
+    await context.test(`example ${index + 1} of the client manual runs`, async () => {
       await run(process.execPath, [file], { cwd: directory, timeoutMs: 30_000 });
     });
   }

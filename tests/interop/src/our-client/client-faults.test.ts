@@ -97,7 +97,7 @@ async function disturb(programs: CheckedPrograms): Promise<void> {
   await programs.goOn();
 }
 
-test(`nothing acknowledged is lost or doubled in ${kills} kills (${brokerUnderTest})`, async (context) => {
+test(`no acknowledged record is lost or duplicated in ${kills} kills (${brokerUnderTest})`, async (context) => {
   const brokers = cluster.bootstrap;
   await using kafka = new Kafka({ brokers, requestTimeoutMs });
   await kafka.admin().topics.create([{ name: topic, partitions, replicationFactor: nodeCount }]);

@@ -63,14 +63,14 @@ async function isRefused(options: KafkaOptions, expected: RegExp): Promise<void>
 
 const passwords = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 
-describe("who is let in sends and reads", () => {
-  test("by a certificate", () => works({ brokers: node.addresses.SSL, tls: { ca: node.ca, ...node.client } }));
+describe("an authenticated client produces and consumes", () => {
+  test("a client authenticates with a certificate", () => works({ brokers: node.addresses.SSL, tls: { ca: node.ca, ...node.client } }));
   for (const mechanism of passwords) {
-    test(`by ${mechanism}`, () => works({ brokers: node.addresses.SASL_PLAINTEXT, sasl: { mechanism, ...user } }));
-    test(`by ${mechanism}, encrypted`, () =>
+    test(`a client authenticates with ${mechanism}`, () => works({ brokers: node.addresses.SASL_PLAINTEXT, sasl: { mechanism, ...user } }));
+    test(`a client authenticates with ${mechanism} over TLS`, () =>
       works({ brokers: node.addresses.SASL_SSL, tls: { ca: node.ca }, sasl: { mechanism, ...user } }));
   }
-  test("by a token", () =>
+  test("a client authenticates with an OAUTHBEARER token", () =>
     works({
       brokers: node.addresses.SASL_SSL,
       tls: { ca: node.ca },
@@ -78,7 +78,7 @@ describe("who is let in sends and reads", () => {
     }));
 });
 
-test("a login that runs out is renewed, and nobody notices", async () => {
+test("a client re-authenticates before its session expires, without errors", async () => {
   await using kafka = new Kafka({
     brokers: node.addresses.SASL_SSL,
     tls: { ca: node.ca },
@@ -91,15 +91,15 @@ test("a login that runs out is renewed, and nobody notices", async () => {
   assert.deepEqual(sent, [...sent.keys()]);
 });
 
-describe("who is not let in hears why", () => {
+describe("a client that fails to authenticate gets the reason", () => {
   for (const mechanism of passwords) {
-    test(`a wrong password by ${mechanism}`, () =>
+    test(`a wrong ${mechanism} password is reported`, () =>
       isRefused(
         { brokers: node.addresses.SASL_PLAINTEXT, sasl: { mechanism, ...user, password: "guessed" } },
         new RegExp(`^authentication with ${mechanism} at 127.0.0.1:\\d+ failed with SASL_AUTHENTICATION_FAILED`),
       ));
   }
-  test("a token that has run out", () =>
+  test("an expired token is reported", () =>
     isRefused(
       {
         brokers: node.addresses.SASL_PLAINTEXT,
@@ -107,14 +107,14 @@ describe("who is not let in hears why", () => {
       },
       /^authentication with OAUTHBEARER at 127.0.0.1:\d+ failed: .*invalid_token/,
     ));
-  test("a certificate of an authority that nobody trusts", () =>
+  test("a certificate from an untrusted CA is reported", () =>
     isRefused(
       { brokers: node.addresses.SASL_SSL, tls: true, sasl: { mechanism: "PLAIN", ...user } },
       /the certificate of 127.0.0.1:\d+ is not signed by a trusted CA/,
     ));
-  test("no certificate where one is asked for", () =>
+  test("a missing client certificate is reported", () =>
     isRefused({ brokers: node.addresses.SSL, tls: { ca: node.ca } }, /127.0.0.1:\d+.*certificate/));
-  test("no login where one is asked for", () =>
+  test("missing SASL credentials are reported", () =>
     isRefused(
       { brokers: node.addresses.SASL_PLAINTEXT, timeoutMs: 1000 },
       /127.0.0.1:\d+.*does it require authentication/,

@@ -67,7 +67,7 @@ async function lagOf({ group }: Queue): Promise<number> {
 
 const asTold = ({ value, deliveryCount }: ShareRecord<unknown, string>) => `${value} by delivery ${deliveryCount}`;
 
-test("each record goes to one of the consumers, which accepts it when it asks for the next one", async () => {
+test("each record goes to one share consumer, which accepts it when it requests the next one", async () => {
   const queue = await queueOf(100);
   const seen: string[] = [];
   const consumers = Array.from({ length: 3 }, () => kafka.shareConsumer({ ...queue, recordsMax: 5 }));
@@ -84,7 +84,7 @@ test("each record goes to one of the consumers, which accepts it when it asks fo
   assert.equal(await lagOf(queue), 0);
 });
 
-test("after break and after a throw the record comes again, and says how often it came", async () => {
+test("after break or a throw, a share consumer's record is redelivered with its delivery count", async () => {
   const queue = await queueOf(2);
   const consumer = kafka.shareConsumer(queue);
   const seen: string[] = [];
@@ -109,7 +109,7 @@ test("after break and after a throw the record comes again, and says how often i
   assert.equal(await lagOf(queue), 0);
 });
 
-test("a record whose handler always throws is given up after five deliveries, and the others do not wait", async () => {
+test("a record whose handler always throws is archived after five deliveries, and does not block others", async () => {
   const queue = await queueOf(20);
   const consumer = kafka.shareConsumer(queue);
   const seen: string[] = [];
@@ -128,7 +128,7 @@ test("a record whose handler always throws is given up after five deliveries, an
   assert.equal(seen.length, 24);
 });
 
-test("a record may take longer than its lock", async () => {
+test("a share consumer renews the lock of a record whose processing outlasts it", async () => {
   const queue = await queueOf(3, { "share.record.lock.duration.ms": `${shortLockMs}` });
   const consumers = [kafka.shareConsumer(queue), kafka.shareConsumer(queue)];
   const seen: string[] = [];
@@ -145,7 +145,7 @@ test("a record may take longer than its lock", async () => {
   assert.equal(await lagOf(queue), 0);
 });
 
-test("where locks are not renewed, who is too late hears so", async () => {
+test("without lock renewal, a late acknowledgement is reported to onRefused", async () => {
   const queue = await queueOf(1, {
     "share.record.lock.duration.ms": `${shortLockMs}`,
     "share.renew.acknowledge.enable": "false",
@@ -168,7 +168,7 @@ test("where locks are not renewed, who is too late hears so", async () => {
   assert.deepEqual(refused, [{ topic: queue.topics, partition: 0, offset: 0 }]);
 });
 
-test("a closed consumer gives its records back at once, and one that takes single records leaves others the rest", async () => {
+test("a closed share consumer releases its records at once, and record_limit leaves the rest to others", async () => {
   const queue = await queueOf(10);
   const first = kafka.shareConsumer(queue);
   for await (const _ of first) {
@@ -192,7 +192,7 @@ test("a closed consumer gives its records back at once, and one that takes singl
   assert.equal(await lagOf(queue), 0);
 });
 
-test("samsa share-groups tells what Apache Kafka's tool tells", async () => {
+test("samsa share-groups reports the same as Apache Kafka's tool", async () => {
   const queue = await queueOf(5);
   const { group } = queue;
   const consumer = kafka.shareConsumer({ ...queue, autoAccept: false });
@@ -224,7 +224,7 @@ test("samsa share-groups tells what Apache Kafka's tool tells", async () => {
   await compare(goals.map((goal) => `--reset-offsets --group ${group} --topic ${group} --dry-run ${goal}`));
 });
 
-test("a consumer goes on when its broker was away", async () => {
+test("a share consumer continues after a broker outage", async () => {
   const queue = await queueOf(1);
   const consumer = kafka.shareConsumer(queue);
   const seen: string[] = [];

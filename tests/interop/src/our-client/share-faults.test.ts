@@ -62,7 +62,7 @@ const faults: readonly (() => Promise<void>)[] = [
   },
 ];
 
-test("whatever happens on the way, no record is lost, and none comes again unseen", async () => {
+test("under network faults, share consumers lose no record, and every redelivery is visible to them", async () => {
   const connected = { brokers: proxy.address, requestTimeoutMs, logger: silentLogger };
   await using kafka = new Kafka({ ...connected, requestTimeoutMs: 30_000 });
   const { topics, configs, shareGroups } = kafka.admin();

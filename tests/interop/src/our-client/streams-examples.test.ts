@@ -43,14 +43,14 @@ function start(file: string | undefined): Daemon {
   return application;
 }
 
-test("the manual's pieces are one program to the compiler", async () => {
+test("the examples of the streams manual compile as one program", async () => {
   const page = { page: "docs/streams.md", entry: "streams", isOneProgram: true } as const;
   const own = join(directory, "manual");
   const [manual] = await compileExamples({ ...page, bootstrapServers: node.bootstrapServers, directory: own });
   assert(manual !== undefined);
 });
 
-test("the word count", async () => {
+test("the word count example of the streams manual works", async () => {
   const application = start(files[0]);
   await using producer = kafka.producer();
   for (const value of ["the cat", "The dog and the bird"]) await producer.send("lines", { key: "book", value });
@@ -59,7 +59,7 @@ test("the word count", async () => {
   assert.equal(await application.end("SIGTERM"), 0, application.output());
 });
 
-test("the customer join", async () => {
+test("the customer join example of the streams manual works", async () => {
   const application = start(files[1]);
   await using producer = kafka.producer({ key: text, value: json() });
   // All orders have the same key, so that they stay in order: a later one would close the window before earlier ones
@@ -80,7 +80,7 @@ test("the customer join", async () => {
   assert.equal(await application.end("SIGTERM"), 0, application.output());
 });
 
-test("the account", async () => {
+test("the account example of the streams manual works", async () => {
   const { stdout } = await run(process.execPath, [files[2] ?? ""], { cwd: directory, timeoutMs: 30_000 });
   assert.match(stdout.toString(), /only 500 cents are left\n\{ cents: 500 \}/);
 });

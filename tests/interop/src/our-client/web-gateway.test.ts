@@ -69,18 +69,18 @@ async function works(sasl: NonNullable<KafkaOptions["sasl"]>): Promise<void> {
   }
 }
 
-describe("a page logs in through its WebSocket", () => {
+describe("a web page authenticates through the WebSocket gateway", () => {
   for (const mechanism of ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const)
-    test(`by ${mechanism}`, () => works({ mechanism, ...user }));
+    test(`a web page authenticates with ${mechanism}`, () => works({ mechanism, ...user }));
 
-  test("by a token of an identity provider", () => {
+  test("a web page authenticates with an identity provider's token", () => {
     const part = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
     const nowS = Date.now() / 1000;
     const token = `${part({ alg: "none" })}.${part({ sub: "shop", iat: nowS, exp: nowS + 60 })}.`;
     return works({ mechanism: "OAUTHBEARER", token: () => token });
   });
 
-  test("by a delegation token", async () => {
+  test("a web page authenticates with a delegation token", async () => {
     await using server = new Kafka({ brokers: url, sasl: { mechanism: "SCRAM-SHA-256", ...user } });
     const { tokens } = server.admin();
     const { id: username, hmac: password } = await tokens.create();
@@ -89,7 +89,7 @@ describe("a page logs in through its WebSocket", () => {
     await works({ mechanism: "SCRAM-SHA-256", username, password, tokenAuth: true });
   });
 
-  test("and not with the gateway's own login", async () => {
+  test("a web page without valid credentials does not get the gateway's own login", async () => {
     await using page = new Kafka({ brokers: url, timeoutMs: 5000 });
     await assert.rejects(page.admin().topics.list(), /does it require authentication/);
     const sasl = { mechanism: "PLAIN", username: user.username, password: "wrong" } as const;
@@ -98,7 +98,7 @@ describe("a page logs in through its WebSocket", () => {
   });
 });
 
-test("a page in a transaction has its login renewed, and nothing is lost", async () => {
+test("a web page re-authenticates during a transaction without losing records", async () => {
   await using page = new Kafka({ brokers: url, sasl: { mechanism: "SCRAM-SHA-512", ...user } });
   const producer = page.producer({ transactionalId: "page" });
   const startedMs = performance.now();
@@ -114,7 +114,7 @@ test("a page in a transaction has its login renewed, and nothing is lost", async
   }
 });
 
-test("a request may come in any pieces, and with the address that a node's gateway adds", async () => {
+test("the gateway accepts a request in WebSocket messages of any size, also with a forwarded address", async () => {
   const socket = new OtherWebSocket(url);
   await once(socket, "open");
   const message = { clientSoftwareName: "page", clientSoftwareVersion: "1", forwardedFor: "1 proof 10.0.0.7" };
@@ -128,7 +128,7 @@ test("a request may come in any pieces, and with the address that a node's gatew
   socket.close();
 });
 
-test("a gateway that logs in by certificate does not start", async () => {
+test("a gateway that would authenticate with a client certificate does not start", async () => {
   const args = gatewayArgs("SSL", {
     "ssl.truststore.type": "PEM",
     "ssl.truststore.location": join(directory, "ca.pem"),

@@ -45,7 +45,7 @@ after(async () => {
   server?.close();
 });
 
-test("the whole broker is in the bundle, and nothing of Node's", () => {
+test("the browser bundle contains the whole broker and no Node.js module", () => {
   for (const room of ["env", "protocol", "transport", "log", "raft", "metadata", "broker"]) {
     assert(
       bundle.inputs.some((path) => path.startsWith(`packages/${room}/src/`)),
@@ -60,7 +60,7 @@ test("the whole broker is in the bundle, and nothing of Node's", () => {
 });
 
 for (const seed of seeds) {
-  test(`seed ${seed} takes the same course in Chromium as in Node`, async () => {
+  test(`the simulation with seed ${seed} runs identically in Chromium and in Node`, async () => {
     const inNode = await runScenario(seed);
     const inBrowser = await tab.evaluate<ScenarioResult, number>((wanted) => globalThis.samsaScenario(wanted), seed);
     console.log(`  seed ${seed}: Node ${inNode.hash}, Chromium ${inBrowser.hash}`);

@@ -123,7 +123,7 @@ async function bundlesRun(directory: string): Promise<void> {
     }
 }
 
-test("by esbuild", async () => {
+test("an application that uses Samsa can be bundled with esbuild", async () => {
   for (const [format, ending] of [
     ["cjs", "cjs"],
     ["esm", "mjs"],
@@ -142,7 +142,7 @@ test("by esbuild", async () => {
   await bundlesRun("esbuild");
 });
 
-test("by webpack", async () => {
+test("an application that uses Samsa can be bundled with webpack", async () => {
   const { stdout } = await run("npx", ["webpack", "--config", "webpack.cjs"], {
     cwd: project,
     timeoutMs: installMsMax,
@@ -151,12 +151,12 @@ test("by webpack", async () => {
   await bundlesRun("webpack");
 });
 
-test("by Next, with a route that asks SQL", async () => {
+test("a Next.js application with a route that queries SQL can be built", async () => {
   const env = { NEXT_TELEMETRY_DISABLED: "1" };
   await run("npx", ["next", "build"], { cwd: project, env, timeoutMs: installMsMax });
 });
 
-test("a page for browsers is not built with streams, which need Node", async () => {
+test("a browser bundle that imports streams fails to build, because streams need Node", async () => {
   const { stdout, stderr } = await run("npx", ["vite", "build"], { cwd: project, exitCodes: [1] });
   assert.match(stdout.toString() + stderr, /"\w+" is not exported by .*samsa\/dist\/needs-node\.js/);
 });

@@ -37,7 +37,7 @@ async function configurationOf(port: number): Promise<Map<string, string>> {
 const unknownKeys = (node: Daemon) =>
   [...node.output().matchAll(/WARN.*samsa: (\S+) is not a configuration key/g)].map(([, name]) => name).sort();
 
-test("variables are the settings that Apache Kafka's image makes of them", async (context) => {
+test("KAFKA_* variables become the same settings as in Apache Kafka's image", async (context) => {
   const place = newPlace(context);
   const [port = 0, controllerPort = 0] = await freePorts(2);
   const env = {
@@ -87,7 +87,7 @@ function startAsProcessOne(place: string) {
   return { daemon, child };
 }
 
-test("process 1 stops cleanly, and its data is in the volume", async (context) => {
+test("as PID 1 the node stops cleanly, and its data is in the volume", async (context) => {
   const place = newPlace(context);
   const { daemon, child } = startAsProcessOne(place);
   await daemon.said(/Samsa is ready/);
@@ -96,7 +96,7 @@ test("process 1 stops cleanly, and its data is in the volume", async (context) =
   assert(existsSync(join(place, "data/.kafka_cleanshutdown")));
 });
 
-test("process 1 ends by a signal also before it is a node", async (context) => {
+test("as PID 1 the process exits on a signal, also before the node has started", async (context) => {
   const { daemon, child } = startAsProcessOne(newPlace(context));
   // The node sets its process name when its signal handlers are installed.
   const isNamed = () => child() !== 0 && readFileSync(`/proc/${child()}/comm`, "utf8").startsWith("samsa");
@@ -112,7 +112,7 @@ function installedPackage(): Promise<string> {
   return installed;
 }
 
-test("stores for TLS and their passwords are files below /etc/kafka/secrets", async (context) => {
+test("TLS keystores and their passwords are read from /etc/kafka/secrets", async (context) => {
   const stores = join(import.meta.dirname, "../../../../packages/metadata/src/tls/testdata");
   const { daemon, exec, copy } = await startContainer(context, await installedPackage(), {
     command: [
@@ -153,7 +153,7 @@ test("stores for TLS and their passwords are files below /etc/kafka/secrets", as
   );
 });
 
-test("the Dockerfile's lines give an image whose servers respond on all exposed ports", async (context) => {
+test("the Dockerfile's steps give an image whose servers respond on all exposed ports", async (context) => {
   const { daemon, exec } = await startContainer(context, await installedPackage(), {
     variables: { KAFKA_SAMSA_SERVERS: "all" },
     isFullBuild: true,
@@ -186,7 +186,7 @@ test("the Dockerfile's lines give an image whose servers respond on all exposed 
   assert(instructions("VOLUME").join(" ").split(" ").includes(folder), `the table in ${folder} is in a volume`);
 });
 
-test("Kafka's scripts are in the image, by their names and with their options", async (context) => {
+test("the image has Kafka's scripts, with their names and options", async (context) => {
   const { daemon, exec } = await startContainer(context, await installedPackage(), {
     variables: {},
   });

@@ -204,9 +204,9 @@ async function connectorsConnect(project: string): Promise<void> {
   await node.end("SIGTERM");
 }
 
-test("a file that npm run pack made", async (context) => {
+test("the package installed from the tarball of npm run pack", async (context) => {
   const file = await packSamsa(place);
-  await context.test("it takes at most 18 MB with its dependencies", async () => {
+  await context.test("the installed package takes at most 18 MB with its dependencies", async () => {
     const { stdout } = await run("du", ["-sb", "node_modules"], { cwd: await install("alone", file) });
     const bytes = Number.parseInt(stdout.toString(), 10);
     context.diagnostic(`${bytes} bytes`);
@@ -215,38 +215,38 @@ test("a file that npm run pack made", async (context) => {
   const project = await install("of-file", file, "jest", "vitest");
   assert(!existsSync(join(project, "node_modules", "samsa", "node_modules")), "one copy of everything");
   assert(!existsSync(join(project, "node_modules", ".bin", "node")), "the project's own Node stays");
-  await context.test("the command", () => commandServes(project));
-  await context.test("its connectors", () => connectorsConnect(project));
-  await context.test("in a program, which leaves nothing behind when it is killed", () => programServes(project));
-  await context.test("streams in a program", async () => {
+  await context.test("the samsa command of the installed package works", () => commandServes(project));
+  await context.test("the connectors of the installed package work", () => connectorsConnect(project));
+  await context.test("a program starts an embedded node, and leaves nothing behind when it is killed", () => programServes(project));
+  await context.test("a program runs streams from the installed package", async () => {
     writeFileSync(join(project, "counting.mjs"), counting);
     const { stdout } = await run(process.execPath, ["counting.mjs"], { cwd: project });
     assert.equal(stdout.toString(), countingOutput);
   });
-  await context.test("SQL in a program", async () => {
+  await context.test("a program runs SQL from the installed package", async () => {
     writeFileSync(join(project, "asking.mjs"), asking);
     const { stdout } = await run(process.execPath, ["asking.mjs"], { cwd: project });
     assert.equal(stdout.toString(), askingOutput);
   });
-  await context.test("require and import give the same exports, and a crash shows functions by name", async () => {
+  await context.test("require and import give the same exports, and stack traces show function names", async () => {
     writeFileSync(join(project, "crashing.mjs"), crashing);
     const { stderr } = await run(process.execPath, ["crashing.mjs"], { cwd: project, exitCodes: [1] });
     assert.match(stderr, /at checkOption .*\n +at checkOptions .*\n +at kafkaSettings .*\n +at new Kafka /);
     assert(stderr.length < 3000, stderr);
   });
-  await context.test("in Jest", async () => {
+  await context.test("the installed package works in Jest", async () => {
     writeFileSync(
       join(project, "jest.test.js"),
       `const { startNode } = require("samsa"); const timers = jest;${runnerTest}${jestRealm}`,
     );
     await run("npx", ["jest", "jest.test.js"], { cwd: project });
   });
-  await context.test("in Vitest", async () => {
+  await context.test("the installed package works in Vitest", async () => {
     const imports = 'import { expect, test, vi as timers } from "vitest"; import { startNode } from "samsa";';
     writeFileSync(join(project, "vitest.test.mjs"), imports + runnerTest);
     await run("npx", ["vitest", "run", "vitest.test.mjs"], { cwd: project });
   });
-  await context.test("its types, for ES modules and for CommonJS", async () => {
+  await context.test("the package's types resolve in ES modules and in CommonJS", async () => {
     writeFileSync(join(project, "typed.mts"), typed);
     writeFileSync(join(project, "typed.cts"), 'import samsa = require("samsa");\nvoid samsa.startNode();\n');
     writeFileSync(
@@ -255,7 +255,7 @@ test("a file that npm run pack made", async (context) => {
     );
     await run(process.execPath, [compiler, "-p", project]);
   });
-  await context.test("the types of client and streams, which need those of Node", async () => {
+  await context.test("the types of client and streams compile with Node's types", async () => {
     writeFileSync(join(project, "streams.mts"), typedStreams);
     const options = { ...compilerOptions, typeRoots: [join(root, "node_modules/@types")] };
     const file = join(project, "tsconfig.streams.json");
@@ -264,10 +264,10 @@ test("a file that npm run pack made", async (context) => {
   });
 });
 
-test("a git repository", async (context) => {
+test("the package installed from a git repository", async (context) => {
   const project = await install("of-git", `git+file://${join(place, "repository")}`);
   const { dependencies } = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
   assert.deepEqual(Object.keys(dependencies), ["samsa"]);
-  await context.test("the command", () => commandServes(project));
-  await context.test("in a program", () => programServes(project));
+  await context.test("the samsa command works when installed from git", () => commandServes(project));
+  await context.test("a program starts a node with the package installed from git", () => programServes(project));
 });

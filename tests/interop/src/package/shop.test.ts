@@ -104,7 +104,7 @@ test("the totals of PostgreSQL's orders are the same in Redis, DuckDB and the pa
   assert.equal(await shop.end("SIGINT"), 0, shop.output());
 });
 
-test("a start without one of the servers whose data is in the cluster says so", async () => {
+test("a start reports an omitted server whose data is in the cluster", async () => {
   // Such a node has tables without any option, and the gateway has no data.
   for (const missing of ["registry", "connect", "sql"]) {
     const others = servers.filter((name) => name !== missing);

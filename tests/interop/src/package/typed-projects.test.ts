@@ -57,7 +57,7 @@ const settings: Readonly<Record<string, object>> = {
 
 for (const compiler of ["typescript", "typescript5"])
   for (const [name, options] of Object.entries(settings))
-    test(`${compiler}, ${name}`, async () => {
+    test(`a project with the package's types compiles with ${compiler}: ${name}`, async () => {
       const file = join(project, `${compiler}-${name}.json`);
       writeFileSync(file, JSON.stringify({ compilerOptions: { ...common, ...options }, files: ["application.ts"] }));
       const { stdout } = await run(process.execPath, [`node_modules/${compiler}/bin/tsc`, "-p", file], {

@@ -66,7 +66,7 @@ async function measure(kind: BrokerKind): Promise<Rates> {
   }
 }
 
-test("rates under a limit are those of Apache Kafka", async (context) => {
+test("throughput under a quota matches Apache Kafka's", async (context) => {
   const theirs = await measure("apache-kafka");
   const ours = await measure("samsa");
   context.diagnostic(JSON.stringify({ ours, theirs }));

@@ -37,7 +37,7 @@ async function configs(words: string): Promise<string> {
 const mia = "--entity-type users --entity-name mia";
 const address = "--entity-type ips --entity-name 127.0.0.9";
 
-test("limits are set, shown and taken back", async () => {
+test("client quotas can be set, described and removed", async () => {
   const rates = "producer_byte_rate=1024,consumer_byte_rate=2048,request_percentage=12.5";
   const done = "Completed updating config for user mia.";
   assert.equal(await configs(`--alter ${mia} --add-config ${rates}`), done);
@@ -68,7 +68,7 @@ test("limits are set, shown and taken back", async () => {
   assert.equal(await configs("--describe --entity-type ips"), "");
 });
 
-test("a limit that cannot be is refused with the reason", async () => {
+test("an invalid client quota is rejected with the reason", async () => {
   assert.match(
     await configs(`--alter ${mia} --add-config producer_byte_rate=0`),
     /InvalidRequestException: Quota producer_byte_rate must be greater than 0/,

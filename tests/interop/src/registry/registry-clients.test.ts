@@ -83,7 +83,7 @@ function plain(value: unknown): unknown {
 const programs: readonly ((url: string) => RegistryProgram)[] = [ofKafkaJs, ofConfluent, ofPython];
 
 for (const start of programs) {
-  test(`${start.name.slice(2)}: each reads what the other wrote`, async () => {
+  test(`${start.name.slice(2)}: this registry client and Samsa's read each other's records`, async () => {
     const program = start(url);
     for (const { format, value, type } of samples) {
       if (!program.formats.includes(format)) continue;
@@ -100,7 +100,7 @@ for (const start of programs) {
   });
 }
 
-test("Confluent's client and ours name schemas in headers, too", async () => {
+test("Confluent's client and Samsa's also exchange schema ids in headers", async () => {
   const options = { inHeader: true, references: [{ name: "people.Person", subject: "person", version: 1 }] };
   const avro = await registry.avro<object>("orders-value", order, options);
   const protobuf = await registry.protobuf<object>("sales-value", sale, { inHeader: true, message: "shop.Sale" });

@@ -72,7 +72,7 @@ async function casesOf(registry: Registry, format: SchemaType, { name, type, val
 const idDigits = 10;
 
 for (const format of ["AVRO", "JSON", "PROTOBUF"] as const)
-  test(`${format}: Python's client reads each extreme, and writes the same`, async () => {
+  test(`${format}: Python's client reads each extreme value, and writes it identically`, async () => {
     const registry = new Registry({ url });
     const cases = [];
     for (const row of extremes)

@@ -115,7 +115,7 @@ async function oneMoreThan(count: number, address: string) {
   return { waits: !isAnswered, answer, first };
 }
 
-test("over max.connections one waits, and is answered when another has gone", testOptions, async () => {
+test("a connection above max.connections waits, and is served when another one closes", testOptions, async () => {
   const { waits, answer, first } = await oneMoreThan(connectionsMax, clients);
   assert.ok(waits);
   first?.close();
@@ -124,7 +124,7 @@ test("over max.connections one waits, and is answered when another has gone", te
 });
 
 test(
-  "the listener between brokers has a place all the same: a connection of the other one goes",
+  "at max.connections, the inter-broker listener still connects, and a client connection is closed",
   testOptions,
   async () => {
     const taken = await connected(clients, connectionsMax);
@@ -135,7 +135,7 @@ test(
   },
 );
 
-test("a listener's own max.connections", testOptions, async () => {
+test("a listener's own max.connections limits its connections", testOptions, async () => {
   await set({ "listener.name.clients.max.connections": "6" });
   await eventually(async () => {
     const { waits, answer, first } = await oneMoreThan(6, clients);
@@ -148,7 +148,7 @@ test("a listener's own max.connections", testOptions, async () => {
   await set({ "listener.name.clients.max.connections": "100" });
 });
 
-test("max.connections.per.ip counts those of both listeners; who is over it is closed", testOptions, async () => {
+test("max.connections.per.ip counts connections of both listeners, and closes those above it", testOptions, async () => {
   await set({ "max.connections.per.ip": "3" });
   const isClosed = async () => {
     closeAll();
@@ -164,7 +164,7 @@ test("max.connections.per.ip counts those of both listeners; who is over it is c
   await set({ "max.connections.per.ip": "100" });
 });
 
-test("a lower max.connections closes what is over it", testOptions, async () => {
+test("lowering max.connections closes the excess connections", testOptions, async () => {
   let taken: RawConnection[] = [];
   await eventually(async () => {
     closeAll();

@@ -30,7 +30,7 @@ after(async () => {
 });
 
 for (const partitions of [1, 300]) {
-  test(`franz-go follows ${partitions} partitions (${brokerUnderTest})`, async () => {
+  test(`franz-go consumes ${partitions} partitions with fetch sessions (${brokerUnderTest})`, async () => {
     const topic = `followed-${partitions}`;
     await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
     const steps = 500;

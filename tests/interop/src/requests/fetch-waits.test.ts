@@ -77,31 +77,31 @@ async function fetch(topics: readonly string[], limits: Limits): Promise<number[
   return responses.map(({ partitions: [only] }) => Math.floor((only?.records?.length ?? 0) / valueBytes));
 }
 
-test(`what the limit of a partition cuts counts up to that limit (${brokerUnderTest})`, testOptions, async () => {
+test(`a partition's bytes count toward min.bytes up to its limit (${brokerUnderTest})`, testOptions, async () => {
   await filledTopic("cut", 3);
   assert.deepEqual(await fetch(["cut"], { partitionMaxBytes: 700_000, minBytes: 650_000 }), [2]);
 });
 
-test(`a batch that has no room left in the request counts (${brokerUnderTest})`, testOptions, async () => {
+test(`a batch that exceeds the remaining max.bytes counts toward min.bytes (${brokerUnderTest})`, testOptions, async () => {
   await filledTopic("room-0", 2);
   await filledTopic("room-1", 2);
   const limits = { partitionMaxBytes: 1 << 20, minBytes: 700_000, maxBytes: 700_000 };
   assert.deepEqual(await fetch(["room-0", "room-1"], limits), [2, 0]);
 });
 
-test(`who reads an older segment than the log ends in does not wait (${brokerUnderTest})`, testOptions, async () => {
+test(`a fetch from an older segment does not wait for min.bytes (${brokerUnderTest})`, testOptions, async () => {
   await filledTopic("older", 4);
   assert.deepEqual(await fetch(["older"], { partitionMaxBytes: 1 << 22, minBytes: 1_700_000 }), [3]);
 });
 
-test(`what is there to its end and too little waits for more (${brokerUnderTest})`, testOptions, async () => {
+test(`a fetch that reaches the log end with less than min.bytes waits for more (${brokerUnderTest})`, testOptions, async () => {
   await filledTopic("end", 1);
   const waiting = fetch(["end"], { partitionMaxBytes: 1 << 20, minBytes: 500_000 });
   await produceOne("end");
   assert.deepEqual(await waiting, [2]);
 });
 
-test(`a transaction that was open counts when it has ended (${brokerUnderTest})`, testOptions, async () => {
+test(`an open transaction counts toward min.bytes when it ends (${brokerUnderTest})`, testOptions, async () => {
   await filledTopic("open", 2, { producerId: 7, producerEpoch: 0, isTransactional: true });
   const limits = { partitionMaxBytes: 1 << 20, minBytes: 500_000 };
   const waiting = fetch(["open"], { ...limits, isolationLevel: 1 });

@@ -1060,7 +1060,7 @@ async function advertised(
 }
 
 for (const listener of ["broker", "controller"] as const) {
-  test(`what Kafka advertises on the ${listener} listener is advertised here, in all its versions`, async () => {
+  test(`Samsa advertises all APIs and versions that Kafka advertises on the ${listener} listener`, async () => {
     const [ours, theirs] = [await advertised(sides[0], listener), await advertised(sides[1], listener)];
     for (const [key, row] of theirs) {
       const name = apis.find((api) => api.key === key)?.name;
@@ -1070,7 +1070,7 @@ for (const listener of ["broker", "controller"] as const) {
   });
 }
 
-test("each API that both serve on the broker listener has a row here", async () => {
+test("this suite has a request for each API that both brokers serve on the broker listener", async () => {
   const rows = new Set([
     ...cases.map((row) => row.request.apiKey),
     apiVersionsRequest.apiKey,
@@ -1081,7 +1081,7 @@ test("each API that both serve on the broker listener has a row here", async () 
 });
 
 for (const row of cases) {
-  test(`${row.request.name} on the ${row.listener ?? "broker"} listener is answered alike in every version`, async (context) => {
+  test(`${row.request.name} on the ${row.listener ?? "broker"} listener gets Kafka's response in every version`, async (context) => {
     const versions = (await advertised(sides[1], row.listener ?? "broker")).get(row.request.apiKey);
     assert(versions !== undefined, "it is served");
     const lowest = Math.max(versions.minVersion, row.request.lowestVersion);
@@ -1089,7 +1089,7 @@ for (const row of cases) {
       for (const name of Object.keys(row.messages(version, sides[0]))) {
         // Kafka's controller resigns after an unknown operation on the controller's listener.
         if (name === "badOperation" && row.listener === "controller") continue;
-        await context.test(`version ${version}, ${name}`, async () => {
+        await context.test(`version ${version} gets Kafka's response: ${name}`, async () => {
           const [ours, theirs] = await Promise.all(sides.map((side) => ask(row, version, name, side)));
           const judge =
             deliberate[`${row.request.name} ${name}${row.listener === "controller" ? " on the controller" : ""}`] ??
@@ -1149,7 +1149,7 @@ function isLoading(response: unknown): boolean {
   return passing.some((code) => new RegExp(`[eE]rrorCode":${code}\\b`).test(JSON.stringify(response)));
 }
 
-test("ApiVersions is answered alike, features included", async () => {
+test("ApiVersions gets Kafka's response, including the features", async () => {
   for (let version = 0; version <= 4; version++) {
     const message = version >= 3 ? { clientSoftwareName: "raw", clientSoftwareVersion: "1.0" } : {};
     const [ours, theirs] = await Promise.all(
@@ -1172,7 +1172,7 @@ test("ApiVersions is answered alike, features included", async () => {
   }
 });
 
-test("ApiVersions with a bad client name is refused alike", async () => {
+test("ApiVersions with an invalid client name is rejected as by Kafka", async () => {
   const answers = await Promise.all(
     sides.map(async (side) => {
       const body = await side.connection.request(apiVersionsRequest, 4, {
@@ -1185,7 +1185,7 @@ test("ApiVersions with a bad client name is refused alike", async () => {
   assert.deepEqual(answers, [42, 42]);
 });
 
-test("ApiVersions of an unknown version is answered in version 0 with error 35 and its own row", async () => {
+test("ApiVersions with an unknown version gets UNSUPPORTED_VERSION in version 0, with its supported versions", async () => {
   for (const listener of ["bootstrap", "controller"] as const) {
     const frames = await Promise.all(
       sides.map(async (side) => {
@@ -1201,7 +1201,7 @@ test("ApiVersions of an unknown version is answered in version 0 with error 35 a
 });
 
 /** Not compared with Apache Kafka, which returns COORDINATOR_NOT_AVAILABLE until its internal topics exist. */
-test("FindCoordinator names this broker, in every version", async () => {
+test("FindCoordinator returns this broker, in every version", async () => {
   const side = sides[0];
   const { minVersion, maxVersion } =
     (await advertised(side, "broker")).get(findCoordinatorRequest.apiKey) ?? assert.fail("not served");
@@ -1229,7 +1229,7 @@ const garbage: Record<string, Buffer> = {
 };
 
 for (const [name, bytes] of Object.entries(garbage)) {
-  test(`${name} closes that connection on both brokers, everyone else is unharmed`, async () => {
+  test(`${name} closes only that connection, on both brokers`, async () => {
     for (const side of sides) {
       const connection = await openRawConnection(side.setup.bootstrap);
       connection.sendBytes(bytes);

@@ -119,7 +119,7 @@ async function outcomeOf(user: User, brokers: string, topic: string): Promise<st
 }
 
 for (const kind of ["samsa", "apache-kafka"] as const) {
-  test(`users and permissions that are changed at one node count at the others; ${kind} has the controller`, async () => {
+  test(`users and ACLs changed on one node apply on the others, with a ${kind} controller`, async () => {
     await letLead(kind);
     const addresses = cluster.bootstrap.split(",");
     for (const [at, there] of [
@@ -159,7 +159,7 @@ for (const kind of ["samsa", "apache-kafka"] as const) {
   });
 }
 
-test("certificates are replaced, and no client notices", async () => {
+test("certificates are replaced without client errors", async () => {
   const ports = [...kinds.keys()].map((id) => Number(cluster.bootstrap.split(",")[id - 1]?.split(":")[1]));
   for (let round = 0; round < 2; round++) {
     const before = await Promise.all(ports.map((port) => nodes.shownSerial(port)));
@@ -186,7 +186,7 @@ test("certificates are replaced, and no client notices", async () => {
   }
 });
 
-test("no secret stands in logs, answers, dumps and process lists", async () => {
+test("no secret appears in logs, responses, dumps or process lists", async () => {
   const search = nodes.secretSearch([shop]);
   const file = nodes.clientFile(nodes.admin);
   const { stdout: processes } = await run("ps", ["-eo", "args"]);
@@ -208,7 +208,7 @@ test("no secret stands in logs, answers, dumps and process lists", async () => {
   }
 });
 
-test("nothing is lost", async (context) => {
+test("clients of the secured mixed cluster lose no record", async (context) => {
   context.diagnostic(await programs.endAndCompare(admin));
   context.diagnostic(await strangers.endAndCompare());
 });

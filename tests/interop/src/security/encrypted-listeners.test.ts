@@ -95,21 +95,21 @@ for (const { name, listTopics } of encryptedClients) {
       assert.match(error, /ssl|tls|certificate|handshake|alert|altname/i);
       assert(performance.now() - startedMs < atOnceMs, `at once: ${error}`);
     };
-    test("is let in without a certificate, and with one", async () => {
+    test("the client connects over TLS with and without a client certificate", async () => {
       await listTopics(open, { ca: authority.cert }, setup.directory);
       await listTopics(strict, { ca: authority.cert, own: client }, setup.directory);
     });
-    test("does not trust a node whose authority it does not know", () => isRefused(open, { ca: stranger.cert }));
-    test("does not trust a node of another name", () =>
+    test("the client rejects a broker certificate from an unknown CA", () => isRefused(open, { ca: stranger.cert }));
+    test("the client rejects a broker certificate for another host name", () =>
       isRefused(open.replace("127.0.0.1", "localhost"), { ca: authority.cert }));
-    test("hears that its certificate is wrong, or missing", async () => {
+    test("the client gets an error if its certificate is invalid or missing", async () => {
       await isRefused(strict, { ca: authority.cert, own: stranger });
       await isRefused(strict, { ca: authority.cert });
     });
   });
 }
 
-test("openssl finds a chain that it trusts, in both versions of TLS", () => {
+test("openssl verifies the certificate chain with TLS 1.2 and 1.3", () => {
   for (const version of ["-tls1_2", "-tls1_3"]) {
     const file = join(setup.directory, "authority.pem");
     writeFileSync(file, authority.cert);
@@ -130,7 +130,7 @@ function shownSerial(): Promise<string> {
   });
 }
 
-test("certificates are replaced under load, and no client notices", async () => {
+test("certificates are replaced under load without client errors", async () => {
   let isOver = false;
   let sent = 0;
   const load = async () => {

@@ -79,7 +79,7 @@ test("the certificate of security init is enough for every command, and its ACLs
   assert.equal(await plain.end("SIGTERM"), 0);
 });
 
-test("each broker of --brokers leads to the servers of the first, and tables exits with 0 without tables", async (context) => {
+test("every broker of --brokers reports the first broker's servers, and samsa tables succeeds without tables", async (context) => {
   const first = port + 10;
   const { samsa: anywhere, start } = project(context);
   const ports = ["samsa.registry.port=0", "samsa.console.port=0"].flatMap((each) => ["--override", each]);

@@ -35,7 +35,7 @@ function waitedMs(pids: readonly number[]): number {
   return waited.reduce((sum, each) => sum + each, 0) / 1e6;
 }
 
-test("thousands who never log in cost little, keep nobody up, and are gone in time", async (context) => {
+test("thousands of unauthenticated connections use little memory, block no client, and time out", async (context) => {
   const nodes = await SecuredNodes.create([1]);
   const setup = await setUpNode({
     formatBy: "samsa",

@@ -37,7 +37,7 @@ after(async () => {
   removeSetup(setup);
 });
 
-test("ksqldb-client creates, inserts, pulls, pushes and ends queries", async () => {
+test("ksqldb-client creates streams, inserts rows, runs pull and push queries and terminates them", async () => {
   const client = new KsqldbClient({ host: "http://127.0.0.1", port });
   await client.connect();
   const properties = { streamsProperties: { "auto.offset.reset": "earliest" } };
@@ -75,7 +75,7 @@ test("ksqldb-client creates, inserts, pulls, pushes and ends queries", async () 
   await client.disconnect();
 });
 
-test("ksqldb for Python does the same", async () => {
+test("ksqldb for Python creates streams, inserts rows and runs queries", async () => {
   const program = join(import.meta.dirname, "../../clients/use_sql.py");
   const { stdout } = await run(paths.python, [program, `http://127.0.0.1:${port}`, "python_orders"]);
   // Python keeps all digits; JSON.parse would round.
@@ -85,7 +85,7 @@ test("ksqldb for Python does the same", async () => {
   assert.match(text, /"pulled": \[.*\["b", 2\]/);
 });
 
-test("curl asks and is answered in lines", async () => {
+test("a query sent with curl streams its rows as lines", async () => {
   const ask = (path: string, body: string) =>
     run("curl", ["-sS", `http://127.0.0.1:${port}${path}`, "--data-binary", body]);
   const create =

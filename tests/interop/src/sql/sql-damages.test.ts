@@ -70,7 +70,7 @@ function usedBytes(): number {
   return process.memoryUsage().heapUsed;
 }
 
-test(`${requestCount} damaged requests are answered`, async (context) => {
+test(`${requestCount} malformed SQL requests each get a response`, async (context) => {
   context.diagnostic(`SAMSA_SEED=${seed}`);
   const server = createSqlServer({ engine: new PlanningEngine() });
   const statuses = new Map<number, number>();

@@ -42,7 +42,7 @@ after(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test(`each order counts once in ${kills} kills of two servers (${brokerUnderTest})`, async (context) => {
+test(`each order is counted once while two SQL servers are killed ${kills} times (${brokerUnderTest})`, async (context) => {
   await servers.execute(ordersStream);
   const orders = new WrittenOrders(kafka);
   try {

@@ -56,7 +56,7 @@ after(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test(`each command counts once in ${kills} kills (${brokerUnderTest})`, async (context) => {
+test(`each event sourcing command is applied once despite ${kills} kills (${brokerUnderTest})`, async (context) => {
   const sender = new CommandSender(kafka, { name: "accounts", types: { id: text, command: int64, event: int64 } });
   const answers = new EventEmitter();
   let answered = 0;

@@ -69,7 +69,7 @@ async function handOver(
   }
 }
 
-test(`Kafka Streams and Samsa share the tasks of one group, and each goes on where the other stops (${brokerUnderTest})`, () =>
+test(`Kafka Streams and Samsa share the tasks of one group, and resume each other's work (${brokerUnderTest})`, () =>
   handOver("streams", async (run, application) => {
     const areShared = async (): Promise<boolean> => {
       const counts = await taskCounts(application);
@@ -89,7 +89,7 @@ test(`Kafka Streams and Samsa share the tasks of one group, and each goes on whe
     await run.order();
   }));
 
-test(`Samsa takes over from the classic protocol when its members are gone, and gives back (${brokerUnderTest})`, () =>
+test(`Samsa takes over a classic Kafka Streams group after its members left, and hands it back (${brokerUnderTest})`, () =>
   handOver("classic", async (run) => {
     const firstJava = run.startJava();
     await run.order();

@@ -42,7 +42,7 @@ before(async () => {
 after(() => cluster?.close());
 
 for (const guarantee of ["exactly-once", "at-least-once"] as const) {
-  test(`${guarantee} holds in ${kills} kills (${brokerUnderTest})`, async (context) => {
+  test(`a streams application keeps the guarantee ${guarantee} despite ${kills} kills (${brokerUnderTest})`, async (context) => {
     const run = await CountingRun.start(cluster, guarantee);
     try {
       for (let kill = 0; kill < kills; kill++) {

@@ -74,7 +74,7 @@ async function killUntil(driverEnded: Promise<number>, instances: KilledInstance
 
 for (const { name, file, topics, driver, passed } of smokeTests) {
   if (chosen !== name) continue;
-  test(`${name} is content with Samsa's application (${brokerUnderTest})`, async (context) => {
+  test(`Kafka's ${name} verifies the output of Samsa's streams application (${brokerUnderTest})`, async (context) => {
     const created = await cluster.kafka.admin().topics.create(topics.map((topic) => ({ name: topic, partitions })));
     for (const { error } of created) assert.equal(error, undefined);
     const settings = { applicationId: name, guarantee: "exactly-once" } as const;

@@ -44,7 +44,7 @@ function startLoad(kafka: Kafka): { end(): Promise<number> } {
   };
 }
 
-test(`each record is one row after ${kills} kills`, { timeout: 1_200_000 }, async () => {
+test(`each record is exactly one table row after ${kills} kills`, { timeout: 1_200_000 }, async () => {
   await using place = await TablePlace.open({ "samsa.tables.commit.interval.ms": "200" });
   const { store, kafka, catalog } = place;
   await kafka.admin().topics.create([{ name: "orders", partitions, configs: { "samsa.table.name": "orders" } }]);

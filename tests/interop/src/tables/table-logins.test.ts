@@ -8,7 +8,7 @@ import { openReaders } from "./table-readers.ts";
 
 const login = 'PlainLoginModule required username="admin" password="admin" user_admin="admin" user_mia="secret";';
 
-test("engines log in with the name and the password of a user", async (context) => {
+test("query engines authenticate to the catalog with a user's name and password", async (context) => {
   const [port = 0, client = 0, controller = 0] = await freePorts(3);
   const setup = await setUpNode({
     properties: {

@@ -34,7 +34,7 @@ async function untilShown(table: string, holds: (shown: ShownTable) => boolean):
     assert(Date.now() < endMs, `${await place.tables(table)}\n${place.broker.daemon.output().slice(-3000)}`);
 }
 
-test("Spark reads the columns of JSON, with the record that was acknowledged just before", async () => {
+test("Spark reads the columns of JSON records, including the record that was just acknowledged", async () => {
   await place.topics("create", "events", "--table");
   const producer = place.kafka.producer();
   const first = '{"user name":"mia","a.b":1,"Ærø":true,"rate":0.5,"id":9007199254740993,"tags":["x"]}';
@@ -71,7 +71,7 @@ test("Spark reads the types of a schema", async () => {
   ]);
 });
 
-test("a table with the latest rows stays right when Spark merges its files", async () => {
+test("a table of latest rows stays correct when Spark compacts its files", async () => {
   await place.topics("create", "customers", "--table", "--latest");
   const producer = place.kafka.producer();
   const all = "SELECT kafka_key, n FROM samsa.kafka.customers ORDER BY n";
@@ -87,7 +87,7 @@ test("a table with the latest rows stays right when Spark merges its files", asy
   }
 });
 
-test("the table goes on when Spark deletes rows, and renames, adds and drops columns", async () => {
+test("table writes continue after Spark deletes rows, and renames, adds and drops columns", async () => {
   await place.topics("create", "visits", "--table");
   const producer = place.kafka.producer();
   const send = (n: number) => producer.send("visits", { value: JSON.stringify({ n, page: "home", agent: "curl" }) });
@@ -108,7 +108,7 @@ test("the table goes on when Spark deletes rows, and renames, adds and drops col
   assert.deepEqual(await spark("SELECT labels FROM samsa.kafka.visits WHERE n = 1"), [[["a", "b"]]]);
 });
 
-test("1,440 commits end in a handful of files, while Spark merges the same table", { timeout: 1_200_000 }, async () => {
+test("1,440 commits are merged into a few files, while Spark compacts the same table", { timeout: 1_200_000 }, async () => {
   const [commits, recordsEach] = [1440, 200];
   await place.topics("create", "orders", "--table", "--partitions", "3");
   const producer = place.kafka.producer();

@@ -52,7 +52,7 @@ test("each SELECT has the record that was acknowledged just before it", async ()
   assert.deepEqual([table.name, table.rows, table.lag, table.unfitRows], ["orders", 21, 0, 0]);
 });
 
-test("a query of an earlier time has no later record, and pyiceberg lists the files", async () => {
+test("a time travel query has no later record, and pyiceberg lists the files", async () => {
   await place.topics("create", "history", "--table");
   const count = (at = "") =>
     readers.ask({ engine: "duckdb", catalog, sql: `SELECT count(*)::INT FROM samsa.kafka.history ${at}` });
@@ -78,7 +78,7 @@ const events = [
   null,
 ];
 
-test("columns have the names and types of the fields, and kafka_unfit what does not fit", async () => {
+test("columns have the names and types of the fields, and kafka_unfit holds values that do not fit", async () => {
   await place.topics("create", "web.events-1");
   const producer = kafka.producer();
   const [first, ...others] = events;
@@ -155,7 +155,7 @@ test("a table with --latest has exactly the newest row of each key, also when fi
   assert.deepEqual(await byPyiceberg(), expected());
 });
 
-test("a table with a row for each record becomes one with the latest rows", async () => {
+test("a table with a row for each record can be converted to a table of latest rows", async () => {
   await place.topics("create", "members", "--table");
   const producer = kafka.producer();
   for (let n = 1; n <= 6; n++) await producer.send("members", { key: `m${n % 2}`, value: JSON.stringify({ n }) });
@@ -168,7 +168,7 @@ test("a table with a row for each record becomes one with the latest rows", asyn
   assert.deepEqual(await ask(), [[5], [6]]);
 });
 
-test("rows that DuckDB deletes are gone, also when files are merged", async () => {
+test("rows that DuckDB deletes stay deleted when files are merged", async () => {
   await place.topics("create", "visits", "--table");
   const producer = kafka.producer();
   const ask = (sql: string) => readers.ask({ engine: "duckdb", catalog, sql });

@@ -57,7 +57,7 @@ async function kafka(...calls: string[]): Promise<string[]> {
 
 const lines = (text: string) => text.trim().split("\n");
 
-test("topics that either creates are alike, and both tell the same of them", async () => {
+test("samsa topics and kafka-topics create equal topics and describe them identically", async () => {
   const settings = "--partitions 2 --config retention.ms=7200000 --config cleanup.policy=compact,delete";
   await samsa(`topics --create --topic ours ${settings}`);
   const [, described = "", listed] = await kafka(
@@ -77,7 +77,7 @@ test("topics that either creates are alike, and both tell the same of them", asy
   assert.deepEqual(theirs?.configs, { "cleanup.policy": "compact,delete", "retention.ms": "7200000" });
 });
 
-test("what one's producer reads, the other's consumer prints", async () => {
+test("Samsa's and Kafka's console consumers print what the other's console producer wrote", async () => {
   const input = "h:1\tk1\tone\nh:2,i:3\tk2\ttwo\n";
   const parse = "--reader-property parse.key=true --reader-property parse.headers=true";
   await samsa(`produce --topic ours ${parse}`, input);
@@ -98,7 +98,7 @@ test("what one's producer reads, the other's consumer prints", async () => {
   );
 });
 
-test("offsets, settings and sizes are the same in both", async () => {
+test("Samsa's and Kafka's commands report the same offsets, settings and sizes", async () => {
   await samsa(
     "configs --alter --topic ours --add-config cleanup.policy=[compact],segment.ms=5000 --delete-config retention.ms",
   );
@@ -126,7 +126,7 @@ function withoutWaiting(table: string): string {
   return rows.map((row) => row.filter((_, index) => index !== column).join(" ")).join("\n");
 }
 
-test("groups are told of and moved alike", async () => {
+test("Samsa's and Kafka's commands describe groups and reset their offsets identically", async () => {
   await samsa("consume --topic ours --group billing --from-beginning --max-messages 1");
   const views = ["--offsets", "--offsets --verbose", "--state", "--state --verbose"];
   const goals = ["--to-earliest", "--to-latest", "--to-current", "--to-offset 1", "--shift-by -1"];
@@ -161,7 +161,7 @@ async function underKafkasName(call: string): Promise<string> {
   }
 }
 
-test("under the names of Kafka's scripts our commands print what they print", async () => {
+test("Samsa's commands print the same as Kafka's scripts when called by their names", async () => {
   await samsa("topics create printed --partitions 2 --config retention.ms=7200000");
   await samsa("produce printed", "a\nb\nc\n");
   await samsa("consume printed --group printing --from-beginning --max-messages 3");

@@ -306,7 +306,7 @@ describe("samsa dump-log prints what DumpLogSegments prints", () => {
     ["samsa", "standalone"],
     ["apache-kafka", "static"],
   ] as const) {
-    test(`over a directory of ${kind}`, async () => {
+    test(`dump-log matches DumpLogSegments on a directory written by ${kind}`, async () => {
       const setup = await setUpNode({ quorum, formatBy: kind, properties });
       setups.push(setup);
       await fill(kind, setup);

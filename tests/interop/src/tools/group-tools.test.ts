@@ -75,7 +75,7 @@ async function fillOrders(): Promise<void> {
   await produce(connection, "orders", buildRecordBatch({ records: [now, now] }));
 }
 
-test("groups, their offsets and their configurations", async () => {
+test("Kafka's tools manage groups, their offsets and their configurations", async () => {
   await fillOrders();
   const topic = "orders";
   const classic = await joinClassicGroup(connection, "classic", { topic, partitions: [0, 1] });
@@ -96,7 +96,7 @@ test("groups, their offsets and their configurations", async () => {
   await follow("group-tools");
 });
 
-test("streams groups, their tasks and their offsets", async () => {
+test("Kafka's tools manage streams groups, their tasks and their offsets", async () => {
   const member = (groupId: string, memberId: string, topic = "orders") => {
     const store = { name: `${groupId}-store-changelog`, topicConfigs: [{ key: "cleanup.policy", value: "compact" }] };
     const subtopologies = [{ subtopologyId: "0", sourceTopics: [topic], stateChangelogTopics: [store] }];
@@ -124,7 +124,7 @@ test("streams groups, their tasks and their offsets", async () => {
   await follow("streams-group-tools");
 });
 
-test("transactions, one of them hanging", async () => {
+test("Kafka's tools handle transactions, including a hanging one", async () => {
   // The open transaction comes first: the markers of the others are written at random times, and later offsets depend
   // on them.
   for (const name of ["open", "committed", "aborted"]) {
@@ -140,4 +140,4 @@ test("transactions, one of them hanging", async () => {
   await follow("transaction-tools");
 });
 
-test("which metrics clients are asked for, and levels of loggers", () => follow("client-metrics-tools"));
+test("Kafka's tools manage client metrics subscriptions and logger levels", () => follow("client-metrics-tools"));

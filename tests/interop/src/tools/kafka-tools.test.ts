@@ -76,7 +76,7 @@ test("topics are created, listed, described, altered and deleted", async () => {
   assert.match(missing.text, /Topic 'orders' does not exist as expected/);
 });
 
-test("what may not be created is refused with Kafka's words", async () => {
+test("invalid topics are rejected with Kafka's error messages", async () => {
   const cases: [string[], RegExp][] = [
     [["--topic", "bad name"], /Topic name is invalid|illegal topic name/i],
     [
@@ -159,7 +159,7 @@ test("broker configs are described and altered, per broker and for the cluster",
   await configs("--alter", ...every, "--delete-config", "message.max.bytes");
 });
 
-test("the quorum is described by way of the broker and of the controller", async () => {
+test("the quorum is described through the broker and through the controller", async () => {
   for (const way of [
     ["--bootstrap-server", setup.bootstrap],
     ["--bootstrap-controller", setup.controller],
@@ -180,7 +180,7 @@ test("the quorum is described by way of the broker and of the controller", async
   }
 });
 
-test("topic and broker configs are described by way of the controller", async () => {
+test("topic and broker configs are described through the controller", async () => {
   const way = ["--bootstrap-controller", setup.controller];
   const altered = await askKafkaTool("kafka.admin.ConfigCommand", [
     ...way,
@@ -208,7 +208,7 @@ test("topic and broker configs are described by way of the controller", async ()
   assert.equal(described.exitCode, 0, described.text);
 });
 
-test("ProducerPerformance writes and ConsoleConsumer reads them back", async () => {
+test("ConsoleConsumer reads the records that ProducerPerformance writes", async () => {
   await topics("--create", "--topic", "performance");
   const produced = await askKafkaTool("org.apache.kafka.tools.ProducerPerformance", [
     ...["--topic", "performance", "--num-records", "20000", "--record-size", "300", "--throughput", "-1"],
@@ -233,7 +233,7 @@ test("ProducerPerformance writes and ConsoleConsumer reads them back", async () 
   assert.equal(consumed.stdout.length, 20_000 * 301);
 });
 
-test("offsets are told by time", async () => {
+test("Kafka's tools look up offsets by timestamp", async () => {
   const offsets = (time: string) =>
     askKafkaTool("org.apache.kafka.tools.GetOffsetShell", [
       "--bootstrap-server",

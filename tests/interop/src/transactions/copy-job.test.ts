@@ -102,7 +102,7 @@ async function readCommitted(): Promise<string[][]> {
   return read;
 }
 
-test(`what is copied through ${kills} kills is there once, in its order (${brokerUnderTest})`, async () => {
+test(`a transactional copy job writes each record once and in order despite ${kills} kills (${brokerUnderTest})`, async () => {
   await createTopics(
     setup.bootstrap,
     [source, target].map((name) => ({ name, partitions })),

@@ -122,9 +122,9 @@ async function readsCommitted(client: MemberClient, topic: string): Promise<void
 const written = new Set<string>();
 const topicOf = (client: TransactorClient) => `transactions-of-${client}`;
 
-describe("transactions", { concurrency: atOnce }, () => {
+describe("other clients' transactional producers work", { concurrency: atOnce }, () => {
   for (const name of ["Java", "librdkafka", "franz-go", "kafkajs"] as const) {
-    test(`${name} commits, aborts, fences and is timed out (${brokerUnderTest})`, async () => {
+    test(`a transactional producer of ${name} commits, aborts, is fenced and times out (${brokerUnderTest})`, async () => {
       const topic = topicOf(name);
       await createTopics(setup.bootstrap, [{ name: topic, partitions: 2 }]);
       const client = new Transactor(name, setup.bootstrap);
@@ -142,12 +142,12 @@ describe("transactions", { concurrency: atOnce }, () => {
   }
 });
 
-describe("everybody reads what was committed, and nothing else", { concurrency: atOnce }, () => {
+describe("all clients read only committed records with read_committed", { concurrency: atOnce }, () => {
   // @platformatic/kafka 2.12 only keeps the last aborted transaction of each producer in a response, so it returns some
   // aborted records, with Apache Kafka too.
   const readers = (Object.keys(memberClients) as MemberClient[]).filter((name) => name !== "@platformatic/kafka");
   for (const reader of readers) {
-    test(`${reader} (${brokerUnderTest})`, async () => {
+    test(`${reader} reads only committed records (${brokerUnderTest})`, async () => {
       const topic = topicOf("librdkafka");
       assert(written.has(topic), "there is nothing to read");
       await readsCommitted(reader, topic);

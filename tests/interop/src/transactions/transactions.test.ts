@@ -133,7 +133,7 @@ after(async () => {
   for (const setup of setups) removeSetup(setup);
 });
 
-test("committed, aborted and open transactions of Apache Kafka's directory are served alike, and ended alike", async () => {
+test("committed, aborted and open transactions in Apache Kafka's directory are served and ended as by Kafka", async () => {
   const kafka = await setUpNode({ formatBy: "apache-kafka", properties: unverifiedTransactions });
   setups.push(kafka);
   const filling = await startBroker("apache-kafka", kafka);
@@ -217,7 +217,7 @@ async function codecs(connection: RawConnection): Promise<string[]> {
   return seen;
 }
 
-test("a marker that comes late or twice ends no transaction but its own (KIP-1228), and markers are not compressed", async () => {
+test("a late or duplicate marker ends only its own transaction (KIP-1228), and markers are not compressed", async () => {
   const answers: unknown[] = [];
   for (const kind of ["apache-kafka", "samsa"] as const) {
     const setup = await setUpNode({ formatBy: kind, properties: unverifiedTransactions });

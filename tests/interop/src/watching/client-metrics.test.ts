@@ -14,7 +14,7 @@ import { freePorts, javaClient, kafkaTool, removeSetup, setUpNode, startBroker }
 const patienceMs = 90_000;
 const clients = join(import.meta.dirname, "..", "..", "clients");
 
-test("the metrics of a Java and a librdkafka consumer arrive, and no others than were asked for", async () => {
+test("a Java and a librdkafka consumer push exactly the subscribed metrics", async () => {
   const [port = 0] = await freePorts(1);
   const setup = await setUpNode({ properties: { "samsa.metrics.port": String(port) } });
   const broker = await startBroker("samsa", setup);

@@ -125,7 +125,7 @@ const families: Readonly<Record<string, string>> = {
   process: "open_fds resident_memory_bytes cpu_seconds_total",
 };
 
-test("every name has data, and the numbers are those of the load", async () => {
+test("every metric has samples, and the values match the load", async () => {
   await using kafka = new Kafka({ brokers: nodes.map(({ setup }) => setup.bootstrap) });
   await kafka.admin().topics.create([{ name: "orders", partitions: 6 }]);
   const producer = kafka.producer();
@@ -152,7 +152,7 @@ test("every name has data, and the numbers are those of the load", async () => {
   assert.deepEqual(await valuesOf("sum(kafka_controller_kafkacontroller_activecontrollercount)"), [1]);
 });
 
-test("promtool finds nothing wrong with a page but Kafka's own names", async () => {
+test("promtool reports no problem in the metrics except for Kafka's own names", async () => {
   const page = await (await fetch(`http://${nodes[0]?.metrics}/metrics`)).text();
   const { stdout, stderr, exitCode } = await run("promtool", ["check", "metrics"], { input: page, exitCodes: [0, 3] });
   const lines = `${stdout}${stderr}`.split("\n").filter((line) => line !== "");

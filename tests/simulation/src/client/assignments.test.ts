@@ -63,7 +63,7 @@ for (const kind of ["alone", "classic", "consumer"] as const) {
   });
 }
 
-test("a fixed partition of a topic that is created later is read from its first record", () =>
+test("a manually assigned partition of a topic that is created later is read from its first record", () =>
   scene.play(async () => {
     const consumer = scene.kafka.consumer({ partitions: [{ topic: "fixed", partition: 0 }], value: text });
     const { read, over } = follow(consumer);
@@ -117,7 +117,7 @@ test("resuming the whole assignment also ends the pause of a partition that anot
   }));
 
 for (const form of ["a transaction that has not noticed it", "a transaction", "commit"]) {
-  test(`a record of a deleted topic is not committed for its successor by ${form}`, () =>
+  test(`a record of a deleted topic is not committed for the recreated topic by ${form}`, () =>
     scene.play(async () => {
       const topic = form.replaceAll(" ", "-");
       await scene.createTopic(topic, 5);

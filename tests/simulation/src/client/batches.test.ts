@@ -40,7 +40,7 @@ test("committing the first record of a batch from several responses commits no o
     assert.equal(await committed(topic), 2);
   }));
 
-test("batches delivers and commits the valid records before a bad one, and then throws", () =>
+test("batches() delivers and commits the valid records before an undecodable one, and then throws", () =>
   scene.play(async () => {
     const topic = "bad";
     await writeWithBadRecord(topic);
@@ -55,7 +55,7 @@ test("batches delivers and commits the valid records before a bad one, and then 
     assert.deepEqual([read, await committed(topic)], [[[0, 1]], 2]);
   }));
 
-test("batches does not throw for a bad record that a seek has passed", () =>
+test("batches() does not throw for an undecodable record that a seek has skipped", () =>
   scene.play(async () => {
     const topic = "passed";
     await writeWithBadRecord(topic);

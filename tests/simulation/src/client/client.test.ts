@@ -9,7 +9,7 @@ import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";
 import { runClientScenario } from "./client-scenario.ts";
 
 for (const seed of chosenSeeds([1, 2, 3, 4])) {
-  test(`seed ${seed}: the client loses and doubles nothing, and every promise settles, twice the same way`, async () => {
+  test(`seed ${seed}: the client loses and duplicates no record, every promise settles, and the run is deterministic`, async () => {
     try {
       const first = await runClientScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
       const second = await runClientScenario(seed);

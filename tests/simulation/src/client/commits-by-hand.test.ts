@@ -48,7 +48,7 @@ async function readNext(group: string): Promise<string[]> {
   return read;
 }
 
-describe("nothing is committed by itself", () => {
+describe("with manual commits, nothing is committed automatically", () => {
   const readers: Record<string, (consumer: TextConsumer, done: () => void) => Promise<void>> = {
     async loop(consumer, done) {
       for await (const _ of consumer) done();
@@ -65,7 +65,7 @@ describe("nothing is committed by itself", () => {
   } as const;
   for (const [reader, read] of Object.entries(readers)) {
     for (const [kind, how] of Object.entries(kinds)) {
-      test(`${reader}, ${kind}`, () =>
+      test(`${reader} commits nothing automatically (${kind})`, () =>
         scene.play(async () => {
           const group = `${reader} ${kind}`;
           const consumer = scene.kafka.consumer({ ...options, ...how, group });
@@ -83,7 +83,7 @@ describe("nothing is committed by itself", () => {
   }
 });
 
-describe("a commit by hand behind what is done stays as it is", () => {
+describe("a manual commit below the processed position is not raised", () => {
   const commits: Record<string, (consumer: TextConsumer, records: readonly TextRecord[]) => Promise<void>> = {
     "of a record": (consumer, records) => consumer.commit(records[3]),
     "of several records": (consumer, records) => consumer.commit(records.slice(0, 4)),
@@ -123,7 +123,7 @@ describe("a commit by hand behind what is done stays as it is", () => {
   }
 });
 
-test("`commit()` commits all that is done, and a late commit of an older record takes nothing back", () =>
+test("`commit()` commits all processed records, and a late commit of an older record does not rewind", () =>
   scene.play(async () => {
     const group = "all";
     const consumer = scene.kafka.consumer({ ...options, group });
@@ -135,7 +135,7 @@ test("`commit()` commits all that is done, and a late commit of an older record 
     await over;
   }));
 
-test("what is committed in `onAssigned` is not read again", () =>
+test("offsets committed in `onAssigned` are not read again", () =>
   scene.play(async () => {
     const group = "assigned";
     const first = scene.kafka.consumer({ ...options, group });
@@ -154,7 +154,7 @@ test("what is committed in `onAssigned` is not read again", () =>
     assert.deepEqual(read, numbers(4, count));
   }));
 
-test("a batch in hand is committed as far as the application says", () =>
+test("the current batch is committed up to the record that the application names", () =>
   scene.play(async () => {
     const group = "a batch";
     const consumer = scene.kafka.consumer({ ...options, group });
@@ -170,7 +170,7 @@ test("a batch in hand is committed as far as the application says", () =>
     assert.deepEqual(await kept(group), [8]);
   }));
 
-test("in `run`, no commit includes a record that is still being processed, and none is forgotten", () =>
+test("in `run`, commits include every processed record and none that is still being processed", () =>
   scene.play(async () => {
     const group = "side by side";
     const consumer = scene.kafka.consumer({ ...options, group });
@@ -193,7 +193,7 @@ test("in `run`, no commit includes a record that is still being processed, and n
   }));
 
 for (const protocol of ["classic", "consumer"] as const) {
-  test(`after a rebalance the next member begins at the last commit by hand (${protocol})`, () =>
+  test(`after a rebalance the next member starts at the last manual commit (${protocol})`, () =>
     scene.play(async () => {
       const shared = `shared-${protocol}`;
       await scene.createTopic(shared, count, { partitions: 2 });
@@ -217,7 +217,7 @@ for (const protocol of ["classic", "consumer"] as const) {
     }));
 }
 
-test("what was collected can be written and committed in `onRevoked`", () =>
+test("buffered records can be written and committed in `onRevoked`", () =>
   scene.play(async () => {
     const group = "revoked";
     const collected: TextRecord[] = [];

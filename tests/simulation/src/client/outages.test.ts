@@ -30,7 +30,7 @@ function counting(): { readonly world: World; readonly attemptsMs: number[] } {
   return { world: { ...world, network }, attemptsMs };
 }
 
-test("connections that the broker has ended as idle are made again, and nothing fails", () =>
+test("the client reconnects without errors after the broker closes idle connections", () =>
   scene.play(async () => {
     await scene.createTopic("idle", 0);
     const kafka = scene.connect();
@@ -54,7 +54,7 @@ test("connections that the broker has ended as idle are made again, and nothing 
     await kafka.close();
   }));
 
-test("while a group's coordinator and that of transactions cannot be found, everybody waits and then goes on", () =>
+test("while the group and transaction coordinators are unavailable, calls wait and then continue", () =>
   scene.play(async () => {
     await scene.createTopic("unfound", 2);
     const kafka = scene.connect();
@@ -142,7 +142,7 @@ for (const protocol of ["classic", "consumer"] as const) {
   }
 }
 
-test("while no broker is there, a client tries a few times in a second, says so, and goes on when one is back", () =>
+test("while no broker is reachable, a client retries a few times a second, logs it, and then recovers", () =>
   scene.play(async () => {
     await scene.createTopic("away", 2);
     const { world, attemptsMs } = counting();
@@ -174,7 +174,7 @@ test("while no broker is there, a client tries a few times in a second, says so,
     await Promise.all(readers.map(({ over }) => over));
   }));
 
-test("a connection that is reset while it is made is made again", () =>
+test("a connection that is reset during its setup is retried", () =>
   scene.play(async () => {
     const kafka = scene.connect();
     simulation.network.refuseNext("node", 1);
@@ -182,7 +182,7 @@ test("a connection that is reset while it is made is made again", () =>
     await kafka.close();
   }));
 
-test("producers go on when their topic is deleted and created again with fewer partitions", () =>
+test("producers continue when their topic is recreated with fewer partitions", () =>
   scene.play(async () => {
     const kafka = scene.connect();
     const plain = kafka.producer();
@@ -205,7 +205,7 @@ test("producers go on when their topic is deleted and created again with fewer p
     await kafka.close();
   }));
 
-test("a producer that may not have an id fails each call at once", () =>
+test("a producer that is not authorized for InitProducerId fails each call at once", () =>
   scene.play(async () => {
     await scene.createTopic("forbidden", 0);
     const kafka = scene.connect();

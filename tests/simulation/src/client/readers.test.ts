@@ -16,7 +16,7 @@ const seeds = Number(process.env.SAMSA_SEEDS ?? 2);
 before(() => scene.start());
 after(() => scene.stop());
 
-test("committed offsets are asked for again when the member's epoch was old", () =>
+test("OffsetFetch is retried after a stale member epoch", () =>
   scene.play(async () => {
     await scene.createTopic("epochs", 3);
     await scene.kafka.admin().groups.alterOffsets("epochs", [{ topic: "epochs", partition: 0, offset: 1 }]);
@@ -40,7 +40,7 @@ test("committed offsets are asked for again when the member's epoch was old", ()
     await over;
   }));
 
-test("a reader that retention has passed goes on at the first record there is, and works on what it has", () =>
+test("a consumer that retention has overtaken processes its buffered records and resumes at the log start", () =>
   scene.play(async () => {
     await scene.createTopic("kept", 3, { partitions: 2 });
     const consumer = scene.kafka.consumer({ group: "kept", topics: "kept", from: "earliest", value: text });
@@ -61,7 +61,7 @@ test("a reader that retention has passed goes on at the first record there is, a
     await over;
   }));
 
-describe("a topic that is deleted and created again is read from its first record on", () => {
+describe("a recreated topic is read from its first record", () => {
   const kinds: Record<string, Partial<ConsumerOptions<Buffer, string>> & { readonly isPaused?: boolean }> = {
     alone: {},
     "paused meanwhile": { isPaused: true },
@@ -70,7 +70,7 @@ describe("a topic that is deleted and created again is read from its first recor
   };
   for (const [kind, { isPaused = false, ...options }] of Object.entries(kinds)) {
     for (const records of [2, 9]) {
-      test(`${kind}, ${records} records behind 5`, () =>
+      test(`${kind} reads a topic of 5 records that is recreated with ${records}`, () =>
         scene.play(async () => {
           const topic = `again-${records}-${kind.replaceAll(" ", "-")}`;
           await scene.createTopic(topic, 0);
@@ -94,7 +94,7 @@ describe("a topic that is deleted and created again is read from its first recor
   }
 });
 
-test("a record of a deleted topic is not committed for the topic that has its name now", () =>
+test("a record of a deleted topic is not committed for a new topic with the same name", () =>
   scene.play(async () => {
     const topic = "renewed";
     await scene.createTopic(topic, 2);
@@ -113,7 +113,7 @@ test("a record of a deleted topic is not committed for the topic that has its na
     await consumer.close();
   }));
 
-test("a seek counts also when the partition is paused and resumed behind it", () =>
+test("a seek stays in effect when the partition is paused and resumed afterwards", () =>
   scene.play(async () => {
     await scene.createTopic("sought", 6);
     const place = { topic: "sought", partition: 0 };
@@ -132,7 +132,7 @@ test("a seek counts also when the partition is paused and resumed behind it", ()
   }));
 
 for (const protocol of ["classic", "consumer"] as const) {
-  test(`members that commit each record, come and go read every record once (${protocol})`, () =>
+  test(`members that commit each record read every record once while they join and leave (${protocol})`, () =>
     scene.play(async () => {
       const topic = `coming-${protocol}`;
       await scene.createTopic(topic, 0, { partitions: 2 });
@@ -175,7 +175,7 @@ for (const protocol of ["classic", "consumer"] as const) {
     }));
 }
 
-test("a consumer that begins before its brokers reads as soon as they are there", () =>
+test("a consumer that starts before its brokers reads as soon as they are up", () =>
   scene.play(async () => {
     await scene.createTopic("early", 2);
     await node.stop();
@@ -189,7 +189,7 @@ test("a consumer that begins before its brokers reads as soon as they are there"
     await over;
   }));
 
-test("what compaction has taken out of a batch, or a whole batch, holds up nobody, and the lag ends at 0", () =>
+test("records and batches removed by compaction do not stall a consumer, and its lag reaches 0", () =>
   scene.play(async () => {
     const configs = {
       "cleanup.policy": "compact",
@@ -242,7 +242,7 @@ test("what compaction has taken out of a batch, or a whole batch, holds up nobod
     assert.equal((await scene.kafka.admin().groups.offsets("compacted"))[0]?.lag, 0);
   }));
 
-test("what became of shared records is stored soon, also while no more records come", () =>
+test("a share consumer sends its acknowledgements promptly, also when no more records arrive", () =>
   scene.play(async () => {
     await scene.createTopic("shared", 0);
     const set = { "share.auto.offset.reset": "earliest" };
@@ -267,7 +267,7 @@ test("what became of shared records is stored soon, also while no more records c
   }));
 
 for (let seed = 1; seed <= seeds; seed++) {
-  test(`seed ${seed}: little room, pauses, seeks and connections that end never silence a reader`, () =>
+  test(`seed ${seed}: small buffers, pauses, seeks and dropped connections never stall a consumer`, () =>
     scene.play(async () => {
       const topic = `silent-${seed}`;
       await scene.createTopic(topic, 0, { partitions: 3 });

@@ -20,7 +20,7 @@ function replayedTopic(kafka: Kafka, name: string, onFailure: "clear" | "stop" =
   return { topic, values };
 }
 
-test("a new topic has three replicas although the default is one, also while a broker is down", async () => {
+test("a new ReplayedTopic has three replicas although the default is one, also while a broker is down", async () => {
   const simulation = createSimulation({ seed: 1 });
   const nodes = { 1: ["broker", "controller"], 2: ["broker"], 3: ["broker"], 4: ["broker"] } as const;
   const cluster = new SimulatedCluster(simulation, { nodes, settings: { "default.replication.factor": "1" } });
@@ -39,7 +39,7 @@ test("a new topic has three replicas although the default is one, also while a b
   await simulation.settle(play(), { eventsMax: 1_000_000 });
 });
 
-test("all partitions are replayed, and after a deletion the topic is replayed again or stops", async () => {
+test("ReplayedTopic replays all partitions, and after a deletion it replays again or stops", async () => {
   const scene = new OneNode();
   await scene.start();
   await scene.play(async () => {

@@ -171,11 +171,11 @@ function writeOnce(
 }
 
 for (const level of [2, 1] as const) {
-  describe(`transaction.version ${level}`, () => {
+  describe(`transactions with transaction.version ${level}`, () => {
     before(() => play(connectAt(level)));
     after(() => play(kafka.close()));
 
-    test("what a transaction sent that was given up does not leave with the next one", () =>
+    test("records of an abandoned transaction are not sent with the next one", () =>
       play(
         (async () => {
           const producer = kafka.producer({ transactionalId: `given up ${level}`, value: text });
@@ -189,7 +189,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("a transaction is committed when no answer said so, but nothing is left to abort", () =>
+    test("a transaction whose commit response is lost counts as committed if there is nothing left to abort", () =>
       play(
         (async () => {
           const unheard = connect("client");
@@ -206,7 +206,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("only transactionTimeoutMs limits how long a transaction may take, and the next one goes on behind it", () =>
+    test("only transactionTimeoutMs limits a transaction's duration, and the next transaction succeeds after it", () =>
       play(
         (async () => {
           const options = {
@@ -223,7 +223,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("a producer whose transactional id another one has taken over can never write again", () =>
+    test("a producer that is fenced by another one with its transactional id can never write again", () =>
       play(
         (async () => {
           const [old, next] = [1, 2].map(() => kafka.producer({ transactionalId: `taken over ${level}`, value: text }));
@@ -236,7 +236,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("a producer whose transaction took too long cannot write when another one has begun meanwhile", () =>
+    test("a producer whose transaction timed out cannot write after another producer has started", () =>
       play(
         (async () => {
           const options = { transactionalId: `asleep ${level}`, value: text, transactionTimeoutMs: 2000 };
@@ -249,7 +249,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("one refused record fails the transaction, also when its sender does not mind", () =>
+    test("a rejected record fails the transaction, also if the application catches its error", () =>
       play(
         (async () => {
           const producer = kafka.producer({ transactionalId: `refused ${level}`, value: text });
@@ -262,7 +262,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("a transaction within another one of the same producer is refused, and one beside it waits", () =>
+    test("a nested transaction of the same producer is rejected, and a concurrent one waits", () =>
       play(
         (async () => {
           const producer = kafka.producer({ transactionalId: `nested ${level}`, value: text });
@@ -278,7 +278,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("a client that is closed in a transaction aborts it, and readers need not wait", () =>
+    test("closing a client aborts its open transaction, so consumers need not wait", () =>
       play(
         (async () => {
           const service = connect("client");
@@ -301,7 +301,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("a value of the wrong type fails the transaction, also when nobody awaits its record", () =>
+    test("a value of the wrong type fails the transaction, also if its send is not awaited", () =>
       play(
         (async () => {
           const producer = kafka.producer({ transactionalId: `wrong ${level}`, value: text });
@@ -331,7 +331,7 @@ for (const level of [2, 1] as const) {
         })(),
       ));
 
-    test("a transaction counts as its caller hears, whatever is refused or lost", () =>
+    test("a transaction's reported outcome matches the log, whichever requests are rejected or lost", () =>
       play(compareOutcomes(cases[level])));
   });
 }

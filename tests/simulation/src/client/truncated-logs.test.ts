@@ -127,7 +127,7 @@ async function play(simulation: Simulation): Promise<void> {
 }
 
 for (let seed = 1; seed <= seeds; seed++) {
-  test(`readers go on where the logs part (seed ${seed})`, () => {
+  test(`consumers resume at the diverging offset after a log truncation (seed ${seed})`, () => {
     const simulation = createSimulation({ seed });
     return simulation.settle(play(simulation), { eventsMax });
   });

@@ -11,7 +11,7 @@ import { runClusterScenario } from "./cluster-scenario.ts";
 const chosen = chosenSeeds([1, 2, 3, 4]);
 
 for (const seed of chosen) {
-  test(`seed ${seed}: a cluster keeps its promises`, async () => {
+  test(`seed ${seed}: a simulated cluster keeps its invariants under random faults`, async () => {
     try {
       const first = await runClusterScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
       console.log(`  ${JSON.stringify(first)}`);

@@ -33,7 +33,7 @@ async function leaderOf(kafka: Kafka): Promise<number> {
   return described.partitions[0]?.leader ?? -1;
 }
 
-test("a consumer in the rack of a follower goes on without the leader", () =>
+test("a consumer in a follower's rack continues while the leader is unavailable", () =>
   onCluster(async (kafka, cluster, simulation) => {
     const count = 20;
     await kafka.admin().topics.create([{ name: topic, partitions: 1, replicationFactor: 3 }]);

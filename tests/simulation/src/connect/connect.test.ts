@@ -12,7 +12,7 @@ import { runConnectScenario } from "./connect-scenario.ts";
 const usual = [7];
 
 for (const seed of chosenSeeds(usual)) {
-  test(`seed ${seed}: while a worker is away, its tasks continue at others, and each record arrives once`, async () => {
+  test(`seed ${seed}: while a worker is down, its tasks move to other workers, and each record arrives once`, async () => {
     try {
       const first = await runConnectScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
       console.log(`  ${JSON.stringify(first)}`);

@@ -12,7 +12,7 @@ import { runCopyScenario } from "./copy-scenario.ts";
 const usual = [1, 2, 3, 4];
 
 for (const seed of chosenSeeds(usual)) {
-  test(`seed ${seed}: what a group copies in transactions is there once and in order, twice the same way`, async () => {
+  test(`seed ${seed}: a transactional copy writes each record once and in order, and the run is deterministic`, async () => {
     try {
       const first = await runCopyScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
       const second = await runCopyScenario(seed);

@@ -93,7 +93,7 @@ for (const [topic, offset] of Object.entries(topics)) {
     }));
 }
 
-test("the epochs of a transactional producer end, and it goes on with another id", () =>
+test("a transactional producer whose epoch is exhausted continues with a new producer id", () =>
   scene.play(async () => {
     const producer = scene.kafka.producer({ transactionalId: "old" });
     const { read, over } = follow(scene.kafka.consumer({ topics: "texts", from: "earliest", value: text }));
@@ -111,7 +111,7 @@ test("the epochs of a transactional producer end, and it goes on with another id
     void over;
   }));
 
-test("whoever rests until every age has passed goes on where it was", () =>
+test("clients that are idle beyond every expiration time resume where they were", () =>
   scene.play(async () => {
     const topic = "rested";
     await scene.createTopic(topic, 0);

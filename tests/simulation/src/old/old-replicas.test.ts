@@ -11,7 +11,7 @@ const eventsMax = 1_000_000;
 const topic = "old";
 
 for (const bits of [31, 32]) {
-  test(`replicas agree past offset 2^${bits}, whoever leads`, async () => {
+  test(`replicas stay identical beyond offset 2^${bits} across leader changes`, async () => {
     const firstOffset = 2 ** bits - 5;
     const simulation = createSimulation({ seed: bits });
     const settings = { "offsets.topic.num.partitions": "1", "min.insync.replicas": "2" };

@@ -19,7 +19,7 @@ const seeds = chosenSeeds([1, 2]);
 
 for (const [name, run] of Object.entries(scenarios))
   for (const seed of seeds)
-    test(`${name}, seed ${seed}: what is refused holds up nothing else, and recovers`, async () => {
+    test(`${name}, seed ${seed}: rejected requests block no other work, and the client recovers`, async () => {
       try {
         const first = await run(seed, isOneSeed ? { logger: linesToConsole } : {});
         if (seed === seeds[0]) assert.equal((await run(seed)).hash, first.hash, "the second run was another one");

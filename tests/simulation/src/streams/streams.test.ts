@@ -12,7 +12,7 @@ import { runStreamsScenario } from "./streams-scenario.ts";
 const usual = [1, 4];
 
 for (const seed of chosenSeeds(usual)) {
-  test(`seed ${seed}: an application counts every record, twice the same way`, async () => {
+  test(`seed ${seed}: a streams application counts every record, and the run is deterministic`, async () => {
     try {
       const first = await runStreamsScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
       console.log(`  ${JSON.stringify(first)}`);

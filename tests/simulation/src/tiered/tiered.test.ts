@@ -61,13 +61,13 @@ function isWhole({ bucket }: TieredCluster): boolean {
 }
 
 for (let seed = 1; seed <= seeds; seed++) {
-  test(`nothing acknowledged is lost, whatever happens to single objects (seed ${seed})`, () => {
+  test(`no acknowledged record is lost when operations on single objects fail (seed ${seed})`, () => {
     const simulation = createSimulation({ seed });
     return simulation.settle(play(simulation), { eventsMax });
   });
 }
 
-test("an object that the store refuses delays only its own partition, and its readers wait without errors", () => {
+test("an object that the store rejects delays only its own partition, whose consumers wait without errors", () => {
   const simulation = createSimulation({ seed: 1 });
   const whole = async (): Promise<void> => {
     const t = new TieredCluster(simulation);

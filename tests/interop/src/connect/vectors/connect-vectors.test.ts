@@ -16,7 +16,7 @@ const root = join(import.meta.dirname, "../../../../..");
 const program = join(root, "tests/interop/clients/connect/ConnectVectors.java");
 const vectors = join(root, "packages/connect/src/configuration/testdata/kafka-vectors.tsv");
 
-test("the vectors are the results of Kafka's transforms and converters", () => {
+test("the recorded test vectors match the results of Kafka's transforms and converters", () => {
   const cases = [...transformCases, ...timeCases, ...converterCases].map((each) => JSON.stringify(each));
   const options = ["-XX:TieredStopAtLevel=1", "-Dlog4j2.level=OFF", "-cp", join(paths.connectLibs, "*")];
   const output = execFileSync("java", [...options, program], { input: cases.join("\n"), encoding: "utf8" });
