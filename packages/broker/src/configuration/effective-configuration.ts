@@ -39,7 +39,7 @@ export class EffectiveConfiguration {
     this.#inForce = BrokerConfig.ofFile(properties);
   }
 
-  /** The configuration in force for the newest image that `at` has seen. */
+  /** The configuration in effect for the newest image that `at` has seen. */
   get current(): BrokerConfig {
     return this.#inForce;
   }

@@ -1,6 +1,6 @@
 /**
  * The settings of the logs and of their cleaner for a metadata image. A topic's overrides take precedence over the
- * broker's configuration in force; the other settings are broker keys.
+ * broker's configuration in effect; the other settings are broker keys.
  */
 import type { CleanerConfig, LogConfig } from "@samsa/log";
 import { type BrokerConfig, topicConfig } from "@samsa/metadata/configuration";

@@ -1,4 +1,4 @@
-/** The settings of groups: the broker's configuration in force, overridden by that of single groups. */
+/** The settings of groups: the broker's configuration in effect, overridden by that of single groups. */
 import type { ConsumerGroupSettings, GroupSettings, StreamsGroupSettings } from "@samsa/coordinator";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import type { ConfigurationsImage } from "@samsa/metadata/image";

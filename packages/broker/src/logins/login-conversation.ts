@@ -12,7 +12,7 @@ import { type KnownUsers, scramConversation } from "./scram.ts";
 import { oauthBearerConversation } from "./tokens/oauth-bearer.ts";
 import type { TokenChecks } from "./tokens/token-checks.ts";
 
-/** By listener; the configuration in force is the same object until something changes. */
+/** By listener; the configuration in effect is the same object until something changes. */
 const read = new WeakMap<BrokerConfig, Map<string, ListenerLogins>>();
 
 export function effectiveListenerLogins(config: BrokerConfig, listener: string): ListenerLogins {

@@ -15,7 +15,7 @@ export class NodeQuotas {
     this.connections = { broker: new ConnectionRates(clock), controller: new ConnectionRates(clock) };
   }
 
-  /** `config`: the configuration in force with this image. */
+  /** `config`: the configuration in effect with this image. */
   update({ clientQuotas }: MetadataImage, config: BrokerConfig): void {
     this.clients.update(clientQuotas);
     for (const rates of Object.values(this.connections)) rates.update(config, clientQuotas);

@@ -151,7 +151,7 @@ export class InSyncSetChanges {
       const needsRetry = this.#pending.get(partition) === change;
       if (!needsRetry) continue;
       this.#refused.add(partition);
-      error ??= response === undefined ? "no answer" : errorByCode(response.errorCode).name;
+      error ??= response === undefined ? "no response" : errorByCode(response.errorCode).name;
     }
     this.#logChanged(changed);
     return error;

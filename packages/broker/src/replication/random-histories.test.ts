@@ -24,20 +24,23 @@ const cleaner = {
 /** Shorter than the time for which replicas are away. */
 const deleteRetentionMs = 100;
 const compacted = { cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0.01, deleteRetentionMs };
-const ways: Readonly<Record<string, TestLogs>> = {
+const histories: Readonly<Record<string, TestLogs>> = {
   "records are deleted": { config: small },
-  "old segments go": { config: { ...small, retentionBytes: 2000 }, limits: { retentionCheckIntervalMs: 1000 } },
-  "it is compacted": { config: { ...small, ...compacted }, limits: { cleaner } },
-  "the topic is made anew": { config: small },
+  "retention deletes segments": {
+    config: { ...small, retentionBytes: 2000 },
+    limits: { retentionCheckIntervalMs: 1000 },
+  },
+  "the log is compacted": { config: { ...small, ...compacted }, limits: { cleaner } },
+  "the topic is recreated": { config: small },
 };
 
-for (const [history, logs] of Object.entries(ways)) {
+for (const [history, logs] of Object.entries(histories)) {
   for (const seed of seeds) {
     test(`all replicas have the committed records and no aborted ones, while ${history} (seed ${seed})`, async () => {
       const cluster = new TestCluster(seed, { "replica.lag.time.max.ms": "2000" }, logs);
       for (const id of ids) await cluster.start(id);
       cluster.createTopic([1, 2, 3]);
-      const writers = new TestWriters(cluster, history === "it is compacted" ? 12 : 1000);
+      const writers = new TestWriters(cluster, history === "the log is compacted" ? 12 : 1000);
       for (let round = 0; round < rounds; round++) await liveThrough(cluster, history);
       await inSync(cluster);
       await cluster.settle(writers.end());
@@ -48,13 +51,14 @@ for (const [history, logs] of Object.entries(ways)) {
       const [first = Buffer.alloc(0), ...others] = await cluster.settle(
         Promise.all(replicas().map((log) => contentOf(log, end))),
       );
-      for (const content of history === "it is compacted" ? [] : others) assert(areSame(content, first), "all bytes");
+      for (const content of history === "the log is compacted" ? [] : others)
+        assert(areSame(content, first), "all bytes");
       const sent = writers.sent.filter((record) => record.topicId === cluster.topicId && record.offset >= start);
       for (const log of replicas()) {
         const values = await cluster.settle(committedValues(log, end));
         const kept = sent.filter(({ isAborted }) => !isAborted);
         const latest = new Map(kept.toSorted((a, b) => a.offset - b.offset).map((record) => [record.key, record]));
-        const expected = history === "it is compacted" ? [...latest.values()] : kept;
+        const expected = history === "the log is compacted" ? [...latest.values()] : kept;
         for (const { offset, value } of expected) assert.strictEqual(values.get(offset), value);
         for (const { offset, isAborted } of sent) assert(!isAborted || !values.has(offset), `${offset} was aborted`);
         assert.strictEqual(new Set(values.values()).size, values.size, "no record is there twice");
@@ -80,7 +84,7 @@ async function liveThrough(cluster: TestCluster, history: string): Promise<void>
     const log = cluster.brokers.get(cluster.partition().leader)?.get()?.log;
     if (history === "records are deleted" && log !== undefined && random.integer(6) === 0)
       void log.incrementLogStartOffset(log.logStartOffset + random.integer(log.highWatermark - log.logStartOffset + 1));
-    if (history === "the topic is made anew" && random.integer(25) === 0)
+    if (history === "the topic is recreated" && random.integer(25) === 0)
       cluster.recreateTopic(random.bytes(16).toString("base64url"));
     if (step === 5 && random.integer(2) === 0) addReplica(cluster);
     if (step === 8 && victim !== other) cluster.simulation.network.partition(`broker${victim}`, `broker${other}`);

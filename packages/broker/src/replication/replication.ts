@@ -26,7 +26,7 @@ export interface ReplicationOptions {
   readonly listenerName: string;
   /** How connections to other brokers are made. */
   readonly connectionSettings: ConnectionSettings;
-  /** The broker's configuration in force. */
+  /** The broker's configuration in effect. */
   readonly configuration: () => BrokerConfig;
 }
 

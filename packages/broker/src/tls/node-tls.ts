@@ -4,7 +4,7 @@
  * They are renewed without a restart, when the dynamic configuration sets them again, as in Kafka, and when their files
  * change. If the new ones are invalid, that is logged in one line, and the old ones stay in effect.
  *
- * Invariant: certificates in force were read completely, and the platform has accepted them.
+ * Invariant: certificates in effect were read completely, and the platform has accepted them.
  */
 import { messageOf, type TlsListenerOptions, type TlsOptions, type World } from "@samsa/env";
 import { type BrokerConfig, ConfigurationError } from "@samsa/metadata/configuration";

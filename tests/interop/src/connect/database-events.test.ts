@@ -266,7 +266,10 @@ cases.set("verify-full accepts only the CA of the server's certificate", async (
   assert.deepEqual(await shop.operations("items", "r2"), ["r1", "r2"]);
 });
 
-test("a PostgreSQL source writes the expected change events", { concurrency: true, timeout: 300_000 }, async (context) => {
+test("a PostgreSQL source writes the expected change events", {
+  concurrency: true,
+  timeout: 300_000,
+}, async (context) => {
   const [server, place] = await Promise.all([PostgresServer.start(), openPlace(context)]);
   context.after(() => server.close());
   const kafka = new Kafka({ brokers: place.bootstrap });

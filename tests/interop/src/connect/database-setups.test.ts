@@ -155,7 +155,9 @@ async function copy({ server, others, worker }: Services, name: string, setup: S
   }
 }
 
-test("each sink's copy equals its source database, with random setups and DDL", { timeout: setupCount * 300_000 }, async (context) => {
+test("each sink's copy equals its source database, with random setups and DDL", {
+  timeout: setupCount * 300_000,
+}, async (context) => {
   context.diagnostic(`SAMSA_SEED=${seed}`);
   const [server, others] = await Promise.all([PostgresServer.start(), OtherCopies.start()]);
   context.after(() => others.close());

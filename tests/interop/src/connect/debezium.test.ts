@@ -107,7 +107,9 @@ test("Samsa's PostgreSQL source writes the same records as Debezium", { timeout:
   }
 });
 
-test("Samsa's PostgreSQL source and Debezium resume from each other's offsets", { timeout: 900_000 }, async (context) => {
+test("Samsa's PostgreSQL source and Debezium resume from each other's offsets", {
+  timeout: 900_000,
+}, async (context) => {
   const sql = await openDatabase(context, "handover");
   await sql.unsafe("CREATE SCHEMA shop; CREATE TABLE shop.counted (id serial PRIMARY KEY)");
   let rows = 0;

@@ -108,7 +108,9 @@ async function whenAdded(): Promise<void> {
   }
 }
 
-test(`every MariaDB change arrives once and in order despite ${kills} kills`, { timeout: 1_200_000 }, async (context) => {
+test(`every MariaDB change arrives once and in order despite ${kills} kills`, {
+  timeout: 1_200_000,
+}, async (context) => {
   const admin = await database.connect();
   const columns = "(id int PRIMARY KEY, changes int NOT NULL DEFAULT 0, note varchar(20) DEFAULT 'new')";
   await admin.query(`CREATE DATABASE shop; CREATE TABLE shop.items ${columns}`);

@@ -220,7 +220,7 @@ const cases: Readonly<Record<string, (context: TestContext) => Promise<void>>> =
   },
 };
 
-test("mariadb", { timeout: 600_000 }, async (context) => {
+test("a MariaDB source handles unusual setups and DDL", { timeout: 600_000 }, async (context) => {
   const [started, place] = await Promise.all([MariadbServer.start(), openPlace(context)]);
   server = started;
   context.after(() => server.close());

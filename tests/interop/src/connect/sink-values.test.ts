@@ -279,11 +279,13 @@ test("sinks preserve the values and types of records", { timeout: 600_000 }, asy
     const registry =
       name === "plain" || name === "json" ? {} : { "value.converter.schema.registry.url": services.registryUrl };
     for (const encodings of ["text", "binary"] as const) {
-      await context.test(`extreme values as ${encodings} with the converter ${name} arrive unchanged, or are reported as errors`, () =>
-        checkExtremes(services, `${name.replace("-", "_")}_${encodings}`, encodings, {
-          "value.converter": name,
-          ...registry,
-        }),
+      await context.test(
+        `extreme values as ${encodings} with the converter ${name} arrive unchanged, or are reported as errors`,
+        () =>
+          checkExtremes(services, `${name.replace("-", "_")}_${encodings}`, encodings, {
+            "value.converter": name,
+            ...registry,
+          }),
       );
     }
   }

@@ -117,6 +117,8 @@ test("Samsa and Apache Kafka both read and extend a tiered topic that is mostly 
 
 const kills = Number(process.env.SAMSA_STORE_KILLS ?? 50);
 
-test(`every record of a tiered topic is read once and in order after ${kills} kills`, { timeout: 1_200_000 }, (context) =>
-  surviveKills({ kills, store: "s3", tell: (line) => context.diagnostic(line) }),
+test(
+  `every record of a tiered topic is read once and in order after ${kills} kills`,
+  { timeout: 1_200_000 },
+  (context) => surviveKills({ kills, store: "s3", tell: (line) => context.diagnostic(line) }),
 );

@@ -116,7 +116,9 @@ async function walk(
   }
 }
 
-describe("in a group of Samsa's and other clients, each partition has one consumer while members join and leave", { concurrency: true }, () => {
+describe("in a group of Samsa's and other clients, each partition has one consumer while members join and leave", {
+  concurrency: true,
+}, () => {
   for (const balance of ["range", "cooperative-sticky", "consumer"] as const) {
     test(`each partition has one consumer with the assignor ${balance} (${brokerUnderTest})`, async () => {
       const topic = `strangers-${balance}`;

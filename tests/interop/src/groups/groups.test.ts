@@ -186,7 +186,9 @@ async function restart(group: MemberGroup, feed: Feed, client: MemberClient, bal
   await feed.stop();
 }
 
-describe("a group migrates between the classic and the consumer protocol while its members consume", { concurrency: groupsAtOnce }, () => {
+describe("a group migrates between the classic and the consumer protocol while its members consume", {
+  concurrency: groupsAtOnce,
+}, () => {
   const changing = [
     ["librdkafka", "range"],
     ["Java", "range"],

@@ -186,5 +186,6 @@ function byName(
 }
 
 for (let seed = firstSeed; seed < firstSeed + walks; seed++) {
-  test(`random share group requests get the same responses as on Apache Kafka (seed ${seed})`, () => new Walk(seed).go());
+  test(`random share group requests get the same responses as on Apache Kafka (seed ${seed})`, () =>
+    new Walk(seed).go());
 }

@@ -106,7 +106,8 @@ async function judge(name: string, clients: readonly SharingClient[], count: num
 }
 
 for (const client of Object.keys(sharingClients) as SharingClient[])
-  test(`share consumers of ${client} get records redelivered according to their acknowledgements`, () => judge(client, [client, client], 40));
+  test(`share consumers of ${client} get records redelivered according to their acknowledgements`, () =>
+    judge(client, [client, client], 40));
 
 test("consumers of all clients share the records of one group", () =>
   judge("mixed", Object.keys(sharingClients) as SharingClient[], 200));

@@ -250,5 +250,6 @@ class Walk {
 }
 
 for (let seed = firstSeed; seed < firstSeed + walks; seed++) {
-  test(`random streams group requests get the same responses as on Apache Kafka (seed ${seed})`, () => new Walk(seed).go());
+  test(`random streams group requests get the same responses as on Apache Kafka (seed ${seed})`, () =>
+    new Walk(seed).go());
 }

@@ -64,9 +64,11 @@ async function isRefused(options: KafkaOptions, expected: RegExp): Promise<void>
 const passwords = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 
 describe("an authenticated client produces and consumes", () => {
-  test("a client authenticates with a certificate", () => works({ brokers: node.addresses.SSL, tls: { ca: node.ca, ...node.client } }));
+  test("a client authenticates with a certificate", () =>
+    works({ brokers: node.addresses.SSL, tls: { ca: node.ca, ...node.client } }));
   for (const mechanism of passwords) {
-    test(`a client authenticates with ${mechanism}`, () => works({ brokers: node.addresses.SASL_PLAINTEXT, sasl: { mechanism, ...user } }));
+    test(`a client authenticates with ${mechanism}`, () =>
+      works({ brokers: node.addresses.SASL_PLAINTEXT, sasl: { mechanism, ...user } }));
     test(`a client authenticates with ${mechanism} over TLS`, () =>
       works({ brokers: node.addresses.SASL_SSL, tls: { ca: node.ca }, sasl: { mechanism, ...user } }));
   }

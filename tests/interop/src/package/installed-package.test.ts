@@ -217,7 +217,9 @@ test("the package installed from the tarball of npm run pack", async (context) =
   assert(!existsSync(join(project, "node_modules", ".bin", "node")), "the project's own Node stays");
   await context.test("the samsa command of the installed package works", () => commandServes(project));
   await context.test("the connectors of the installed package work", () => connectorsConnect(project));
-  await context.test("a program starts an embedded node, and leaves nothing behind when it is killed", () => programServes(project));
+  await context.test("a program starts an embedded node, and leaves nothing behind when it is killed", () =>
+    programServes(project),
+  );
   await context.test("a program runs streams from the installed package", async () => {
     writeFileSync(join(project, "counting.mjs"), counting);
     const { stdout } = await run(process.execPath, ["counting.mjs"], { cwd: project });

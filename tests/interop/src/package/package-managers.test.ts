@@ -53,7 +53,7 @@ const managers: readonly PackageManager[] = [
 ];
 
 for (const { name, program, add, again, node } of managers) {
-  test(name, async () => {
+  test(`the package installs and runs with ${name}`, async () => {
     const project = join(place, name.replaceAll(/\W+/g, "-"));
     mkdirSync(project);
     writeFileSync(join(project, "package.json"), '{ "name": "application", "private": true }');

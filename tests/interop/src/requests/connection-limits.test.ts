@@ -148,21 +148,25 @@ test("a listener's own max.connections limits its connections", testOptions, asy
   await set({ "listener.name.clients.max.connections": "100" });
 });
 
-test("max.connections.per.ip counts connections of both listeners, and closes those above it", testOptions, async () => {
-  await set({ "max.connections.per.ip": "3" });
-  const isClosed = async () => {
+test(
+  "max.connections.per.ip counts connections of both listeners, and closes those above it",
+  testOptions,
+  async () => {
+    await set({ "max.connections.per.ip": "3" });
+    const isClosed = async () => {
+      closeAll();
+      await connected(clients, 2);
+      await connected(brokers, 1);
+      return ask(await connect(clients)).then(
+        () => false,
+        () => true,
+      );
+    };
+    await eventually(isClosed);
     closeAll();
-    await connected(clients, 2);
-    await connected(brokers, 1);
-    return ask(await connect(clients)).then(
-      () => false,
-      () => true,
-    );
-  };
-  await eventually(isClosed);
-  closeAll();
-  await set({ "max.connections.per.ip": "100" });
-});
+    await set({ "max.connections.per.ip": "100" });
+  },
+);
 
 test("lowering max.connections closes the excess connections", testOptions, async () => {
   let taken: RawConnection[] = [];

@@ -82,24 +82,32 @@ test(`a partition's bytes count toward min.bytes up to its limit (${brokerUnderT
   assert.deepEqual(await fetch(["cut"], { partitionMaxBytes: 700_000, minBytes: 650_000 }), [2]);
 });
 
-test(`a batch that exceeds the remaining max.bytes counts toward min.bytes (${brokerUnderTest})`, testOptions, async () => {
-  await filledTopic("room-0", 2);
-  await filledTopic("room-1", 2);
-  const limits = { partitionMaxBytes: 1 << 20, minBytes: 700_000, maxBytes: 700_000 };
-  assert.deepEqual(await fetch(["room-0", "room-1"], limits), [2, 0]);
-});
+test(
+  `a batch that exceeds the remaining max.bytes counts toward min.bytes (${brokerUnderTest})`,
+  testOptions,
+  async () => {
+    await filledTopic("room-0", 2);
+    await filledTopic("room-1", 2);
+    const limits = { partitionMaxBytes: 1 << 20, minBytes: 700_000, maxBytes: 700_000 };
+    assert.deepEqual(await fetch(["room-0", "room-1"], limits), [2, 0]);
+  },
+);
 
 test(`a fetch from an older segment does not wait for min.bytes (${brokerUnderTest})`, testOptions, async () => {
   await filledTopic("older", 4);
   assert.deepEqual(await fetch(["older"], { partitionMaxBytes: 1 << 22, minBytes: 1_700_000 }), [3]);
 });
 
-test(`a fetch that reaches the log end with less than min.bytes waits for more (${brokerUnderTest})`, testOptions, async () => {
-  await filledTopic("end", 1);
-  const waiting = fetch(["end"], { partitionMaxBytes: 1 << 20, minBytes: 500_000 });
-  await produceOne("end");
-  assert.deepEqual(await waiting, [2]);
-});
+test(
+  `a fetch that reaches the log end with less than min.bytes waits for more (${brokerUnderTest})`,
+  testOptions,
+  async () => {
+    await filledTopic("end", 1);
+    const waiting = fetch(["end"], { partitionMaxBytes: 1 << 20, minBytes: 500_000 });
+    await produceOne("end");
+    assert.deepEqual(await waiting, [2]);
+  },
+);
 
 test(`an open transaction counts toward min.bytes when it ends (${brokerUnderTest})`, testOptions, async () => {
   await filledTopic("open", 2, { producerId: 7, producerEpoch: 0, isTransactional: true });

@@ -21,7 +21,7 @@ for (const [name, kinds] of [
   ["three nodes of Samsa", []],
   ["two nodes of Samsa and one Apache Kafka", [[1, "apache-kafka"]]],
 ] as const satisfies readonly [string, readonly [number, BrokerKind][]][]) {
-  test(name, async (context) => {
+  test(`rolling restarts enable TLS, SASL and ACLs in ${name}`, async (context) => {
     const kindOf = new Map<number, BrokerKind>(kinds);
     const nodes = await SecuredNodes.create(ids);
     const cluster = await RunningCluster.start({

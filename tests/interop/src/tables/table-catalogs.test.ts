@@ -9,7 +9,9 @@ import { freePorts, removeSetup, samsaCommand, setUpNode, startBroker } from "..
 import { S3Server } from "./s3-server.ts";
 import { openReaders } from "./table-readers.ts";
 
-test("a topic is written as a table in an external catalog, with each record once", { timeout: 240_000 }, async (context) => {
+test("a topic is written as a table in an external catalog, with each record once", {
+  timeout: 240_000,
+}, async (context) => {
   const [catalogPort = 0, ownPort = 0] = await freePorts(2);
   const setup = await setUpNode();
   context.after(() => removeSetup(setup));

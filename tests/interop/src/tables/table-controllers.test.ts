@@ -10,7 +10,9 @@ import { run } from "../processes.ts";
 import { freePorts, removeSetup, samsaCommand, setUpNode, startBroker } from "../targets.ts";
 import { openReaders } from "./table-readers.ts";
 
-test("a topic is written as a table while the active controller is Apache Kafka", { timeout: 600_000 }, async (context) => {
+test("a topic is written as a table while the active controller is Apache Kafka", {
+  timeout: 600_000,
+}, async (context) => {
   const founder = await setUpNode({ formatBy: "apache-kafka" });
   context.after(() => removeSetup(founder));
   const [port = 0, client = 0] = await freePorts(2);

@@ -4,7 +4,9 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { TablePlace } from "./table-place.ts";
 
-test("during an object store outage, the table's status reports when the disk will be full", { timeout: 240_000 }, async () => {
+test("during an object store outage, the table's status reports when the disk will be full", {
+  timeout: 240_000,
+}, async () => {
   await using place = await TablePlace.open({ "samsa.tables.commit.interval.ms": "200" });
   const { store, broker, kafka } = place;
   assert(store !== undefined, "needs SAMSA_TABLE_STORE=bucket");

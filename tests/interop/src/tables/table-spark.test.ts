@@ -108,7 +108,9 @@ test("table writes continue after Spark deletes rows, and renames, adds and drop
   assert.deepEqual(await spark("SELECT labels FROM samsa.kafka.visits WHERE n = 1"), [[["a", "b"]]]);
 });
 
-test("1,440 commits are merged into a few files, while Spark compacts the same table", { timeout: 1_200_000 }, async () => {
+test("1,440 commits are merged into a few files, while Spark compacts the same table", {
+  timeout: 1_200_000,
+}, async () => {
   const [commits, recordsEach] = [1440, 200];
   await place.topics("create", "orders", "--table", "--partitions", "3");
   const producer = place.kafka.producer();

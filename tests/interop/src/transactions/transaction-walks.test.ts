@@ -264,5 +264,6 @@ function producerOf({
 }
 
 for (let seed = firstSeed; seed < firstSeed + walks; seed++) {
-  test(`random transaction requests get the same responses as on Apache Kafka (seed ${seed})`, () => new Walk(seed).go());
+  test(`random transaction requests get the same responses as on Apache Kafka (seed ${seed})`, () =>
+    new Walk(seed).go());
 }

@@ -107,7 +107,7 @@ describe("a manual commit below the processed position is not raised", () => {
     },
   };
   for (const [kind, commit] of Object.entries(commits)) {
-    test(kind, () =>
+    test(`a commit ${kind} keeps its offset`, () =>
       scene.play(async () => {
         const consumer = scene.kafka.consumer({ ...options, group: kind });
         const { records, over } = await collect(consumer);
@@ -118,8 +118,7 @@ describe("a manual commit below the processed position is not raised", () => {
         await over;
         assert.deepEqual(await kept(kind), [4]);
         assert.deepEqual(await readNext(kind), numbers(4, count));
-      }),
-    );
+      }));
   }
 });
 

@@ -161,4 +161,5 @@ async function play(seed: number, protocol: "classic" | "consumer"): Promise<voi
 
 for (const protocol of ["classic", "consumer"] as const)
   for (let seed = 1; seed <= seeds; seed++)
-    test(`a consumer reads the topics that match its pattern (${protocol}, seed ${seed})`, () => scene.play(() => play(seed, protocol)));
+    test(`a consumer reads the topics that match its pattern (${protocol}, seed ${seed})`, () =>
+      scene.play(() => play(seed, protocol)));
