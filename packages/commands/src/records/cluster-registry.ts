@@ -1,6 +1,6 @@
 /**
- * The cluster's own registry, which `samsa consume` and `samsa produce` use if no other is named. A topic may contain any
- * bytes, so a record without a schema is never refused.
+ * The cluster's own registry, for `--registry` without an address, and for `samsa consume` in a terminal. Scripts never
+ * use it without that option: registering a schema must not change the bytes that they write or read.
  */
 import { type Kafka, KafkaError, type RecordOrigin, type ValueType } from "@samsa/client";
 import type { RegistryOptions } from "@samsa/registry/api";
@@ -9,10 +9,23 @@ import type { LoginOptions } from "../servers/access.ts";
 import { NoServer, registryOptionsOf, serverKinds, serverOfCluster } from "../servers/find-server.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { warningsTo } from "../terminal/warnings.ts";
-import { type ReadValue, type TextWriters, valuesAt, writersAt } from "./registry-values.ts";
+import { type ReadValue, valuesAt } from "./registry-values.ts";
 
 /** Binary keys can look as if each had another schema, and each would cost a request. */
 const unknownSchemasMax = 10;
+
+/** An address, true for the cluster's registry, or false for --no-registry. */
+export type RegistryOption = string | boolean | undefined;
+
+/** In `samsa produce --registry orders`, the word after the option is the topic. `include` replaces a topic. */
+export function registryAndTopic(
+  registry: RegistryOption,
+  topic: string | undefined,
+  include?: string,
+): { readonly registry: RegistryOption; readonly topic: string | undefined } {
+  const isTopic = (topic ?? include) === undefined && typeof registry === "string" && /^[\w.-]+$/.test(registry);
+  return isTopic ? { registry: true, topic: registry } : { registry, topic };
+}
 
 export class ClusterRegistry implements AsyncDisposable {
   readonly #kafka: Kafka;
@@ -27,19 +40,14 @@ export class ClusterRegistry implements AsyncDisposable {
     this.#terminal = terminal;
   }
 
-  /** Returns undefined if there is no registry, or no schema for the topic's values. Rejects if the registry fails. */
-  async writers(topic: string): Promise<TextWriters | undefined> {
-    const options = await this.#find();
-    if (options === undefined) return undefined;
-    return writersAt(options, topic).catch(async (error: Error) => {
-      const { RegistryError } = await import("@samsa/registry");
-      if (!RegistryError.is(error.cause) || !/^40[13]/.test(String(error.cause.code))) throw error;
-      this.#terminal.writeMessage(`Schemas are not used. ${error.message}`);
-      return undefined;
-    });
+  /** Rejects with `NoServer`, `StartError` or the client's error. */
+  async find(isOptional = false): Promise<RegistryOptions> {
+    const search = { kind: serverKinds.registry, options: this.#options, terminal: this.#terminal, isOptional };
+    const found = await serverOfCluster(this.#kafka, { ...search, urlOption: "--registry URL" });
+    return registryOptionsOf(this.#logins.use(found));
   }
 
-  /** The registry is searched when the first record names a schema. */
+  /** The registry is searched when the first record names a schema. A topic may contain any bytes, so none are refused. */
   values(): ValueType<ReadValue> {
     const logger = warningsTo(this.#terminal);
     const unknown = new Set<number | string>();
@@ -58,7 +66,7 @@ export class ClusterRegistry implements AsyncDisposable {
             logger.warn(`Values whose schema cannot be read are printed unchanged: ${error.message}`);
           unknown.add(schemaPlaceOf(bytes, origin).key);
         });
-      finding ??= this.#find().then(async (options) => {
+      finding ??= this.#findIfAny().then(async (options) => {
         type = options && (await valuesAt(options, logger));
         isSearched = true;
       });
@@ -78,22 +86,14 @@ export class ClusterRegistry implements AsyncDisposable {
     return this.#logins.disposeAsync();
   }
 
-  async #find(): Promise<RegistryOptions | undefined> {
-    const terminal = this.#terminal;
-    const search = {
-      kind: serverKinds.registry,
-      options: this.#options,
-      terminal,
-      urlOption: "--registry",
-      isOptional: true,
-    };
+  async #findIfAny(): Promise<RegistryOptions | undefined> {
     try {
-      return registryOptionsOf(this.#logins.use(await serverOfCluster(this.#kafka, search)));
+      return await this.find(true);
     } catch (error) {
       // Old brokers do not know the request. Other errors of the cluster also fail the command itself.
       if (KafkaError.is(error)) return undefined;
       if (!(error instanceof NoServer)) throw error;
-      if (error.reason === "unusable") terminal.writeMessage(`Schemas are not used. ${error.message}`);
+      if (error.reason === "unusable") this.#terminal.writeMessage(`Schemas are not used. ${error.message}`);
       return undefined;
     }
   }

@@ -18,10 +18,10 @@ import { propertiesOf } from "../cluster-command/properties.ts";
 import { chooseTopics, wholeName } from "../cluster-command/topic-names.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { warningsTo } from "../terminal/warnings.ts";
-import { ClusterRegistry } from "./cluster-registry.ts";
+import { ClusterRegistry, type RegistryOption, registryAndTopic } from "./cluster-registry.ts";
 import { formatterKeys, jsonFormatter, type RecordFormatter, recordFormatter } from "./consume-format.ts";
 import { typeOfClass, type ValueType, valueTypes } from "./consume-values.ts";
-import { type ReadValue, registryValues, splitProperties } from "./registry-values.ts";
+import { type ReadValue, registryIn, splitProperties, valuesAt } from "./registry-values.ts";
 
 interface ConsumeOptions extends ClusterOptions {
   readonly topic?: string;
@@ -40,8 +40,7 @@ interface ConsumeOptions extends ClusterOptions {
   readonly formatter?: string;
   readonly key?: ValueType;
   readonly value?: ValueType;
-  /** False for --no-registry. */
-  readonly registry?: string | false;
+  readonly registry?: RegistryOption;
   readonly keyDeserializer?: string;
   readonly valueDeserializer?: string;
   readonly commandProperty?: readonly string[];
@@ -69,8 +68,8 @@ export function define(command: Command, terminal: Terminal): void {
       ).choices(valueTypes),
     )
     .addOption(new Option("--key <type>", "also print keys, with this type").choices(valueTypes))
-    .option("--registry <url>", "decode keys and values by their schemas in this registry; by default in the cluster's")
-    .option("--no-registry", "print keys and values with a schema as they are stored")
+    .option("--registry [url]", "decode keys and values by their schemas in the cluster's registry, or in this one")
+    .option("--no-registry", "do not decode by schemas, which is the default unless the output is a terminal")
     .option("--group <name>", "join this consumer group, which commits offsets")
     .option("--max-messages <number>", "exit after this number of records", wholeNumber)
     .option("--until-end", "exit after the last record that exists now")
@@ -103,12 +102,13 @@ export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command, "--consumer.config");
   command.action(async (name: string | undefined, options: ConsumeOptions) => {
     refuseFormatter(options);
+    const { registry, topic } = registryAndTopic(options.registry, name ?? options.topic, options.include);
     const { key, keyDeserializer, value, valueDeserializer } = options;
     const [ofRegistry, properties] = splitProperties(
       propertiesOf(
         [
           ...(key === undefined ? [] : ["print.key=true"]),
-          ...(typeof options.registry !== "string" ? [] : [`schema.registry.url=${options.registry}`]),
+          ...(typeof registry !== "string" ? [] : [`schema.registry.url=${registry}`]),
           ...(options.formatterProperty ?? []),
           ...(options.property ?? []),
         ],
@@ -125,16 +125,17 @@ export function define(command: Command, terminal: Terminal): void {
       options,
       async (kafka) => {
         await using ofCluster = new ClusterRegistry(kafka, options, terminal);
-        // Kafka's own tool prints the bytes.
-        const usesCluster = options.registry !== false && !terminal.isForKafkaScripts;
-        const named = await registryValues(ofRegistry, warningsTo(terminal));
-        const type = named ?? (usesCluster ? ofCluster.values() : undefined);
-        const isHinted = named === undefined && options.registry !== false && types.valueType === undefined;
+        const address = (await registryIn(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
+        const requested = address && (await valuesAt(address, warningsTo(terminal)));
+        // A program that reads the output gets the stored bytes, whichever schemas exist.
+        const isAutomatic = registry !== false && terminal.isForEyes && !terminal.isForKafkaScripts;
+        const type = requested ?? (isAutomatic ? ofCluster.values() : undefined);
+        const isHinted = requested === undefined && registry !== false && types.valueType === undefined;
         const read = {
           ...(type === undefined || types.keyType !== undefined ? {} : { key: type }),
           ...(type === undefined || types.valueType !== undefined ? {} : { value: type }),
         };
-        const settings = { ...(await consumerOptions(kafka, name ?? options.topic, options)), ...read };
+        const settings = { ...(await consumerOptions(kafka, topic, options)), ...read };
         await printRecords(terminal, kafka, settings, { ...options, format, isHinted });
       },
       { logger: warningsTo(terminal) },

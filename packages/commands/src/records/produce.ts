@@ -16,17 +16,16 @@ import { propertiesOf } from "../cluster-command/properties.ts";
 import { linesOf, withoutMark } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { warningsTo } from "../terminal/warnings.ts";
-import { ClusterRegistry } from "./cluster-registry.ts";
+import { ClusterRegistry, type RegistryOption, registryAndTopic } from "./cluster-registry.ts";
 import { encodedLines, lineParser, readerKeys } from "./produce-lines.ts";
-import { registryWriters, splitProperties } from "./registry-values.ts";
+import { registryIn, splitProperties, writersAt } from "./registry-values.ts";
 
 interface ProduceOptions extends ClusterOptions {
   readonly topic?: string;
   readonly readerProperty?: readonly string[];
   readonly property?: readonly string[];
   readonly readerConfig?: string;
-  /** False for --no-registry. */
-  readonly registry?: string | false;
+  readonly registry?: RegistryOption;
   readonly commandProperty?: readonly string[];
   readonly producerProperty?: readonly string[];
   readonly compressionCodec?: string | true;
@@ -61,10 +60,9 @@ export function define(command: Command, terminal: Terminal): void {
     .addOption(new Option("--property <key=value>", "same as --reader-property").argParser(collect).hideHelp())
     .option("--reader-config <file>", "a file with reader properties", (path) => callersPath(path))
     .option(
-      "--registry <url>",
-      "lines are JSON, and are encoded with the topic's newest schemas in this registry; by default in the cluster's, if it has any",
+      "--registry [url]",
+      "lines are JSON, and are encoded with the topic's newest schemas in the cluster's registry, or in this one",
     )
-    .option("--no-registry", "send lines as they are, even if the topic has a schema")
     .option("--compression-codec [codec]", "none, gzip (the default of this option), snappy, lz4 or zstd")
     .option(
       "--request-required-acks <acks>",
@@ -87,7 +85,8 @@ export function define(command: Command, terminal: Terminal): void {
   command.action(async (name: string | undefined, options: ProduceOptions) => {
     if (options.lineReader !== undefined)
       throw new StartError("--line-reader is not supported: Java classes cannot be loaded.");
-    const topic = required(name ?? options.topic, "samsa produce TOPIC");
+    const { registry, topic: named } = registryAndTopic(options.registry, name ?? options.topic);
+    const topic = required(named, "samsa produce TOPIC");
     const { timeout: lingerMs, requestTimeoutMs, ...cluster } = options;
     // A missing topic is created if the brokers have auto.create.topics.enable, as with Kafka's producer.
     const others = {
@@ -100,16 +99,14 @@ export function define(command: Command, terminal: Terminal): void {
       async (kafka) => {
         const settings = producerOptions(options, lingerMs);
         const ofReader = [...(options.readerProperty ?? []), ...(options.property ?? [])];
-        const ofOption = typeof options.registry !== "string" ? [] : [`schema.registry.url=${options.registry}`];
+        const ofOption = typeof registry !== "string" ? [] : [`schema.registry.url=${registry}`];
         const [ofRegistry, properties] = splitProperties(
           propertiesOf([...ofOption, ...ofReader], options.readerConfig),
         );
         const parseLine = lineParser(properties);
         await using ofCluster = new ClusterRegistry(kafka, cluster, terminal);
-        // Kafka's own tool sends the bytes.
-        const usesCluster = options.registry !== false && !terminal.isForKafkaScripts;
-        const named = await registryWriters(ofRegistry, topic);
-        const writers = named ?? (usesCluster ? await ofCluster.writers(topic) : undefined);
+        const address = (await registryIn(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
+        const writers = address && (await writersAt(address, topic));
         const parse = writers === undefined ? parseLine : encodedLines(parseLine, writers);
         await using producer = kafka.producer(settings);
         if (terminal.isTyped) terminal.writeMessage("Each line is sent as a record; Ctrl-D ends the input.");

@@ -54,6 +54,7 @@ test("values are printed by their schemas, with all digits", async (context) => 
   const args = ["consume", "orders", "--from-beginning", "--max-messages", "3"];
   const seen = await callCommand({ brokers: node.bootstrapServers, isForEyes: true }, args);
   assert.match(seen.complaint, /^These values seem to have a schema. --registry URL decodes them.\nProcessed/);
+  assert.match((await consume("--registry")).complaint, /This cluster runs no schema registry/);
   const refused = await consume("--property", "basic.auth.user.info=a:b");
   assert.match(refused.complaint, /basic\.auth\.user\.info needs schema\.registry\.url/);
 });
@@ -99,4 +100,24 @@ test("lines of JSON are written with the newest schemas of the topic, and come b
     assert.match(complaint, message);
     assert.equal(code, 1);
   }
+});
+
+test("with a registry beside the node, pipes keep their bytes unless --registry is given", async () => {
+  await using node = await startNode({ topics: { orders: 1 }, registry: true });
+  const brokers = node.bootstrapServers;
+  const type = { type: "record", name: "Order", fields: [{ name: "id", type: "int" }] };
+  await new Registry({ url: node.registryAddress ?? "" }).avro("orders-value", type);
+  const produce = (input: string, ...args: readonly string[]) => callCommand({ brokers, input }, ["produce", ...args]);
+  assert.equal((await produce('{"id": 1}\ntext\n', "orders")).code, 0);
+  assert.equal((await produce('{"id": 2}\n', "orders", "--registry")).code, 0);
+  assert.equal((await produce('{"id": 3}\n', "--registry", "orders")).code, 0);
+  assert.match((await produce("{}\n", "other", "--registry")).complaint, /no schema other-value/);
+  const consume = async (isForEyes: boolean, ...args: readonly string[]) =>
+    String((await callCommand({ brokers, isForEyes }, ["consume", ...args, "--from-beginning", "--until-end"])).output);
+  assert.equal(await consume(false, "orders"), '{"id": 1}\ntext\n\0\0\0\0\x01\x04\n\0\0\0\0\x01\x06\n');
+  const decoded = '{"id": 1}\ntext\n{"id":2}\n{"id":3}\n';
+  assert.equal(await consume(false, "orders", "--registry"), decoded);
+  assert.equal(await consume(false, "--registry", "orders"), decoded);
+  assert.equal(await consume(true, "orders"), decoded);
+  assert.notEqual(await consume(true, "orders", "--no-registry"), decoded);
 });

@@ -33,18 +33,7 @@ export function splitProperties(
   return [new Map(all.filter(([key]) => ofRegistry.test(key))), new Map(all.filter(([key]) => !ofRegistry.test(key)))];
 }
 
-/**
- * Records without a schema are returned unchanged: keys are often strings. Returns undefined if there is no registry. Throws
- * `StartError`.
- */
-export async function registryValues(
-  properties: ReadonlyMap<string, string>,
-  logger: Logger,
-): Promise<ValueType<ReadValue> | undefined> {
-  const options = await optionsIn(properties);
-  return options && valuesAt(options, logger);
-}
-
+/** Records without a schema are returned unchanged: keys are often strings. */
 export async function valuesAt(options: RegistryOptions, logger: Logger): Promise<ValueType<ReadValue>> {
   const { Registry, RegistryError } = await import("@samsa/registry");
   const type = new Registry({ ...options, logger }).value();
@@ -79,32 +68,22 @@ export interface TextWriters {
   readonly value: TextWriter;
 }
 
-/** Encodes texts with the newest schemas of the topic. Returns undefined if there is no registry. Throws `StartError`. */
-export async function registryWriters(
-  properties: ReadonlyMap<string, string>,
-  topic: string,
-): Promise<TextWriters | undefined> {
-  const options = await optionsIn(properties);
-  if (options === undefined) return undefined;
-  const writers = await writersAt(options, topic);
-  if (writers !== undefined) return writers;
-  throw new StartError(
-    `The registry has no schema ${topic}-value. To register one: samsa schemas register ${topic}-value FILE`,
-  );
-}
-
-/** Returns undefined if the registry has no schema for the topic's values. Throws `StartError`. */
-export async function writersAt(options: RegistryOptions, topic: string): Promise<TextWriters | undefined> {
+/** Encodes texts with the newest schemas of the topic. Throws `StartError`. */
+export async function writersAt(options: RegistryOptions, topic: string): Promise<TextWriters> {
   const { textWriter } = await import("@samsa/registry/text-writer");
   const [key, value] = await Promise.all(["key", "value"].map((part) => textWriter(options, `${topic}-${part}`))).catch(
     (error: unknown) => {
       throw new StartError(messageOf(error), { cause: error });
     },
   );
-  return value && { key, value };
+  if (value !== undefined) return { key, value };
+  throw new StartError(
+    `The registry has no schema ${topic}-value. To register one: samsa schemas register ${topic}-value FILE`,
+  );
 }
 
-async function optionsIn(properties: ReadonlyMap<string, string>): Promise<RegistryOptions | undefined> {
+/** Returns undefined if the properties name no registry. Throws `StartError`. */
+export async function registryIn(properties: ReadonlyMap<string, string>): Promise<RegistryOptions | undefined> {
   const url = properties.get("schema.registry.url");
   if (url !== undefined) return { url, ...(await accessOf(properties)) };
   if (properties.size > 0) throw new StartError(`${[...properties.keys()][0]} needs schema.registry.url.`);

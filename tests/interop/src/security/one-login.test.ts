@@ -49,10 +49,10 @@ test("the certificate of security init is enough for every command, and its ACLs
   );
   assert.match(await samsa("schemas register orders-value order.avsc"), /orders-value version 1/);
   assert.doesNotMatch(await samsa("topics create orders --table"), /could not|not exist/);
-  await samsa("produce orders", { input: '{"city":"Oslo"}\n' });
+  await samsa("produce orders --registry", { input: '{"city":"Oslo"}\n' });
   const consume = "consume orders --from-beginning --max-messages 1";
-  assert.match(await samsa(consume), /^\{"city":"Oslo"\}\n/);
-  assert.equal((await samsa(`${consume} --no-registry`)).charCodeAt(0), 0);
+  assert.match(await samsa(`${consume} --registry`), /^\{"city":"Oslo"\}\n/);
+  assert.equal((await samsa(consume)).charCodeAt(0), 0);
   assert.match(await samsa("tables"), /orders +orders/);
   const select = "CREATE STREAM orders WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='AVRO'); SELECT * FROM orders;";
   assert.match(await samsa(["sql", "--execute", `${select} SHOW CONNECTORS;`]), /Oslo/);
