@@ -8,12 +8,13 @@
 import assert from "node:assert";
 import { performance } from "node:perf_hooks";
 import type { Clock, Timer } from "../clock.ts";
-import { clearTimeout, nowMs, setImmediate, setTimeout } from "./timers.ts";
+import { clearTimeout, setImmediate, setTimeout } from "./timers.ts";
 
 const timeoutMsMax = 2 ** 31 - 1;
 
 export const realClock: Clock = {
-  nowMs,
+  // A test's fake `Date` sets the timestamps of records. Timeouts use the monotonic clock.
+  nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
   setTimer: (delayMs, callback, options) => new RealTimer(delayMs, callback, options?.background ?? false),
   defer,

@@ -10,6 +10,19 @@ export const clearTimeout: typeof timers.clearTimeout = timers.clearTimeout;
 export const setImmediate: typeof timers.setImmediate = timers.setImmediate;
 
 /** Jest can install its fake `Date` before any module is loaded. A new context has a real one. */
-export const nowMs: () => number = String(Date.now).includes("[native code]")
+export const realNowMs: () => number = String(Date.now).includes("[native code]")
   ? Date.now
   : process.getBuiltinModule("node:vm").runInNewContext("Date.now");
+
+/** Two readings of the real time differ by at most this. */
+const sameTimeMs = 2;
+
+/** Returns a wall clock that follows a fake `Date`, but keeps running: groups wait for intervals of the wall clock. */
+export function runningDate(): () => number {
+  let fakeSinceMs: number | undefined;
+  return () => {
+    const [dateMs, realMs] = [Date.now(), realNowMs()];
+    fakeSinceMs = Math.abs(realMs - dateMs) <= sameTimeMs ? undefined : (fakeSinceMs ?? realMs);
+    return dateMs + realMs - (fakeSinceMs ?? realMs);
+  };
+}

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { Kafka } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
 import { createBufferPool, createRealWorld, silentLogger } from "@samsa/env";
 import {
@@ -167,4 +168,15 @@ test("a directory or a port that another node has is refused in words; the direc
     name: "StartError",
     message: new RegExp(`^Listener PLAINTEXT cannot listen on 127\\.0\\.0\\.1:${node.port}: the port is in use`),
   });
+});
+
+test("under fake timers, a fake Date sets the timestamps of records, and groups and transactions work", async (t) => {
+  const now = Date.UTC(2100, 0, 1);
+  t.mock.timers.enable({ now });
+  await using node = await startNode({ topics: { orders: 1 } });
+  await using kafka = new Kafka(node.clientOptions);
+  await using producer = kafka.producer({ transactionalId: "shop" });
+  await producer.transaction(async (transaction) => void transaction.send("orders", { value: "a book" }));
+  await using consumer = kafka.consumer({ topics: "orders", group: "billing", from: "earliest", until: "end" });
+  assert.deepEqual(await Array.fromAsync(consumer, ({ timestamp }) => timestamp), [now]);
 });

@@ -9,7 +9,7 @@ import { KafkaError } from "@samsa/client";
 import { checkCall } from "@samsa/client/internals";
 import { StartError } from "@samsa/commands/calling";
 import { shownAddress } from "@samsa/commands/terminal";
-import { createRealWorld, type Logger } from "@samsa/env";
+import { createRealWorld, type Logger, realNowMs, runningDate, type World } from "@samsa/env";
 import { addressKeys, metricsKeys, metricsSettingsOf, NodeServers, serverTable } from "@samsa/servers";
 import { createLogLines } from "@samsa/servers/log-lines";
 import { machineNameFor } from "@samsa/servers/machine-name";
@@ -142,6 +142,13 @@ function settingsOf(
   ]);
 }
 
+/** Servers are other processes, and a node that followed a test's fake `Date` would reject their timestamps. */
+function worldFor(settings: ReadonlyMap<string, string>, logger: Logger): World {
+  const world = createRealWorld({ logger });
+  const hasWriter = serverTable.some((server) => server.actsAsNode && settings.get(addressKeys(server).port) !== "-1");
+  return { ...world, clock: { ...world.clock, nowMs: hasWriter ? realNowMs : runningDate() } };
+}
+
 const warningsOnly = (): Logger =>
   createLogLines({
     level: "warn",
@@ -172,7 +179,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       checkedProperties(settings, { unknownKeys: "refused" }),
     );
     for (const warning of [...warnings, ...warningsOfStrangers(config)]) logger.warn(warning);
-    const world = createRealWorld({ logger });
+    const world = worldFor(wanted, logger);
     const servers = new NodeServers({
       ...{ world, config, log: undefined },
       requested: requestedServers(options),

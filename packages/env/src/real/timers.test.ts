@@ -1,0 +1,16 @@
+/** The wall clock of a node in a test with a fake `Date`. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { runningDate, setTimeout } from "./timers.ts";
+
+test("a running date follows a fake Date, advances while that stands still, and then returns to the real time", async (t) => {
+  const nowMs = runningDate();
+  t.mock.timers.enable({ now: 0 });
+  const firstMs = nowMs();
+  await new Promise<void>((resolve) => setTimeout(() => resolve(), 5));
+  assert(firstMs === 0 && nowMs() > 0 && nowMs() < 60_000);
+  t.mock.timers.tick(60_000);
+  assert(nowMs() > 60_000);
+  t.mock.timers.reset();
+  assert(Date.now() <= nowMs() && nowMs() <= Date.now());
+});
