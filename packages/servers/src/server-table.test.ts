@@ -19,7 +19,7 @@ const paths: Readonly<Record<string, string>> = {
   registry: "/subjects/orders-value",
   connect: "/connectors",
   sql: "/ksql",
-  tables: "/v1/namespaces/kafka/tables/orders",
+  tables: "/v1/namespaces",
   console: "/api/listTopics",
 };
 /** More than any server accepts. */
@@ -29,48 +29,59 @@ function addressOf(node: RunningNode, name: string): string {
   return Reflect.get(node, `${name}Address`) ?? assert.fail(`startNode has no ${name}Address`);
 }
 
-async function send(url: URL, method: string, headers: Readonly<Record<string, string | number>> = {}) {
+type RequestHeaders = Readonly<Record<string, string | number>>;
+
+async function send(url: URL, method: string, headers: RequestHeaders = {}, body = "{}") {
   url.protocol = "http:";
   const sent = request(url, { method, headers: { "content-type": "application/json", ...headers }, agent: false });
-  sent.on("error", () => {}).end(method === "POST" ? "{}" : undefined);
+  sent.on("error", () => {}).end(method === "POST" ? body : undefined);
   const [response] = (await once(sent, "response")) as [IncomingMessage];
-  return { status: response.statusCode, headers: response.headers, body: await text(response) };
+  return { status: response.statusCode ?? 0, headers: response.headers, body: await text(response) };
 }
 
-test("each server checks host, origin and size, has /healthz, and stops with its node, under fake timers", async (t) => {
-  t.mock.timers.enable();
-  await using node = await startNode({ ...all, logger: silentLogger });
-  for (const { name, webSocketPath } of serverTable) {
-    const address = addressOf(node, name);
-    const health = await send(new URL("/healthz", address), "GET");
-    assert.deepEqual([name, health.status, health.body], [name, 200, "ok\n"]);
-    if (webSocketPath !== undefined) {
-      await assert.rejects(once(new WebSocket(address, { origin: "https://other.example" }), "open"), /403/);
-      const page = new WebSocket(address).on("error", () => {});
-      await once(page, "open");
-      page.send(Buffer.alloc(hugeBytes));
-      assert.equal((await once(page, "close"))[0], 1009, "the message is too large");
-      continue;
-    }
-    const url = new URL(paths[name] ?? assert.fail(`this test needs a path of ${name}`), address);
-    const own = name === "console" ? { origin: address } : {};
-    const foreignHost = await send(url, "GET", { host: "other.example" });
-    assert.deepEqual([name, foreignHost.status], [name, 403]);
-    assert(foreignHost.body.includes(addressKeys({ name }).hosts), foreignHost.body);
-    assert.equal((await send(url, "POST", { origin: "https://other.example" })).status, 403, name);
-    assert.equal((await send(url, "POST", { ...own, "content-length": hugeBytes })).status, 413, name);
-    assert(![401, 403, 413].includes((await send(url, "POST", own)).status ?? 401), name);
-  }
-  await node.stop();
-  for (const { name } of serverTable)
-    await assert.rejects(send(new URL("/healthz", addressOf(node, name)), "GET"), { code: "ECONNREFUSED" }, name);
-});
+async function loginHeaders(name: string, address: string, password: string): Promise<RequestHeaders> {
+  if (name !== "console") return { authorization: `Basic ${btoa(`anna:${password}`)}` };
+  const body = JSON.stringify({ name: "anna", password });
+  const { headers } = await send(new URL("/api/signIn", address), "POST", { origin: address }, body);
+  return { origin: address, cookie: headers["set-cookie"]?.[0] ?? "" };
+}
 
-test("each server requires the login of a user, also if the advertised address only works for clients", async () => {
-  const port = await freePort("127.0.0.1", 20_000 + (process.pid % 10_000));
-  const [inside, users] = [port, await freePort("127.0.0.1", port + 1)];
+async function checkApi(name: string, address: string): Promise<void> {
+  const url = new URL(paths[name] ?? assert.fail(`this test needs a path of ${name}`), address);
+  const statusWith = async (headers: RequestHeaders) => (await send(url, "POST", headers)).status;
+  assert.equal(await statusWith(await loginHeaders(name, address, "wrong")), 401);
+  const login = await loginHeaders(name, address, "secret");
+  const status = await statusWith(login);
+  assert(![401, 403, 413].includes(status) && (status < 500 || name === "connect"), `status ${status}`);
+  assert.equal(await statusWith({ ...login, origin: "https://other.example" }), 403);
+  assert.equal(await statusWith({ ...login, "content-length": hugeBytes }), 413);
+  // The others only check the host if they require no login, which the test of the installed package covers.
+  if (name === "console") assert.equal(await statusWith({ ...login, host: "other.example" }), 403);
+}
+
+async function checkWebSocket(address: string): Promise<void> {
+  const listTopics = async (password: string) => {
+    const sasl = { mechanism: "PLAIN", username: "anna", password } as const;
+    await using kafka = new Kafka({ brokers: address, sasl, logger: silentLogger });
+    await kafka.admin().topics.list();
+  };
+  await assert.rejects(listTopics("wrong"), { code: "SASL_AUTHENTICATION_FAILED" });
+  await listTopics("secret");
+  for (const headers of [{ origin: "https://other.example" }, { host: "other.example" }])
+    await assert.rejects(once(new WebSocket(address, { headers }), "open"), /403/);
+  const page = new WebSocket(address, { headers: { host: "own.example" } }).on("error", () => {});
+  await once(page, "open");
+  page.send(Buffer.alloc(hugeBytes));
+  assert.equal((await once(page, "close"))[0], 1009, "the message is too large");
+}
+
+/** One node for all checks, because each server's process takes seconds to load its sources. */
+test("each server checks login, origin and size, has /healthz, and stops with its node, under fake timers", async (t) => {
+  const inside = await freePort("127.0.0.1", 20_000 + (process.pid % 10_000));
+  const users = await freePort("127.0.0.1", inside + 1);
   // Nothing listens at the advertised port, as inside a container whose port is mapped to another.
   const mapped = await freePort("127.0.0.1", users + 1);
+  t.mock.timers.enable();
   await using node = await startNode({
     ...all,
     logger: silentLogger,
@@ -82,37 +93,19 @@ test("each server requires the login of a user, also if the advertised address o
       "sasl.enabled.mechanisms": "PLAIN",
       "listener.name.users.plain.sasl.jaas.config":
         'org.apache.kafka.common.security.plain.PlainLoginModule required user_anna="secret";',
+      "samsa.web.hosts": "own.example",
     },
   });
-  for (const { name, webSocketPath } of serverTable) {
-    const address = addressOf(node, name);
-    assert.equal((await send(new URL("/healthz", address), "GET")).status, 200, name);
-    const isAccepted = async (password: string): Promise<boolean> => {
-      if (webSocketPath !== undefined) {
-        const sasl = { mechanism: "PLAIN", username: "anna", password } as const;
-        await using page = new Kafka({ brokers: address, sasl, logger: silentLogger });
-        return await page
-          .admin()
-          .topics.list()
-          .then(
-            () => true,
-            () => false,
-          );
-      }
-      const url = new URL(paths[name] ?? "", address);
-      if (name !== "console") {
-        const { status = 500 } = await send(url, "POST", { authorization: `Basic ${btoa(`anna:${password}`)}` });
-        assert(status < 500 || name === "connect", `${name}: ${status}`);
-        return status !== 401;
-      }
-      const headers = { "content-type": "application/json", origin: address };
-      const body = JSON.stringify({ name: "anna", password });
-      const signIn = await fetch(`${address}/api/signIn`, { method: "POST", headers, body });
-      const cookie = signIn.headers.get("set-cookie") ?? "";
-      return (await send(url, "POST", { origin: address, cookie })).status === 200;
-    };
-    assert.deepEqual([name, await isAccepted("wrong"), await isAccepted("secret")], [name, false, true]);
-  }
+  for (const { name, webSocketPath } of serverTable)
+    await t.test(name, async () => {
+      const address = addressOf(node, name);
+      const { status, body } = await send(new URL("/healthz", address), "GET");
+      assert.deepEqual([status, body], [200, "ok\n"]);
+      await (webSocketPath === undefined ? checkApi(name, address) : checkWebSocket(address));
+    });
+  await node.stop();
+  for (const { name } of serverTable)
+    await assert.rejects(send(new URL("/healthz", addressOf(node, name)), "GET"), { code: "ECONNREFUSED" }, name);
 });
 
 test("a requested server whose port is in use fails the start, and the message names its setting", async (t) => {

@@ -3,22 +3,17 @@
  * user's browser, and can point a domain of theirs to it (DNS rebinding). So the Host header must be an IP address or
  * an allowed name, and requests that can change something or stay open must have the console's own origin.
  */
-import { isIP } from "node:net";
 import type { FastifyInstance, FastifyRequest } from "fastify";
+import { foreignHost } from "./foreign-host.ts";
 
 /** `allowedHosts` are further names of the console. One with a port is that of a proxy. */
 export function originGuard(server: FastifyInstance, allowedHosts: readonly string[]): void {
   const allowed = allowedHosts.map((name) => name.toLowerCase());
-  const names = new Set(["localhost", ...allowed.map(withoutPort)]);
   const origins = new Set(allowed.flatMap(originsOf));
   server.addHook("onRequest", async (request, reply) => {
-    const reason = foreignName(request, names) ?? foreignPage(request, origins);
+    const reason = foreignName(request, allowed) ?? foreignPage(request, origins);
     if (reason !== undefined) return reply.code(403).send({ error: { code: "FORBIDDEN", message: reason } });
   });
-}
-
-function withoutPort(host: string): string {
-  return host.replace(/:\d+$/, "");
 }
 
 function originsOf(host: string): readonly string[] {
@@ -29,14 +24,9 @@ function hostOf({ headers }: FastifyRequest): string {
   return headers.host?.toLowerCase() ?? "";
 }
 
-/** An IP address needs no DNS, so rebinding does not apply. */
-function isAddress(name: string): boolean {
-  return isIP(name) === 4 || (/^\[.*\]$/.test(name) && isIP(name.slice(1, -1)) === 6);
-}
-
-function foreignName(request: FastifyRequest, names: ReadonlySet<string>): string | undefined {
-  const name = withoutPort(hostOf(request));
-  if (names.has(name) || isAddress(name)) return undefined;
+function foreignName(request: FastifyRequest, names: readonly string[]): string | undefined {
+  const name = foreignHost(request.headers, names);
+  if (name === undefined) return undefined;
   return `The console does not accept the host name ${name}. Add it to samsa.console.hosts, or open the page by the machine's address.`;
 }
 

@@ -3,7 +3,7 @@
  * read it by pointing a domain of theirs to this machine (DNS rebinding).
  */
 import type { IncomingHttpHeaders } from "node:http";
-import { isIP } from "node:net";
+import { foreignHost } from "@samsa/console/foreign-host";
 
 interface CheckedRequest {
   readonly method: string;
@@ -20,15 +20,4 @@ export function reasonToRefuse(
     return `This request comes from a web page (${headers.origin}). Web pages of other sites may not change anything here.`;
   const name = foreignHost(headers, ownNames);
   return name && `This server does not accept the host name ${name}. Add it to ${hostsSetting}, or use the IP address.`;
-}
-
-/** Returns the host name of a request if it is not `localhost` or in `ownNames`. Undefined `ownNames` accepts all. */
-export function foreignHost(headers: IncomingHttpHeaders, ownNames: readonly string[] | undefined): string | undefined {
-  const name = nameIn(String(headers.host ?? headers[":authority"] ?? ""));
-  if (ownNames === undefined || name === "" || isIP(name.replace(/^\[|\]$/g, "")) !== 0) return undefined;
-  return name === "localhost" || ownNames.some((own) => nameIn(own) === name) ? undefined : name;
-}
-
-function nameIn(host: string): string {
-  return host.toLowerCase().replace(/:\d+$/, "");
 }

@@ -8,7 +8,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { Node } from "@samsa/broker";
-import { foreignHost } from "../http-security/foreign-pages.ts";
+import { foreignHost } from "@samsa/console/foreign-host";
 import { ProcessWatch } from "./process-watch.ts";
 import { watchPaths } from "./watch-paths.ts";
 

@@ -26,13 +26,14 @@ export async function open(context: ServerContext, settings: WebSettings): Promi
 }
 
 export function openGateway(
-  { world, certificate, voucher, users: { requiresLogin } }: ServerContext,
+  { world, certificate, voucher, hosts, users: { requiresLogin } }: ServerContext,
   { origins, isBehindProxy, connectionsMax, messageBytesMax }: WebSettings,
   { findBrokers, tls }: GatewayBrokers,
 ): OpenServer & { readonly gateway: WebGateway } {
   const gateway = new WebGateway({
     ...{ world, tls, certificate, origins, isBehindProxy, voucher },
     brokers: new KnownBrokers(world.clock, findBrokers),
+    hosts: hosts.length === 0 ? undefined : hosts,
     wantsLogin: requiresLogin,
     limits: { connectionsMax, messageBytesMax },
   });

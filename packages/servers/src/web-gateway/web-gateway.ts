@@ -5,6 +5,7 @@
 import { createServer, type IncomingMessage, type RequestListener, type Server, STATUS_CODES } from "node:http";
 import { type AddressInfo, isIP, type Socket } from "node:net";
 import { forwardedFor, noUser, type Voucher } from "@samsa/client/connections";
+import { foreignHost } from "@samsa/console/foreign-host";
 import type { Network, TlsOptions, World } from "@samsa/env";
 import { WebSocketServer } from "ws";
 import { allowsOrigin } from "../http-security/allowed-origins.ts";
@@ -30,6 +31,8 @@ export interface GatewayOptions {
   readonly certificate?: ServerCertificate | undefined;
   /** From `readOrigins`. */
   readonly origins: readonly string[];
+  /** Further host names; undefined for all. The origin check alone prevents DNS rebinding. */
+  readonly hosts?: readonly string[] | undefined;
   readonly wantsLogin: boolean;
   /** A proxy in front reports the addresses of pages. Without logins, pages are only served behind one if this is set. */
   readonly isBehindProxy: boolean;
@@ -159,11 +162,16 @@ export class WebGateway implements AsyncDisposable {
   }
 
   #refusalOf({ url = "", headers }: IncomingMessage): Refusal | undefined {
-    const { origins, wantsLogin, isBehindProxy } = this.#options;
+    const { origins, hosts, wantsLogin, isBehindProxy } = this.#options;
     const { origin } = headers;
     if (!pathForm.test(url)) {
       const line = `A page asked for ${shown(url)}, but the paths for pages are /kafka and /kafka/ID`;
       return { status: 404, reason: "address", line };
+    }
+    const host = foreignHost(headers, hosts);
+    if (host !== undefined) {
+      const line = `A request for the host ${shown(host)} was refused: samsa.web.hosts does not name it`;
+      return { status: 403, reason: "origin", line };
     }
     if (!allowsOrigin(origins, origin)) {
       const line = `A page of ${shown(origin)} was refused: samsa.web.origins (--origins) does not name it`;

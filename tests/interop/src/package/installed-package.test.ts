@@ -44,6 +44,12 @@ test("its servers, with fake timers", async () => {
     const response = await fetch(new URL("/healthz", node[name + "Address"].replace("ws:", "http:")));
     expect(await response.text()).toBe("ok\\n");
   }
+  const { get } = process.getBuiltinModule("node:http");
+  for (const name of ["registry", "connect", "sql", "tables", "console"]) {
+    const options = { headers: { host: "other.example" }, agent: false };
+    const response = await new Promise((resolve) => get(node[name + "Address"] + "/", options, resolve));
+    expect([name, response.resume().statusCode]).toEqual([name, 403]);
+  }
   const body = JSON.stringify({ schema: '"int"' });
   const registered = await fetch(node.registryAddress + "/subjects/a/versions", { method: "POST", body });
   expect(registered.status).toBe(200);
