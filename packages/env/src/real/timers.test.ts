@@ -5,7 +5,7 @@ import { runningDate, setTimeout } from "./timers.ts";
 
 test("a running date follows a fake Date, advances while that stands still, and then returns to the real time", async (t) => {
   const nowMs = runningDate();
-  t.mock.timers.enable({ now: 0 });
+  t.mock.timers.enable({ apis: ["Date", "setTimeout"], now: 0 });
   const firstMs = nowMs();
   await new Promise<void>((resolve) => setTimeout(() => resolve(), 5));
   assert(firstMs === 0 && nowMs() > 0 && nowMs() < 60_000);

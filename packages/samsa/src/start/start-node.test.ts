@@ -172,11 +172,13 @@ test("a directory or a port that another node has is refused in words; the direc
 
 test("under fake timers, a fake Date sets the timestamps of records, and groups and transactions work", async (t) => {
   const now = Date.UTC(2100, 0, 1);
-  t.mock.timers.enable({ now });
+  t.mock.timers.enable({ apis: ["Date", "setTimeout", "setImmediate"], now });
   await using node = await startNode({ topics: { orders: 1 } });
   await using kafka = new Kafka(node.clientOptions);
   await using producer = kafka.producer({ transactionalId: "shop" });
   await producer.transaction(async (transaction) => void transaction.send("orders", { value: "a book" }));
   await using consumer = kafka.consumer({ topics: "orders", group: "billing", from: "earliest", until: "end" });
-  assert.deepEqual(await Array.fromAsync(consumer, ({ timestamp }) => timestamp), [now]);
+  const timestamps: number[] = [];
+  for await (const { timestamp } of consumer) timestamps.push(timestamp);
+  assert.deepEqual(timestamps, [now]);
 });
