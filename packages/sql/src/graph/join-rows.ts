@@ -1,5 +1,6 @@
 /** Joins: two rows with the same key become one, with the columns of the left side first. */
 import { bytes, type ValueType } from "@samsa/streams";
+import { awaitTable } from "@samsa/streams/internals";
 import { rowBytes } from "../formats/row-bytes.ts";
 import type { Join, JoinSide } from "../plan/steps.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
@@ -7,6 +8,7 @@ import type { Flow, Key, KeyShape, StreamFlow, TableFlow } from "./flow.ts";
 import { evaluated, type GraphContext, type ProcessingLog } from "./graph-context.ts";
 import { isSameFormat, keyTranslation, keyWriter } from "./key-writer.ts";
 import { rekeyedBy } from "./row-steps.ts";
+import { hasForeignKeys } from "./source-keys.ts";
 
 type Joiner = (left: Row | null, right: Row | null) => Row;
 
@@ -19,6 +21,8 @@ export function joinRows(step: Join, left: Flow, right: Flow, context: GraphCont
   const rowOfKey = (): Row => [];
   if (right.kind === "table") {
     const table = tableKeyedAs(key, right, context).table;
+    const read = step.right.step;
+    if (read.type === "read" && hasForeignKeys(read.source)) awaitTable(context.builder, table, read.source.topic);
     const options = { value: rowBytes };
     const stream =
       step.kind === "left"

@@ -55,6 +55,7 @@ export class TopologyBuilder implements Topology {
   readonly globalStores: Map<string, StoreDefinition> = new Map();
   readonly repartitionTopics: Set<string> = new Set();
   readonly repartitionPartitions: Map<string, number> = new Map();
+  readonly awaitedTables: Map<string, string> = new Map();
   readonly topicsToCreate: TopicToCreate[] = [];
   readonly exactlyOnceSteps: string[] = [];
   readonly coPartitionedJoins: CoPartitionedJoin[] = [];

@@ -94,6 +94,8 @@ export interface Topology {
   readonly repartitionTopics: ReadonlySet<string>;
   /** The numbers of partitions that the application has set for repartition topics. */
   readonly repartitionPartitions: ReadonlyMap<string, number>;
+  /** The source topic of each table that joins wait for, by its repartition topic. */
+  readonly awaitedTables: Map<string, string>;
   /** External topics that the application creates if they are missing. */
   readonly topicsToCreate: readonly TopicToCreate[];
   /** Steps that can lose data without exactly-once. */

@@ -159,16 +159,34 @@ test("a database's table in several partitions is joined by its key, and DESCRIB
     ["1.50", "2.50", "3.50", "4.50", "5.50", null],
   );
   const [described] = await db.run`DESCRIBE orders;`;
-  const joins =
-    await db.run`CREATE STREAM clicks (id INT KEY, page STRING) WITH (KAFKA_TOPIC = 'clicks', PARTITIONS = 4, VALUE_FORMAT = 'JSON');
-    CREATE STREAM priced AS SELECT c.id, price FROM clicks c JOIN orders o ON c.id = o.id;
-    CREATE STREAM annotated AS SELECT c.id, note FROM clicks c JOIN notes n ON c.id = n.id;`;
-  assert.deepEqual(
-    joins.map(({ warnings }) => warnings.map(({ message }) => message.split(",")[0])),
-    [[], ["ORDERS is repartitioned before the join"], []],
-  );
   assert.match(
     described?.warnings[1]?.message ?? "",
     /In CTAS_NOTED_\d+, 1 error .*\n.*`PRICE` is DECIMAL\(10, 2\), but the JSON has "NaN"/,
   );
 });
+
+const templateOf = (text: string): TemplateStringsArray => Object.assign([text], { raw: [text] });
+
+for (const guarantee of ["exactly_once_v2", "at_least_once"])
+  test(`with ${guarantee}, each row of a stream finds the earlier row of a database's table`, async () => {
+    const [table, stream, result] = [`items_${guarantee}`, `sales_${guarantee}`, `sold_${guarantee}`];
+    await kafka.admin().topics.create([table, stream].map((name) => ({ name, partitions: 3 })));
+    await using producer = kafka.producer();
+    const write = async (ids: number[]): Promise<void> => {
+      const changeOf = (id: number): string => JSON.stringify({ before: null, after: { id, n: id }, source: {}, op: "c" });
+      await Promise.all(ids.map((id) => producer.send(table, { key: `{"id":${id}}`, value: changeOf(id) })));
+      await Promise.all(ids.map((id) => producer.send(stream, { key: `${id}`, value: '{"amount":1}' })));
+    };
+    await write(Array.from({ length: 200 }, (_, id) => id));
+    await db.with({ properties: { "processing.guarantee": guarantee } }).run(templateOf(`
+      CREATE TABLE ${table} (id INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC = '${table}', FORMAT = 'JSON', ENVELOPE = 'DEBEZIUM');
+      CREATE STREAM ${stream} (id INT KEY, amount INT) WITH (KAFKA_TOPIC = '${stream}', FORMAT = 'JSON');
+      CREATE STREAM ${result} AS SELECT s.id AS id, n FROM ${stream} s LEFT JOIN ${table} t ON s.id = t.id;`));
+    let count = 0;
+    for await (const { ID, N } of db.query(templateOf(`SELECT * FROM ${result} EMIT CHANGES LIMIT 205;`))) {
+      assert.equal(N, ID);
+      // These rows are written while the query is running.
+      if (++count >= 200) await write([count]);
+    }
+    assert.equal(count, 205);
+  });

@@ -13,6 +13,7 @@ import { offsetText } from "../offset-text.ts";
 import type { TaskOutput } from "../output/task-output.ts";
 import type { ProcessedOffset } from "../repartition-purge.ts";
 import type { StartOffset, UncommittedProgress } from "../start-offsets.ts";
+import { TableBarrier, type TableBarrierOptions } from "./table-barrier.ts";
 
 /** The maximum number of unprocessed records of one partition in the task, and their approximate size in bytes. */
 const queuedMax = 1000;
@@ -28,13 +29,16 @@ export interface ActiveTaskParts {
   readonly logger: Logger;
   /** Called when there may be more to process. */
   readonly wake: () => void;
+  /** Undefined if the task waits for no table. */
+  readonly barrier: TableBarrierOptions | undefined;
 }
 
 export class ActiveTask {
   readonly #parts: ActiveTaskParts;
   readonly #inputs: PartitionState[];
-  /** The inputs whose next record waits for something that its types need. */
+  /** The inputs whose next record waits for something that its types need, or at the barrier. */
   readonly #preparing = new Set<PartitionState>();
+  readonly #barrier: TableBarrier | undefined;
   #failure: { readonly error: unknown } | undefined;
   /** The committed offset of each topic. */
   readonly #committed = new Map<string, number>();
@@ -46,6 +50,7 @@ export class ActiveTask {
   /** `from` has the starting point of each of the task's topics. */
   constructor(parts: ActiveTaskParts, from: readonly StartOffset[]) {
     this.#parts = parts;
+    this.#barrier = parts.barrier && new TableBarrier(parts.barrier, (topic) => this.#processed(topic));
     this.isAhead = from.some(({ mustBeCommitted }) => mustBeCommitted);
     this.#inputs = from.map((committed) => {
       if (!committed.mustBeCommitted) this.#committed.set(committed.topic, committed.offset);
@@ -72,11 +77,14 @@ export class ActiveTask {
 
   /** The number of records that are not processed yet, according to the last responses of the brokers. */
   get lag(): number {
-    const { done } = this.#passHidden();
     let lag = 0;
-    for (const { topic, lastStableOffset } of this.#inputs)
-      lag += Math.max(0, lastStableOffset - (done.get(topic)?.offset ?? this.#committed.get(topic) ?? 0));
+    for (const { topic, lastStableOffset } of this.#inputs) lag += Math.max(0, lastStableOffset - this.#processed(topic));
     return lag;
+  }
+
+  /** The offset up to which the topic is processed. */
+  #processed(topic: string): number {
+    return this.#passHidden().done.get(topic)?.offset ?? this.#committed.get(topic) ?? 0;
   }
 
   /** The committed offset of each of the task's topics. */
@@ -91,7 +99,7 @@ export class ActiveTask {
    */
   get hasWork(): boolean {
     if (this.#parts.task.hasEnded || this.#mayTake()) return true;
-    return this.#inputs.some(({ topic, progress }) => progress.doneOffset > (this.#committed.get(topic) ?? -1));
+    return this.#inputs.some((input) => !this.#preparing.has(input) && input.progress.doneOffset > (this.#committed.get(input.topic) ?? -1));
   }
 
   /**
@@ -109,7 +117,8 @@ export class ActiveTask {
     let hasQueued = false;
     for (const input of this.#inputs) {
       if (this.#parts.task.queuedOf(input.topic) > 0 || this.#fill(input)) hasQueued = true;
-      else if (this.#preparing.has(input) || !isAtEnd(input)) return false;
+      // An input is paused at the barrier, which needs the records of the others to be processed.
+      else if (!input.isPaused && (this.#preparing.has(input) || !isAtEnd(input))) return false;
     }
     return hasQueued;
   }
@@ -129,7 +138,7 @@ export class ActiveTask {
       }
       const { offset, timestamp, key, value, headers } = raw;
       const record = { topic, partition, offset, timestamp, key, value, headers: headers?.headers ?? [] };
-      const preparing = task.prepare(record);
+      const preparing = this.#barrier?.holds(record) === true ? this.#holdBack(input, record) : task.prepare(record);
       if (preparing !== undefined) {
         this.#addWhenPrepared(input, record, preparing);
         break;
@@ -139,6 +148,17 @@ export class ActiveTask {
       bytes += (key?.length ?? 0) + (value?.length ?? 0);
     }
     return count > 0;
+  }
+
+  /** Pauses the input, so that its fetched records cannot use up the memory that the tables need. */
+  async #holdBack(input: PartitionState, record: TopicRecord): Promise<void> {
+    const { task, reader } = this.#parts;
+    input.isPaused = true;
+    reader.wake();
+    await this.#barrier?.released(record);
+    input.isPaused = false;
+    reader.wake();
+    await task.prepare(record);
   }
 
   /** Until then nothing more is taken from this input, so its records stay in order. */
@@ -164,8 +184,8 @@ export class ActiveTask {
    */
   #passHidden(): Task {
     const { task } = this.#parts;
-    for (const { topic, progress } of this.#inputs)
-      if (task.queuedOf(topic) === 0) task.passTo(topic, progress.doneOffset);
+    for (const input of this.#inputs)
+      if (task.queuedOf(input.topic) === 0 && !this.#preparing.has(input)) task.passTo(input.topic, input.progress.doneOffset);
     return task;
   }
 
@@ -209,6 +229,7 @@ export class ActiveTask {
 
   /** Like `close`, but leaves the stores open as of the last commit, for the task that continues from there. */
   async stop(): Promise<TaskState> {
+    this.#barrier?.close();
     for (const input of this.#inputs) this.#parts.reader.remove(input);
     const { task, state } = this.#parts;
     try {

@@ -2,7 +2,7 @@
 import type { Kafka } from "@samsa/client";
 import type { PartitionReader } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
-import { changelogTopic } from "../../graph/internal-topics.ts";
+import { changelogTopic, topicFor } from "../../graph/internal-topics.ts";
 import { subTopologiesOf } from "../../graph/sub-topologies.ts";
 import type { Step, Topology } from "../../graph/topology.ts";
 import { type AssignedTask, taskName } from "../../group/assigned-task.ts";
@@ -17,6 +17,7 @@ import type { StartOffsets } from "../start-offsets.ts";
 import { ActiveTask } from "./active-task.ts";
 import type { PartitionFollowers } from "./followers.ts";
 import { type RestoredStore, StoreRestorer } from "./store-restorer.ts";
+import type { TableBarrierOptions } from "./table-barrier.ts";
 
 /** A smaller difference may come from the senders' clocks. */
 const aheadMsMax = 60 * 60 * 1000;
@@ -64,7 +65,8 @@ export class TaskOpener {
       const copy = await StoreRestorer.begin(followers, state, stores, partition, signal);
       await copy.finish(kafka, partition, signal);
       logger.info(`Task ${name} is ready`, { restored: copy.applied });
-      return new ActiveTask({ name, partition, task, state, output, reader, logger, wake }, from);
+      const barrier = this.#barrierOf(task.topics, partition);
+      return new ActiveTask({ name, partition, task, state, output, reader, logger, wake, barrier }, from);
     } catch (error) {
       await state.close();
       throw error;
@@ -102,6 +104,17 @@ export class TaskOpener {
   hasStore(assigned: AssignedTask, store: string): boolean {
     if (!this.#options.topology.stores.has(store)) return false;
     return this.#stepsOf(assigned).some((step) => step.kind === "processor" && step.stores.includes(store));
+  }
+
+  #barrierOf(topics: readonly string[], partition: number): TableBarrierOptions | undefined {
+    const { kafka, topology, applicationId } = this.#options;
+    const tables = new Map<string, string>();
+    for (const [name, source] of topology.awaitedTables) {
+      const topic = topicFor(topology, applicationId, name);
+      // A task that reads the source topic would wait for itself.
+      if (topics.includes(topic) && !topics.includes(source)) tables.set(topic, source);
+    }
+    return tables.size === 0 ? undefined : { kafka, applicationId, partition, topics, tables };
   }
 
   #stepsOf({ subtopologyId }: AssignedTask): readonly Step[] {
