@@ -1,4 +1,5 @@
 /** Builds a streams graph from the steps of a query. */
+import { onLateRecord } from "@samsa/streams/internals";
 import type { Step } from "../plan/steps.ts";
 import { aggregateRows } from "./aggregate-rows.ts";
 import type { Flow, StreamFlow } from "./flow.ts";
@@ -8,21 +9,26 @@ import { readRows } from "./read-rows.ts";
 import { explodeRows, filterRows, projectRows, rekeyRows } from "./row-steps.ts";
 
 export function buildGraph(step: Step, context: GraphContext): Flow {
+  onLateRecord(context.builder, (reason) => context.log({ doing: "processing a row after the GRACE PERIOD", reason }));
+  return flowOf(step, context);
+}
+
+function flowOf(step: Step, context: GraphContext): Flow {
   switch (step.type) {
     case "read":
       return readRows(step, context);
     case "join":
-      return joinRows(step, buildGraph(step.left.step, context), buildGraph(step.right.step, context), context);
+      return joinRows(step, flowOf(step.left.step, context), flowOf(step.right.step, context), context);
     case "filter":
-      return filterRows(step, buildGraph(step.from, context), context);
+      return filterRows(step, flowOf(step.from, context), context);
     case "project":
-      return projectRows(step, buildGraph(step.from, context), context);
+      return projectRows(step, flowOf(step.from, context), context);
     case "aggregate":
-      return aggregateRows(step, buildGraph(step.from, context), context);
+      return aggregateRows(step, flowOf(step.from, context), context);
     case "explode":
-      return explodeRows(step, streamOf(buildGraph(step.from, context)), context);
+      return explodeRows(step, streamOf(flowOf(step.from, context)), context);
     case "rekey":
-      return rekeyRows(step, streamOf(buildGraph(step.from, context)), context);
+      return rekeyRows(step, streamOf(flowOf(step.from, context)), context);
   }
 }
 

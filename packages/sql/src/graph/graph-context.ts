@@ -13,6 +13,8 @@ export interface GraphContext {
   readonly hasRawKeys?: boolean;
   /** Where the first start reads a source topic from. Tables are always read from the beginning. */
   readonly from: (topic: string) => "earliest" | "latest" | readonly number[];
+  /** The first offset of a stream in each partition, if its topic is read from the beginning for a table. */
+  readonly firstOffsets?: ReadonlyMap<string, readonly number[]>;
   readonly log: ProcessingLog;
   /**
    * Returns a name for a store or a topic. It is stable across restarts, and across changes of the query that keep its

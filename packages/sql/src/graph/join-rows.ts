@@ -17,12 +17,15 @@ export function joinRows(step: Join, left: Flow, right: Flow, context: GraphCont
   if (left.kind === "table" && right.kind === "table") return joinTables(step, [left, right], joiner, context);
   if (left.kind === "table") throw new Error("the planner refuses a table on the left of a stream");
   const key = sharedKey(step, left, right, context);
-  const leftStream = keyedAs(key, step.left, left, context.log);
+  const { step: read, isTable } = step.right;
+  const repartitioned = isTable && read.type === "read" && hasForeignKeys(read.source) ? read.source : undefined;
+  // The table has lost the partitions of its producer, which those of the stream may match.
+  const isKey = step.left.isKey && (repartitioned === undefined || left.window !== undefined);
+  const leftStream = keyedAs(key, { ...step.left, isKey }, left, context.log);
   const rowOfKey = (): Row => [];
   if (right.kind === "table") {
     const table = tableKeyedAs(key, right, context).table;
-    const read = step.right.step;
-    if (read.type === "read" && hasForeignKeys(read.source)) awaitTable(context.builder, table, read.source.topic);
+    if (repartitioned !== undefined) awaitTable(context.builder, table, repartitioned.topic);
     const options = { value: rowBytes };
     const stream =
       step.kind === "left"

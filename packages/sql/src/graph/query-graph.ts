@@ -1,5 +1,6 @@
 /** The graph of a persistent query: from its source topics to its result topic. */
 import { Builder, type ValueAndTimestamp, type View } from "@samsa/streams";
+import { sourcesOf } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { hasTypesHeader, startOf } from "../catalogue/settings.ts";
 import { hasSchema } from "../formats/format-of.ts";
@@ -35,11 +36,15 @@ export function queryGraph(query: PersistentQuery, target: Source, log: Processi
   const { plan, time, properties, starts, isKeeper, version } = query;
   const isOfFirstRelease = version === 1;
   const builder = new Builder();
+  // A stream and a table over the same topic share one source, and the table needs all records.
+  const tableTopics = new Set(sourcesOf(plan.step).flatMap(({ kind, topic }) => (kind === "TABLE" ? [topic] : [])));
+  const firstOffsets = new Map([...(starts ?? [])].filter(([topic]) => tableTopics.has(topic)));
   const context: GraphContext = {
     builder,
     keyFormat: innerKeyFormat(target, isOfFirstRelease),
     hasRawKeys: isOfFirstRelease,
-    from: (topic) => starts?.get(topic) ?? startOf(properties),
+    from: (topic) => (firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? startOf(properties))),
+    firstOffsets,
     log,
     nameOf: names(),
   };

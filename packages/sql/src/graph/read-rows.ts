@@ -13,6 +13,7 @@ import { isTruncated, SourceChanges, type SourceRecord } from "./source-changes.
 import { hasForeignKeys, keyShapeOf, sourceKeys } from "./source-keys.ts";
 
 type Records = Stream<Key, Uint8Array>;
+type ChangeOf = SourceChanges["changeOf"];
 
 export function readRows(step: Read, context: GraphContext): Flow {
   const { source, time } = step;
@@ -25,7 +26,12 @@ export function readRows(step: Read, context: GraphContext): Flow {
     ...(time === undefined ? {} : { timestamp: (record: SourceRecord) => changes.timeOf(record) }),
   });
   const hasOwnKeys = hasForeignKeys(source);
-  const stream = hasOwnKeys ? rekeyedRows(records, source, changes, context) : rowsOf(records, changes);
+  const firstOffsets = source.kind === "STREAM" ? context.firstOffsets?.get(source.topic) : undefined;
+  const changeOf: ChangeOf = (record, origin, previous) =>
+    (origin?.offset ?? 0) < (firstOffsets?.[origin?.partition ?? 0] ?? 0)
+      ? undefined
+      : changes.changeOf(record, origin, previous);
+  const stream = hasOwnKeys ? rekeyedRows(records, source, changeOf, context) : rowsOf(records, changeOf);
   const { window } = source;
   const key = keyShapeOf(source);
   if (source.kind === "STREAM") {
@@ -36,11 +42,11 @@ export function readRows(step: Read, context: GraphContext): Flow {
   return { kind: "table", table, key, window, rows: { view: table.view, rowOf: (_key, row) => row, hasOwnKeys } };
 }
 
-function rowsOf(records: Records, changes: SourceChanges): Stream<Key, Row> {
+function rowsOf(records: Records, changeOf: ChangeOf): Stream<Key, Row> {
   return records.processValues<Row>(
     () => ({
       process(record, { forward, origin }) {
-        const change = changes.changeOf(record, origin);
+        const change = changeOf(record, origin);
         if (typeof change === "object") forward({ value: change.row ?? noRow, headers: passedOn(record.headers) });
       },
     }),
@@ -58,7 +64,7 @@ const smallKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DOU
 function rekeyedRows(
   records: Records,
   source: Source,
-  changes: SourceChanges,
+  changeOf: ChangeOf,
   { builder, nameOf, log }: GraphContext,
 ): Stream<Key, Row> {
   const types = { key: keyBytes(source.window), value: rowBytes };
@@ -69,7 +75,7 @@ function rekeyedRows(
     () => ({
       process(record, context) {
         const store = handle && context.store(handle);
-        const change = changes.changeOf(record, context.origin, store && ((key) => store.get(key)?.value.slice(1)));
+        const change = changeOf(record, context.origin, store && ((key) => store.get(key)?.value.slice(1)));
         const position = { partition: context.origin?.partition ?? context.partition, timestamp: record.timestamp };
         const headers = passedOn(record.headers);
         const emit = (key: Key, row: Row | null): void => {

@@ -56,6 +56,7 @@ export class TopologyBuilder implements Topology {
   readonly repartitionTopics: Set<string> = new Set();
   readonly repartitionPartitions: Map<string, number> = new Map();
   readonly awaitedTables: Map<string, string> = new Map();
+  readonly lateListeners: ((reason: string) => void)[] = [];
   readonly topicsToCreate: TopicToCreate[] = [];
   readonly exactlyOnceSteps: string[] = [];
   readonly coPartitionedJoins: CoPartitionedJoin[] = [];

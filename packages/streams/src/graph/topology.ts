@@ -96,6 +96,8 @@ export interface Topology {
   readonly repartitionPartitions: ReadonlyMap<string, number>;
   /** The source topic of each table that joins wait for, by its repartition topic. */
   readonly awaitedTables: Map<string, string>;
+  /** Called for records that arrive after a grace period. */
+  readonly lateListeners: ((reason: string) => void)[];
   /** External topics that the application creates if they are missing. */
   readonly topicsToCreate: readonly TopicToCreate[];
   /** Steps that can lose data without exactly-once. */

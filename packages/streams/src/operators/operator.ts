@@ -57,6 +57,8 @@ export interface OperatorContext {
   print(text: string, label?: string): void;
   /** Logs that a record is dropped. */
   skip(reason: string): void;
+  /** Notifies the listeners of the topology that the record has arrived after a grace period. */
+  reportLate(reason: string): void;
   every(timer: TimerOptions): Timer;
   /**
    * For asynchronous work: the current record is not done until the returned function has been called. The task calls

@@ -50,8 +50,10 @@ export function sessionAggregate<Key, Value, Total>(
           startMs: Math.min(time, ...near.map(({ startMs }) => startMs)),
           endMs: Math.max(time, ...near.map(({ endMs }) => endMs)),
         };
-        if (session.endMs < streamTime - graceMs - gapMs)
+        if (session.endMs < streamTime - graceMs - gapMs) {
+          context.reportLate("its session has closed, so it is not counted");
           return skip(`it is too late for its session from ${session.startMs} to ${session.endMs}`);
+        }
         let total = initial();
         for (const each of near) {
           const old = totals.get(each);

@@ -45,6 +45,7 @@ export function windowAggregate<Key, Value, Total>(
         for (let startMs = firstStart; startMs <= time; startMs += advanceMs) {
           const window: Windowed<Key> = { key, startMs, endMs: startMs + sizeMs };
           if (window.endMs <= streamTime - graceMs) {
+            context.reportLate("its window has closed, so it is not counted there");
             skip(`it is too late for its window from ${startMs} to ${window.endMs}`);
             continue;
           }

@@ -199,6 +199,9 @@ export class TaskSteps {
       store: (name) => this.#stores.get(name),
       print: (text, label = step) => logger.info(`[${label}]: ${text}`),
       skip: (reason) => logger.warn(`${step} skips a record: ${reason}`),
+      reportLate: (reason) => {
+        for (const report of this.#topology.lateListeners) report(reason);
+      },
       every: (timer) => task.every({ ...timer, run: (timeMs) => this.inStep(step, () => timer.run(timeMs)) }),
       hold: () => task.hold(step),
       defer: (work) => task.defer(step, work),

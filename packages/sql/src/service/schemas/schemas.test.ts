@@ -173,15 +173,21 @@ for (const guarantee of ["exactly_once_v2", "at_least_once"])
     await kafka.admin().topics.create([table, stream].map((name) => ({ name, partitions: 3 })));
     await using producer = kafka.producer();
     const write = async (ids: number[]): Promise<void> => {
-      const changeOf = (id: number): string => JSON.stringify({ before: null, after: { id, n: id }, source: {}, op: "c" });
+      const changeOf = (id: number): string =>
+        JSON.stringify({ before: null, after: { id, n: id }, source: {}, op: "c" });
       await Promise.all(ids.map((id) => producer.send(table, { key: `{"id":${id}}`, value: changeOf(id) })));
-      await Promise.all(ids.map((id) => producer.send(stream, { key: `${id}`, value: '{"amount":1}' })));
+      // Another partitioner than Samsa's.
+      await Promise.all(
+        ids.map((id) => producer.send(stream, { key: `${id}`, value: '{"amount":1}', partition: id % 3 })),
+      );
     };
     await write(Array.from({ length: 200 }, (_, id) => id));
-    await db.with({ properties: { "processing.guarantee": guarantee } }).run(templateOf(`
+    await db.with({ properties: { "processing.guarantee": guarantee } }).run(
+      templateOf(`
       CREATE TABLE ${table} (id INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC = '${table}', FORMAT = 'JSON', ENVELOPE = 'DEBEZIUM');
       CREATE STREAM ${stream} (id INT KEY, amount INT) WITH (KAFKA_TOPIC = '${stream}', FORMAT = 'JSON');
-      CREATE STREAM ${result} AS SELECT s.id AS id, n FROM ${stream} s LEFT JOIN ${table} t ON s.id = t.id;`));
+      CREATE STREAM ${result} AS SELECT s.id AS id, n FROM ${stream} s LEFT JOIN ${table} t ON s.id = t.id;`),
+    );
     let count = 0;
     for await (const { ID, N } of db.query(templateOf(`SELECT * FROM ${result} EMIT CHANGES LIMIT 205;`))) {
       assert.equal(N, ID);
@@ -190,3 +196,13 @@ for (const guarantee of ["exactly_once_v2", "at_least_once"])
     }
     assert.equal(count, 205);
   });
+
+test("a table has its old rows when it is joined with a stream over the same topic that starts at the end", async () => {
+  await kafka.admin().topics.create([{ name: "staff", partitions: 1 }]);
+  await service.run`CREATE TABLE staff (id INT PRIMARY KEY, name STRING) WITH (KAFKA_TOPIC = 'staff', FORMAT = 'JSON');
+    CREATE STREAM hires (id INT KEY, boss INT, name STRING) WITH (KAFKA_TOPIC = 'staff', FORMAT = 'JSON');
+    INSERT INTO hires VALUES (1, 1, 'Ada');
+    CREATE STREAM led AS SELECT boss, h.name AS name, s.name AS head FROM hires h LEFT JOIN staff s ON h.boss = s.id;
+    INSERT INTO hires VALUES (2, 1, 'Bob');`;
+  assert.deepEqual(await db.one`SELECT name, head FROM led EMIT CHANGES;`, { NAME: "Bob", HEAD: "Ada" });
+});

@@ -78,7 +78,8 @@ export class ActiveTask {
   /** The number of records that are not processed yet, according to the last responses of the brokers. */
   get lag(): number {
     let lag = 0;
-    for (const { topic, lastStableOffset } of this.#inputs) lag += Math.max(0, lastStableOffset - this.#processed(topic));
+    for (const { topic, lastStableOffset } of this.#inputs)
+      lag += Math.max(0, lastStableOffset - this.#processed(topic));
     return lag;
   }
 
@@ -99,7 +100,9 @@ export class ActiveTask {
    */
   get hasWork(): boolean {
     if (this.#parts.task.hasEnded || this.#mayTake()) return true;
-    return this.#inputs.some((input) => !this.#preparing.has(input) && input.progress.doneOffset > (this.#committed.get(input.topic) ?? -1));
+    return this.#inputs.some(
+      (input) => !this.#preparing.has(input) && input.progress.doneOffset > (this.#committed.get(input.topic) ?? -1),
+    );
   }
 
   /**
@@ -185,7 +188,8 @@ export class ActiveTask {
   #passHidden(): Task {
     const { task } = this.#parts;
     for (const input of this.#inputs)
-      if (task.queuedOf(input.topic) === 0 && !this.#preparing.has(input)) task.passTo(input.topic, input.progress.doneOffset);
+      if (task.queuedOf(input.topic) === 0 && !this.#preparing.has(input))
+        task.passTo(input.topic, input.progress.doneOffset);
     return task;
   }
 

@@ -105,7 +105,11 @@ export class TableBarrier {
     return behind.length === 0 || before(behind, await this.#offsets(behind, "earliest")).length === 0;
   }
 
-  #offsets(partitions: readonly TopicPartition[], at: "earliest" | "latest", isReadCommitted = true): Promise<Position[]> {
+  #offsets(
+    partitions: readonly TopicPartition[],
+    at: "earliest" | "latest",
+    isReadCommitted = true,
+  ): Promise<Position[]> {
     const how = { isReadCommitted, deadline: this.#deadline() };
     return offsetsAt(this.#options.kafka.cluster, partitions, specialTimestamp[at], how);
   }

@@ -93,6 +93,8 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
     }
     if (unmatched !== undefined && time === latestMs) this.#emitUnmatched(unmatched, record);
     const lastMs = Math.max(0, time + this.#afterMs);
+    if (lastMs + this.#side.windows.graceMs < this.#others.latestMs)
+      this.#context.reportLate("the join no longer has all rows that it could match");
     const others = this.#others.between(key, Math.max(0, time - this.#beforeMs), lastMs);
     for (const other of others) {
       unmatched?.remove({ timestamp: other.timestamp, side: side === "left" ? "right" : "left", key }, time);
