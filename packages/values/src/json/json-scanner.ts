@@ -16,7 +16,7 @@ export type NumberMode = "bigint" | "exact" | "text" | "lossless";
 export type JsonKind = "object" | "array" | "string" | "number" | "boolean" | "null";
 
 /** The call stack is the real limit. Schemas have at most 500 levels. */
-export const nestingMax = 1_000;
+const nestingMax = 1_000;
 
 const quote = 0x22;
 const plus = 0x2b;

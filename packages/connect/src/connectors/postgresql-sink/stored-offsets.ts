@@ -5,7 +5,7 @@
 import type { ISql } from "postgres";
 import type { PartitionOffset, SinkPartition, SinkRecord } from "../../connector/index.ts";
 
-export const offsetsTable = "samsa_connect_offsets";
+const offsetsTable = "samsa_connect_offsets";
 const table = offsetsTable;
 
 const nameOf = ({ originalTopic, partition }: SinkRecord): string => `${partition} ${originalTopic}`;

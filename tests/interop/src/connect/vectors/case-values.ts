@@ -34,7 +34,7 @@ export const time: Json = named("int32", "Time");
 export const timestamp: Json = named("int64", "Timestamp");
 export const decimal = (scale: number): Json => ({ ...named("bytes", "Decimal"), parameters: { scale: `${scale}` } });
 
-export const integers: readonly Envelope[] = [
+const integers: readonly Envelope[] = [
   of("int8", -128),
   of("int16", 32767),
   of("int32", 0),
@@ -44,13 +44,13 @@ export const integers: readonly Envelope[] = [
   of("int64", digits("-9007199254740993")),
 ];
 
-export const floats: readonly Envelope[] = [
+const floats: readonly Envelope[] = [
   of("float", 12.3),
   of("float", 3.4028235e38),
   ...[12, 0.5, -1.9, 0.1 + 0.2, 1e7, 1e-4, 3e9 + 0.5, 1e300].map((value) => of("double", value)),
 ];
 
-export const logicalValues: readonly Envelope[] = [
+const logicalValues: readonly Envelope[] = [
   of(decimal(2), digits("12.30")),
   of(decimal(2), digits("-0.50")),
   of(decimal(9), digits("0.000000010")),
@@ -63,7 +63,7 @@ export const logicalValues: readonly Envelope[] = [
   of(timestamp, -1),
 ];
 
-export const otherValues: readonly Envelope[] = [
+const otherValues: readonly Envelope[] = [
   of("boolean", true),
   of("string", 'a "é"'),
   of("bytes", "AP8="),
