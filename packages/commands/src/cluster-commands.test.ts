@@ -1,6 +1,6 @@
 /**
- * The commands that talk to a cluster, with a real node: their output for people and for scripts, their effects, and
- * what they refuse.
+ * The commands that connect to a cluster, with a real node: their output for users and for scripts, their effects, and
+ * their errors.
  */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -44,7 +44,7 @@ async function json<Value>(...args: string[]): Promise<Value> {
   return JSON.parse(output) as Value;
 }
 
-test("topics: Kafka's options and the short way do the same", async () => {
+test("topics: the options of kafka-topics.sh and the short syntax have the same effect", async () => {
   const byFlags = await samsa(
     "topics",
     "--create",
@@ -77,7 +77,7 @@ test("topics: Kafka's options and the short way do the same", async () => {
   assert.equal((await samsa("topics", "delete", "pa.*")).output, "Deleted topic paid.\n");
 });
 
-test("a wrong word gets one sentence with the right one", async () => {
+test("a misspelled argument gets a one-line error with a suggestion", async () => {
   for (const [args, sentence] of [
     [["topics", "descrbe", "orders"], 'Unknown action "samsa topics descrbe"; did you mean describe?'],
     [["topics", "describe", "ordres"], "Topic ordres does not exist; did you mean orders?"],
@@ -99,12 +99,12 @@ test("a wrong word gets one sentence with the right one", async () => {
   }
 });
 
-test("nobody at the address is one sentence, at once", async () => {
+test("an unreachable bootstrap server fails at once with a one-line error", async () => {
   const { code, complaint } = await call({ brokers: "127.0.0.1:1" }, ["topics"]);
   assert.deepEqual([code, complaint], [1, "connection refused by 127.0.0.1:1"]);
 });
 
-test("what a command needs is told before a cluster is looked for", async () => {
+test("missing arguments are reported before the command connects to the cluster", async () => {
   for (const args of [
     ["topics", "create"],
     ["groups", "delete"],
@@ -118,7 +118,7 @@ test("what a command needs is told before a cluster is looked for", async () => 
   }
 });
 
-test("configs are changed, shown and taken back", async () => {
+test("configs alters, describes and deletes settings", async () => {
   await samsa(
     "configs",
     "--alter",
@@ -148,7 +148,7 @@ test("configs are changed, shown and taken back", async () => {
   assert.deepEqual(await limits(), []);
 });
 
-test("records go in as lines and come out as they were, with keys and headers", async () => {
+test("lines sent with produce are printed unchanged by consume, with keys and headers", async () => {
   const input = "trace:7,trace:6,2:b,1:a\tk1\tone\r\ntrace:8\tk2\ttwo";
   const properties = ["--property", "parse.key=true", "--reader-property", "parse.headers=true"];
   await samsa("topics", "create", "lines", "--partitions", "1");
@@ -186,7 +186,7 @@ test("records go in as lines and come out as they were, with keys and headers", 
   assert.deepEqual([none.code, none.output], [0, ""]);
 });
 
-test("groups show how many records they are behind, and for how long; offsets are reset on demand", async () => {
+test("groups shows the lag in records and in time, and resets offsets", async () => {
   await samsa("topics", "create", "bills", "--partitions", "1");
   await call({ input: "a\nb\nc\nd\n" }, ["produce", "bills"]);
   await samsa("consume", "bills", "--group", "billing", "--from-beginning", "--max-messages", "1");
@@ -225,7 +225,7 @@ test("groups show how many records they are behind, and for how long; offsets ar
   assert.equal((await samsa("groups", "list")).output, "");
 });
 
-test("of many groups people see those that are furthest behind, and scripts all", async () => {
+test("with many groups, the table shows those with the largest lag, and output for scripts shows all", async () => {
   await samsa("topics", "create", "crowded", "--partitions", "2");
   await call({ input: "a\n".repeat(30) }, ["produce", "crowded"]);
   const kafka = new Kafka({ brokers: node.bootstrapServers });
@@ -256,7 +256,7 @@ test("of many groups people see those that are furthest behind, and scripts all"
   await kafka.close();
 });
 
-test("a member is removed from its group by its id", async () => {
+test("groups remove-member removes a member by its id", async () => {
   const kafka = new Kafka({ brokers: node.bootstrapServers });
   await samsa("topics", "create", "removals", "--partitions", "1");
   await call({ input: "a\n" }, ["produce", "removals"]);
@@ -286,7 +286,7 @@ async function joinStreamsGroup(groupId: string, memberId: string, topic: string
   client.close();
 }
 
-test("a streams group shows its threads with their tasks, and how far it is behind", async () => {
+test("describing a streams group shows its threads, their tasks and the lag", async () => {
   await samsa("topics", "create", "paid", "--partitions", "2");
   await call({ input: "a\nb\n" }, ["produce", "paid"]);
   const { complaint } = await samsa("configs", "alter", "group", "totals", "streams.initial.rebalance.delay.ms=0");
@@ -309,7 +309,7 @@ test("a streams group shows its threads with their tasks, and how far it is behi
   assert.deepEqual(thread?.slice(-3), ["2", "0:0,1", "-"]);
 });
 
-test("offsets are told and records deleted, by words or by a file", async () => {
+test("offsets lists offsets, and delete-records deletes by arguments or by a JSON file", async () => {
   await samsa("topics", "create", "old", "--partitions", "1");
   await call({ input: "a\nb\nc\nd\n" }, ["produce", "old"]);
   assert.equal(
@@ -393,7 +393,7 @@ test("reassign: Kafka's file moves a replica to the other log directory of its b
   assert.equal(await moveRate(), undefined);
 });
 
-test("api-versions says in the words of Kafka's tool which requests the brokers serve", async () => {
+test("api-versions lists the brokers' supported APIs in the format of kafka-broker-api-versions.sh", async () => {
   const { output } = await samsa("api-versions");
   const lines = output.split("\n");
   assert.equal(lines[0], `${node.bootstrapServers} (id: 1 rack: null isFenced: false) -> (`);
@@ -402,7 +402,7 @@ test("api-versions says in the words of Kafka's tool which requests the brokers 
   assert.deepEqual(lines.slice(-2), [")", ""]);
 });
 
-test("under Kafka's names scripts find columns and colons where Kafka's tools have them", async () => {
+test("invoked as kafka-*.sh, commands print the columns and separators of Kafka's tools", async () => {
   await samsa("topics", "create", "counted", "--partitions", "2");
   await call({ input: "a\nb\nc\n" }, ["produce", "counted"]);
   const printed = async (...args: string[]) => (await call({ isForKafkaScripts: true }, args)).output.toString();
@@ -426,7 +426,7 @@ test("under Kafka's names scripts find columns and colons where Kafka's tools ha
   ]);
 });
 
-test("a setting that does not exist cannot be taken back", async () => {
+test("deleting an unknown setting with configs fails", async () => {
   await samsa("topics", "create", "kept", "--config", "retention.ms=7200000");
   const misspelt = await samsa("configs", "alter", "--topic", "kept", "--delete-config", "retention.m");
   assert.deepEqual(misspelt, {
@@ -441,7 +441,7 @@ test("a setting that does not exist cannot be taken back", async () => {
   assert.deepEqual(taken, { code: 0, output: "Updated the configuration of topic kept.\n", complaint: "" });
 });
 
-test("a group that reads no partitions, as one of Kafka Connect, is told of", async () => {
+test("groups describe handles a group without partitions, such as a Kafka Connect group", async () => {
   const client = await connectForFrames(createRealWorld({ logger: silentLogger }), {
     host: "127.0.0.1",
     port: node.port,
@@ -462,7 +462,7 @@ test("a group that reads no partitions, as one of Kafka Connect, is told of", as
   client.close();
 });
 
-test("a regular expression is checked as the brokers read it", async () => {
+test("groups validates a subscription regex by the broker's rules", async () => {
   const [valid, invalid] = [
     await samsa("groups", "--validate-regex", "a.*"),
     await samsa("groups", "--validate-regex", "a("),

@@ -12,7 +12,7 @@ export interface ClusterCommand {
 
 export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
   status: {
-    description: "show the brokers and the servers beside them, with their addresses and states",
+    description: "show the brokers and their sidecar servers, with addresses and states",
     load: () => import("./servers/status.ts"),
   },
   topics: {
@@ -51,7 +51,7 @@ export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
   },
   offsets: { description: "show the start and end offsets of partitions", load: () => import("./topics/offsets.ts") },
   "remote-storage": {
-    description: "show what is in remote storage, and how far it is behind",
+    description: "show what is in remote storage, and the upload lag",
     load: () => import("./topics/remote-storage.ts"),
   },
   "delete-records": {

@@ -52,7 +52,7 @@ async function send(topic: string, ...ids: number[]): Promise<void> {
   await producer.close();
 }
 
-test("what a producer writes, loops, batches and handlers read", async () => {
+test("values produced with a registry type are decoded by iterators, batches and handlers", async () => {
   await send("orders", 1, 2, 3);
   const readers: readonly ((take: (id: number) => boolean) => Promise<void>)[] = [
     async (take) => {
@@ -76,7 +76,7 @@ test("what a producer writes, loops, batches and handlers read", async () => {
   }
 });
 
-test("a value that no schema explains is a bad record, with its place and its schema", async () => {
+test("a value that its schema cannot decode is a bad record, reported with its position and schema id", async () => {
   await send("mixed", 1);
   const plain = kafka.producer();
   await plain.send("mixed", { value: Buffer.from("00000003e70e", "hex") });
@@ -104,7 +104,7 @@ test("a value that no schema explains is a bad record, with its place and its sc
   );
 });
 
-test("the schema may be named by a header, which goes when the record is passed on", async () => {
+test("a header can identify the schema, and is removed when the record is forwarded", async () => {
   const inHeader = await registry().avro<Order>("orders-value", schema, { inHeader: true });
   const [first, second] = [kafka.producer({ value: inHeader }), kafka.producer({ value: orders })];
   await first.send("guids", { value: { id: 7 }, headers: { a: "1" } });
@@ -118,7 +118,7 @@ test("the schema may be named by a header, which goes when the record is passed 
   assert.deepEqual(seen, ["7 a,__value_schema_id", "8 a"]);
 });
 
-test("while the registry is away, a consumer waits, can be closed, and loses nothing", async () => {
+test("while the registry is unavailable, a consumer waits, can be closed, and loses no records", async () => {
   await send("waiting", 1);
   const away = new Registry({ url: "http://127.0.0.1:1", logger: silentLogger });
   const options = { group: "patient", topics: "waiting", from: "earliest" } as const;
@@ -146,7 +146,7 @@ test("while the registry is away, a consumer waits, can be closed, and loses not
   }
 });
 
-test("members of share groups wait in the same way", async () => {
+test("a share consumer also waits while the registry is unavailable", async () => {
   const set = { "share.auto.offset.reset": "earliest" };
   await kafka.admin().configs.alter([{ type: "group", name: "sharing", set }]);
   await send("queue", 1, 2);
@@ -156,7 +156,7 @@ test("members of share groups wait in the same way", async () => {
   assert.deepEqual(ids, [1, 2]);
 });
 
-test("streams prepare records as they arrive, and global tables do", async (context) => {
+test("streams and global tables fetch unknown schemas as records arrive", async (context) => {
   const key = { encode: (value: string) => value, decode: (bytes: Buffer) => bytes.toString() };
   // Written by another producer, with a schema that is not a version of the subject.
   const others = await registry().avro<Order>("elsewhere", { ...schema, fields: [{ name: "id", type: "int" }] });

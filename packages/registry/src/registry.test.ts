@@ -33,7 +33,7 @@ const noted = {
   fields: [...order.fields, { name: "note", type: ["null", "string"], default: null }],
 };
 
-test("Avro values have the bytes of Confluent's clients, and are read back", async (context) => {
+test("Avro values are serialized to the same bytes as by Confluent's clients, and are read back", async (context) => {
   const { server, registry } = await start(context);
   server.add("other", "{}", { id: 1 });
   const type = await registry.avro<{ id: number | bigint; note: string | null }>("orders-value", noted);
@@ -52,7 +52,7 @@ test("Avro values have the bytes of Confluent's clients, and are read back", asy
   for (const [value, message] of wrong) assert.throws(() => type.encode(value as never), message);
 });
 
-test("what was written with an older schema is read as the given one, and a schema is fetched once", async (context) => {
+test("values of an older schema are resolved to the reader schema, and each schema is fetched once", async (context) => {
   const { server, registry, port } = await start(context);
   const old = await registry.avro<{ id: number }>("elsewhere", order);
   const type = await new Registry({ url: `http://127.0.0.1:${port}` }).avro("orders-value", noted);
@@ -78,7 +78,7 @@ test("values of all versions of the subject are read without waiting", async (co
   assert.deepEqual({ ...(type.decode(old) as object) }, { id: 7, note: null });
 });
 
-test("without a schema of its own, a type takes whatever the id says", async (context) => {
+test("registry.value() decodes each value by the schema that its id refers to", async (context) => {
   const { registry } = await start(context);
   const sale =
     'syntax = "proto3"; package shop; message Sale { int64 cents = 1; } message Refund { message Reason { int32 code = 1; } }';
@@ -97,7 +97,7 @@ test("without a schema of its own, a type takes whatever the id says", async (co
   assert.throws(() => any.encode({}), /only reads/);
 });
 
-test("Protobuf values: nested messages, maps, enums, and 64 bits", async (context) => {
+test("Protobuf values round-trip with nested messages, maps, enums and 64-bit integers", async (context) => {
   const { registry } = await start(context);
   const schema = `syntax = "proto3"; package shop; import "google/protobuf/timestamp.proto";
     message Order { message Line { string what = 1; uint64 unit_price = 2; } repeated Line lines = 1; State state = 2;
@@ -138,7 +138,7 @@ test("Protobuf values: nested messages, maps, enums, and 64 bits", async (contex
   for (const [given, message] of wrong) assert.throws(() => type.encode(given), message);
 });
 
-test("JSON values are checked when they are written and when they are read", async (context) => {
+test("JSON values are validated against their schema when they are written and read", async (context) => {
   const { server, registry } = await start(context);
   const customer = {
     type: "object",
@@ -174,7 +174,7 @@ test("references of Avro schemas are resolved, also indirect ones", async (conte
   assert.equal(JSON.stringify(await read(registry.value(), bytes)), '{"who":{"city":"ROME"}}');
 });
 
-test("the schema may be named by a GUID, in a header or before the value", async (context) => {
+test("a schema GUID in a header or in the value's prefix identifies the schema", async (context) => {
   const { registry } = await start(context);
   const type = await registry.avro("orders-value", order);
   const guid = Buffer.from("0100000000000040008000000000000001", "hex");
@@ -197,7 +197,7 @@ test("the schema may be named by a GUID, in a header or before the value", async
   assert.deepEqual(await read(sale, Buffer.from("0807", "hex"), saleOrigin), { cents: 7 });
 });
 
-test("bytes that no schema explains are refused with the reason", async (context) => {
+test("bytes that cannot be decoded by a schema are rejected with the reason", async (context) => {
   const { registry } = await start(context);
   const any = registry.value();
   const type = await registry.avro("orders-value", order);
@@ -213,7 +213,7 @@ test("bytes that no schema explains are refused with the reason", async (context
   );
 });
 
-test("an unreachable registry is asked again, and cached schemas keep working", async (context) => {
+test("requests to an unreachable registry are retried, and cached schemas keep working", async (context) => {
   const { server, registry, port } = await start(context);
   const type = await registry.avro<{ id: number }>("orders-value", order);
   const bytes = type.encode({ id: 7 });
@@ -237,7 +237,7 @@ test("an unreachable registry is asked again, and cached schemas keep working", 
   assert.equal(again.requests.length, 3);
 });
 
-test("logins are sent, and a refused one ends reading without blaming the record", async (context) => {
+test("credentials are sent to the registry, and an authentication failure is not treated as a bad record", async (context) => {
   const { server, port } = await start(context);
   const url = `http://127.0.0.1:${port}`;
   const logins: readonly (readonly [Partial<RegistryOptions>, string])[] = [
@@ -255,7 +255,7 @@ test("logins are sent, and a refused one ends reading without blaming the record
   await assert.rejects(async () => refused.value().prepare?.(Buffer.from("00000000010e", "hex")), /Unauthorized/);
 });
 
-test("an address may lack its scheme, and what is not a registry is named at once", async (context) => {
+test("the registry URL may omit its scheme, and a server that is not a registry fails without retries", async (context) => {
   const { server, port } = await start(context);
   const registry = new Registry({ url: `127.0.0.1:${port}/` });
   await registry.avro("orders-value", `\ufeff// orders\r\n${JSON.stringify(order)}`);
@@ -269,7 +269,7 @@ test("an address may lack its scheme, and what is not a registry is named at onc
   }
 });
 
-test("wrong options are named at once", () => {
+test("new Registry throws for invalid options and names them", () => {
   const wrong: readonly (readonly [object, RegExp])[] = [
     [{}, /url is missing/],
     [{ url: "ftp://localhost:8081" }, /url is not the address of a registry/],
@@ -283,7 +283,7 @@ test("wrong options are named at once", () => {
     );
 });
 
-test("a nullable type prepares, too", async (context) => {
+test("nullable(registry.value()) also fetches unknown schemas before decoding", async (context) => {
   const { registry } = await start(context);
   const type = nullable(registry.value());
   await registry.avro("orders-value", order);

@@ -26,7 +26,7 @@ export interface SchemaOptions {
    * already.
    */
   readonly register?: boolean;
-  /** Whether schemas that differ only in the order of what has no order count as one. False by default. */
+  /** Whether schemas are normalized, so that insignificant order is ignored. False by default. */
   readonly normalize?: boolean;
   /**
    * Whether records name the schema in a header, by its GUID, and not before the value. Readers must know this newer
@@ -114,12 +114,12 @@ export class Registry {
     return registryValue({ schemas, reader }, writingOf(stored, { guid, message: options.message }));
   }
 
-  /** Not every registry says it when a schema is registered. */
+  /** Not every registry returns it when a schema is registered. */
   async #guidOf({ id, guid }: StoredSchema, schemas: SchemaStore): Promise<string> {
     if (guid !== undefined) return guid;
     const patience = { forMs: this.#api.timeoutMs };
     const answer = (await this.#api.ask("GET", schemas.pathOf(id), patience)) as { readonly guid?: string };
-    if (answer.guid === undefined) throw new Error("this registry has no GUIDs, so no header can name its schemas");
+    if (answer.guid === undefined) throw new Error("this registry does not support schema GUIDs, which are required to identify a schema in a header");
     return answer.guid;
   }
 

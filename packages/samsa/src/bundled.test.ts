@@ -26,7 +26,7 @@ for (const [format, name] of [
   ["cjs", "application.cjs"],
   ["esm", "application.mjs"],
 ] satisfies [BuildOptions["format"], string][])
-  test(`as ${format}`, async () => {
+  test(`the native CRC-32C module loads when the package is bundled as ${format}`, async () => {
     const outfile = join(directory, name);
     buildSync({ entryPoints: [packed], outfile, format, bundle: true, platform: "node", logLevel: "error" });
     const { nativeCrc32 } = await import(outfile);

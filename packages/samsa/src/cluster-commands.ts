@@ -8,15 +8,15 @@ export const allClusterCommands: Readonly<Record<string, ClusterCommand>> = {
     load: () => import("@samsa/servers/console-command"),
   },
   connect: {
-    description: "connectors: data into Kafka and out of it",
+    description: "manage connectors, which copy data into and out of Kafka",
     load: () => import("./commands/connect.ts"),
   },
   gateway: {
-    description: "let web pages use the cluster with the client",
+    description: "run a gateway that connects clients in web pages to the cluster",
     load: () => import("@samsa/servers/gateway-command"),
   },
   registry: {
-    description: "run a schema registry for clients of Confluent's",
+    description: "run a Confluent-compatible schema registry",
     load: () => import("@samsa/servers/registry-command"),
   },
   sql: {

@@ -28,7 +28,7 @@ function samsaIn(environment: Record<string, string>, ...args: string[]): Outcom
   return { code: result.status, output: result.stdout, complaint: result.stderr };
 }
 
-test("storage: a cluster id, formatting, telling about it, refusing what is wrong", (context) => {
+test("storage generates a cluster id, formats and describes directories, and rejects invalid input", (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-command-line-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const config = join(directory, "server.properties");
@@ -73,7 +73,7 @@ test("storage: a cluster id, formatting, telling about it, refusing what is wron
   );
 });
 
-test("--version is that of Samsa, or of a schema", () => {
+test("--version prints Samsa's version, except in schemas, where it selects a schema version", () => {
   assert.match(samsa("topics", "--version").output, /^\d+\.\d+\.\d+\n$/);
   assert.deepEqual(samsa("schemas", "show", "--version", "1"), {
     ...{ code: 1, output: "" },
@@ -81,7 +81,7 @@ test("--version is that of Samsa, or of a schema", () => {
   });
 });
 
-test("what cannot be is one sentence without a stack, exit code 1", () => {
+test("an invalid start prints a one-line error without a stack trace and exits with code 1", () => {
   const bad = samsa("start", "--override", "num.partitions=0");
   assert.deepEqual(
     [bad.code, bad.complaint],
@@ -93,7 +93,7 @@ test("what cannot be is one sentence without a stack, exit code 1", () => {
   assert.equal(samsa("nonsense").code, 1);
 });
 
-test("a node for other machines says first what they may do", (context) => {
+test("start warns about unauthenticated access before it opens a non-loopback listener", (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-open-"));
   context.after(() => rmSync(directory, { recursive: true }));
   // A file is in the place of the directory, so the node fails before it listens.
@@ -106,7 +106,7 @@ test("a node for other machines says first what they may do", (context) => {
   assert.doesNotMatch(start("127.0.0.1"), /WARN/);
 });
 
-test("with --log-format json the last line of the log says why, too", () => {
+test("with --log-format json, a start error is also logged as the last JSON line", () => {
   const bad = samsa("start", "--log-format", "json", "--override", "num.partitions=0");
   const { time, ...line } = JSON.parse(bad.output) as Record<string, string>;
   const message = "Invalid value 0 for configuration num.partitions: Value must be at least 1";
@@ -115,7 +115,7 @@ test("with --log-format json the last line of the log says why, too", () => {
   assert.equal(bad.complaint, `${message}\n`);
 });
 
-test("help says what is accepted, and a mistake says where the help is", () => {
+test("--help lists the options, and a usage error points to --help", () => {
   const start = samsa("start", "--help").output;
   assert(!start.includes("default: []") && start.includes("--override <key=value>"));
   const format = samsa("storage", "format", "--help").output;
@@ -125,7 +125,7 @@ test("help says what is accepted, and a mistake says where the help is", () => {
   assert.match(samsa("start", "--nonsense").complaint, /unknown option.*\n\(add --help after the command/);
 });
 
-test("ports and directories that cannot be had are explained, with what to do", async (context) => {
+test("unavailable ports and directories are reported with a hint", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-taken-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const server = createServer();
@@ -151,7 +151,7 @@ test("ports and directories that cannot be had are explained, with what to do", 
   );
 });
 
-test("start: says when it is ready, stops cleanly on SIGTERM, and starts again on what it left", async (context) => {
+test("start logs when it is ready, stops cleanly on SIGTERM, and restarts on its data", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-start-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const settings = [
@@ -207,7 +207,7 @@ function startNode(
   return { node, said };
 }
 
-test("start: who read the log may go, and a terminal that is closed stops the node cleanly", async (context) => {
+test("start stops cleanly on SIGTERM and SIGHUP after stdout and stderr are closed", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-unread-"));
   context.after(() => rmSync(directory, { recursive: true }));
   for (const signal of ["SIGTERM", "SIGHUP"] as const) {
@@ -223,7 +223,7 @@ test("start: who read the log may go, and a terminal that is closed stops the no
   }
 });
 
-test("start: a signal before the node is ready ends it without a complaint", async (context) => {
+test("start exits without an error on a signal before the node is ready", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-early-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const { node, said } = startNode(directory, "--log-level", "debug");
@@ -251,14 +251,14 @@ async function endWhenReady(directory: string, [command = "", ...args]: readonly
   return { isStoppedAtItsEnd: await ended, isStopped: isStopped() };
 }
 
-test("npm start ends after the node, as a container ends with its first process", async (context) => {
+test("npm start exits only after the node has stopped, as a container's first process must", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-npm-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const { isStoppedAtItsEnd } = await endWhenReady(directory, ["npm", "start", "--"], "SIGTERM");
   assert(isStoppedAtItsEnd);
 });
 
-test("no node is left behind when who started it is killed", async (context) => {
+test("a node exits when its parent process is killed", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-killed-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const runner = [process.execPath, "tools/run.mjs", "packages/samsa/src/main.ts", "start"];
@@ -267,7 +267,7 @@ test("no node is left behind when who started it is killed", async (context) => 
 });
 
 if (process.platform === "linux") {
-  test("start: the table of file descriptors has room before it is needed, and nothing stays open for it", async (context) => {
+  test("start grows the file descriptor table in advance and leaves no extra descriptors open", async (context) => {
     const directory = mkdtempSync(join(tmpdir(), "samsa-table-"));
     context.after(() => rmSync(directory, { recursive: true }));
     const freePorts = ["--override", "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0"];

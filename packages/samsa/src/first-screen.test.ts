@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { forwardToSources } from "../tools/forward-to-sources.mjs";
 
-test("the first test file of README has a broker of its own", (context) => {
+test("the README's first example test runs with its own embedded broker", (context) => {
   const root = join(import.meta.dirname, "../../..");
   const clone = mkdtempSync(join(tmpdir(), "samsa-first-screen-"));
   context.after(() => rmSync(clone, { recursive: true, force: true }));

@@ -47,7 +47,7 @@ function refusedIn(message: string, commands: readonly string[]): string[] {
   return [...options, ...keys.filter((key) => !ownKeyNames.includes(key) && !key.endsWith(".url"))];
 }
 
-test("an option or a key that does not exist is found in a message", () => {
+test("the hint check detects an unknown option or setting in a message", () => {
   assert.deepEqual(refusedIn("Add --endpoint or samsa.sql.name, not samsa gateway --metrics.", ["start"]), [
     "start --endpoint",
     "samsa.sql.name",

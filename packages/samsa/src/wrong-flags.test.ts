@@ -33,7 +33,7 @@ function listenTo(command: Command): void {
   else command.commands.forEach(listenTo);
 }
 
-test("each command names a wrong option, and a value that is missing or none", async () => {
+test("each command reports an unknown option, and a missing or invalid option value", async () => {
   const mistakes: string[] = [];
   const program = await commandLine(() => true);
   listenTo(program);

@@ -40,7 +40,7 @@ async function rules(...args: string[]): Promise<string[]> {
     .toSorted();
 }
 
-test("a producer and a consumer get what Kafka's tool gives them, and it is removed the same way", async () => {
+test("acls add and remove with --producer and --consumer change the same ACLs as kafka-acls.sh", async () => {
   const roles = "--producer --consumer --topic orders --group billing --allow-principal User:shop".split(" ");
   assert.equal((await acls("--add", ...roles)).code, 0);
   const given = [
@@ -63,7 +63,7 @@ test("a producer and a consumer get what Kafka's tool gives them, and it is remo
   assert.deepEqual(await rules(), []);
 });
 
-test("explain says which rule decides, a denial before all others, and what holds for single addresses", async () => {
+test("acls explain shows the deciding ACL: DENY overrides ALLOW, and ACLs for single hosts are listed", async () => {
   await acls(
     "add",
     "--allow",
@@ -107,7 +107,7 @@ test("explain says which rule decides, a denial before all others, and what hold
   assert.deepEqual(await rules(), []);
 });
 
-test("what cannot be meant is refused in one sentence", async () => {
+test("acls rejects invalid arguments with a one-line error", async () => {
   for (const [line, sentence] of [
     ["add --allow shop --topic t", "shop is not a principal: expected User:shop"],
     ["add --topic t", "Specify a principal: --allow User:name or --deny User:name."],

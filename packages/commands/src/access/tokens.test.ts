@@ -44,7 +44,7 @@ async function as(name: string, ...args: string[]) {
 const ids = async (name: string) =>
   (JSON.parse((await as(name, "tokens", "--json")).output) as { id: string }[]).map(({ id }) => id);
 
-test("what is printed for a new token logs in as its owner, until the token is ended by its id", async () => {
+test("tokens create prints a client configuration that authenticates as the owner until the token is expired by id", async () => {
   const created = await as("mia", "tokens", "create", "--renewer", "User:joe");
   assert.equal(created.complaint, "");
   login("token", created.output.slice(created.output.indexOf("sasl.mechanism")));
@@ -59,7 +59,7 @@ test("what is printed for a new token logs in as its owner, until the token is e
   assert.match((await as("mia", "tokens", "renew", id)).complaint, /not visible to you/);
 });
 
-test("the options of Kafka's tool do the same", async () => {
+test("tokens accepts the options of kafka-delegation-tokens.sh", async () => {
   const period = ["--max-life-time-period", "-1", "--renewer-principal", "User:joe", "--owner-principal", "User:mia"];
   const { output } = await as("mia", "tokens", "--create", ...period, "--json");
   const { hmac, renewers } = JSON.parse(output) as { hmac: string; renewers: string[] };

@@ -9,7 +9,7 @@ import { callersPath, commandForm, shellWord } from "./invocation.ts";
 const byHand = { env: {}, argv: ["/opt/node", "/opt/a b/main.ts", "start"] };
 const byNpm = { ...byHand, env: { npm_package_name: "samsa", npm_lifecycle_event: "start", INIT_CWD: "/home/me" } };
 
-test("the form of a command: by npm, by its name, by Node", () => {
+test("commandForm matches how the CLI was invoked: through npm, by name or with node", () => {
   for (const npm_lifecycle_event of ["start", "samsa", "npx"])
     assert.equal(commandForm({ ...byNpm, env: { ...byNpm.env, npm_lifecycle_event } }), "npx samsa");
   assert.equal(commandForm({ env: {}, argv: ["/opt/node", "/usr/bin/samsa"] }), "samsa");
@@ -19,7 +19,7 @@ test("the form of a command: by npm, by its name, by Node", () => {
   assert.equal(commandForm({ ...byHand, env: { npm_lifecycle_event: "test" } }), commandForm(byHand));
 });
 
-test("relative paths are seen from where npm was called", () => {
+test("relative paths are resolved from the directory in which npm was called", () => {
   assert.equal(callersPath("conf/x.properties", byNpm), "/home/me/conf/x.properties");
   assert.equal(callersPath("/etc/x.properties", byNpm), "/etc/x.properties");
   assert.equal(callersPath("conf/x.properties", byHand), "conf/x.properties");
@@ -29,7 +29,7 @@ test("relative paths are seen from where npm was called", () => {
   assert.equal(callersPath("x.properties", elsewhere), "x.properties");
 });
 
-test("a word for the shell is quoted where it has to be", () => {
+test("shellWord quotes an argument only if the shell requires it", () => {
   assert.equal(shellWord("/a/b-1.properties"), "/a/b-1.properties");
   assert.equal(shellWord("it's"), "'it'\\''s'");
 });

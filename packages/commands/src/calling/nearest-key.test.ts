@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { nearestKey } from "./nearest-key.ts";
 
-test("the closest name within two letters", () => {
+test("nearestKey suggests the closest name within an edit distance of two", () => {
   const names = ["num.partitions", "num.io.threads", "log.dir", "log.dirs"];
   const cases = [
     ["num.partition", "num.partitions"],

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { firstFailure, StartError } from "./start-error.ts";
 
-test("what fails when things are put away does not hide why they were", () => {
+test("firstFailure returns the original error when disposal throws as well", () => {
   const first = new StartError("the disk is full");
   const work = () => {
     using _file = {

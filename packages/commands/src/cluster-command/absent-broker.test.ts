@@ -1,6 +1,6 @@
 /**
- * One of two brokers is unreachable, and the cluster has not noticed yet: commands soon show what the other one knows,
- * and why the rest is missing.
+ * One of two brokers is unreachable, and the cluster has not noticed yet: commands soon show the other broker's
+ * results, and an error for the missing ones.
  */
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -14,12 +14,12 @@ import { silentLogger } from "@samsa/env";
 import { type RunningNode, startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
 
-/** A broker may delay the answer by a fifteenth of this. */
+/** A broker may delay the response by a fifteenth of this. */
 const timeoutMs = 3000;
 
 let first: RunningNode;
 let second: RunningNode;
-/** Accepts connections in place of the second broker, and never answers. */
+/** Accepts connections instead of the second broker, and never responds. */
 let silent: Server;
 const accepted = new Set<Socket>();
 const directory = mkdtempSync(join(tmpdir(), "samsa-absent-"));
@@ -33,7 +33,7 @@ before(async () => {
   const { clusterId } = await admin.cluster.describe();
   const ids = `cluster.id=${clusterId}\nnode.id=2\ndirectory.id=IV1MIkxgTTGZqEoyYw3rmQ\n`;
   writeFileSync(join(directory, "meta.properties"), `version=1\n${ids}`);
-  // The partitions of the internal topic are on the first broker, so the coordinator answers.
+  // The partitions of the internal topic are on the first broker, so the coordinator responds.
   const [made] = await admin.groups.alterOffsets("billing", [{ topic: "paid", partition: 0, offset: 0 }]);
   assert.equal(made?.error?.code, "UNKNOWN_TOPIC_OR_PARTITION");
   second = await startNode({
@@ -73,7 +73,7 @@ async function samsa(...args: string[]) {
 
 const reason = /^broker 2 is unavailable: 127\.0\.0\.1:\d+ did not respond in \d+ ms$/m;
 
-test("offsets and lag are shown as far as they are known, for people and for scripts", async () => {
+test("with a broker down, offsets and groups describe print partial results, as a table and as JSON", async () => {
   const offsets = await samsa("offsets", "orders");
   assert.equal(offsets.code, 1);
   assert.match(offsets.complaint, reason);
@@ -92,7 +92,7 @@ test("offsets and lag are shown as far as they are known, for people and for scr
   );
 });
 
-test("what each broker knows for itself is listed without the one, and the exit code says so", async () => {
+test("with a broker down, listings omit its part and exit with code 1", async () => {
   for (const args of [
     ["groups"],
     ["groups", "list"],
@@ -112,13 +112,13 @@ test("what each broker knows for itself is listed without the one, and the exit 
   );
 });
 
-test("what is done is done where a broker answers", async () => {
+test("with a broker down, delete-records still deletes on the reachable broker and exits with code 1", async () => {
   const { code, output, complaint } = await samsa("delete-records", "orders:0:1", "orders:1:1");
   assert.deepEqual([code, output], [1, "TOPIC   PARTITION  LOW-WATERMARK\norders          0              1\n"]);
   assert.match(complaint, reason);
 });
 
-test("partitions move away from a broker that is gone, with throttles only where a broker lives", async () => {
+test("reassign moves partitions off an offline broker and throttles only online brokers", async () => {
   const file = join(directory, "away.json");
   writeFileSync(file, '{"version": 1, "partitions": [{"topic": "orders", "partition": 1, "replicas": [1]}]}');
   const begun = await samsa("reassign", "execute", "--reassignment-json-file", file, "--throttle", "1000000");
@@ -136,7 +136,7 @@ test("partitions move away from a broker that is gone, with throttles only where
   assert.deepEqual(await throttles(), []);
 });
 
-test("what lies in partitions without a leader is told to be missing", async () => {
+test("consume reports that the records of partitions without a leader are missing", async () => {
   await samsa("transactions", "describe", "billing");
   await using kafka = new Kafka({ brokers: first.bootstrapServers });
   await kafka.producer().send("orders", { value: "another book", partition: 0 });

@@ -73,8 +73,8 @@ export async function withKafka<Result>(
 }
 
 /**
- * For commands that only use the admin client. An unresponsive broker delays the answers of the others by two seconds,
- * or longer with a longer --timeout.
+ * For commands that only use the admin client. An unresponsive broker delays the responses of the others by two
+ * seconds, or longer with a longer --timeout.
  */
 export function withAdmin<Result>(
   options: ClusterOptions,

@@ -33,7 +33,7 @@ function saved(content: Buffer): string {
   return file;
 }
 
-test("files of reassignments and of connections are read, however they were saved", async () => {
+test("reassignment files and client configuration files are read regardless of encoding and line endings", async () => {
   const partitions = [{ topic: "orders", partition: 0, replicas: [1, 2] }];
   const json = withReturns(JSON.stringify({ version: 1, partitions }, null, 2));
   const properties = withReturns(
@@ -50,7 +50,7 @@ test("files of reassignments and of connections are read, however they were save
   }
 });
 
-test("a login may come from elsewhere, and is told in no error", async () => {
+test("sasl.jaas.config can come from a config provider, and errors do not reveal the password", async () => {
   process.env.SAMSA_TEST_LOGIN = "very-secret";
   const provider =
     "config.providers=env\nconfig.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider\n";
@@ -77,7 +77,7 @@ async function linesFrom(content: Buffer, chunkBytes: number): Promise<string[]>
   return lines;
 }
 
-test("lines to produce lose the mark and the returns, and other bytes stay as they are", async () => {
+test("produce strips the byte-order mark and carriage returns from lines, and keeps all other bytes", async () => {
   const expected = ["ein Brötchen", "книга"].map((line) => Buffer.from(line).toString("latin1"));
   for (const [name, save] of Object.entries(savings))
     for (const chunkBytes of [1, 2, 5, 1000])

@@ -49,7 +49,7 @@ export function pluginPath(connector: string): string {
   return `/connector-plugins/${encodeURIComponent(connector)}/config`;
 }
 
-/** The worker has answered with an error. */
+/** The worker has responded with an error. */
 export class WorkerRefusal extends StartError {
   readonly status: number;
 
@@ -68,7 +68,7 @@ export class ConnectService {
   /** Throws `StartError` if the address is invalid. */
   constructor(address: string, access: ServerAccess = {}) {
     const url = serverUrl(address);
-    if (url === null) throw new StartError(`${address} is no address of a worker, such as http://localhost:8083.`);
+    if (url === null) throw new StartError(`${address} is not a valid Connect worker URL; expected one such as http://localhost:8083.`);
     this.#url = url;
     this.#access = access;
   }
@@ -78,7 +78,10 @@ export class ConnectService {
     return this.#url.origin;
   }
 
-  /** Rejects with `WorkerRefusal`, or with `StartError` if the worker cannot be reached. Returns undefined for an answer without a body. */
+  /**
+   * Rejects with `WorkerRefusal`, or with `StartError` if the worker cannot be reached. Returns undefined for a
+   * response without a body.
+   */
   async ask<Answer>(method: string, path: string, body?: unknown): Promise<Answer> {
     const request = { method, answerMsMax, ...(body === undefined ? {} : { body: JSON.stringify(body) }) };
     const answer = await askServer(new URL(path, this.#url), this.#access, request).catch(
@@ -87,17 +90,17 @@ export class ConnectService {
           error.code === "ECONNREFUSED"
             ? ` ${commandForm()} start --connect starts one with a node, and ${commandForm()} connect worker for any cluster.`
             : "";
-        throw new StartError(`No Connect worker answers at ${this.address}: ${error.message || error.code}.${hint}`);
+        throw new StartError(`No Connect worker responds at ${this.address}: ${error.message || error.code}.${hint}`);
       },
     );
     const { status, body: answered } = answer;
     const json: unknown = jsonIn(answered);
     if (status < 300) return json as Answer;
     const { message = answered.slice(0, 1000) } = (json ?? {}) as { readonly message?: string };
-    const hint = status === 401 ? " --user NAME signs in." : "";
-    // Kafka Connect names an endpoint that has the same mistakes.
+    const hint = status === 401 ? " Use --user NAME to log in." : "";
+    // Kafka Connect's message refers to an endpoint that lists the same errors.
     const reason = message.replace(/\nYou can also find the above list of errors at the endpoint.*$/s, "");
-    throw new WorkerRefusal(status, `${reason || `The worker has answered with ${status}.`}${hint}`);
+    throw new WorkerRefusal(status, `${reason || `The Connect worker responded with status ${status}.`}${hint}`);
   }
 }
 

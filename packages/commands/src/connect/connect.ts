@@ -38,7 +38,7 @@ export function define(command: Command, terminal: Terminal): void {
       "/connectors?expand=status&expand=progress",
     );
     const connectors = Object.values(answer);
-    const none = "There are no connectors. connect plugins lists what connect add can add.\n";
+    const none = "There are no connectors. connect plugins lists the available types.\n";
     print(terminal, options, connectors, () =>
       connectors.length === 0 ? none : connectorTable(connectors, Date.now()),
     );
@@ -46,9 +46,9 @@ export function define(command: Command, terminal: Terminal): void {
   addServiceOptions(command.command("add"))
     .description("add a connector, or change its settings")
     .argument("<name>", "its name")
-    .argument("<connector>", "one of those that connect plugins lists")
+    .argument("<connector>", "a plug-in listed by connect plugins")
     .argument("[settings...]", "as key=value")
-    .option("--config <file>", "settings from a JSON or .properties file; those of the command line are stronger")
+    .option("--config <file>", "settings from a JSON or .properties file; the command line overrides them")
     .action(async (name: string, connector: string, pairs: string[], _: unknown, called: Command) => {
       await using worker = await opened(called, terminal);
       const { options, service } = worker;
@@ -62,7 +62,7 @@ export function define(command: Command, terminal: Terminal): void {
   const change = (word: string, description: string, method: string, path: string, said: string) =>
     addServiceOptions(command.command(word))
       .description(description)
-      .argument("<name...>", "of the connectors")
+      .argument("<name...>", "the connector names")
       .action(async (names: string[], _: unknown, called: Command) => {
         await using worker = await opened(called, terminal);
         const { options, service } = worker;
@@ -82,8 +82,8 @@ export function define(command: Command, terminal: Terminal): void {
   change("restart", "restart connectors", "POST", "/restart?includeTasks=true", "is restarted");
   change("remove", "delete connectors, but not the data that they have written", "DELETE", "", "is removed");
   addServiceOptions(command.command("offsets"))
-    .description("how far a connector is")
-    .argument("<name>", "of the connector")
+    .description("show, reset or set the offsets of a connector")
+    .argument("<name>", "the connector name")
     .option("--reset", "delete the offsets, so that the connector starts from the beginning; it must be stopped")
     .addOption(new Option("--set <json>", 'set offsets, as [{"partition": {…}, "offset": {…}}]').conflicts("reset"))
     .action(async (name: string, _: unknown, called: Command) => {
@@ -105,8 +105,8 @@ export function define(command: Command, terminal: Terminal): void {
       );
     });
   addServiceOptions(command.command("plugins"))
-    .description("the connectors that there are, or the settings of one")
-    .argument("[connector]", "show its settings")
+    .description("list the connector plug-ins, or the settings of one")
+    .argument("[connector]", "the plug-in whose settings are shown")
     .action(async (connector: string | undefined, _: unknown, called: Command) => {
       await using worker = await opened(called, terminal);
       const { options, service } = worker;
@@ -132,7 +132,7 @@ export function define(command: Command, terminal: Terminal): void {
 function addServiceOptions(command: Command): Command {
   return addServerOptions(command, serverKinds.connect)
     .option("--url <address>", "the address of the worker; by default that of the cluster")
-    .option("--json", "for scripts: one JSON value");
+    .option("--json", "print one JSON value");
 }
 
 /** Options may stand before or after the sub-command. */
@@ -170,7 +170,7 @@ function jsonIn(text: string, where: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new StartError(`${where} is not JSON: ${Error.isError(error) ? error.message : String(error)}`);
+    throw new StartError(`${where} is not valid JSON: ${Error.isError(error) ? error.message : String(error)}`);
   }
 }
 

@@ -1,4 +1,4 @@
-/** What the state and the progress of a connector mean for people. */
+/** Summarizes the state and the progress of a connector for users. */
 import type { ListedConnector } from "./connect-service.ts";
 
 /** The state of the connector, unless one of its tasks is worse off. */

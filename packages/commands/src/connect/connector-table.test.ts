@@ -1,4 +1,4 @@
-/** The table of `samsa connect` says where tasks run if there are several workers. */
+/** The table of `samsa connect` shows where tasks run if there are several workers. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ListedConnector } from "./connect-service.ts";

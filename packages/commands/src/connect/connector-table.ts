@@ -11,7 +11,7 @@ export function connectorTable(connectors: readonly ListedConnector[], nowMs: nu
     STATE: stateOf,
     TASKS: ({ status }) => status.tasks.length,
   };
-  // Kafka's workers do not tell it.
+  // Kafka's workers do not report it.
   const isKnown = connectors.some(({ progress }) => progress !== undefined);
   const hasSeveralWorkers = new Set(connectors.flatMap((each) => [...workersOf(each).keys()])).size > 1;
   const shown = table(connectors, {

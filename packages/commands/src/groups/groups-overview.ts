@@ -1,5 +1,5 @@
 /**
- * Shows the lag of all groups. Scripts get one line per group, sorted by name; people get the groups with the largest
+ * Shows the lag of all groups. Scripts get one line per group, sorted by name; users get the groups with the largest
  * lag, and a summary.
  */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";

@@ -117,7 +117,7 @@ async function chosen(
     return all;
   }
   for (const name of wanted) {
-    // If a broker has not answered, the group may still exist; its coordinator will report that.
+    // If a broker has not responded, the group may still exist; its coordinator will report that.
     if (all.includes(name)) continue;
     if (listed.some(({ groupId }) => groupId === name))
       throw new StartError(`${name} is a share group: use samsa share-groups.`);

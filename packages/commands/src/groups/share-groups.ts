@@ -90,7 +90,7 @@ async function chosen(
     if (all.includes(name)) continue;
     const other = listed.find(({ groupId }) => groupId === name);
     if (other !== undefined) throw new StartError(`${name} is not a share group: use samsa groups.`);
-    // If a broker has not answered, the group may still exist; its coordinator will report that.
+    // If a broker has not responded, the group may still exist; its coordinator will report that.
     if (missing.length > 0) continue;
     const nearest = nearestKey(name, all);
     if (nearest !== undefined) throw new StartError(`Share group ${name} does not exist; did you mean ${nearest}?`);

@@ -38,7 +38,7 @@ async function assertKept(text: string, others: Record<string, string> = {}): Pr
   assert.equal(await provided(text, others), text);
 }
 
-test("a variable of the environment, also within a text", async () => {
+test("EnvVarConfigProvider substitutes an environment variable, also inside a longer value", async () => {
   assert.equal(await provided("${env:SAMSA_TEST_PW}"), "se$&cret");
   assert.equal(await provided("${env::SAMSA_TEST_PW}"), "se$&cret");
   assert.equal(await provided("x$${env:SAMSA_OTHER}y${env:SAMSA_OTHER}z"), "x$othyothz");
@@ -47,7 +47,7 @@ test("a variable of the environment, also within a text", async () => {
   assert.equal(await provided("${env:SAMSA_REF}"), "${env:SAMSA_TEST_PW}", "what is put in is not looked into");
 });
 
-test("what nobody knows stays as it is, with a warning where a provider was asked", async () => {
+test("an unresolved placeholder stays literal, with a warning if its config provider exists", async () => {
   for (const text of ["${other:PW}", "${env:PW", "${env:}", "${ env:SAMSA_TEST_PW}", "${env:toString}", "${env}"])
     await assertKept(text);
   await assertKept("${x:y ${env:SAMSA_TEST_PW}");
@@ -62,7 +62,7 @@ test("what nobody knows stays as it is, with a warning where a provider was aske
   await assertKept("${env:SAMSA_TEST_PW}", { "config.providers": "late" });
 });
 
-test("allowlist.pattern is for the whole name", async () => {
+test("allowlist.pattern must match the whole variable name", async () => {
   const allowed = (pattern: string) =>
     provided("${env:SAMSA_OTHER}", { "config.providers.env.param.allowlist.pattern": pattern });
   assert.equal(await allowed("SAMSA_.*"), "oth");
@@ -70,14 +70,14 @@ test("allowlist.pattern is for the whole name", async () => {
   await assert.rejects(allowed("("), StartError);
 });
 
-test("a key of a file of properties", async () => {
+test("FileConfigProvider substitutes a key of a properties file", async () => {
   const values = { pw: "geheim", ref: "${env:SAMSA_TEST_PW}", empty: "", uml: "\u00e4", esc: "a\tb", "x:y": "colon" };
   for (const [key, value] of Object.entries(values)) assert.equal(await provided(`\${file:${file}:${key}}`), value);
   for (const text of [`\${file:${file}:none}`, "${file:pw}", `\${file:${file}}`]) await assertKept(text);
   await assert.rejects(provided("${file:/nowhere/x:pw}"), /^StartError: a has \$\{file:\/nowhere\/x:pw\}: ENOENT/);
 });
 
-test("a file of a directory, whole", async () => {
+test("DirectoryConfigProvider substitutes the whole content of a file", async () => {
   assert.equal(await provided(`\${dir:${place}:token}`), "tok\n");
   assert.equal(await provided(`\${dir:${place}/sub:link}`), "tok\n");
   for (const rest of [
@@ -91,7 +91,7 @@ test("a file of a directory, whole", async () => {
     await assertKept(`\${dir:${rest}}`);
 });
 
-test("allowed.paths, links followed", async () => {
+test("allowed.paths restricts config providers, after symbolic links are resolved", async () => {
   const files = (paths: string) => ({ "config.providers.file.param.allowed.paths": paths });
   const directories = (paths: string) => ({ "config.providers.dir.param.allowed.paths": paths });
   assert.equal(
@@ -107,13 +107,13 @@ test("allowed.paths, links followed", async () => {
     await assert.rejects(provided("a", files(paths)), StartError);
 });
 
-test("another class stops the start by its name", async () => {
+test("an unsupported config provider class fails the start and is named in the error", async () => {
   await assert.rejects(provided("a", { "config.providers": "v", "config.providers.v.class": "com.example.Vault" }), {
     message: /^config\.providers\.v\.class=com\.example\.Vault is not supported: .*EnvVarConfigProvider/,
   });
 });
 
-test("an error names the variable, and not what it stands for", async () => {
+test("an error shows the config provider placeholder, not its resolved value", async () => {
   const settings = new Map(Object.entries({ ...classes, a: "${env:SAMSA_TEST_PW}" }));
   const refuse = (values: ReadonlyMap<string, string>) => {
     throw new StartError(`a=${values.get("a")} is not a number`);

@@ -4,7 +4,7 @@ import { nameOf } from "./sizes.ts";
 
 export type ReplicaPlace = Parameters<Admin["logDirs"]["move"]>[0][number];
 
-/** The returned function returns undefined for replicas on brokers that do not answer. */
+/** The returned function returns undefined for replicas on brokers that do not respond. */
 export async function directoriesOfReplicas(
   admin: Admin,
 ): Promise<(partition: TopicPartition, broker: number) => string | undefined> {

@@ -24,9 +24,9 @@ export function readReassignment(file: string): Reassignment {
   const seen = new Set<string>();
   for (const { topic, partition, replicas, log_dirs: directories } of written) {
     const name = `${topic}-${partition}`;
-    if (seen.has(name)) throw new StartError(`${file} has ${name} twice.`);
+    if (seen.has(name)) throw new StartError(`${file} lists ${name} twice.`);
     seen.add(name);
-    if (new Set(replicas).size < replicas.length) throw new StartError(`${file}: ${name} has a broker twice.`);
+    if (new Set(replicas).size < replicas.length) throw new StartError(`${file}: the replicas of ${name} contain a broker twice.`);
     if (directories !== undefined && directories.length !== replicas.length)
       throw new StartError(`${file}: ${name} has ${directories.length} log_dirs, but ${replicas.length} replicas.`);
   }

@@ -48,7 +48,7 @@ const copiedOf = (partitions: readonly PartitionReplicas[], planned: readonly Pa
     0,
   );
 
-test("balanced: replicas and leaders differ by one at the most, and no plan could copy less", () => {
+test("a balancing plan evens out replicas and leaders to within one, with the fewest copies", () => {
   fc.assert(
     fc.property(clusters({ racks: 0 }), (cluster) => {
       const { brokers, partitions } = cluster;
@@ -81,7 +81,7 @@ test("balanced: replicas and leaders differ by one at the most, and no plan coul
   );
 });
 
-test("balanced over racks: each partition is in as many as there can be, brokers stay even, and nothing is copied twice", () => {
+test("a balancing plan spreads each partition over the most racks, keeps brokers even and copies nothing twice", () => {
   for (const racks of [2, 3])
     fc.assert(
       fc.property(clusters({ racks }), (cluster) => {
@@ -118,7 +118,7 @@ test("balanced over racks: each partition is in as many as there can be, brokers
     );
 });
 
-test("a broker is emptied: only what it had is copied, and spread over the others", () => {
+test("removing a broker copies only its replicas, and spreads them over the other brokers", () => {
   fc.assert(
     fc.property(clusters({ racks: 0 }), (cluster) => {
       const [removed, ...brokers] = cluster.brokers;
@@ -132,7 +132,7 @@ test("a broker is emptied: only what it had is copied, and spread over the other
   );
 });
 
-test("a replication factor is raised and lowered again: what there was stays", () => {
+test("raising and lowering the replication factor keeps the existing replicas", () => {
   fc.assert(
     fc.property(clusters({ racks: 0 }), fc.nat(), ({ brokers, partitions }, pick) => {
       const replicationFactor = 1 + (pick % brokers.length);
@@ -149,7 +149,7 @@ test("a replication factor is raised and lowered again: what there was stays", (
   );
 });
 
-test("beside a large topic that gets more replicas, a small one is led by each broker, too", () => {
+test("raising the replication factor spreads the leaders of a small topic as well as those of a large one", () => {
   const brokers = [1, 2, 3].map((id) => ({ id, rack: null }));
   const topic = (name: string, count: number) =>
     Array.from({ length: count }, (_, partition) => ({ topic: name, partition, replicas: [1] }));
@@ -159,7 +159,7 @@ test("beside a large topic that gets more replicas, a small one is led by each b
   assert(new Set(small).size > 1, `${small}`);
 });
 
-test("topics of one partition are led by each broker in turn when they get three replicas", () => {
+test("leaders of single-partition topics are spread over all brokers when the replication factor is raised to 3", () => {
   const brokers = [1, 2, 3].map((id) => ({ id, rack: null }));
   const partitions = ["a", "b", "c"].map((topic) => ({ topic, partition: 0, replicas: [1] }));
   const plan = planReassignment(partitions, { brokers, replicationFactor: 3, isBalancing: false });

@@ -175,12 +175,12 @@ function orderOf({ before, brokers, leader }: PlacedPartition): number[] {
 }
 
 /**
- * Returns the item with the smallest figures in lexicographic order, the first of several. `items` must not be empty.
+ * Returns the item with the smallest scores in lexicographic order, the first of several. `items` must not be empty.
  */
 function best<Item>(items: readonly Item[], figuresOf: (item: Item) => readonly number[]): Item {
   const compare = (a: readonly number[], b: readonly number[]) =>
     a.map((figure, index) => figure - (b[index] ?? 0)).find((difference) => difference !== 0) ?? 0;
   const [first, ...others] = items.map((item) => ({ item, figures: figuresOf(item) }));
-  if (first === undefined) throw new Error("there must be something to choose from");
+  if (first === undefined) throw new Error("the list of candidates must not be empty");
   return others.reduce((least, each) => (compare(each.figures, least.figures) < 0 ? each : least), first).item;
 }

@@ -3,7 +3,7 @@ import type { Admin, TopicPartition } from "@samsa/client";
 
 export type Sizes = ReadonlyMap<string, ReadonlyMap<number, number>>;
 
-/** Returns the sizes of all replicas, except those on brokers that do not answer. */
+/** Returns the sizes of all replicas, except those on brokers that do not respond. */
 export async function replicaSizes(admin: Admin): Promise<Sizes> {
   const sizes = new Map<string, Map<number, number>>();
   for (const { broker, directories = [] } of await admin.logDirs.describe())

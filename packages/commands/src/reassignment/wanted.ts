@@ -132,7 +132,7 @@ function refuseImpossible(
   if (replicationFactor !== undefined) {
     if (replicationFactor < 1) throw new StartError("A partition needs at least one replica.");
     if (replicationFactor > allowed.length)
-      throw new StartError(`Cannot place ${replicationFactor} replicas: ${places}.`);
+      throw new StartError(`Cannot assign ${replicationFactor} replicas: ${places}.`);
     return;
   }
   const largest = partitions.find(({ replicas }) => replicas.length > allowed.length);

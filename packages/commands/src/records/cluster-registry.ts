@@ -75,7 +75,7 @@ export class ClusterRegistry implements AsyncDisposable {
     return {
       isNullable: true,
       encode() {
-        throw new Error("records are only read");
+        throw new Error("this type can only deserialize");
       },
       prepare,
       decode: (bytes, origin) => (type !== undefined && isDecoded(bytes, origin) ? type.decode(bytes, origin) : bytes),

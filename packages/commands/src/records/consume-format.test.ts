@@ -23,7 +23,7 @@ function printed(value: string | Buffer | null, valueType?: ValueType, isForEyes
 const inJson = (value: string | Buffer | null, valueType?: ValueType, isForEyes = false): unknown =>
   (JSON.parse(String(jsonFormatter({ isForEyes, valueType })(recordOf(bytes(value))))) as { value: unknown }).value;
 
-test("numbers that streams write are known by their bytes", () => {
+test("consume detects int32, int64 and float64 values by their bytes and prints them as numbers", () => {
   const negative = -42;
   for (const number of [0, 7, 1000, negative, 1_789_000_000_123]) {
     assert.equal(printed(int64.encode(number) as Buffer), String(number));
@@ -37,7 +37,7 @@ test("numbers that streams write are known by their bytes", () => {
   assert.deepEqual([printed(large), inJson(large)], ["1152921504606846975", "1152921504606846975"]);
 });
 
-test("texts are printed byte for byte, whatever number they could be", () => {
+test("consume prints text unchanged, even if it has the length of a binary number", () => {
   for (const text of ["1234", "12345678", "\x1b[0m", "\x1b[32mok!", "a\tb\n", "änne", "", "größer"]) {
     assert.equal(printed(text), Buffer.from(text).toString("latin1"));
     assert.equal(inJson(text), text);
@@ -46,7 +46,7 @@ test("texts are printed byte for byte, whatever number they could be", () => {
   for (const text of ["caf\xe9", "\xe9t\xe9 2026"]) assert.equal(printed(Buffer.from(text, "latin1")), text);
 });
 
-test("a type that is named holds, and bytes that cannot be of it are an error", () => {
+test("an explicit value type overrides detection, and bytes of the wrong length are an error", () => {
   assert.equal(printed("12345678", "int64"), "3544952156018063160");
   assert.equal(printed(float32.encode(1.1) as Buffer, "float32"), "1.1");
   const seven = int64.encode(7) as Buffer;
@@ -55,7 +55,7 @@ test("a type that is named holds, and bytes that cannot be of it are an error", 
   assert.throws(() => printed("seven", "int64"), { name: "StartError", message: "an int64 has 8 bytes, not 5" });
 });
 
-test("on a terminal null, nothing and damaged text look different, and control characters do nothing", () => {
+test("on a terminal, consume distinguishes null, empty and malformed text, and neutralizes control characters", () => {
   const eyes = (value: string | Buffer | null) => Buffer.from(printed(value, undefined, true), "latin1").toString();
   assert.deepEqual([null, "null", "", '""'].map(eyes), ["null", '"null"', '""', '"\\"\\""']);
   assert.equal(eyes(Buffer.from("caf\xe9 \x1b[31m", "latin1")), "caf\\xe9 \\u001b[31m");

@@ -8,7 +8,7 @@ import { createRegistryServer, signInAt } from "@samsa/servers/registry";
 import { startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
 
-test("values are printed by their schemas, with all digits", async (context) => {
+test("consume decodes values by their registry schemas without losing digits", async (context) => {
   await using node = await startNode({ topics: { orders: 1 } });
   await using registry = await openTestRegistry(new ModelTopic());
   const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
@@ -59,7 +59,7 @@ test("values are printed by their schemas, with all digits", async (context) => 
   assert.match(refused.complaint, /basic\.auth\.user\.info needs schema\.registry\.url/);
 });
 
-test("lines of JSON are written with the newest schemas of the topic, and come back as they were", async (context) => {
+test("produce encodes JSON lines with the topic's latest schemas, and consume prints the same lines", async (context) => {
   await using node = await startNode({ topics: { orders: 1, sales: 1 } });
   await using registry = await openTestRegistry(new ModelTopic());
   const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });

@@ -41,12 +41,12 @@ export async function valuesAt(options: RegistryOptions, logger: Logger): Promis
   return {
     isNullable: true,
     encode() {
-      throw new Error("records are only read");
+      throw new Error("this type can only deserialize");
     },
     prepare: (bytes: Buffer, origin?: RecordOrigin) =>
       type.prepare?.(bytes, origin)?.catch((error: unknown) => {
         const isRefused = RegistryError.is(error) && error.code === 401;
-        const hint = isRefused ? " --formatter-property basic.auth.user.info=NAME:PASSWORD logs in." : "";
+        const hint = isRefused ? " Use --formatter-property basic.auth.user.info=NAME:PASSWORD to log in." : "";
         throw new StartError(`${messageOf(error)}${hint}`, { cause: error });
       }),
     decode(bytes, origin) {
@@ -86,7 +86,7 @@ export async function writersAt(options: RegistryOptions, topic: string): Promis
 export async function registryIn(properties: ReadonlyMap<string, string>): Promise<RegistryOptions | undefined> {
   const url = properties.get("schema.registry.url");
   if (url !== undefined) return { url, ...(await accessOf(properties)) };
-  if (properties.size > 0) throw new StartError(`${[...properties.keys()][0]} needs schema.registry.url.`);
+  if (properties.size > 0) throw new StartError(`${[...properties.keys()][0]} requires schema.registry.url.`);
   return undefined;
 }
 
@@ -94,7 +94,7 @@ async function accessOf(properties: ReadonlyMap<string, string>) {
   const setting = (key: string) => properties.get(`schema.registry.${key}`) ?? properties.get(key);
   const source = setting("basic.auth.credentials.source") ?? "USER_INFO";
   if (!["URL", "USER_INFO"].includes(source))
-    throw new StartError(`basic.auth.credentials.source=${source} is not supported: USER_INFO and URL are.`);
+    throw new StartError(`basic.auth.credentials.source=${source} is not supported; expected USER_INFO or URL.`);
   const [username, ...password] = setting("basic.auth.user.info")?.split(":") ?? [];
   const token = setting("bearer.auth.token");
   const headers = {

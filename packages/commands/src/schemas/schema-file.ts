@@ -1,4 +1,4 @@
-/** Reads a schema from a file as people have it: saved by an editor of Windows, or with a mark at its beginning. */
+/** Reads a schema from a file, which may have Windows line endings or a byte-order mark. */
 import { readFileSync } from "node:fs";
 import { extname } from "node:path";
 import { plainText } from "@samsa/registry/api";
@@ -25,7 +25,7 @@ export function readSchemaFile(path: string, type: SchemaTypeName | undefined): 
   const byEnding = type ?? typeByEnding[extname(path).toLowerCase()];
   if (byEnding === undefined)
     throw new StartError(
-      `${path} does not end in .avsc, .json or .proto. --type AVRO, JSON or PROTOBUF sets its type.`,
+      `${path} does not end in .avsc, .json or .proto. Set its type with --type AVRO, JSON or PROTOBUF.`,
     );
   try {
     const text = textOfFile(readFileSync(callersPath(path)), "utf-8").replaceAll(/\r\n?/g, "\n");

@@ -63,13 +63,13 @@ export function define(command: Command, terminal: Terminal): void {
       "register, check: a schema that this one refers to; may be repeated",
       collect,
     )
-    .option("--normalize", "register, check: ignore differences in the order of what has no order")
+    .option("--normalize", "register, check: normalize the schema, so that insignificant order is ignored")
     .option("--deleted", "list, show: include deleted schemas")
-    .option("--permanent", "delete: also delete the schema for readers of old records")
+    .option("--permanent", "delete: delete permanently; records with the schema can no longer be decoded")
     .option("--yes", "delete: do not prompt for confirmation")
     .addOption(new Option("-p, --password <password>").hideHelp())
     .option("--json", "print JSON")
-    .option("--timeout <ms>", "how long to wait for an answer", wholeNumber, usualTimeoutMs);
+    .option("--timeout <ms>", "the request timeout", wholeNumber, usualTimeoutMs);
   command.action(async (words: readonly string[], options: SchemasOptions) => {
     const { action = "list", names } = askedFor(command, actions, words);
     await using found = await findServer(options.registry, {
@@ -111,13 +111,13 @@ function registryAt(found: FoundServer, options: SchemasOptions): AskRegistry {
   const failed = (error: unknown): never => {
     const message = Error.isError(error) ? error.message : String(error);
     const hint =
-      RegistryError.is(error) && error.code === 401 && found.user === undefined ? " --user NAME logs in." : "";
+      RegistryError.is(error) && error.code === 401 && found.user === undefined ? " Use --user NAME to log in." : "";
     throw new StartError(`${message.replace(/^new Registry: url/, "--registry")}${hint}`, { cause: error });
   };
   try {
     const settings = registrySettings(registryOptionsOf(found), silentLogger);
     const api = new RegistryApi(createRealWorld({ logger: silentLogger }), silentLogger, settings);
-    // A person sees the first failure at once, and tries again.
+    // A user sees the first failure at once, and can retry.
     const patience = { forMs: 0, requestMs: options.timeout };
     return <Answer>(method: Method, path: string, body?: object) =>
       api.ask(method, path, patience, body).catch(failed) as Promise<Answer>;
@@ -195,9 +195,9 @@ const run: Readonly<Record<(typeof actions)[number], (asked: Asked) => Promise<v
     const { version } = options;
     const what = version === undefined ? `all versions of ${subject}` : `version ${version} of ${subject}`;
     const isPermanent = options.permanent === true;
-    const question = `Delete ${what} for good? Nobody can read records with these schemas any more.`;
+    const question = `Delete ${what} permanently? Records with these schemas can no longer be decoded.`;
     if (isPermanent && options.yes !== true && !(await confirmed(terminal, question)))
-      throw new StartError(`Nothing was deleted. --yes deletes ${what} without a question.`);
+      throw new StartError(`Nothing was deleted. --yes deletes ${what} without confirmation.`);
     const path = version === undefined ? subjectPath(subject) : versionPath(subject, version);
     const isThere = !isPermanent || (await hasValid(registry, subject, version));
     const softly = isThere ? await registry<unknown>("DELETE", path) : undefined;

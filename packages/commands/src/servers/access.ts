@@ -46,7 +46,7 @@ async function loginBy(
 ): Promise<string | undefined> {
   if (user === undefined) {
     if (password === undefined && passwordFile === undefined) return undefined;
-    throw new StartError("The password has no user name: --user NAME.");
+    throw new StartError("A password was given without a user name: use --user NAME.");
   }
   if (user.includes(":")) throw new StartError("User names for HTTP authentication cannot contain a colon.");
   return `${user}:${password ?? (await passwordOf(user, passwordFile, { terminal, variable }))}`;

@@ -1,4 +1,4 @@
-/** Requests from the brokers of a Samsa cluster which servers run beside them. */
+/** Requests the list of sidecar servers from the brokers of a Samsa cluster. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import {
   type ServerDescription,

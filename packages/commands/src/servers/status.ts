@@ -1,4 +1,4 @@
-/** `samsa status`: the brokers of a cluster and the servers beside them, with their addresses and states. */
+/** `samsa status`: the brokers of a cluster and their sidecar servers, with addresses and states. */
 import type { Command } from "commander";
 import { addAnswerOptions, addClusterOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { print } from "../terminal/output.ts";

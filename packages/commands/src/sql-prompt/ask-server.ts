@@ -22,7 +22,7 @@ export function serverUrl(address: string): URL | null {
   return URL.parse(/^https?:\/\//i.test(address) ? address : `http://${address}`);
 }
 
-/** Rejects with the platform's error if the server does not answer. */
+/** Rejects with the platform's error if the server does not respond. */
 export async function askServer(
   url: URL,
   { login, ca, checksHost = true }: ServerAccess,

@@ -12,7 +12,7 @@ const names = {
 };
 const offered = (before: string) => completionsOf(before, names)[0];
 
-test("a word of the language or a name, in the letters that were typed", () => {
+test("the SQL prompt completes keywords and names in the case that was typed", () => {
   assert.deepEqual(offered("SEL"), ["SELECT "]);
   assert.deepEqual(offered("sel"), ["select "]);
   assert.deepEqual(offered("SELECT ce"), ["ceil", "cents"]);
@@ -20,7 +20,7 @@ test("a word of the language or a name, in the letters that were typed", () => {
   assert.deepEqual(offered("SELECT *\nFR"), ["FROM "]);
 });
 
-test("names of the kind that the word before asks for", () => {
+test("the SQL prompt completes only the kind of name that the preceding keyword expects", () => {
   assert.deepEqual(offered("SELECT * FROM "), ["ORDERS", "`odd name`"]);
   assert.deepEqual(offered("print "), ["'rider-locations'", "orders"]);
   assert.deepEqual(offered("print 'ri"), ["'rider-locations' "]);

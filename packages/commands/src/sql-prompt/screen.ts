@@ -28,7 +28,7 @@ export class Screen {
     this.note(text);
   }
 
-  /** Whether hints for people are shown. */
+  /** Whether hints for users are shown. */
   get isWatched(): boolean {
     return this.#terminal.isForEyes && !this.isJson;
   }

@@ -1,4 +1,4 @@
-/** `samsa sql` in pipes and on a terminal, with a small server that answers like ksqlDB. */
+/** `samsa sql` in pipes and on a terminal, with a fake server that responds like ksqlDB. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -59,7 +59,7 @@ after(async () => {
   rmSync(directory, { recursive: true });
 });
 
-test("a pull query is a table whose numbers keep their digits and whose texts cannot reach the terminal", async () => {
+test("a pull query prints a table with exact numbers and without raw control characters", async () => {
   const { code, output, complaint } = await callSql([server.address, "--execute", "SELECT * FROM t;"]);
   assert.deepEqual([code, complaint], [0, ""]);
   assert.equal(
@@ -78,7 +78,7 @@ test("a query with unreadable rows prints the server's warning apart from the re
   assert.deepEqual([code, output, complaint.trim()], [0, "", "Warning: CITY is INTEGER"]);
 });
 
-test("--json gives an object a row and a value a result", async () => {
+test("sql --json prints one object per row and one value per statement result", async () => {
   // The encoding in which the Windows shell writes files.
   const script = Buffer.from("\ufeffSELECT * FROM t;\r\nSHOW STREAMS;", "utf16le");
   const { output } = await callSql([server.address, "--json"], script);
@@ -87,7 +87,7 @@ test("--json gives an object a row and a value a result", async () => {
   assert.deepEqual(JSON.parse(third ?? ""), streams);
 });
 
-test("a row that a table has no more is told to be deleted", async () => {
+test("a tombstone in a query result is shown as a deleted row", async () => {
   const statement = "SELECT * FROM gone EMIT CHANGES;";
   const { output } = await callSql([server.address, "-e", statement]);
   assert.match(output, /\n3 +deleted +deleted\n$/);
@@ -110,7 +110,7 @@ test("a script ends at the first error, which names the file", async () => {
   assert.equal(asked[1]?.commandSequenceNumber, 7, "the server waits until the stream is there");
 });
 
-test("what SET and DEFINE say goes along with each statement", async () => {
+test("properties from SET and variables from DEFINE are sent with each later statement", async () => {
   const script = `SET 'auto.offset.reset'='earliest'; SET 'x'='1'; UNSET 'x'; define City='Oslo'; SHOW STREAMS;`;
   assert.equal((await callSql([server.address, "--define", "day=1"], script)).code, 0);
   const { streamsProperties, sessionVariables } = server.requests.at(-1) ?? {};
@@ -120,7 +120,7 @@ test("what SET and DEFINE say goes along with each statement", async () => {
   assert.match(wrong.complaint, /^Line 2, column 7: .*\n {4}SET x=1;\n {8}\^$/);
 });
 
-test("a script that runs itself ends", async () => {
+test("a recursive RUN SCRIPT stops at the nesting limit", async () => {
   const file = join(directory, "itself.sql");
   writeFileSync(file, `RUN SCRIPT '${file}';`);
   const { code, complaint } = await callSql([server.address, "--file", file]);
@@ -135,14 +135,14 @@ test("PRINT shows lines as they are", async () => {
   assert.deepEqual([failed.code, failed.output, failed.complaint], [1, "key: 1\n", "The topic is gone."]);
 });
 
-test("a login is part of the address", async () => {
+test("the SQL prompt takes credentials from the server URL", async () => {
   const [, host] = server.address.split("//");
   assert.equal((await callSql([`http://mia:se%40cret@${host}`, "-e", "SHOW SECRETS;"])).output, "None.\n");
   const { complaint } = await callSql([server.address, "-e", "SHOW SECRETS;"]);
   assert.match(complaint, /requires a login: --user NAME/);
 });
 
-test("the password of a user is typed, or comes from a file or a variable", async (context) => {
+test("the SQL prompt reads the password interactively, from a file or from an environment variable", async (context) => {
   const ask = [server.address, "--user", "mia", "-e", "SHOW SECRETS;"];
   assert.match((await callSql(ask)).complaint, /Cannot prompt for the password of mia: set SAMSA_SQL_PASSWORD/);
   const file = join(directory, "password");
@@ -165,7 +165,7 @@ test("the password of a user is typed, or comes from a file or a variable", asyn
   assert.equal((await callSql(ask)).output, "None.\n");
 });
 
-test("who looks a row up in a table without a query hears once that this reads the whole topic", async () => {
+test("a pull query on a non-materialized table prints a one-time hint that it reads the whole topic", async () => {
   const typing = typeSql([server.address]);
   const statement = "SELECT * FROM cities WHERE id = 1;";
   await typing.until("sql> ");
@@ -185,7 +185,7 @@ test("who looks a row up in a table without a query hears once that this reads t
   rmSync(join(directory, "samsa"), { recursive: true });
 });
 
-test("nobody at the address, or somebody else, is one sentence", async () => {
+test("an unreachable address, or one that is not a SQL server, gets a one-line error", async () => {
   const absent = await callSql(["127.0.0.1:1", "-e", "SHOW STREAMS;"]);
   assert.equal(absent.code, 1);
   assert.match(
@@ -194,7 +194,7 @@ test("nobody at the address, or somebody else, is one sentence", async () => {
   );
 });
 
-test("the prompt: statements over lines, rows as they come, Ctrl-C ends the query, then the prompt", {
+test("the SQL prompt reads multi-line statements and streams rows; Ctrl-C ends the query, then the prompt", {
   timeout: 20_000,
 }, async () => {
   const typing = typeSql([server.address], 40);
@@ -221,7 +221,7 @@ test("the prompt: statements over lines, rows as they come, Ctrl-C ends the quer
   assert.equal(readFileSync(join(directory, "samsa/sql-history"), "utf8"), "SELECT * FROM t EMIT CHANGES;\nwhat;\n");
 });
 
-test("lines that are pasted together run one by one, and what was typed before comes back", {
+test("pasted lines run one by one at the SQL prompt, and earlier input is recalled from history", {
   timeout: 20_000,
 }, async () => {
   const typing = typeSql([server.address]);

@@ -143,7 +143,7 @@ export class SqlService {
     if (content === undefined) throw new StartError(`${this.address} responds, but is not a SQL server.`);
     if (response.status === 200) return content;
     const message = fieldOf(content, "message");
-    throw new StartError(typeof message === "string" ? message : `${this.address} answers ${written}`);
+    throw new StartError(typeof message === "string" ? message : `${this.address} responded with ${written}`);
   }
 
   #explained(error: unknown): unknown {

@@ -17,7 +17,7 @@ test("only a semicolon between tokens ends a statement", () => {
   assert.deepEqual(textsOf(";;", "-- only a remark;", " /* and another; */ ;"), []);
 });
 
-test("a statement knows whether it goes on", () => {
+test("StatementReader reports whether a statement is still incomplete", () => {
   const reader = new StatementReader();
   const isInsideAfter = (line: string) => {
     reader.add(`${line}\n`);
@@ -26,7 +26,7 @@ test("a statement knows whether it goes on", () => {
   assert.deepEqual(["-- a", "SELECT", "1; -- b", "/* c", "*/"].map(isInsideAfter), [false, true, false, true, false]);
 });
 
-test("the margin brings a statement to its line and column in the whole text", () => {
+test("StatementReader pads each statement to its original line and column in the script", () => {
   const script = "-- first\nA;  B\n;\n\n  C; D";
   const reader = new StatementReader();
   const statements = [...reader.add(`${script}\n`), ...reader.end()];

@@ -1,5 +1,5 @@
 /**
- * `samsa sql`: a prompt like ksqlDB's, for people and for scripts, which connects to a SQL server of Samsa or ksqlDB.
+ * `samsa sql`: a prompt like ksqlDB's, for users and for scripts, which connects to a SQL server of Samsa or ksqlDB.
  */
 
 import { type Command, Option } from "commander";
@@ -28,7 +28,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option("-e, --execute <statements>", "run these statements and exit")
     .addOption(new Option("-f, --file <script>", "run the statements in a file and exit").conflicts("execute"))
     .option("-d, --define <name=value>", "what $" + "a variable for {name} in statements; may be repeated", collect)
-    .addOption(new Option("-p, --password <password>", "as ksqlDB's command has it").hideHelp())
+    .addOption(new Option("-p, --password <password>", "the output format, as in ksqlDB's CLI").hideHelp())
     .option("--json", "print one JSON value per line");
   defineTest(command.command("test").description("run ksqlDB's test files, without a broker"), terminal);
   command.action(async (address: string | undefined, options: SqlOptions) => {

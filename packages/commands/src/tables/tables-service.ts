@@ -53,7 +53,7 @@ export class TablesService {
   /** Throws `StartError` if the address is invalid. */
   constructor(address: string, access: ServerAccess = {}) {
     const url = serverUrl(address);
-    if (url === null) throw new StartError(`${address} is no address of a catalog, such as ${usualTablesUrl}.`);
+    if (url === null) throw new StartError(`${address} is not a valid catalog URL; expected one such as ${usualTablesUrl}.`);
     this.#url = url;
     this.#access = access;
   }
@@ -85,11 +85,11 @@ export class TablesService {
     const request = { method, answerMsMax };
     const { status, body } = await askServer(new URL(path, this.#url), this.#access, request).catch(
       (error: NodeJS.ErrnoException) => {
-        throw new NoTablesServer(`No catalog of tables answers at ${this.address}: ${error.message || error.code}.`);
+        throw new NoTablesServer(`No catalog of tables responds at ${this.address}: ${error.message || error.code}.`);
       },
     );
     if (status === 200) return JSON.parse(body) as Answer;
-    const hint = status === 401 ? " --user NAME signs in." : "";
+    const hint = status === 401 ? " Use --user NAME to log in." : "";
     throw new TablesRefusal(status, `${messageIn(body)}${hint}`);
   }
 }

@@ -47,7 +47,7 @@ export function define(command: Command, terminal: Terminal): void {
     },
   );
   addServiceOptions(command.command("rebuild"))
-    .description("empty a table and fill it again from its topic, with new types of columns")
+    .description("empty a table and refill it from its topic, with new column types")
     .argument("<name>", "the table")
     .option("--yes", "do not prompt for confirmation")
     .action(async (name: string, _: unknown, called: Command) => {
@@ -55,14 +55,14 @@ export function define(command: Command, terminal: Terminal): void {
       await using found = await findCatalog(options, terminal);
       const service = new TablesService(found.url, found.access);
       const { rows, topic } = tableCalled(name, await service.list());
-      const question = `The table ${name} has ${rows} rows. It gets only those back that the topic ${topic} still has. Rebuild it?`;
+      const question = `The table ${name} has ${rows} rows. Only rows that are still in the topic ${topic} are restored. Rebuild it?`;
       if (options.yes !== true && !(await confirmed(terminal, question))) return;
       const rebuilt = await service.rebuild(topic);
       print(
         terminal,
         options,
         rebuilt,
-        () => `The table ${name} is being rebuilt. ${commandForm()} tables shows how far.\n`,
+        () => `The table ${name} is being rebuilt. ${commandForm()} tables shows the progress.\n`,
       );
     });
 }
@@ -114,7 +114,7 @@ function attachLine(address: string, user: string | undefined): string {
   return `duckdb -c ${quoted(sql)}`;
 }
 
-/** As a word for the shell, with the quotes that people use around SQL. */
+/** As a shell argument, with the quotes that are customary around SQL. */
 function quoted(sql: string): string {
   return `"${sql.replaceAll(/[\\"$`]/g, "\\$&")}"`;
 }

@@ -1,4 +1,4 @@
-/** Asks for a confirmation. */
+/** Prompts for a confirmation. */
 import { linesOf } from "./lines.ts";
 import type { Terminal } from "./terminal.ts";
 

@@ -1,6 +1,6 @@
 /**
- * Prints the result of a command: a table for people, one JSON value for scripts, and an error message for each
- * rejected item.
+ * Prints the result of a command: a table for users, one JSON value for scripts, and an error message for each rejected
+ * item.
  */
 import { KafkaError } from "@samsa/client";
 import { linesWithoutControls } from "./readable.ts";

@@ -1,4 +1,4 @@
-/** Formats sizes, durations and untrusted texts for people. */
+/** Formats sizes, durations and untrusted texts for display. */
 import { isUtf8 } from "node:buffer";
 
 const sizeUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];

@@ -9,7 +9,7 @@ export interface Call {
   readonly input?: string | Buffer;
   readonly isForEyes?: boolean;
   readonly isForKafkaScripts?: boolean;
-  /** Called with each line for people, for commands that run until they are interrupted. */
+  /** Called with each line of standard error, for commands that run until they are interrupted. */
   readonly onLine?: (line: string) => void;
   /** Resolves when the command is interrupted. */
   readonly interrupted?: Promise<void>;

@@ -1,4 +1,4 @@
-/** Runs `samsa sql` inside a test, in a pipe or on a terminal, with a small SQL server whose answers are given. */
+/** Runs `samsa sql` inside a test, in a pipe or on a terminal, with a fake SQL server whose responses are given. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -23,7 +23,7 @@ export interface RecoverOptions extends ClusterOptions {
 
 /** The pause between two lines about the progress. */
 const progressMs = 5000;
-const presentText = "this cluster has the topic";
+const presentText = "the topic already exists in this cluster";
 const api = { request: recoverTopicsRequest, response: recoverTopicsResponse };
 const states = ["recoverable", "waiting", "recovering", "recovered", "refused", "present"] as const;
 
@@ -88,7 +88,7 @@ export async function recover(terminal: Terminal, names: readonly string[], opti
   });
 }
 
-/** Asks the same broker until nothing is under way, and shows the progress. */
+/** Polls the same broker until no recovery is in progress, and shows the progress. */
 async function repeat(
   terminal: Terminal,
   kafka: Kafka,

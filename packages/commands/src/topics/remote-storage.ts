@@ -21,7 +21,7 @@ export function define(command: Command, terminal: Terminal): void {
   command
     .addArgument(words)
     .option("--all", "recover: all topics")
-    .option("--without-schemas", "recover: does not restore the saved schemas")
+    .option("--without-schemas", "recover: do not restore the saved schemas")
     .addHelpText("after", recoverHelp);
   addClusterOptions(command);
   addAnswerOptions(command);

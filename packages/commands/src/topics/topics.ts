@@ -39,7 +39,7 @@ interface TopicsOptions extends Omit<ClusterOptions, "commandConfig">, DescribeF
   readonly keepForever?: true;
 }
 
-/** Endless retention, with a day of it on the brokers. A segment an hour limits what is on the brokers alone. */
+/** Unlimited retention, with a day of it on the brokers. Hourly segments limit the data that is not uploaded yet. */
 const keepForeverConfigs = {
   "remote.storage.enable": "true",
   "retention.ms": "-1",
@@ -189,11 +189,11 @@ async function alter(
   required(wanted[0], "samsa topics alter NAME --partitions NUMBER");
   const { partitions } = options;
   if (options.keepForever === true) {
-    if (partitions !== undefined) throw new StartError("--keep-forever and --partitions are changed one at a time.");
+    if (partitions !== undefined) throw new StartError("--keep-forever and --partitions cannot be combined.");
     return keepForever(terminal, admin, wanted, options);
   }
   if (options.table !== undefined) {
-    if (partitions !== undefined) throw new StartError("--table and --partitions are changed one at a time.");
+    if (partitions !== undefined) throw new StartError("--table and --partitions cannot be combined.");
     return alterTables(terminal, admin, wanted, options);
   }
   tableConfigs(options, wanted);
@@ -229,7 +229,7 @@ async function alterTables(
   if (options.table === true) for (const { name } of altered) await addTable(terminal, admin, name, options);
   else
     print(terminal, options, outcomes, () =>
-      altered.map(({ name }) => `Nothing more of ${name} is added to a table. Its files remain.\n`).join(""),
+      altered.map(({ name }) => `Topic ${name} is no longer written to a table. The table's files remain.\n`).join(""),
     );
 }
 

@@ -1,4 +1,4 @@
-/** `samsa topics create NAME --table`: waits until the topic's table exists, or says why it cannot. */
+/** `samsa topics create NAME --table`: waits until the topic's table exists, or reports why it cannot. */
 
 import type { Admin, KafkaError } from "@samsa/client";
 import { parseColumns } from "@samsa/values";
@@ -38,10 +38,10 @@ const lookMs = 100;
 export function addTableOptions(command: Command): void {
   command
     .option("--table", "create, alter: the topic is also a table for DuckDB, pandas and Spark")
-    .addOption(new Option("--no-table", "alter: nothing more is added to the table; its files remain"))
+    .addOption(new Option("--no-table", "alter: stop writing to the table; its files remain"))
     .option("--latest", "with --table: only the latest row of each key; a null value deletes it")
     .option("--columns <types>", "with --table: types of fields, such as 'placed timestamptz, price decimal(10,2)'")
-    .option("--table-name <name>", "with --table: a name that is not that of the topic")
+    .option("--table-name <name>", "with --table: the table name; by default the topic's")
     .option(
       "--replace-table",
       "with --table: replace a table that belongs to a deleted topic, or that has other rows or types",
@@ -50,7 +50,7 @@ export function addTableOptions(command: Command): void {
     .option("--user <name>", "with --table: log in to the catalog as this user; the password is prompted for")
     .option(
       "--password-file <file>",
-      `read it from the first line of a file; or set ${serverKinds.tables.passwordVariable}`,
+      `read the password from the first line of a file; or set ${serverKinds.tables.passwordVariable}`,
     );
 }
 
@@ -66,7 +66,7 @@ export function tableConfigs(
       throw new StartError("--latest, --table-name and --replace-table require --table.");
     return {};
   }
-  if (others.length > 0) throw new StartError("--table is for one topic at a time.");
+  if (others.length > 0) throw new StartError("--table supports only one topic at a time.");
   return {
     [tableNameKey]: tableName ?? topic,
     ...(latest === true && { [tableLatestKey]: "true" }),
@@ -83,7 +83,7 @@ function checkedColumns(columns: string): string {
   }
 }
 
-/** Returns how an existing topic becomes a table, or ends to be one. Throws like `tableConfigs`. */
+/** Returns the config changes that turn a topic's table on or off. Throws like `tableConfigs`. */
 export function tableChange(
   options: TableOptions,
   topics: readonly string[],
@@ -102,7 +102,7 @@ export function withTableHint<Outcome extends { readonly error?: KafkaError | un
   if (outcome.error === undefined || message?.includes("Unknown topic config name: samsa.table.") !== true)
     return outcome;
   const hint =
-    "The cluster's controllers are Apache Kafka's and know no tables. samsa.tables.topics=TOPIC in the server.properties of Samsa's nodes makes the topic a table";
+    "The cluster's controllers run Apache Kafka, which does not support tables. Set samsa.tables.topics=TOPIC in the server.properties of Samsa's nodes instead";
   return { ...outcome, error: Object.assign(outcome.error, { message: `${message}. ${hint}` }) };
 }
 
@@ -153,7 +153,7 @@ export async function tableMade(
       }
       isReplaced = true;
     } else if (Date.now() > endMs) {
-      const reason = state?.problem ?? `no catalog of tables answers at ${service.address}`;
+      const reason = state?.problem ?? `no catalog of tables responds at ${service.address}`;
       terminal.writeMessage(
         `The table does not exist yet: ${reason.replace(/\.$/, "")}. ${commandForm()} tables shows when it does.`,
       );
@@ -164,7 +164,7 @@ export async function tableMade(
   }
 }
 
-/** Resolves to undefined if the cluster has no catalog that this command can use, and says so. */
+/** Resolves to undefined, with a warning, if the cluster has no catalog that this command can use. */
 async function findCatalog(options: TableOptions, terminal: Terminal): Promise<FoundServer | undefined> {
   const search = { kind: serverKinds.tables, options, terminal, urlOption: "--tables-url", waitsForIdle: true };
   try {
@@ -173,7 +173,7 @@ async function findCatalog(options: TableOptions, terminal: Terminal): Promise<F
     if (!(error instanceof NoServer)) throw error;
     // Brokers of earlier releases do not report their catalog.
     if (error.reason === "unknown") return serverAt(search.kind.defaultUrl, search);
-    terminal.writeMessage(`It could not be checked whether the table exists: ${error.message}`);
+    terminal.writeMessage(`Cannot check whether the table exists: ${error.message}`);
     return undefined;
   }
 }
@@ -194,7 +194,7 @@ function otherTypes({ name }: TableState): string {
   return `The table ${name} keeps the types of its columns. With --replace-table it is filled again from the topic, with the new types.`;
 }
 
-/** Resolves to undefined if the user may not ask, for example because the login has no password. */
+/** Resolves to undefined if the user is not authorized, for example because the login has no password. */
 async function tablesOf(service: TablesService, terminal: Terminal): Promise<readonly TableState[] | undefined> {
   try {
     return await service.list();
@@ -202,7 +202,7 @@ async function tablesOf(service: TablesService, terminal: Terminal): Promise<rea
     // The server may not have started yet.
     if (error instanceof NoTablesServer) return [];
     if (!(error instanceof StartError)) throw error;
-    terminal.writeMessage(`It could not be checked whether the table exists: ${error.message}`);
+    terminal.writeMessage(`Cannot check whether the table exists: ${error.message}`);
     return undefined;
   }
 }

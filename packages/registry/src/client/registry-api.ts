@@ -98,7 +98,7 @@ export class RegistryApi {
     } catch (error) {
       const code = url.protocol === "https:" && Error.isError(error) && "code" in error ? String(error.code) : "";
       const reason = tlsReason(code, url.host) ?? messageOf(error);
-      throw new Error(`the schema registry at ${url.origin} does not answer: ${reason}`, { cause: error });
+      throw new Error(`the schema registry at ${url.origin} does not respond: ${reason}`, { cause: error });
     }
   }
 
@@ -115,8 +115,8 @@ export class RegistryApi {
       readonly message?: unknown;
     };
     if (typeof message !== "string")
-      throw new RegistryError(status, `${url.href} is not a schema registry, or its proxy answers (status ${status})`);
-    throw new RegistryError(typeof code === "number" ? code : status, `the schema registry refuses: ${message}`);
+      throw new RegistryError(status, `${url.href} is not a schema registry, or a proxy responded instead (status ${status})`);
+    throw new RegistryError(typeof code === "number" ? code : status, `the schema registry rejected the request: ${message}`);
   }
 
   /** Logs only the first failure until the registry responds again. */

@@ -44,7 +44,7 @@ const rules: OptionRules<RegistryOptions> = {
   url: required(either('the address of a registry, as "http://localhost:8081", or a list of them', text, listOf(text))),
   username: text,
   password: secretText,
-  token: { ...either("a text or a function", text, callback), isSecret: true },
+  token: { ...either("a string or a function", text, callback), isSecret: true },
   headers: object,
   tls: object,
   timeoutMs: atLeast(0),
@@ -81,7 +81,7 @@ export function registrySettings(options: RegistryOptions, logger: Logger): Regi
       if (username !== undefined) return `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
       const token = typeof options.token === "function" ? await options.token() : options.token;
       if (token === undefined) return undefined;
-      if (!/^[\x21-\x7e]+$/.test(token)) throw badOption("the token has characters that no header may have");
+      if (!/^[\x21-\x7e]+$/.test(token)) throw badOption("the token contains characters that are invalid in an HTTP header");
       return `Bearer ${token}`;
     },
     headers: options.headers ?? {},
@@ -90,12 +90,12 @@ export function registrySettings(options: RegistryOptions, logger: Logger): Regi
   };
 }
 
-/** People also write `localhost:8081`, or only the host. */
+/** Users also write `localhost:8081`, or only the host. */
 function addressOf(text: string): URL {
   const [, host = "", port = ""] = /^([\w.-]+|\[[\da-f:]+\])(:\d+)?\/*$/i.exec(text) ?? [];
   const url = URL.parse(host === "" ? text : `http://${host}${port || usualPort}`);
   if (url === null || !["http:", "https:"].includes(url.protocol))
-    throw badOption(`url is not the address of a registry, as "http://localhost:8081"`);
+    throw badOption(`url is not a valid registry URL; expected one such as "http://localhost:8081"`);
   url.pathname = url.pathname.replace(/\/+$/, "");
   return url;
 }

@@ -57,7 +57,7 @@ export class SchemaStore {
   }
 
   /**
-   * Returns undefined if `get` can already answer. Otherwise resolves when it can, even if the schema does not exist.
+   * Returns undefined if `get` already has a result. Otherwise resolves when it has, even if the schema does not exist.
    * Rejects with the last error after the timeout.
    */
   load(key: SchemaKey, patience: Patience = forever): Promise<void> | undefined {

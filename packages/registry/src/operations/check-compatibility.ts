@@ -31,7 +31,7 @@ export function problemsOf(
     const forward = direction === "BACKWARD" ? [] : incompatibilities(old, schema);
     return [
       ...backward.map((problem) => ({ ...problem, version, reader: "new" as const })),
-      // The cure changes the reader, and an old version cannot be changed.
+      // The hint changes the reader, and an old version cannot be changed.
       ...forward.map(({ cure: _, ...problem }) => ({ ...problem, version, reader: "old" as const })),
     ];
   });

@@ -48,7 +48,7 @@ export function dependenciesOf(
     for (const reference of needed) {
       if (begun.has(reference.name)) continue;
       if (begun.add(reference.name).size > dependenciesMax)
-        throw new RegistryError(42201, `A schema may need ${dependenciesMax} others at the most.`);
+        throw new RegistryError(42201, `A schema can depend on at most ${dependenciesMax} other schemas.`);
       const { subject, identified } = referredVersion(state, from, reference);
       add(splitSubject(subject).context, identified.content.references);
       texts.set(reference.name, identified.content.schema);

@@ -59,7 +59,7 @@ export function registerSchema(
   const valid = versions.filter(({ isDeleted }) => !isDeleted);
   if (mode === "IMPORT") return importSchema({ state, known }, subject, { ...request, ...content });
   if (request.id !== undefined && request.id > 0)
-    throw new RegistryError(42205, `Subject ${subject} is not in import mode, so the registry itself chooses ids.`);
+    throw new RegistryError(42205, `Subject ${subject} is not in import mode, so a schema id cannot be specified.`);
   const same = versionWith(known, valid, content);
   if (same !== undefined) return { records: [], answer: registered(same) };
   const { context } = splitSubject(subject);
@@ -130,7 +130,7 @@ function importSchema(
 ): Outcome<RegisteredSchema> {
   const { id = 0, schemaType, schema, references, metadata, ruleSet } = request;
   if (id <= 0)
-    throw new RegistryError(42205, `Subject ${subject} is in import mode, which needs the id of each schema.`);
+    throw new RegistryError(42205, `Subject ${subject} is in import mode, which requires an id for each schema.`);
   const content = { schemaType, schema, references, metadata, ruleSet };
   const { context } = splitSubject(subject);
   const identified = state.schema(context, id);

@@ -20,7 +20,7 @@ const verdicts = readFileSync(join(import.meta.dirname, "testdata/verdicts.jsonl
   .map((line) => JSON.parse(line) as Verdict);
 
 for (const format of ["AVRO", "JSON", "PROTOBUF"] as const) {
-  test(`changes of ${format} schemas are judged as by Confluent's registry`, () => {
+  test(`compatibility results for changes of ${format} schemas match Confluent's registry`, () => {
     const rows = verdicts.filter((verdict) => verdict.format === format);
     assert(rows.length > 10);
     const parse = (schema: string) =>

@@ -35,7 +35,7 @@ export async function openRegistry(options: OpenRegistryOptions): Promise<Regist
         own,
         logger,
         changed: () => log.resign(),
-        failed: (error) => logger.error(`This registry cannot write: ${Error.isError(error) ? error.message : error}`),
+        failed: (error) => logger.error(`This registry cannot accept writes: ${Error.isError(error) ? error.message : error}`),
       });
     return new Registry({ log, elect, logger, close: () => kafka.close() });
   } catch (error) {

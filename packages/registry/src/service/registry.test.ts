@@ -59,7 +59,7 @@ test("restored schemas keep their ids and settings, and no old id is used again,
   assert.equal((await register(used, "clicks", order("url"))).id, 4);
 });
 
-test("the topic that Karapace has written is taken over, and its schemas keep their ids", async () => {
+test("a _schemas topic written by Karapace is loaded, and its schemas keep their ids", async () => {
   const topic = new ModelTopic();
   const lines = readFileSync(new URL("../state/testdata/karapace-topic.jsonl", import.meta.url), "utf8").trim();
   topic.add(lines.split("\n").map((line) => JSON.parse(line) as StoredRecord));
@@ -81,7 +81,7 @@ test("the topic that Karapace has written is taken over, and its schemas keep th
   assert.partialDeepStrictEqual(await register(registry, "another-value", order("a")), { id: 8 });
 });
 
-test("a refusal names reader and writer, and a fix only if the new schema can be changed", async () => {
+test("an incompatibility error names reader and writer, and has a hint only if the new schema is the reader", async () => {
   await using registry = await openTestRegistry(new ModelTopic());
   const schema = (...names: readonly string[]): SchemaRequest => {
     const fields = names.map((name) => ({ name, type: "string" }));
@@ -97,7 +97,7 @@ test("a refusal names reader and writer, and a fix only if the new schema can be
   });
 });
 
-test("an id is not given again, also when its schema was deleted and the registry has restarted", async () => {
+test("a schema id is not reused, even after the schema is deleted and the registry restarts", async () => {
   const topic = new ModelTopic();
   {
     await using registry = await openTestRegistry(topic);
@@ -114,7 +114,7 @@ test("an id is not given again, also when its schema was deleted and the registr
   assert.partialDeepStrictEqual(await register(registry, "b", order("b")), { id: 3, version: 1 });
 });
 
-test("a schema under another spelling of its key is deleted, too", async () => {
+test("deleting a schema also deletes records whose JSON key is formatted differently", async () => {
   const topic = new ModelTopic();
   const value = JSON.stringify({ subject: "a", version: 1, id: 1, schema: '"string"' });
   const keys = [
@@ -143,7 +143,7 @@ test("a schema under another spelling of its key is deleted, too", async () => {
   );
 });
 
-test("settings of a subject are deleted with it", async () => {
+test("deleting a subject also deletes its settings", async () => {
   const topic = new ModelTopic();
   await using registry = await openTestRegistry(topic);
   await register(registry, "a", order("a"));
@@ -157,7 +157,7 @@ test("settings of a subject are deleted with it", async () => {
   );
 });
 
-test("a deleted version can be registered again, and readers find it by its id until it is deleted for good", async () => {
+test("a soft-deleted version can be registered again, and is readable by id until it is permanently deleted", async () => {
   const topic = new ModelTopic();
   await using registry = await openTestRegistry(topic);
   const { id } = await register(registry, "a", order("a"));
@@ -174,7 +174,7 @@ test("a deleted version can be registered again, and readers find it by its id u
   assert.notEqual(state.schema(".", id), undefined, "version 2 has it");
 });
 
-test("of two registries that both think they write, each id has one schema, and none is lost", async () => {
+test("with two registries acting as primary, each id has one schema and no schema is lost", async () => {
   const topic = new ModelTopic();
   let seed = 7;
   const draw = (bound: number) => {
@@ -219,13 +219,13 @@ test("of two registries that both think they write, each id has one schema, and 
   }
 });
 
-test("a registry that is not the primary names the one that is", async () => {
+test("a registry that is not the primary returns the primary's address", async () => {
   const primary = { scheme: "http", host: "other", port: 8081 } as const;
   await using registry = await openTestRegistry(new ModelTopic(), { ...electedAlone, primary });
   await assert.rejects(register(registry, "a", order("a")), { name: "OtherPrimary", primary });
 });
 
-test("of foreign schemas only similar ones are parsed, and an old invalid name stays usable in its subject", async () => {
+test("schemas stored by other registries are parsed only if similar, and a legacy invalid name stays usable", async () => {
   const topic = new ModelTopic();
   const textOf = (id: number) => JSON.stringify({ type: "record", name: `shop-db.Table${id}x`, fields: [] }, null, 1);
   for (let id = 1; id <= 100; id++) {

@@ -17,7 +17,7 @@ export class OtherPrimary extends Error {
   readonly primary: RegistryAddress;
 
   constructor(primary: RegistryAddress) {
-    super("Another registry writes.");
+    super("Another registry is the primary.");
     this.primary = primary;
   }
 }
@@ -76,7 +76,7 @@ export class Registry {
    * write.
    */
   async change<Answer>(decide: (parts: RegistryParts) => Outcome<Answer>): Promise<Answer> {
-    if (this.#waiting >= waitingMax) throw new RegistryError(503, "Too many changes wait here. Try again later.");
+    if (this.#waiting >= waitingMax) throw new RegistryError(503, "Too many writes are pending. Retry later.");
     this.#waiting++;
     const turn = this.#last.then(() => this.#execute(decide));
     this.#last = turn.catch(() => {});
@@ -107,7 +107,7 @@ export class Registry {
       } catch (error) {
         if (!KafkaError.is(error)) throw error;
         if (!isFenced(error) || tries === triesMax) throw refusalOf(error);
-        this.#options.logger.info("Another registry has taken over; the change is decided again");
+        this.#options.logger.info("Another registry has become the primary; the write is retried");
       }
     }
   }
@@ -116,7 +116,7 @@ export class Registry {
     await this.#election?.elected(electionMsMax);
     const primary = this.#election?.primary;
     if (primary === undefined)
-      throw new RegistryError(50004, "No registry is elected to write at the moment. Try again in a few seconds.");
+      throw new RegistryError(50004, "No primary registry is elected at the moment. Retry in a few seconds.");
     if (primary !== "self") throw new OtherPrimary(primary);
   }
 }
@@ -131,11 +131,11 @@ function isFenced({ code }: KafkaError): boolean {
 
 function refusalOf(error: KafkaError): RegistryError {
   if (error.code === "MESSAGE_TOO_LARGE" || error.code === "RECORD_LIST_TOO_LARGE")
-    return new RegistryError(42201, `The schema is too large for the topic of the schemas: ${error.message}`);
+    return new RegistryError(42201, `The schema is too large for the schemas topic: ${error.message}`);
   const isSlow = error.code === "TIMED_OUT";
   return new RegistryError(
     isSlow ? 50002 : 50001,
-    `It is not known whether the change was stored, and it may be tried again: ${error.message}`,
+    `The outcome of the write is unknown; it is safe to retry: ${error.message}`,
     { cause: error },
   );
 }

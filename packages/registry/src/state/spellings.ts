@@ -4,7 +4,7 @@
  */
 
 export class Spellings {
-  /** Usual spelling → other spellings whose last record is not a deletion. */
+  /** Canonical spelling → other spellings whose last record is not a deletion. */
   readonly #others = new Map<string, Set<string>>();
   /** Keys that must still be deleted, because only another spelling was deleted. */
   readonly #left = new Set<string>();
@@ -25,11 +25,11 @@ export class Spellings {
     const others = this.#others.get(usual);
     this.#others.delete(usual);
     for (const other of others ?? []) if (other !== written) this.#left.add(other);
-    // There may be a value for the usual spelling too.
+    // There may be a value for the canonical spelling too.
     if (written !== usual) this.#left.add(usual);
   }
 
-  /** Returns all spellings to delete, the usual one first. */
+  /** Returns all spellings to delete, the canonical one first. */
   of(usual: string): readonly string[] {
     return [usual, ...(this.#others.get(usual) ?? [])];
   }

@@ -40,7 +40,7 @@ export class RegistryLog {
       errorFor: (reason) =>
         reason === "closed"
           ? new RegistryError(503, "The registry is stopping.")
-          : new RegistryError(50003, "Too many requests wait for schemas of other registries."),
+          : new RegistryError(50003, "Too many requests are waiting for this registry to catch up with the schemas topic."),
     });
   }
 
@@ -110,7 +110,7 @@ export class RegistryLog {
       this.#state.replay({ key, value });
     } catch (error) {
       const reason = Error.isError(error) ? error.message : String(error);
-      this.#options.logger.warn(`The record at offset ${offset} of the schemas is ignored: ${reason}`);
+      this.#options.logger.warn(`The record at offset ${offset} of the schemas topic is ignored: ${reason}`);
     }
   }
 }

@@ -30,7 +30,7 @@ function checkTopic(name: string, topic: { readonly partitions: number; readonly
   if (topic.partitions !== 1)
     throw new RegistryError(
       50001,
-      `The topic ${name} has ${topic.partitions} partitions, and schemas need exactly one, since their order counts.`,
+      `The topic ${name} has ${topic.partitions} partitions; the schemas topic must have exactly one, to keep its records in order.`,
     );
   if (topic.cleanupPolicy !== "compact")
     throw new RegistryError(

@@ -160,7 +160,7 @@ for (const schemaType of ["AVRO", "JSON", "PROTOBUF"] as const)
     }
   });
 
-test("a field that forbids null gets its default, and is required without one", () => {
+test("a non-nullable field gets its default, and is required if it has none", () => {
   const fields = [
     { name: "a", type: "long", default: 7 },
     { name: "b", type: "long" },
@@ -179,7 +179,7 @@ test("a Protobuf message is selected by its indexes or its name", () => {
     });
 });
 
-test("types that double or nest at each level stay small when they are expanded", () => {
+test("converting deeply nested or exponentially expanding schemas to types stays bounded", () => {
   const levels = (count: number, fields: (next: string) => string) =>
     Array.from({ length: count }, (_, index) => `message L${index} { ${fields(`L${index + 1}`)} }`).join("");
   const doubling = proto(
@@ -190,7 +190,7 @@ test("types that double or nest at each level stay small when they are expanded"
   assert.match(printType(typeOfSchema(chain)), /^(struct<a ){50}json as inline>+$/);
 });
 
-test("generated names do not collide, and a full name, entries and wrappers are written as by ksqlDB", () => {
+test("generated schemas have unique names, and full names, map entries and wrappers as in ksqlDB", () => {
   const struct = (name: string, type: Type): Type => ({ kind: "struct", fields: [{ name, type }] });
   const fields = [
     { name: "a", type: struct("b", struct("x", { kind: "int32" })) },

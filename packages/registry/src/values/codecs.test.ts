@@ -78,7 +78,7 @@ test("Avro names that older registries stored, and those of Object.prototype, ar
   assert.throws(() => parseSchema(source), /"shop-db.public" is not a valid namespace/);
 });
 
-test("Avro values are resolved to the reader's schema, but never to another unit", () => {
+test("Avro values are resolved to the reader's schema, but never to a logical type with another unit", () => {
   const decimal = (scale: number) => ({ type: "bytes", logicalType: "decimal", precision: 9, scale });
   const time = (unit: string) => ({ type: "long", logicalType: `timestamp-${unit}` });
   const symbols = (...symbols: string[]) => ({ type: "enum", name: "E", symbols, default: "A" });
@@ -94,7 +94,7 @@ test("Avro values are resolved to the reader's schema, but never to another unit
   assert.equal(read(avro("int"), hex("02"), renamed), '{"b":1}');
 });
 
-test("a few bytes of Avro that stand for billions of values are refused", () => {
+test("a small Avro payload that expands to billions of values is rejected", () => {
   const huge = hex("80808080808001");
   assert.throws(() => read(avro({ type: "array", items: "null" }), huge), /more than 16 fields and items/);
   assert.throws(() => read(avro({ type: "map", values: "int" }), huge), /end too early/);
@@ -104,7 +104,7 @@ test("a few bytes of Avro that stand for billions of values are refused", () => 
   assert.throws(() => read(avro(doubling), Buffer.alloc(0)), /more than 16 fields and items/);
 });
 
-test("empty Protobuf messages that stand for many millions of fields are refused", () => {
+test("empty Protobuf messages that expand to millions of fields are rejected", () => {
   const fields = Array.from({ length: 1000 }, (_, index) => `repeated bool f${index} = ${index + 2};`);
   const source = proto(`repeated M a = 1; ${fields.join("")}`);
   assert.throws(() => read(source, hex("0a00".repeat(50_000))), /more than 20000000 fields/);
@@ -126,7 +126,7 @@ test("a Map is written as a map in all formats", () => {
     assert.equal(read(source, write(source, { a: new Map([["x", 1]]) })), '{"a":{"x":1}}');
 });
 
-test("a value that would be changed is refused with its position", () => {
+test("a value that cannot be encoded exactly is rejected with its path", () => {
   const refused: readonly (readonly [SchemaSource, object, RegExp])[] = [
     [avro("float"), { a: 1e39 }, /a is 1e\+39; the schema has float/],
     [avro("string"), { a: "\ud800" }, /half of a surrogate pair/],
@@ -150,7 +150,7 @@ test("a value that would be changed is refused with its position", () => {
   for (const [source, value, message] of refused) assert.throws(() => write(source, value), message);
 });
 
-test("JSON that users write may have the standard forms of Avro and Protobuf, and what consume prints", () => {
+test("JSON input may use the standard JSON encodings of Avro and Protobuf, or the output of consume", () => {
   const inner = record("x.In", { name: "b", type: "bytes" });
   const forms: readonly (readonly [SchemaSource, string, string])[] = [
     [avro(["null", "string"]), '{"string":"Oslo"}', '"Oslo"'],
@@ -177,7 +177,7 @@ test("JSON that users write may have the standard forms of Avro and Protobuf, an
   assert.throws(() => textParser(avro(["null", inner]))('{"a":{"bb":""}}'), /the schema has no field a\.bb/);
 });
 
-test("no JSON Schema occupies the validator", () => {
+test("JSON Schema validation is bounded for backtracking patterns and exponential references", () => {
   const text = `${"a".repeat(60)}!`;
   assert.throws(() => write(json({ pattern: "^([a-z]+ ?)*$" }), text), /must match pattern/);
   assert.throws(() => write(json({ pattern: "^(?=a)([a-z]+ ?)*$" }), text), /need more than 1000 ms/);
@@ -188,7 +188,7 @@ test("no JSON Schema occupies the validator", () => {
   assert.throws(() => write(json({ uniqueItems: true }), [{ id: 0 }, ...items]), /duplicate items/);
 });
 
-test("a pattern in linear time has the meaning that it has in JavaScript", () => {
+test("a JSON Schema pattern run by the linear-time engine matches like a JavaScript RegExp", () => {
   const texts = ["a", " ", "\u00a0", "\v", "\r", "\n", "\u2028", "\ufeff", "\u200b", "😀", "[", ".", ":", ""];
   for (const pattern of [/^\s$/u, /^\S$/u, /^[^\s.]$/u, /^[\S\n]$/u, /^.$/u, /^\.$/u, /^[[:a]$/u, /^[\]\s]$/u]
     .map(({ source }) => source)

@@ -37,7 +37,7 @@ export function registryValue<T>(reading: Reading, writing: Writing | undefined)
     try {
       made = readersFor(source, reading.reader);
     } catch (error) {
-      throw new Error(`its schema ${key} is not the right one: ${(error as Error).message}`, { cause: error });
+      throw new Error(`its schema ${key} is not the expected one: ${(error as Error).message}`, { cause: error });
     }
     decoders.set(key, made);
     return made;
@@ -57,7 +57,7 @@ export function registryValue<T>(reading: Reading, writing: Writing | undefined)
 
   return {
     encode(value) {
-      if (writing === undefined) throw new Error("this type only reads; registry.avro(…) and the like write");
+      if (writing === undefined) throw new Error("this type can only deserialize; use a type such as registry.avro(…) to serialize");
       return writing.encoder.encode(value, writing.prefix, slab);
     },
     // Replaces an existing header, which is that of a forwarded record.

@@ -1,4 +1,4 @@
-/** `samsa connect`, together with the worker that its sub-commands ask. */
+/** `samsa connect`, together with the worker that its sub-commands send requests to. */
 import { define as defineClient } from "@samsa/commands/connect";
 import type { Terminal } from "@samsa/commands/terminal";
 import { define as defineWorker } from "@samsa/servers/connect-command";

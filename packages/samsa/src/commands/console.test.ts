@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { callCommand } from "@samsa/commands/testing";
 import { allClusterCommands } from "../cluster-commands.ts";
 
-test("other machines do not work in the name of the user in a file by themselves", {
+test("samsa console does not expose the credentials of its client configuration to other hosts by default", {
   timeout: 30_000,
 }, async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-console-"));

@@ -31,7 +31,7 @@ function dumpLog(...args: string[]): {
 
 const metadataLog = () => join(directory, globSync("**/__cluster_metadata-0/*.log", { cwd: directory })[0] ?? "");
 
-test("the metadata log is printed with its records in JSON", () => {
+test("dump-log prints the records of the metadata log as JSON", () => {
   const { code, output } = dumpLog("--files", metadataLog(), "--cluster-metadata-decoder");
   assert.equal(code, 0);
   const [dumping, start, batch] = output.split("\n");
@@ -41,7 +41,7 @@ test("the metadata log is printed with its records in JSON", () => {
   assert.match(output, /payload: \{"type":"REGISTER_BROKER_RECORD","version":\d+,"data":\{"brokerId":1,/);
 });
 
-test("what is not there, not given or not built ends with exit code 1 and the reason", () => {
+test("dump-log exits with code 1 and the reason for missing files, missing options and unsupported options", () => {
   for (const [args, reason] of [
     [[], /--files or --verify/],
     [["--files", join(directory, "00000000000000000000.log")], /ENOENT/],
@@ -55,7 +55,7 @@ test("what is not there, not given or not built ends with exit code 1 and the re
   }
 });
 
-test("--verify accepts what a node left, and names the file, the position and the offset of what was changed", () => {
+test("dump-log --verify accepts a node's logs, and reports the file, position and offset of corruption", () => {
   const data = join(metadataLog(), "..", "..");
   const sound = dumpLog("--verify", data);
   assert.equal(sound.code, 0, sound.output);

@@ -1,4 +1,4 @@
-/** Mistakes in the options of `samsa gateway` are named before it connects to anything. */
+/** Invalid options of `samsa gateway` are reported before it connects to anything. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callCommand } from "@samsa/commands/testing";
@@ -9,7 +9,7 @@ for (const [options, says] of [
   [["--max-connections", "many"], /Expected a whole number/],
   [["--origins", "shop.example"], /shop\.example is not the origin of a web page, such as https:/],
 ] as const) {
-  test(`${options.join(" ")} is refused`, async () => {
+  test(`samsa gateway rejects ${options.join(" ")}`, async () => {
     const { code, complaint } = await callCommand({ brokers: "" }, ["gateway", ...options], allClusterCommands);
     assert.equal(code, 1);
     assert.match(complaint, says);

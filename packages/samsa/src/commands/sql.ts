@@ -5,6 +5,6 @@ import { define as defineServer } from "@samsa/servers/sql-command";
 import type { Command } from "commander";
 
 export function define(command: Command, terminal: Terminal): void {
-  defineServer(command.command("server").description("run a SQL server for clients of ksqlDB"));
+  defineServer(command.command("server").description("run a ksqlDB-compatible SQL server"));
   definePrompt(command, terminal);
 }

@@ -71,7 +71,7 @@ export async function start(file: string | undefined, given: StartOptions): Prom
     const { fileToJoin } = await import("./start-join.ts");
     return await runNode(await fileToJoin(file, { ...options, join }, logger), options, run);
   } catch (error) {
-    // Programs that parse the JSON log read nothing else. For people, the message on standard error is enough.
+    // Programs that parse the JSON log read nothing else. For users, the message on standard error is enough.
     if (given.logFormat === "json") logFailure(logger, error);
     throw error;
   }
@@ -141,7 +141,7 @@ async function runNode(
   return 1;
 }
 
-/** The place stands for settings, which each node of a cluster needs. */
+/** The location expands to settings, which each node of a cluster needs. */
 function withRemoteStorage(options: StartOptions): StartOptions {
   const { remoteStorage, override = [] } = options;
   if (remoteStorage === undefined) return options;

@@ -20,7 +20,7 @@ function numbered<T>(number: number, codec: MessageCodec<T>, version: number, me
 const groupKey = numbered(2, groupMetadataKey, 0, { group: "g" });
 const groupKeyText = '{"type":"2","data":{"group":"g"}}';
 
-test("what members of a classic group say is printed in JSON, and in base64 where it is none of a consumer's", () => {
+test("dump-log prints classic group member metadata as JSON, or as base64 if the protocol is not consumer", () => {
   const subscription = numbered(1, consumerProtocolSubscription, 1, { topics: ["t"] });
   const member = { groupInstanceId: null, clientHost: "", rebalanceTimeout: 2, sessionTimeout: 1 };
   const members = [
@@ -47,7 +47,7 @@ test("what members of a classic group say is printed in JSON, and in base64 wher
   });
 });
 
-test("a member of a consumer group says that it is no classic one, and is left out of it by an empty struct", () => {
+test("dump-log prints a null classicMemberMetadata, and omits an empty one", () => {
   const key = numbered(5, consumerGroupMemberMetadataKey, 0, { groupId: "g", memberId: "m" });
   const value = (classicMemberMetadata: null | { sessionTimeoutMs: number; supportedProtocols: [] }) =>
     decode({ offset: 0, key, value: numbered(0, consumerGroupMemberMetadataValue, 0, { classicMemberMetadata }) })
@@ -56,7 +56,7 @@ test("a member of a consumer group says that it is no classic one, and is left o
   assert.match(value({ sessionTimeoutMs: 0, supportedProtocols: [] }) ?? "", /"serverAssignor":""\}\}$/);
 });
 
-test("a tombstone, an unknown type and what cannot be read are told, a record without a key ends the dump", () => {
+test("dump-log reports tombstones, unknown types and unreadable records, and stops at a record without a key", () => {
   const contents = (key: Buffer | null, value: Buffer | null) => decode({ offset: 7, key, value });
   assert.deepEqual(contents(groupKey, null), { key: groupKeyText, value: "<DELETE>" });
   const unknown = contents(Buffer.from([0, 99]), null);

@@ -8,7 +8,7 @@ import { remoteLogContents } from "./remote-log-contents.ts";
 const textOf = (value: Buffer | null) => remoteLogContents({ offset: 5, key: Buffer.from("k"), value }).value;
 const recorded = (index: number) => Buffer.from(recordedMetadata()[index]?.hex ?? "", "hex");
 
-test("records are printed as Java objects", () => {
+test("dump-log prints remote log metadata records like Java's toString", () => {
   assert.equal(
     textOf(recorded(4)),
     "RemoteLogSegmentMetadata{remoteLogSegmentId=RemoteLogSegmentId{topicIdPartition=MQWZmL1MSp2a6oudZdj2jg:orders-1, id=Xgt_AcsoQe2cLpM3EEHTQw}, startOffset=303, endOffset=422, brokerId=1, maxTimestampMs=1767226019000, eventTimestampMs=1797896169203, segmentLeaderEpochs={0=303, 2=363}, segmentSizeInBytes=3582, customMetadata=Optional.empty, state=COPY_SEGMENT_STARTED, txnIdxEmpty=true}",
@@ -25,7 +25,7 @@ test("records are printed as Java objects", () => {
   );
 });
 
-test("other records are passed over", () => {
+test("dump-log skips records that are not valid remote log metadata", () => {
   assert.equal(textOf(null), "Error at offset 5, skipping. The record has no value.");
   assert.match(textOf(Buffer.from("hello")) ?? "", /^Error at offset 5, skipping\. .*unknown frame version 104$/);
   assert.match(textOf(recorded(4).subarray(0, 50)) ?? "", /^Error at offset 5, skipping\. /);

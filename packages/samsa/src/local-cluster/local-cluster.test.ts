@@ -23,7 +23,7 @@ import { nodeSettings } from "./node-settings.ts";
 
 const newId = () => "lbHplrggQCCqJvuSEr6Fnw";
 
-test("three nodes vote, further ones do not, and two leave it to one; settings are lawful", () => {
+test("a local cluster has three voters, or one with fewer than three nodes, and valid settings", () => {
   const rolesOf = (brokers: number) => {
     const cluster = clusterFor(undefined, { brokers, port: undefined }, newId);
     return Array.from({ length: brokers }, (_, index) => {
@@ -35,7 +35,7 @@ test("three nodes vote, further ones do not, and two leave it to one; settings a
   assert.deepEqual([1, 2, 3, 5].map(rolesOf), [[2], [2, 1], [2, 2, 2], [2, 2, 2, 1, 1]]);
 });
 
-test("a cluster grows, and neither shrinks nor moves by itself", () => {
+test("a local cluster can grow, but fewer brokers or another port are rejected", () => {
   const three = clusterFor(undefined, { brokers: 3, port: 5000 }, newId);
   const five = clusterFor(three, { brokers: 5, port: undefined }, newId);
   assert.deepEqual(five, { ...three, brokers: 5 });
@@ -48,7 +48,7 @@ test("a cluster grows, and neither shrinks nor moves by itself", () => {
   assert.throws(() => clusterFor(undefined, { brokers: 3, port: 65_000 }, newId), { name: "StartError" });
 });
 
-test("a configuration file gives all nodes its listeners and its security, and each its own address", async (context) => {
+test("a configuration file sets listeners and security for all local nodes, each with its own address", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-common-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const file = join(directory, "server.properties");
@@ -108,7 +108,7 @@ async function said({ lines, process: child }: Started, text: string): Promise<s
   });
 }
 
-test("one command runs three nodes, starts again the one that is killed, stops them all, and goes on with them", async (context) => {
+test("start --brokers 3 runs three nodes, restarts a killed one, stops them all, and resumes with their data", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-brokers-"));
   const port = await firstOfFreePorts(3);
   const brokers = [0, 1, 2].map((index) => `127.0.0.1:${port + index}`);
@@ -156,7 +156,7 @@ async function copiesEachPartition(kafka: Kafka): Promise<void> {
   }
 }
 
-test("the file of samsa security init makes a secured cluster, which copies topics to a folder", async (context) => {
+test("the configuration from security init starts a secured cluster with remote storage in a directory", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-secured-"));
   const port = await firstOfFreePorts(2);
   await writeSecureFiles({ directory: join(directory, "secure"), hosts: [], port });
@@ -189,7 +189,7 @@ test("the file of samsa security init makes a secured cluster, which copies topi
   assert.deepEqual(await once(cluster.process, "exit"), [0, null]);
 });
 
-test("a node joins a single one and votes; new topics have two replicas at once, and older ones when they are copied as it says", async (context) => {
+test("start --join adds a voter; new topics get two replicas, and old ones after the suggested reassign", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-join-"));
   const port = await firstOfFreePorts(4);
   const [first, second] = [`127.0.0.1:${port}`, `127.0.0.1:${port + 2}`];
@@ -233,7 +233,7 @@ test("a node joins a single one and votes; new topics have two replicas at once,
   assert.deepEqual(await once(elsewhere.process, "exit"), [1, null], "it listens where it did before");
 });
 
-test("a node that joins one whose configuration says one replica tells how new topics get more; it may have several directories, and takes the folder of tables", async (context) => {
+test("start --join warns of default.replication.factor=1, accepts several log dirs and inherits the tables location", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-join-"));
   const port = await firstOfFreePorts(3);
   const single = start(

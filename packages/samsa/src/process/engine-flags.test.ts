@@ -18,12 +18,12 @@ function saidBy(module: string, call: string): string {
   return stderr;
 }
 
-test("V8 knows every flag of the long run", () => {
+test("V8 accepts all flags that setFlagsForLongRun sets", () => {
   assert.match(saidBy("node:v8", `setFlagsFromString("--no-such-flag")`), /no-such-flag/, "it would be seen");
   assert.equal(saidBy("./engine-flags.ts", "setFlagsForLongRun()"), "");
 });
 
-test("V8 knows the flag for the heap's room", () => {
+test("V8 accepts the flag that sets heap growth", () => {
   assert.equal(saidBy("./heap-room.ts", "keepHeapRoom()"), "");
 });
 
@@ -60,7 +60,7 @@ function idleProcess(context: TestContext, before: string) {
   return { lines, said };
 }
 
-test("V8 does not collect a node for its memory's sake when little happens", { timeout: 60_000 }, async (context) => {
+test("V8 runs no memory-reducing garbage collection in an idle node", { timeout: 60_000 }, async (context) => {
   const name = JSON.stringify(join(import.meta.dirname, "engine-flags.ts"));
   const node = idleProcess(context, `require(${name}).setFlagsForLongRun();`);
   await node.said("idle");

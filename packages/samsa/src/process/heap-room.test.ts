@@ -8,7 +8,7 @@ import { HeapGrowth, roomBytes } from "./heap-room.ts";
 
 const mb = 1024 * 1024;
 
-test("a small heap may grow by the room, whatever lives in it", () => {
+test("HeapGrowth lets a small heap grow by about the headroom, whatever its live size", () => {
   for (const living of [8 * mb, 14 * mb, 20 * mb, roomBytes]) {
     const percent = new HeapGrowth().update(living) ?? 0;
     const growth = (living * percent) / 100;
@@ -17,7 +17,7 @@ test("a small heap may grow by the room, whatever lives in it", () => {
   }
 });
 
-test("a heap larger than the room is left to V8", () => {
+test("HeapGrowth leaves a heap larger than the headroom to V8's defaults", () => {
   const growth = new HeapGrowth();
   assert.notEqual(growth.update(14 * mb), undefined);
   assert.equal(growth.update(60 * mb), undefined, "it may be garbage yet");
@@ -25,14 +25,14 @@ test("a heap larger than the room is left to V8", () => {
   assert.equal(growth.update(101 * mb), undefined, "it is not told twice");
 });
 
-test("a heap that has grown is left to V8 when the small one is forgotten", () => {
+test("HeapGrowth restores V8's defaults after the heap has stayed large for 60 samples", () => {
   const growth = new HeapGrowth();
   growth.update(14 * mb);
   const told = Array.from({ length: 60 }, () => growth.update(50 * mb));
   assert.deepEqual(told, [...new Array(59).fill(undefined), 0]);
 });
 
-test("garbage is not taken for what lives", () => {
+test("HeapGrowth does not count uncollected garbage as live memory", () => {
   const growth = new HeapGrowth();
   const percent = growth.update(14 * mb);
   assert.notEqual(percent, undefined);

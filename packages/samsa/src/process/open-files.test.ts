@@ -8,7 +8,7 @@ Max processes             94815                94815                processes
 Max open files            ${soft.padEnd(20)} 1048576              files
 `;
 
-test("three quarters of what the process may open, within reason", () => {
+test("openFilesMax is three quarters of the process limit, at most 100,000, and 4096 if unknown", () => {
   assert.strictEqual(openFilesMax(limitsOf("20000")), 15_000);
   assert.strictEqual(openFilesMax(limitsOf("1024")), 768);
   assert.strictEqual(openFilesMax(limitsOf("1048576")), 100_000);

@@ -13,7 +13,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { recordedFiles, writeRecorded } from "@samsa/tiered/testing";
 import { startNode } from "../start/start-node.ts";
 
-test("all committed records are read, most of them from the store alone", async () => {
+test("all committed records of a tiered Apache Kafka log directory are read, most from remote storage alone", async () => {
   const folder = await mkdtemp(join(tmpdir(), "samsa-recorded-"));
   const { files } = createRealWorld({ logger: silentLogger });
   await writeRecorded(files, "data/", join(folder, "data"));

@@ -40,7 +40,7 @@ async function register(kafka: Kafka, subject: string, type: string): Promise<vo
   await kafka.producer().send("_schemas", { key, value });
 }
 
-test("schemas are restored with their ids, and no topic is recovered if an id means another schema", async (context) => {
+test("remote-storage recover restores schemas with their ids, and recovers no topic if an id conflicts", async (context) => {
   const folder = await mkdtemp(join(tmpdir(), "samsa-recover-"));
   context.after(() => rmSync(folder, { recursive: true }));
   {
@@ -88,7 +88,7 @@ test("schemas are restored with their ids, and no topic is recovered if an id me
   }
 });
 
-test("topics are listed and recovered, and each refusal has its reason", async () => {
+test("remote-storage recover lists and recovers topics, and gives the reason for each rejected one", async () => {
   const folder = await mkdtemp(join(tmpdir(), "samsa-recover-"));
   await writeRecorded(createRealWorld({ logger: silentLogger }).files, "bucket/", folder);
   // Whatever the date is, the cluster that has written them is gone.
@@ -118,7 +118,7 @@ test("topics are listed and recovered, and each refusal has its reason", async (
   }
 });
 
-test("a cluster without remote storage says that it cannot recover topics", async () => {
+test("remote-storage recover fails with an explanation on a cluster without remote storage", async () => {
   await using node = await startNode();
   const { code, complaint } = await callCommand({ brokers: node.bootstrapServers }, ["remote-storage", "recover"]);
   assert.equal(code, 1);

@@ -1,5 +1,6 @@
 /**
- * Secrets never leak: a node's log at any level, its answers, errors and dumps contain none. Planted secrets are found.
+ * Secrets never leak: a node's log at any level, its responses, errors and dumps contain none. Planted secrets are
+ * found.
  */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
@@ -116,7 +117,7 @@ function plainUsers(password: string): string {
   return formatLoginModule({ name: loginModules.PLAIN, options });
 }
 
-test("commands that ask say none, in words and as JSON", async () => {
+test("describe and list commands print no secrets, as text or as JSON", async () => {
   const { said: changed } = await samsa([
     "configs",
     "alter",
@@ -143,7 +144,7 @@ test("commands that ask say none, in words and as JSON", async () => {
     }
 });
 
-test("changes that are refused do not come back with their values", async () => {
+test("errors for rejected changes do not contain the secret values", async () => {
   const { rejected, unknown } = secrets;
   for (const [setting, complaint] of [
     [`${listener}.plain.sasl.jaas.config=[${plainUsers(rejected).replace(";", "")}]`, /;/],
@@ -159,7 +160,7 @@ test("changes that are refused do not come back with their values", async () => 
   search.mustNotBeIn("what holds now", (await samsa(["configs", "describe", "broker", "1", "--all"])).said);
 });
 
-test("a client whose login is refused names no password, nor does one that is shown", async () => {
+test("neither an authentication error nor an inspected client reveals the password", async () => {
   const { brokers, tls } = node.clientOptions;
   for (const mechanism of ["PLAIN", "SCRAM-SHA-256"] as const) {
     const sasl = { mechanism, username: "shop", password: secrets.guessed };
@@ -178,7 +179,7 @@ test("a client whose login is refused names no password, nor does one that is sh
   }
 });
 
-test("a start that is refused names no password", async () => {
+test("a failed start does not print passwords", async () => {
   const { rejected } = secrets;
   for (const properties of [
     { "listener.name.plaintext.plain.sasl.jaas.config": plainUsers(rejected).replace(";", "") },
@@ -199,7 +200,7 @@ test("a start that is refused names no password", async () => {
   }
 });
 
-test("dumps of the metadata have none, and neither has the node's log at its lowest level", async () => {
+test("metadata dumps and the node's most verbose log contain no secrets", async () => {
   const metadata = join(directory, "data", "__cluster_metadata-0");
   const main = join(import.meta.dirname, "..", "main.ts");
   const files = readdirSync(metadata).filter((name) => /\.(log|checkpoint)$/.test(name));
@@ -218,7 +219,7 @@ test("dumps of the metadata have none, and neither has the node's log at its low
   search.mustNotBeIn("the log", log);
 });
 
-test("a secret that is planted is found", () => {
+test("the secret search finds a planted secret in plain text, JSON and base64", () => {
   for (const [name, secret] of Object.entries(secrets)) {
     const basic = Buffer.from(secret).toString("base64");
     for (const text of [`x${secret}x`, JSON.stringify({ secret }), `Basic ${basic}`])

@@ -19,7 +19,7 @@ const read = (directory: string, file: string) => readFileSync(join(directory, f
 for (const [at, directory] of [first, second].entries())
   await writeSecureFiles({ directory, hosts: [], port: 9092 + 10 * at });
 
-test("two authorities go into one truststore, for two clusters or when one takes over from the other", async () => {
+test("certificates of two CAs can share one truststore, for two clusters or for CA rotation", async () => {
   const ca = [read(second, "ca.pem"), read(first, "ca.pem")];
   for (const directory of [first, second]) {
     const pem = read(directory, "node.pem");
@@ -32,7 +32,7 @@ test("two authorities go into one truststore, for two clusters or when one takes
   }
 });
 
-test("certificates say whose key signed them and what theirs is for (RFC 5280)", () => {
+test("generated certificates have authority key identifiers and key usages (RFC 5280)", () => {
   const extensionsOf = (file: string) => {
     const pem = read(first, file);
     return forge.pki.certificateFromPem(pem.slice(pem.indexOf("-----BEGIN CERTIFICATE")));
@@ -47,7 +47,7 @@ test("certificates say whose key signed them and what theirs is for (RFC 5280)",
   }
 });
 
-test("the administrator's file has all that it needs, so it works wherever it is", async () => {
+test("the admin's client.properties is self-contained and works from any directory", async () => {
   const elsewhere = join(place, "elsewhere.properties");
   renameSync(join(first, "client.properties"), elsewhere);
   const { tls } = await clientOptionsOf(elsewhere);
@@ -56,7 +56,7 @@ test("the administrator's file has all that it needs, so it works wherever it is
   assert.equal(new X509Certificate(String(tls.ca)).raw.equals(new X509Certificate(read(first, "ca.pem")).raw), true);
 });
 
-test("a certificate is replaced by one that is for the same machines and more, and clients get their own", async () => {
+test("security certificate renews a certificate with its old and additional hosts, and issues client certificates", async () => {
   const certificateOf = (file: string) => {
     const pem = read(first, file);
     return new X509Certificate(pem.slice(pem.indexOf("-----BEGIN CERTIFICATE")));

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { clusterIdOfEnvironment, environmentSettings, variablesAsSettings } from "./environment-settings.ts";
 import { checkedProperties } from "./server-properties.ts";
 
-test("names become keys: dots, underscores, dashes", () => {
+test("KAFKA_ variable names map to configuration keys with dots, underscores and dashes", () => {
   const settings = variablesAsSettings({
     KAFKA_NUM_PARTITIONS: "3",
     KAFKA_A_B__C___D____E_____F: "x",
@@ -27,7 +27,7 @@ test("names become keys: dots, underscores, dashes", () => {
   });
 });
 
-test("Bitnami's names are taken; Kafka's own take precedence", () => {
+test("Bitnami's variable names are accepted, and Kafka's take precedence", () => {
   const settings = variablesAsSettings({
     KAFKA_NUM_PARTITIONS: "3",
     KAFKA_CFG_NUM_PARTITIONS: "5",
@@ -44,13 +44,13 @@ const shown = (environment: Record<string, string>, file?: ReadonlyMap<string, s
   return ["process.roles", "listeners", "advertised.listeners", "log.dirs"].map((name) => config.list(name).join());
 };
 
-test("without variables: one node that the machine around the container reaches", () => {
+test("without variables, a container runs a single node that advertises localhost:9092", () => {
   const expected = ["broker,controller", "PLAINTEXT://:9092,CONTROLLER://:9093", "PLAINTEXT://localhost:9092", "data"];
   assert.deepEqual(shown({}), expected);
   assert.deepEqual(shown({ KAFKA_NUM_PARTITIONS: "3" }), expected);
 });
 
-test("what is advertised is listened to", () => {
+test("listeners are derived from KAFKA_ADVERTISED_LISTENERS if they are not set", () => {
   assert.deepEqual(shown({ KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://broker:19092" }), [
     "broker,controller",
     "PLAINTEXT://:19092,CONTROLLER://:9093",
@@ -59,7 +59,7 @@ test("what is advertised is listened to", () => {
   ]);
 });
 
-test("variables that say what the node is are all there is, but for the data's place", () => {
+test("with KAFKA_PROCESS_ROLES set, no single-node defaults apply except log.dirs", () => {
   const whole = {
     KAFKA_NODE_ID: "1",
     KAFKA_PROCESS_ROLES: "broker,controller",
@@ -80,7 +80,7 @@ test("variables that say what the node is are all there is, but for the data's p
   assert.equal(config.number("offsets.topic.replication.factor"), 3);
 });
 
-test("variables stand over a file", () => {
+test("environment variables override the configuration file", () => {
   const file = new Map([
     ["num.partitions", "7"],
     ["log.dir", "/elsewhere"],

@@ -26,7 +26,7 @@ function added(text: string): ReadonlyMap<string, string> {
   return new Map([...all].filter(([key]) => key.startsWith("listener.name.")));
 }
 
-test("a listener's own section wins over the general one, and a setting over both", () => {
+test("a listener's JAAS section overrides KafkaServer, and sasl.jaas.config overrides both", () => {
   const scram = `"${modules}.scram.ScramLoginModule" required;`;
   const keys = added(`
     KafkaServer { ${modules}.scram.ScramLoginModule required; };
@@ -45,7 +45,7 @@ test("a listener's own section wins over the general one, and a setting over bot
   assert.equal(withJaasFile(settings, "-Xmx1G"), settings);
 });
 
-test("a file that cannot be read is named, and its place, but no secret", () => {
+test("an invalid JAAS file is reported with its name and the position, but without secrets", () => {
   const message = /^StartError: The JAAS file .*server\.conf.* at line 2, character 12$/;
   assert.throws(
     () => added("KafkaServer { a.B required\n  password=7secret; };"),

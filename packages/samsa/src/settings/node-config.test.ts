@@ -10,7 +10,7 @@ import { checkedProperties } from "./server-properties.ts";
 const nodeConfigWith = (settings: Record<string, string>) =>
   nodeConfigOf(checkedProperties(new Map([...oneNodeSettings, ...Object.entries(settings)])).config);
 
-test("the start without a file", () => {
+test("without a configuration file, a node is broker and controller on 127.0.0.1:9092 and 9093", () => {
   const config = nodeConfigWith({});
   assert.equal(config.nodeId, 1);
   assert.deepEqual(config.roles, ["broker", "controller"]);
@@ -29,12 +29,12 @@ test("the start without a file", () => {
   assert.deepEqual([config.topics.defaultReplicationFactor, config.topics.defaultReplicationFactorMax], [1, 3]);
 });
 
-test("a replication factor that is set does not grow with the cluster", () => {
+test("an explicit replication factor does not grow with the cluster", () => {
   const { topics } = nodeConfigWith({ "default.replication.factor": "2" });
   assert.deepEqual([topics.defaultReplicationFactor, topics.defaultReplicationFactorMax], [2, 2]);
 });
 
-test("no limit is Infinity, whatever word Kafka has for it", () => {
+test("each of Kafka's values for \"no limit\" becomes Infinity in the node configuration", () => {
   const config = nodeConfigWith({ "connections.max.idle.ms": "-1", "metadata.max.retention.bytes": "-1" });
   assert.equal(config.network.connectionsIdleMsMax, Number.POSITIVE_INFINITY);
   assert.equal(config.network.queuedRequestBytesMax, Number.POSITIVE_INFINITY);
@@ -48,7 +48,7 @@ test("a listener on all interfaces is advertised by the machine's name", () => {
   assert.deepEqual(config.advertisedListeners[0], { name: "PLAINTEXT", host: hostname(), port: 9092 });
 });
 
-test("voters, directories, limits by address", () => {
+test("quorum voters, log directories and per-IP connection limits are parsed into the node configuration", () => {
   const config = nodeConfigWith({
     "controller.quorum.voters": "1@[::1]:9093",
     "log.dirs": "/a, /b",

@@ -24,7 +24,7 @@ function openAt(
 const openWith = (settings: Record<string, string>, wanted?: Parameters<typeof warningsOfStrangers>[1]) =>
   openAt([...oneNodeSettings, ...Object.entries(settings)], wanted);
 
-test("without a word about it all is on loopback: the listeners and the servers beside the node", () => {
+test("by default, the listeners and the sidecar servers bind to loopback", () => {
   for (const settings of [oneNodeSettings, oneNodeSettingsAt(9192)]) {
     const { listeners } = readListeners(checkedProperties(settings).config);
     const hosts = listeners.map(({ host }) => host);
@@ -33,7 +33,7 @@ test("without a word about it all is on loopback: the listeners and the servers 
   }
 });
 
-test("who says where to listen is told what others may do there", () => {
+test("binding to a non-loopback address without authentication logs a warning", () => {
   const open = "PLAINTEXT://:9092,CONTROLLER://127.0.0.1:9093";
   assert.equal(openWith({ listeners: open }), "PLAINTEXT (port 9092)");
   assert.equal(
@@ -50,7 +50,7 @@ test("who says where to listen is told what others may do there", () => {
   assert.equal(openWith({ "samsa.web.host": "" }, ["web"]), "the gateway for web pages (port 9081)");
 });
 
-test("a file that says nothing of listeners means what it means to Kafka: every address", () => {
+test("a configuration file without listeners binds to all interfaces, as in Kafka", () => {
   const broker = {
     "node.id": "2",
     "process.roles": "broker",
@@ -60,7 +60,7 @@ test("a file that says nothing of listeners means what it means to Kafka: every 
   assert.equal(openAt(Object.entries(broker)), "PLAINTEXT (port 9092)");
 });
 
-test("the container image listens for others", () => {
+test("the container image binds to all interfaces", () => {
   const image = { KAFKA_SAMSA_CONSOLE_HOST: "0.0.0.0" };
   assert.equal(
     openAt(environmentSettings(image)),
@@ -68,7 +68,7 @@ test("the container image listens for others", () => {
   );
 });
 
-test("where people sign in, the console and the SQL server are no matter for a warning", () => {
+test("the console and the SQL server cause no open-access warning when they require a login", () => {
   const settings = {
     listeners: "PLAINTEXT://127.0.0.1:9092,USERS://:9094,CONTROLLER://127.0.0.1:9093",
     "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,USERS:SASL_SSL,CONTROLLER:PLAINTEXT",
@@ -79,7 +79,7 @@ test("where people sign in, the console and the SQL server are no matter for a w
   assert.equal(openWith(settings, ["sql"]), undefined);
 });
 
-test("a listener that wants a login or a certificate, and a node with permissions, are no matter for a warning", () => {
+test("a listener with SASL or client certificates, and a node with an authorizer, cause no open-access warning", () => {
   const listeners = "SSL://:9092,CONTROLLER://127.0.0.1:9093";
   const encrypted = {
     listeners,

@@ -13,7 +13,7 @@ import { writeProperties } from "./write-properties.ts";
 
 const settings = (own: Record<string, string>) => new Map([...oneNodeSettings, ...Object.entries(own)]);
 
-test("the scrub is on at a low rate unless it is set otherwise", () => {
+test("log scrubbing is enabled at a low rate by default", () => {
   const scrubOf = (own: Record<string, string>) => {
     const { config, warnings } = checkedProperties(settings(own), { unknownKeys: "refused" });
     assert.deepEqual(warnings, []);
@@ -27,7 +27,7 @@ test("the scrub is on at a low rate unless it is set otherwise", () => {
   assert.equal(scrubOf({ "samsa.log.scrub.interval.ms": "-1" }).intervalMs, Number.POSITIVE_INFINITY);
 });
 
-test("a value that is no number in range, and a slip of the pen, are refused by name", () => {
+test("an out-of-range value and a misspelled samsa.* key are rejected by name", () => {
   for (const value of ["often", "-2", "1.5", ""])
     assert.throws(
       () => checkedProperties(settings({ "samsa.log.scrub.interval.ms": value })),

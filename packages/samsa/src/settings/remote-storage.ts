@@ -77,7 +77,7 @@ function openerOf(
     throw new StartError(
       `${enabledKey}=true requires rsm.config.storage.backend.class: ${known} are supported. --remote-storage sets it.`,
     );
-  throw new StartError(`rsm.config.storage.backend.class=${backend} is not supported: ${known} are.`);
+  throw new StartError(`rsm.config.storage.backend.class=${backend} is not supported; the supported classes are ${known}.`);
 }
 
 /** `subject` begins the message of the `StartError`. */

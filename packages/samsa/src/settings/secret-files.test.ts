@@ -8,7 +8,7 @@ import { startSettings } from "../start/start-settings.ts";
 import { environmentSettings } from "./environment-settings.ts";
 import { secretFileSettings } from "./secret-files.ts";
 
-test("variables name the files of stores and of their passwords", (context) => {
+test("environment variables name the keystore and truststore files and their password files", (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-secrets-"));
   context.after(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, "node.jks"), Buffer.of(0xfe, 0xed));
@@ -36,7 +36,7 @@ test("variables name the files of stores and of their passwords", (context) => {
   });
 });
 
-test("they count where a listener encrypts", async () => {
+test("keystore file variables are read only if a listener uses TLS", async () => {
   const start = (listeners: string) => {
     const environment = { KAFKA_ADVERTISED_LISTENERS: listeners, KAFKA_SSL_KEYSTORE_FILENAME: "samsa-none" };
     return startSettings({ file: undefined, overrides: [], environment });

@@ -16,7 +16,7 @@ import { checkedProperties, parseOverrides } from "./server-properties.ts";
 const withDefaults = (settings: Record<string, string>) =>
   checkedProperties(new Map([...oneNodeSettings, ...Object.entries(settings)]));
 
-test("the .properties format: separators, continued lines, escapes, comments, the last of repeated keys", () => {
+test("properties files support separators, line continuations, escapes and comments, and the last duplicate wins", () => {
   const text = [
     "# comment",
     "! comment",
@@ -39,11 +39,11 @@ test("the .properties format: separators, continued lines, escapes, comments, th
   });
 });
 
-test("the defaults of a start without a file are lawful and warn of nothing", () => {
+test("the default settings without a configuration file are valid and cause no warnings", () => {
   assert.deepEqual(withDefaults({}).warnings, []);
 });
 
-test("a bad value stops with key, value and what is allowed", () => {
+test("an invalid setting fails the start with its key, its value and the allowed values", () => {
   const refusals = [
     [{ "num.partitions": "0" }, "Invalid value 0 for configuration num.partitions: Value must be at least 1"],
     [
@@ -56,14 +56,14 @@ test("a bad value stops with key, value and what is allowed", () => {
     assert.throws(() => withDefaults(settings as Record<string, string>), new StartError(message));
 });
 
-test("what is not built stops with that reason", () => {
+test("an unsupported setting fails the start with the reason", () => {
   assert.throws(
     () => withDefaults({ "authorizer.class.name": "org.example.Authorizer" }),
     /authorizer\.class\.name=org\.example\.Authorizer is not supported: Java plug-in classes cannot be loaded/,
   );
 });
 
-test("the authorizer's own keys are known, and a super user has a type and a name", () => {
+test("authorizer settings are accepted, and super.users must contain principals such as User:name", () => {
   const authorizer = { "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer" };
   const settings = { ...authorizer, "super.users": "User:CN=a,O=b; User:c;", "allow.everyone.if.no.acl.found": "true" };
   assert.deepEqual(withDefaults(settings).warnings, []);
@@ -73,7 +73,7 @@ test("the authorizer's own keys are known, and a super user has a type and a nam
   );
 });
 
-test("all keys that ask for what is not built are named, a line each, before how keys go together", () => {
+test("all unsupported settings are reported, one per line, before conflicts between settings", () => {
   assert.throws(
     () =>
       withDefaults({ listeners: "CONTROLLER://:9093", "kafka.metrics.reporters": "y", "authorizer.class.name": "x" }),
@@ -85,7 +85,7 @@ test("all keys that ask for what is not built are named, a line each, before how
   );
 });
 
-test("keys that nobody knows warn; keys of listeners and plug-ins do not", () => {
+test("unknown keys cause a warning, except keys of listeners and plug-ins", () => {
   const { warnings } = withDefaults({
     "log.retntion.ms": "5",
     "leader.replication.throttled.rate": "5",
@@ -106,7 +106,7 @@ test("keys that nobody knows warn; keys of listeners and plug-ins do not", () =>
   );
 });
 
-test("a slip of the pen in a key that is needed is told beside its absence", () => {
+test("a misspelled required key is reported with a suggestion", () => {
   const settings = new Map([...oneNodeSettings].filter(([name]) => name !== "controller.listener.names"));
   settings.set("controller.listener.name", "CONTROLLER");
   assert.throws(() => checkedProperties(settings), {
@@ -115,11 +115,11 @@ test("a slip of the pen in a key that is needed is told beside its absence", () 
   });
 });
 
-test("heartbeats that do not fit into a session twice warn", () => {
+test("broker.heartbeat.interval.ms above half of broker.session.timeout.ms causes a warning", () => {
   assert.match(withDefaults({ "broker.heartbeat.interval.ms": "8000" }).warnings[0] ?? "", /more than half/);
 });
 
-test("overrides are key=value, and win over the file", async (context) => {
+test("--override takes key=value and overrides the configuration file", async (context) => {
   assert.deepEqual(parseOverrides(["a=b=c", " d =e"]), [
     ["a", "b=c"],
     ["d", "e"],
@@ -135,7 +135,7 @@ test("overrides are key=value, and win over the file", async (context) => {
   await assert.rejects(async () => readServerProperties(join(directory, "nothing")), /nothing cannot be read: ENOENT/);
 });
 
-test("a file is read as its byte-order mark says, and its lines may end as on Windows", async (context) => {
+test("a configuration file is decoded by its byte-order mark, and may have CRLF line endings", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-marks-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const settings = [...oneNodeSettings, ["broker.rack", "é"], ["log.dirs", "/a,\\\r\n  /b"]];

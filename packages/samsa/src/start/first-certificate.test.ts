@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { Kafka, KafkaError } from "@samsa/client";
 import { startNode } from "./start-node.ts";
 
-test("a node with tls: true is reached by its client settings, and by nobody without them", async () => {
+test("startNode with tls: true accepts clients with its clientOptions and rejects others", async () => {
   await using node = await startNode({
     tls: true,
     topics: { orders: 1 },
@@ -16,7 +16,7 @@ test("a node with tls: true is reached by its client settings, and by nobody wit
   await assert.rejects(stranger.admin().topics.list(), KafkaError.is);
 });
 
-test("users log in over TLS too", async () => {
+test("startNode with users and tls accepts SASL logins over TLS", async () => {
   await using node = await startNode({ tls: true, users: { shop: "secret" } });
   await using kafka = new Kafka(node.clientOptions);
   assert.deepEqual(await kafka.admin().topics.list(), []);

@@ -3,7 +3,7 @@ import type { Node } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
 import { errorByCode, errorCode } from "@samsa/protocol";
 
-/** Only a safeguard: the controller answers much earlier. */
+/** Only a safeguard: the controller responds much earlier. */
 const timeoutMs = 30_000;
 
 /**

@@ -8,7 +8,7 @@ import { Kafka, KafkaError } from "@samsa/client";
 import { callCommand } from "@samsa/commands/testing";
 import { startNode } from "./start-node.ts";
 
-test("a node with users lets them in by every mechanism, and refuses a wrong password", async () => {
+test("startNode with users accepts every SASL mechanism and rejects a wrong password", async () => {
   const lines: string[] = [];
   const note = (line: string) => void lines.push(line);
   const logger = { debug: note, info: note, warn: note, error: note, child: () => logger };
@@ -33,7 +33,7 @@ test("a node with users lets them in by every mechanism, and refuses a wrong pas
   for (const password of Object.values(users)) assert(!text.includes(password));
 });
 
-test("samsa users: one is added, logs in, is listed and removed; the password comes from the input", async () => {
+test("samsa users adds a user with a password from stdin, who can log in, is listed and is removed", async () => {
   await using node = await startNode({ users: { admin: 'ad"min' } });
   const directory = mkdtempSync(join(tmpdir(), "samsa-users-"));
   try {
@@ -68,7 +68,7 @@ test("samsa users: one is added, logs in, is listed and removed; the password co
   }
 });
 
-test("users and listeners are not both given, and users are somebody", async () => {
+test("startNode rejects users combined with listeners, and an empty users option", async () => {
   await assert.rejects(startNode({ users: { a: "b" }, properties: { listeners: "X://:1" } }), /not both/);
   await assert.rejects(startNode({ users: {} }), /contains no users/);
 });

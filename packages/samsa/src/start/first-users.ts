@@ -18,7 +18,7 @@ export function settingsForUsers(
   { port, isEncrypted }: { readonly port: number; readonly isEncrypted: boolean },
 ): [string, string][] {
   const listener = isEncrypted ? "SASL_SSL" : "SASL_PLAINTEXT";
-  if (Object.keys(users).length === 0) throw new StartError("users contains no users");
+  if (Object.keys(users).length === 0) throw new StartError("the users option contains no users");
   const password = randomBytes(24).toString("base64url");
   const logins = { [nodeUser]: password, ...users };
   const options = new Map([

@@ -58,7 +58,7 @@ function joined(name: string, properties: Readonly<Record<string, string>>, over
   });
 }
 
-test("a node with its own login and certificate is one of the cluster", async () => {
+test("a node with its own credentials and certificate joins a SASL_SSL cluster and inherits its settings", async () => {
   const file = await joined("second", own);
   assert.equal(statSync(file).mode & 0o777, 0o600);
   const settings = readProperties(file);
@@ -78,7 +78,7 @@ test("a node with its own login and certificate is one of the cluster", async ()
   );
 });
 
-test("what is missing is said before anything is written", async () => {
+test("start --join reports missing security settings before it writes any file", async () => {
   const { "ssl.keystore.location": _, ...withoutCertificate } = own;
   await assert.rejects(
     joined("third", withoutCertificate),

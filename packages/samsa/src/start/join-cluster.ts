@@ -1,7 +1,7 @@
 /**
- * `samsa start --join`: adds a node to a running cluster. The cluster is asked for its id, its controllers and the node
- * ids in use. Then the directories are formatted, and the settings are saved beside the data, so that later starts need
- * no running cluster.
+ * `samsa start --join`: adds a node to a running cluster. It requests the cluster's id, controllers and node ids in
+ * use. Then the directories are formatted, and the settings are saved next to the data, so that later starts need no
+ * running cluster.
  */
 import { resolve } from "node:path";
 import type { Admin } from "@samsa/client";

@@ -17,7 +17,7 @@ async function messageOf(options: { code: string; operation: string; path: strin
   return failed.message;
 }
 
-test("what cannot be done in a log directory names the directory, the file and the remedy", async () => {
+test("a file system error in a log directory is reported with the directory, the file and a hint", async () => {
   const access = "the user running Samsa needs read and write access";
   const cases = [
     [
@@ -35,7 +35,7 @@ test("what cannot be done in a log directory names the directory, the file and t
     assert.equal(await messageOf({ operation, path, code }), `The log directory ${sentence}`);
 });
 
-test("what has no explanation stays what it is", async () => {
+test("explainFailures passes unknown errors through unchanged", async () => {
   assert.equal(await messageOf({ operation: "read", path: "/x/a", code: "EIO" }), "read /x/a: EIO");
   assert.equal(await messageOf({ operation: "read", path: "/xy", code: "EACCES" }), "read /xy: EACCES");
 });

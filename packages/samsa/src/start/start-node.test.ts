@@ -51,7 +51,7 @@ async function topicNames(node: RunningNode): Promise<string[]> {
   return answer.topics.map(({ name }) => name ?? "");
 }
 
-test("a node on free ports in a temporary directory, both gone afterwards", async () => {
+test("startNode uses free ports and a temporary directory, and releases both when it stops", async () => {
   let directory: string;
   {
     await using node = await startNode();
@@ -64,7 +64,7 @@ test("a node on free ports in a temporary directory, both gone afterwards", asyn
   assert(!existsSync(directory));
 });
 
-test("nodes do not know each other", async () => {
+test("nodes from separate startNode calls are independent clusters", async () => {
   await using first = await startNode();
   await using second = await startNode();
   await ask(first, 7, createTopicsRequest, createTopicsResponse, {
@@ -75,7 +75,7 @@ test("nodes do not know each other", async () => {
   assert.deepEqual(await topicNames(second), []);
 });
 
-test("a directory of the caller's is kept and taken up again", async (context) => {
+test("startNode keeps a directory given by the caller and restarts on its data", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-kept-"));
   context.after(() => rmSync(directory, { recursive: true }));
   {
@@ -90,7 +90,7 @@ test("a directory of the caller's is kept and taken up again", async (context) =
   assert.deepEqual(await topicNames(node), ["kept"]);
 });
 
-test("properties are Kafka's keys; what cannot be is refused before anything is left behind", async () => {
+test("startNode accepts Kafka's settings as properties, and rejects invalid ones without leaving files", async () => {
   await using node = await startNode({
     properties: { "num.partitions": "3", "node.id": "7" },
   });
@@ -110,7 +110,7 @@ test("properties are Kafka's keys; what cannot be is refused before anything is 
   );
 });
 
-test("a port and topics with their partitions", async () => {
+test("startNode listens on the given port and creates the given topics with their partitions", async () => {
   let port: number;
   {
     await using node = await startNode();
@@ -130,7 +130,7 @@ test("a port and topics with their partitions", async () => {
   await assert.rejects(startNode({ port, properties: { listeners } }), /not both/);
 });
 
-test("a topic that cannot be ends the start, and one that a kept directory has stays as it is", async (context) => {
+test("startNode fails for an invalid topic, and leaves an existing topic unchanged", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-topics-"));
   context.after(() => rmSync(directory, { recursive: true }));
   await assert.rejects(startNode({ directory, topics: { fine: 1, "not fine": 1 } }), {
@@ -142,7 +142,7 @@ test("a topic that cannot be ends the start, and one that a kept directory has s
   assert.equal(topics[0]?.partitions.length, 1);
 });
 
-test("warnings are shown where nobody else gets them", async (context) => {
+test("startNode prints warnings to stderr unless a logger is given", async (context) => {
   const written: string[] = [];
   context.mock.method(process.stderr, "write", (text: string) => written.push(text) > 0);
   const properties = { "broker.heartbeat.interval.ms": "6000" };
@@ -153,7 +153,7 @@ test("warnings are shown where nobody else gets them", async (context) => {
   assert.equal(written.length, 1);
 });
 
-test("a directory or a port that another node has is refused in words; the directory is named first", async (context) => {
+test("startNode explains a directory or port used by another node, and reports the directory first", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-held-"));
   context.after(() => rmSync(directory, { recursive: true }));
   await using node = await startNode({ directory });

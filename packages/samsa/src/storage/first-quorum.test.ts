@@ -28,14 +28,14 @@ const ask = (servers: string, settings: Record<string, string> = {}) =>
     Promise.resolve(names[host] ?? [host]),
   );
 
-test("a node that names itself alone begins a quorum", async () => {
+test("a controller whose only bootstrap server is itself may start a new quorum", async () => {
   await ask("localhost:9093", { listeners: "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093" });
   await ask("kafka-1:9093");
   await ask(`${hostname()}:9093`);
   await ask("broker:29093", { "advertised.listeners": "PLAINTEXT://broker:9092,CONTROLLER://broker:29093" });
 });
 
-test("a node that names others does not begin a quorum of its own", async () => {
+test("a controller whose bootstrap servers include other nodes may not start a new quorum", async () => {
   for (const [servers, named] of [
     ["kafka-1:9093,kafka-2:9093", "kafka-2:9093"],
     ["kafka-2:9093", "kafka-2:9093"],
@@ -48,7 +48,7 @@ test("a node that names others does not begin a quorum of its own", async () => 
     });
 });
 
-test("the options of `storage format` decide where they are given", async () => {
+test("explicit storage format options override the check of the bootstrap servers", async () => {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("host");
   const prepare = (directory: string, options: string) =>

@@ -34,7 +34,7 @@ async function inSimulation(work: (world: World, print: (line: string) => void) 
 
 const twoDirectories = { "log.dirs": "/d1,/d2" };
 
-test("each directory gets its own id and the bootstrap records, the metadata directory the quorum of this node", async () => {
+test("storage format gives each directory an id and bootstrap records, and the metadata directory the voters", async () => {
   const lines = await inSimulation(async (world, print) => {
     await formatStorage(world, requestFor(twoDirectories), print);
     const [first, second] = [await readMetaProperties(world, "/d1"), await readMetaProperties(world, "/d2")];
@@ -68,7 +68,7 @@ test("each directory gets its own id and the bootstrap records, the metadata dir
   ]);
 });
 
-test("of several initial controllers each has the directory id of the list, and another node is none of them", async () => {
+test("with --initial-controllers, each listed node gets its directory id from the list, and other nodes do not", async () => {
   const ids = ["lbHplrggQCCqJvuSEr6Fnw", "uDbUF5egIW_PTq71tZCcXA"];
   const list = `1@one:9093:${ids[0]},2@[::1]:9094:${ids[1]}`;
   const voters = parseInitialVoters(list, "CONTROLLER");
@@ -94,7 +94,7 @@ test("of several initial controllers each has the directory id of the list, and 
     assert.throws(() => parseInitialVoters(wrong, "CONTROLLER"), { name: "StartError" }, wrong);
 });
 
-test("voters from the configuration leave the metadata log to the first start", async () => {
+test("with controller.quorum.voters, storage format leaves the metadata log to the first start", async () => {
   const settings = { "log.dirs": "/d", "controller.quorum.voters": "1@127.0.0.1:9093" };
   const lines = await inSimulation(async (world, print) => {
     await formatStorage(world, requestFor(settings, { voters: undefined }), print);
@@ -103,7 +103,7 @@ test("voters from the configuration leave the metadata log to the first start", 
   assert.equal(lines[1], "Formatting metadata directory /d with metadata.version 4.3-IV0.");
 });
 
-test("formatted directories are an error, or left as they are; other ids are an error", async () => {
+test("storage format fails for formatted directories unless they are ignored, and for mismatched ids", async () => {
   const lines = await inSimulation(async (world, print) => {
     await formatStorage(world, requestFor({ "log.dirs": "/d1" }), print);
     const before = await readMetaProperties(world, "/d1");
@@ -131,7 +131,7 @@ test("formatted directories are an error, or left as they are; other ids are an 
   ]);
 });
 
-test("feature levels: others than the default are written, level 0 leaves the feature out, unknown ones are refused", async () => {
+test("storage format writes non-default feature levels, omits level 0 and rejects unknown features", async () => {
   await inSimulation(async (world, print) => {
     const features = new Map([
       ["transaction.version", 1],
@@ -156,7 +156,7 @@ test("feature levels: others than the default are written, level 0 leaves the fe
 
 const withoutFile = { formatEmpty: true, configFile: undefined };
 
-test("before a start: unformatted storage names the command; without a file it is formatted, and an additional directory joins", async () => {
+test("start suggests storage format for unformatted storage, or formats it if there is no configuration file", async () => {
   await inSimulation(async (world, print) => {
     const strict = { formatEmpty: false, configFile: "my.properties" };
     await assert.rejects(prepareDirectories(world, configWith({ "log.dirs": "/d1" }), strict), (error: Error) => {
@@ -186,7 +186,7 @@ test("before a start: unformatted storage names the command; without a file it i
   });
 });
 
-test("without a file only an empty directory is formatted: what lies there may be somebody's, or a node's without its meta.properties", async () => {
+test("start without a configuration file formats a directory only if it is empty", async () => {
   await inSimulation(async (world) => {
     await world.files.makeDirectory("/fresh");
     for (const name of [".gitkeep", "bootstrap.checkpoint", "meta.properties.tmp"])
@@ -211,7 +211,7 @@ test("without a file only an empty directory is formatted: what lies there may b
   });
 });
 
-test("the metadata log in a directory that is not the metadata's is refused: a new one would know none of the topics", async () => {
+test("start fails if the metadata log is in a directory other than metadata.log.dir", async () => {
   await inSimulation(async (world, print) => {
     const strict = { formatEmpty: false, configFile: "my.properties" };
     await formatStorage(world, requestFor(twoDirectories), print);
@@ -225,7 +225,7 @@ test("the metadata log in a directory that is not the metadata's is refused: a n
   });
 });
 
-test("a directory that cannot be read keeps a node from starting only if it is the metadata's, or if there is no other", async () => {
+test("an unreadable log directory fails the start only if it is the metadata directory or the only one", async () => {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("host");
   const settle = (work: Promise<void>) => simulation.settle(work, { eventsMax: 10_000 });

@@ -6,7 +6,7 @@ import { scramUser } from "./scram-users.ts";
 
 const { random } = createSimulation({ seed: 1 }).world("node");
 
-test("a user is written with the password or its salted form, as in RFC 7677's example", () => {
+test("--add-scram accepts a password or a salted password, and matches the example of RFC 7677", () => {
   const salt = "W22ZaJ0SNY7soEsUEjb6gQ==";
   const storedKey = "WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=";
   const byPassword = scramUser(`SCRAM-SHA-256=[name=user,password="pencil",salt=${salt},iterations=4096]`, random);
@@ -17,7 +17,7 @@ test("a user is written with the password or its salted form, as in RFC 7677's e
   assert.deepEqual(scramUser(`SCRAM-SHA-256=[name=user,saltedpassword=${salted},salt=${salt}]`, random), byPassword);
 });
 
-test("what cannot be a user is named without its secret", () => {
+test("an invalid --add-scram value is reported without its secret", () => {
   const wrong = [
     "secret",
     "SCRAM-SHA-1=[name=a,password=secret]",

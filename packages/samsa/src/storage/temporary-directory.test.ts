@@ -12,7 +12,7 @@ const program = `
 `;
 
 for (const end of ["stays", "ends"]) {
-  test(`a process that ${end === "stays" ? "is killed" : "comes to its end"} leaves none behind`, async () => {
+  test(`a process that ${end === "stays" ? "is killed" : "exits normally"} leaves no temporary directory behind`, async () => {
     const child = spawn(process.execPath, ["--input-type=module", "-e", program, end], {
       stdio: ["ignore", "pipe", "inherit"],
     });
@@ -27,7 +27,7 @@ for (const end of ["stays", "ends"]) {
   });
 }
 
-test("what is removed is gone at once", async () => {
+test("remove() deletes the temporary directory at once", async () => {
   const { path, remove } = await makeTemporaryDirectory();
   assert(existsSync(path));
   await remove();

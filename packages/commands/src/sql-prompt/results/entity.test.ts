@@ -44,7 +44,7 @@ const source: SourceDescription = {
 
 const linesOf = (entity: Entity) => entityText(entity, 80).split("\n");
 
-test("DESCRIBE shows columns with their types, and EXTENDED what is behind them", () => {
+test("DESCRIBE shows columns with their types, and EXTENDED adds the topic, queries and statistics", () => {
   const short = linesOf({ ...base, "@type": "sourceDescription", sourceDescription: source });
   assert.deepEqual(short.slice(0, 7), [
     "TABLE T",
@@ -60,7 +60,7 @@ test("DESCRIBE shows columns with their types, and EXTENDED what is behind them"
     assert(long.includes(line), line);
 });
 
-test("EXPLAIN draws the way of the rows", () => {
+test("EXPLAIN draws the query's topology", () => {
   const topology = "Source: A (topics: [a])\n --> B\nProcessor: B (stores: [])\n --> none\n <-- A";
   const queryDescription = {
     id: "CTAS_T_1",
@@ -84,7 +84,7 @@ test("EXPLAIN draws the way of the rows", () => {
   assert.equal(other.at(-2), "  ?", "a text of another form is shown as it is");
 });
 
-test("a query that has stopped says why, and how far it is behind", () => {
+test("a failed query is shown with its error and its lag", () => {
   const listed = linesOf({ ...base, "@type": "queries", queries: [{ ...query, state: "ERROR", reason: "No topic." }] });
   assert.match(listed[1] ?? "", /ERROR: No topic\./);
   const described = linesOf({
@@ -110,7 +110,7 @@ test("a query that has stopped says why, and how far it is behind", () => {
   for (const line of ["Lag        7 (tasks here: 1)", "  No topic."]) assert(described.includes(line), line);
 });
 
-test("an empty list is a sentence, and a statement that failed an error", () => {
+test("an empty list prints a message, and a failed statement prints an error", () => {
   assert.deepEqual(linesOf({ ...base, "@type": "queries", queries: [] }), ["No running queries.", ""]);
   const commandStatus = { status: "ERROR", message: "The topic is gone.", queryId: null } as const;
   const failed: Entity = { ...base, "@type": "currentStatus", commandId: "", commandStatus, commandSequenceNumber: 1 };

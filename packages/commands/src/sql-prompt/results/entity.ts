@@ -1,4 +1,4 @@
-/** Formats the results of statements other than queries for people. */
+/** Formats the results of statements other than queries for users. */
 import type { ConnectorDescription, Entity, FunctionDescription } from "@samsa/sql/entities";
 import { StartError } from "../../calling/start-error.ts";
 import { describeQuery, describeSource } from "./description.ts";

@@ -5,12 +5,12 @@ import { tableOf } from "./table.ts";
 import { cut, widthOf } from "./text-width.ts";
 import { drawTopology } from "./topology.ts";
 
-test("letters of East Asia and pictures take two places, accents none", () => {
+test("East Asian characters and emoji are two columns wide, and combining accents have no width", () => {
   assert.deepEqual(["Oslo", "東京", "Sa\u0303o", "🚲", "한국"].map(widthOf), [4, 4, 3, 2, 4]);
   assert.deepEqual([cut("東京都", 5), cut("東京都", 6), cut("abcdef", 4)], ["東京…", "東京都", "abc…"]);
 });
 
-test("no line is wider than the terminal, and the widest columns lose first", () => {
+test("a result table fits the terminal width by truncating the widest columns first", () => {
   const rows = [
     ["1", "a long text that goes on", "東京都".repeat(9)],
     ["20", "short", "\u001b[2J\n"],
@@ -23,13 +23,13 @@ test("no line is wider than the terminal, and the widest columns lose first", ()
   );
 });
 
-test("where not even the beginnings fit, each row is a list", () => {
+test("rows are printed as lists if the terminal is too narrow for a table", () => {
   const titles = ["FIRST", "SECOND", "THIRD"];
   const rows = [["one and more", "two and more", "three and more"]];
   assert.equal(tableOf(titles, rows, 20), "FIRST   one and more\nSECOND  two and more\nTHIRD   three and m…\n\n");
 });
 
-test("the ways of rows begin at topics, and where they meet or part", () => {
+test("drawTopology starts a new line at each source topic, merge and branch", () => {
   const description = `Topologies:
    Sub-topology: 0
     Source: S1 (topics: [orders])

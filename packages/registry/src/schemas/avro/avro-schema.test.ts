@@ -1,4 +1,4 @@
-/** Avro schemas: their texts, references, mistakes with their places, and the changes that break readers. */
+/** Avro schemas: their texts, references, errors with their paths, and the changes that break readers. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { InvalidSchema, incompatibilities, parseSchema } from "../index.ts";
@@ -15,7 +15,7 @@ function parse(schema: unknown, dependencies: { readonly [name: string]: unknown
 
 const record = (fields: readonly unknown[], more: object = {}) => ({ type: "record", name: "Order", fields, ...more });
 
-test("the same schema has the same text, however it was written", () => {
+test("equivalent Avro schemas have the same canonical text", () => {
   const { canonicalText } = parse(`{ "fields": [ {"type": {"type": "long"}, "name": "id", "default": 9007199254740993},
     {"name": "next", "type": ["null", "shop.Order"], "order": "ascending"}, {"default": 1.0, "name": "x", "type": "double"} ],
     "unit": "cents", "name": "shop.Order", "type": "record" }`);
@@ -27,14 +27,14 @@ test("the same schema has the same text, however it was written", () => {
   assert.equal(parse(canonicalText).canonicalText, canonicalText);
 });
 
-test("a file may have a byte-order mark, the line ends of Windows, and comments", () => {
+test("an Avro schema may have a byte-order mark, CRLF line endings and comments", () => {
   const file =
     '\ufeff{ // the "orders"\r\n  "type": "record", /* "name": "X", \r\n */ "name": "Order", "doc": "a // b", "fields": []\r\n}';
   assert.equal(parse(file).canonicalText, '{"type":"record","name":"Order","doc":"a // b","fields":[]}');
   assert.throws(() => parse('{ "type": "int" /* }'), /not JSON/);
 });
 
-test("a schema names types of its references and does not repeat them", () => {
+test("an Avro schema is printed with the names of referenced types, not their definitions", () => {
   const customer = { type: "record", name: "Customer", namespace: "people", fields: [{ name: "city", type: "City" }] };
   const city = { type: "enum", name: "people.City", symbols: ["OSLO"] };
   const order = record([{ name: "who", type: "people.Customer" }], { namespace: "shop" });
@@ -50,7 +50,7 @@ test("a schema names types of its references and does not repeat them", () => {
   );
 });
 
-test("a mistake is named with its place", () => {
+test("an invalid Avro schema is reported with the path of the error", () => {
   const wrong: readonly (readonly [unknown, RegExp])[] = [
     ["{", /not JSON/],
     [{ type: "nonsense" }, /^\/type: the type "nonsense" is not defined/],
@@ -77,13 +77,13 @@ test("a mistake is named with its place", () => {
     );
 });
 
-test("defaults of stored schemas are not checked", () => {
+test("defaults of already stored Avro schemas are not validated", () => {
   const schema = JSON.stringify(record([{ name: "a", type: "int", default: "1" }]));
   const source = { schemaType: "AVRO", schema, references: [], dependencies: new Map() } as const;
   assert.equal(parseSchema(source, { isStored: true }).canonicalText.includes('"default":"1"'), true);
 });
 
-test("what is incompatible has a rule, a place, and a cure where there is one", () => {
+test("an Avro incompatibility has a rule, a path and, where possible, a hint", () => {
   const old = parse(record([{ name: "id", type: "long" }]));
   const changed = parse(
     record([
@@ -106,13 +106,13 @@ test("what is incompatible has a rule, a place, and a cure where there is one", 
   ]);
 });
 
-test("only the last part of a name counts", () => {
+test("Avro compatibility compares names without their namespaces", () => {
   const named = (name: string) => parse({ ...record([]), name });
   assert.deepEqual(incompatibilities(named("new.Order"), named("old.Order")), []);
   assert.equal(incompatibilities(named("Sale"), named("Order"))[0]?.rule, "NAME_MISMATCH");
 });
 
-test("hostile schemas are refused at once", () => {
+test("malicious Avro schemas are rejected quickly", () => {
   const deep = `${'{"type":"array","items":'.repeat(600)}"int"${"}".repeat(600)}`;
   assert.throws(() => parse(deep), /nested more than 500/);
   assert.throws(() => parse(`"${"x".repeat(2_000_000)}"`), /at most 1048576/);

@@ -54,7 +54,7 @@ class Reader {
   read(schema: JsonValue | undefined, namespace: string, path: string): AvroType {
     if (typeof schema === "string") return this.#byName(schema, namespace, path);
     if (Array.isArray(schema)) return this.#union(schema, namespace, path);
-    if (!isJsonObject(schema)) throw mistake(path, `a type is expected, not ${describe(schema)}`);
+    if (!isJsonObject(schema)) throw mistake(path, `expected a type, not ${describe(schema)}`);
     const { type } = schema;
     if (type === "record" || type === "error") return this.#record(schema, namespace, path);
     if (type === "enum") return this.#enum(schema, namespace, path);
@@ -120,7 +120,7 @@ class Reader {
   }
 
   #field(schema: JsonValue, namespace: string, path: string): Field {
-    if (!isJsonObject(schema)) throw mistake(path, `a field is expected, not ${describe(schema)}`);
+    if (!isJsonObject(schema)) throw mistake(path, `expected a field, not ${describe(schema)}`);
     const name = textOf(schema.name);
     if (name === undefined) throw mistake(path, "a field needs a name");
     this.#checkName(name, `${path}/name`);
@@ -198,7 +198,7 @@ class Reader {
 
   #define(type: NamedType, path: string): void {
     const name = fullName(type);
-    if (isPrimitive(name)) throw mistake(`${path}/name`, `${quoted(name)} is the name of a type of Avro`);
+    if (isPrimitive(name)) throw mistake(`${path}/name`, `${quoted(name)} is reserved for an Avro type`);
     if (this.#named.has(name)) throw mistake(`${path}/name`, `the type ${quoted(name)} exists already`);
     this.#named.set(name, type);
   }

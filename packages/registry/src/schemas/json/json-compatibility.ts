@@ -1,9 +1,10 @@
 /**
- * Whether a JSON Schema takes all values that another one took. The names of the rules are Confluent's, and so are those
- * that surprise: a new property is a restriction, since an object with further properties may have had it with any value.
+ * Whether a JSON Schema accepts all values that another one accepted. The rule names are Confluent's, and so are the
+ * surprising rules: a new property is a restriction, since an object with additional properties may have had it with
+ * any value.
  *
- * A schema may say what it says in several places: by itself, by `$ref` and by `allOf`. Each part of the reader is
- * compared with all parts of the writer, and one that fits is enough.
+ * A schema's constraints can be inline, behind `$ref` and in `allOf`. Each part of the reader is compared with all
+ * parts of the writer, and one match is enough.
  */
 import { Comparison } from "../comparison.ts";
 import type { Incompatibility } from "../schema.ts";

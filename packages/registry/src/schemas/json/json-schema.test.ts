@@ -16,7 +16,7 @@ function parse(schema: unknown, dependencies: { readonly [name: string]: unknown
 const rulesOf = (reader: unknown, writer: unknown) =>
   incompatibilities(parse(reader), parse(writer)).map(({ rule, path }) => [rule, path]);
 
-test("a schema keeps the order of its properties and its numbers; normalized, they are sorted", () => {
+test("a JSON Schema keeps its property order and its numbers; normalization sorts the properties", () => {
   const schema = parse(
     '{ "type": "object",\n "properties": {"b": {"maximum": 9007199254740993}, "a": {"default": 1.0}} }',
   );
@@ -30,7 +30,7 @@ test("a schema keeps the order of its properties and its numbers; normalized, th
   );
 });
 
-test("a mistake is named with its place", () => {
+test("an invalid JSON Schema is reported with the location of the error", () => {
   const wrong: readonly (readonly [unknown, RegExp])[] = [
     ["[]", /an object, true or false/],
     [{ type: "text" }, /^\/type: must be equal to one of the allowed values \(array, boolean/],
@@ -50,7 +50,7 @@ test("a mistake is named with its place", () => {
     );
 });
 
-test("references are found by name, by $id and by anchor", () => {
+test("JSON Schema references are resolved by name, by $id and by anchor", () => {
   const customer = {
     $id: "http://shop.example/customer.json",
     $defs: { city: { $anchor: "city", type: "string" } },
@@ -75,7 +75,7 @@ test("references are found by name, by $id and by anchor", () => {
   );
 });
 
-test("a new property is refused unless the old schema is closed, and the message says what helps", () => {
+test("adding a property is incompatible unless the old JSON Schema is closed, and the error has a hint", () => {
   const [found] = incompatibilities(
     parse({ type: "object", properties: { a: {}, b: { type: "string" } } }),
     parse({ type: "object", properties: { a: {} } }),
@@ -84,14 +84,14 @@ test("a new property is refused unless the old schema is closed, and the message
   assert.match(found?.cure ?? "", /additionalProperties is false in the earlier versions/);
 });
 
-test("what a schema says by itself, by $ref and by allOf counts as one", () => {
+test("inline, $ref and allOf constraints of a JSON Schema are combined for the compatibility check", () => {
   const plain = { type: "object", additionalProperties: false, properties: { a: { type: "integer" } } };
   const spread = { type: "object", allOf: [{ $ref: "#/$defs/rest" }], $defs: { rest: { ...plain, type: undefined } } };
   assert.deepEqual(rulesOf(spread, plain), []);
   assert.deepEqual(rulesOf(plain, spread), []);
 });
 
-test("schemas of draft-04 are compared in their own words", () => {
+test("draft-04 JSON Schemas are compared with their boolean exclusiveMaximum", () => {
   const old = { $schema: "http://json-schema.org/draft-04/schema#", type: "integer", maximum: 10 };
   assert.deepEqual(rulesOf({ ...old, exclusiveMaximum: true }, old), [
     ["EXCLUSIVE_MAXIMUM_ADDED", "#/exclusiveMaximum"],
@@ -99,13 +99,13 @@ test("schemas of draft-04 are compared in their own words", () => {
   assert.deepEqual(rulesOf(old, { ...old, exclusiveMaximum: false }), []);
 });
 
-test("schemas that contain themselves are compared", () => {
+test("recursive JSON Schemas are checked for compatibility", () => {
   const list = (type: string) => ({ properties: { value: { type }, next: { $ref: "#" } } });
   assert.deepEqual(rulesOf(list("number"), list("integer")), []);
   assert.deepEqual(rulesOf(list("integer"), list("number")), [["TYPE_NARROWED", "#/properties/value/type"]]);
 });
 
-test("hostile schemas are compared in bounded time", () => {
+test("malicious JSON Schemas are compared in bounded time", () => {
   const patterns = Object.fromEntries(
     Array.from({ length: 400 }, (_, index) => [`(a+)+${index}$`, { type: "string" }]),
   );

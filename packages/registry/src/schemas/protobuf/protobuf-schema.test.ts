@@ -1,4 +1,4 @@
-/** Protobuf schemas: their texts as Confluent's registry prints them, references, mistakes, and compiled schemas. */
+/** Protobuf schemas: their texts as Confluent's registry prints them, references, errors, and compiled schemas. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { InvalidSchema, incompatibilities, parseSchema } from "../index.ts";
@@ -76,11 +76,11 @@ service Till {
 }
 `;
 
-test("a schema is printed as by Confluent's registry", () => {
+test("a Protobuf schema is printed as by Confluent's registry", () => {
   const schema = parse(everything, { "customer.proto": customer });
   assert.equal(schema.canonicalText, printed);
   assert.equal(parse(printed, { "customer.proto": customer }).canonicalText, printed);
-  // What the registry has answered.
+  // The response of Confluent's registry.
   for (const [text, expected] of [
     [
       'syntax = "proto3"; package shop; import "customer.proto"; message Sale { Customer who = 1; int64 cents = 2; } message Refund { int64 cents = 1; }',
@@ -94,7 +94,7 @@ test("a schema is printed as by Confluent's registry", () => {
     assert.equal(parse(text, { "customer.proto": customer }).canonicalText, expected);
 });
 
-test("normalized, imports and options are sorted, and types have their full names", () => {
+test("normalizing a Protobuf schema sorts imports and options, and fully qualifies type names", () => {
   const start = 'syntax = "proto3"; package shop;';
   const a = parse(
     `${start} import "customer.proto"; import "b.proto"; option java_package = "x"; option go_package = "y";
@@ -111,7 +111,7 @@ test("normalized, imports and options are sorted, and types have their full name
   assert.match(a.normalizedText(), /\n {2}\.shop\.Customer who = 1;\n {2}\.shop\.Sale\.Line line = 2;/);
 });
 
-test("a mistake is named with its place", () => {
+test("an invalid Protobuf schema is reported with the location of the error", () => {
   const wrong: readonly (readonly [string, RegExp])[] = [
     ['syntax = "proto3";\nmessage Sale { int64 = 1; }', /line 2/],
     ['syntax = "proto3"; message Sale { Nothing a = 1; }', /Nothing.*Sale/],
@@ -127,7 +127,7 @@ test("a mistake is named with its place", () => {
     );
 });
 
-test("a compiled schema and its text are the same schema", () => {
+test("a serialized Protobuf descriptor and its .proto text are the same schema", () => {
   const known = { "customer.proto": customer };
   const text = everything.replaceAll(/option \(note\).*\n/g, "\n").replace(", (x).y = -1.5", "");
   const schema = parse(parse(text, known).canonicalText, known);
@@ -144,7 +144,7 @@ test("a compiled schema and its text are the same schema", () => {
   assert.equal(schema.textAs?.("other"), undefined);
 });
 
-test("proto2 survives being compiled", () => {
+test("a proto2 schema round-trips through a serialized descriptor", () => {
   const text = `syntax = "proto2";
 
 message Old {
@@ -168,7 +168,7 @@ message Old {
   );
 });
 
-test("messages of references are compared by what their fields need", () => {
+test("an incompatible change in a referenced Protobuf message is detected through the field that uses it", () => {
   const sale = 'syntax = "proto3"; import "c.proto"; message Sale { shop.Customer who = 1; }';
   const before = parse(sale, { "c.proto": customer });
   const after = parse(sale, { "c.proto": customer.replace("int64", "string") });
@@ -178,13 +178,13 @@ test("messages of references are compared by what their fields need", () => {
   );
 });
 
-test("a removed message is refused, a removed value of an enum is not", () => {
+test("removing a Protobuf message is incompatible, and removing an enum value is compatible", () => {
   const start = 'syntax = "proto3"; enum E { A = 0; B = 1; } message One { E e = 1; }';
   assert.deepEqual(rulesOf(start, `${start} message Two {}`), [["MESSAGE_REMOVED", "#/Two"]]);
   assert.deepEqual(rulesOf(start.replace("B = 1;", ""), start), []);
 });
 
-test("messages within each other are bounded", () => {
+test("the nesting depth of Protobuf messages is limited", () => {
   const deep = `${"message A { ".repeat(100)}${"}".repeat(100)}`;
   assert.throws(() => parse(`syntax = "proto3"; ${deep}`), InvalidSchema);
   const chain = Array.from({ length: 3000 }, (_, index) => `message M${index} { M${index + 1} next = 1; }`);
@@ -194,7 +194,7 @@ test("messages within each other are bounded", () => {
 
 const contact = (body: string, head = "") => `syntax = "proto3"; ${head} message Contact { ${body} }`;
 
-test("fields that could both have a value cannot join one oneof", () => {
+test("moving several independent Protobuf fields into one oneof is incompatible", () => {
   const joined = contact("oneof way { string mail = 1; string phone = 2; }");
   for (const before of [
     "string mail = 1; oneof way { string phone = 2; }",
@@ -204,7 +204,7 @@ test("fields that could both have a value cannot join one oneof", () => {
   assert.deepEqual(rulesOf(joined, contact("string mail = 1;")), []);
 });
 
-test("a package must stay, while a message may become repeated or move out of an import", () => {
+test("changing the Protobuf package is incompatible; making a message field repeated or inlining an import is not", () => {
   assert.deepEqual(rulesOf(contact("", "package a;"), contact("", "package b;")), [["PACKAGE_CHANGED", "#"]]);
   assert.deepEqual(rulesOf(contact("repeated Contact a = 1;"), contact("optional Contact a = 1;")), []);
   const before = parse(contact("shop.Customer who = 1;", 'import "c.proto";'), { "c.proto": customer });
@@ -214,7 +214,7 @@ test("a package must stay, while a message may become repeated or move out of an
   );
 });
 
-test("a new schema needs valid field numbers", () => {
+test("a new Protobuf schema with invalid field numbers is rejected", () => {
   for (const number of [0, 19_001, 600_000_000])
     assert.throws(() => parse(contact(`message In { bool a = ${number}; }`)), /In\.a has the number/);
 });
@@ -225,7 +225,7 @@ test("the files of google/type are built in, with their own imports", () => {
   assert.match(parse(contact(body, files.join(""))).canonicalText, /google\.type\.Money a/);
 });
 
-test("message indexes count the entry type of a map where the compiled schema has it", () => {
+test("Protobuf message indexes count map entry types at their position in the descriptor", () => {
   // message Order { map<string, string> tags = 1; message Line {…} message Note {…} }, as Python's client sends it.
   const compiled =
     "CgduLnByb3RvIpkBCgVPcmRlchIeCgR0YWdzGAEgAygLMhAuT3JkZXIuVGFnc0VudHJ5GisKCVRhZ3NFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBGh4KBExpbmUSCwoDc2t1GAEgASgJEgkKAW4YAiABKAUaIwoETm90ZRIMCgR0ZXh0GAEgASgJEg0KBXN0YXJzGAIgASgFYgZwcm90bzM=";

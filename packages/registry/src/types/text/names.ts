@@ -24,7 +24,7 @@ export function plainFullName(name: string): string {
 /** Connect replaces invalid characters, and ksqlDB refuses them. */
 export function fieldName(name: string, format: "AVRO" | "PROTOBUF", { dialect }: TextOptions): string {
   if (dialect === "connect" || plainName(name) === name) return plainName(name);
-  throw new Error(`The column ${name} cannot be in ${format}: its names have letters, digits and _ only.`);
+  throw new Error(`The column name ${name} is invalid in ${format}: only letters, digits and _ are allowed.`);
 }
 
 export function splitName(fullName: string): { readonly namespace: string | undefined; readonly name: string } {

@@ -34,7 +34,7 @@ type Parameters = Readonly<Record<string, string | undefined>>;
 
 export function protobufText(type: AnnotatedType, options: TextOptions): string {
   const root = type.base ?? type;
-  if (root.kind !== "struct") throw new Error(`Protobuf needs a record with fields, and this one is ${root.kind}.`);
+  if (root.kind !== "struct") throw new Error(`Protobuf requires a struct at the top level, not ${root.kind}.`);
   const fullName = options.fullName ?? root.connect?.name;
   const { namespace, name } = fullName === undefined ? {} : splitName(plainFullName(fullName));
   const file = new ProtobufFile(options);

@@ -68,8 +68,8 @@ export function libraryType(root: AvroType): LibraryType {
     read(bytes, start) {
       stepsLeft = freeSteps + stepsPerByte * bytes.length;
       const { value, offset } = type.decode(bytes, start);
-      if (offset < 0) throw new Error("the data end too early");
-      if (offset !== bytes.length) throw new Error(`${bytes.length - offset} bytes follow the data`);
+      if (offset < 0) throw new Error("the Avro data is truncated");
+      if (offset !== bytes.length) throw new Error(`${bytes.length - offset} unexpected bytes follow the Avro data`);
       return value;
     },
   };
@@ -102,9 +102,9 @@ const stepsPerByte = 16;
 let stepsLeft = 0;
 
 function step(tap: Tap, count = 1): void {
-  if (!tap.isValid()) throw new Error("the data end too early");
+  if (!tap.isValid()) throw new Error("the Avro data is truncated");
   stepsLeft -= count;
-  if (stepsLeft < 0) throw new Error(`the data have more than ${stepsPerByte} fields and items for each byte`);
+  if (stepsLeft < 0) throw new Error(`the Avro data has more than ${stepsPerByte} fields and items for each byte`);
 }
 
 /** The number of items in the next block of an array or map; 0 at the end. */
