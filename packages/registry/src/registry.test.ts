@@ -94,7 +94,7 @@ test("registry.value() decodes each value by the schema that its id refers to", 
   const written = reason.encode({ code: 7 });
   assert.equal(Buffer.from(written as Uint8Array).toString("hex"), "00000000030402000807");
   assert.deepEqual(await read(any, written), { code: 7 });
-  assert.throws(() => any.encode({}), /only reads/);
+  assert.throws(() => any.encode({}), /can only deserialize/);
 });
 
 test("Protobuf values round-trip with nested messages, maps, enums and 64-bit integers", async (context) => {
@@ -204,12 +204,12 @@ test("bytes that cannot be decoded by a schema are rejected with the reason", as
   await assert.rejects(read(any, Buffer.from("hello")), /neither a schema id nor a GUID/);
   await assert.rejects(read(any, Buffer.alloc(0)), /neither a schema id nor a GUID/);
   await assert.rejects(read(any, Buffer.from("000000006300", "hex")), /the schema 99 is not in the registry/);
-  await assert.rejects(read(type, Buffer.from("0000000001", "hex")), /its schema is 1: the data end too early/);
-  await assert.rejects(read(any, Buffer.from("00000000010e0e", "hex")), /its schema is 1: 1 bytes follow the data/);
+  await assert.rejects(read(type, Buffer.from("0000000001", "hex")), /its schema is 1: the Avro data is truncated/);
+  await assert.rejects(read(any, Buffer.from("00000000010e0e", "hex")), /its schema is 1: 1 unexpected bytes follow the Avro data/);
   const json = await registry.json("clicks", {});
   await assert.rejects(
     read(type, json.encode({})),
-    /its schema 2 is not the right one: it is of the type JSON, not AVRO/,
+    /its schema 2 is not the expected one: it is of the type JSON, not AVRO/,
   );
 });
 
@@ -272,7 +272,7 @@ test("the registry URL may omit its scheme, and a server that is not a registry 
 test("new Registry throws for invalid options and names them", () => {
   const wrong: readonly (readonly [object, RegExp])[] = [
     [{}, /url is missing/],
-    [{ url: "ftp://localhost:8081" }, /url is not the address of a registry/],
+    [{ url: "ftp://localhost:8081" }, /url is not a valid registry URL/],
     [{ url: "http://x", headers: { "a b": "c" } }, /the header "a b" is not valid/],
     [{ url: "http://x", headers: { a: "b\r\nc: d" } }, /the header "a" is not valid/],
   ];

@@ -1,6 +1,6 @@
 /** `--command-config`: reads the settings of Kafka's Java clients that concern the connection to the brokers. */
 import type { KafkaOptions } from "@samsa/client";
-import { createRealWorld, silentLogger } from "@samsa/env";
+import { createRealWorld, silentLogger, messageOf } from "@samsa/env";
 import { parseJaasConfig, type TokenSource, tokenSource } from "@samsa/metadata/configuration";
 import { StartError } from "../calling/start-error.ts";
 import { saslOptionsOf } from "../logins/own-token.ts";
@@ -42,7 +42,7 @@ async function tlsOf(properties: Properties): Promise<Tls> {
   const { readClientTls } = await import("@samsa/metadata/tls");
   const { files } = createRealWorld({ logger: silentLogger });
   return readClientTls(files, (key) => properties.get(key)).catch((error: unknown) => {
-    throw new StartError(Error.isError(error) ? error.message : String(error));
+    throw new StartError(messageOf(error));
   });
 }
 
@@ -70,7 +70,7 @@ function tokenSourceOf(properties: Properties): TokenSource {
   try {
     return tokenSource(properties.get("sasl.login.callback.handler.class"), options, textOf);
   } catch (error) {
-    throw new StartError(Error.isError(error) ? error.message : String(error));
+    throw new StartError(messageOf(error));
   }
 }
 
@@ -78,6 +78,6 @@ function loginOptions(text: string): ReadonlyMap<string, string> {
   try {
     return parseJaasConfig(text).options;
   } catch (error) {
-    throw new StartError(`sasl.jaas.config is invalid: ${Error.isError(error) ? error.message : String(error)}`);
+    throw new StartError(`sasl.jaas.config is invalid: ${messageOf(error)}`);
   }
 }

@@ -1,4 +1,5 @@
 /** Reads the JSON files of Kafka's tools, such as `{"partitions": [{"topic": …, "partition": …}]}`. */
+import { messageOf } from "@samsa/env";
 import { readFileSync } from "node:fs";
 import { StartError } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
@@ -18,7 +19,7 @@ export function listInFile<Item>(file: string, { list, isItem, fields }: ListInF
   try {
     content = JSON.parse(textOfFile(readFileSync(file), "utf-8"));
   } catch (error) {
-    throw wrong(Error.isError(error) ? error.message : String(error));
+    throw wrong(messageOf(error));
   }
   const items = typeof content === "object" && content !== null ? Reflect.get(content, list) : undefined;
   if (!Array.isArray(items)) throw wrong(`the list "${list}" is missing`);

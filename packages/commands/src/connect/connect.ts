@@ -1,5 +1,6 @@
 /** `samsa connect`: what connectors do, and how to add, stop and remove them, at a worker of Samsa or Kafka. */
 
+import { messageOf } from "@samsa/env";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
@@ -170,7 +171,7 @@ function jsonIn(text: string, where: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new StartError(`${where} is not valid JSON: ${Error.isError(error) ? error.message : String(error)}`);
+    throw new StartError(`${where} is not valid JSON: ${messageOf(error)}`);
   }
 }
 

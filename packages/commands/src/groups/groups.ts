@@ -1,4 +1,5 @@
 /** `samsa groups`: kafka-consumer-groups.sh with its options and columns. */
+import { messageOf } from "@samsa/env";
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { RE2JS } from "re2js";
@@ -94,7 +95,7 @@ function validateRegex(terminal: Terminal, pattern: string): void {
     RE2JS.compile(pattern);
     terminal.write(`The regular expression \`${pattern}\` is valid.\n`);
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     terminal.writeError(`The regular expression \`${pattern}\` is invalid: ${reason}.`);
   }
 }

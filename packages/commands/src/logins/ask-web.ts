@@ -1,5 +1,5 @@
 /** Sends HTTP requests for OAuth tokens and for the keys that verify them. */
-import { createRealWorld, type FileSystem, silentLogger, type TlsOptions } from "@samsa/env";
+import { createRealWorld, type FileSystem, silentLogger, type TlsOptions, messageOf } from "@samsa/env";
 
 /** Far more than such responses need, which have some thousand bytes. */
 const responseBytesMax = 1024 * 1024;
@@ -28,7 +28,7 @@ export async function askWeb({ url, headers = {}, body, tls, timeoutMs }: WebReq
     if (status !== 200) throw new Error(`it responded with status ${status}${reasonIn(content.toString())}`);
     return content.toString();
   } catch (error) {
-    throw new Error(`${protocol}//${host}${pathname}: ${Error.isError(error) ? error.message : String(error)}`);
+    throw new Error(`${protocol}//${host}${pathname}: ${messageOf(error)}`);
   }
 }
 

@@ -5,6 +5,7 @@
  *
  * Invariant: an error names the reference and never contains its value.
  */
+import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 import { type Lookup, providerClasses } from "./provider-classes.ts";
 import { listOf } from "./read-properties.ts";
@@ -55,7 +56,7 @@ function lookedUp(
   try {
     return lookup(colon < 0 ? "" : rest.slice(0, colon), rest.slice(colon + 1));
   } catch (error) {
-    throw new StartError(`${name} has ${whole}: ${Error.isError(error) ? error.message : String(error)}`);
+    throw new StartError(`${name} has ${whole}: ${messageOf(error)}`);
   }
 }
 

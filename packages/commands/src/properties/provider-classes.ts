@@ -2,6 +2,7 @@
  * Apache Kafka's built-in config providers: environment variables, .properties files, and directories with one file per
  * value.
  */
+import { messageOf } from "@samsa/env";
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, isAbsolute, join, relative } from "node:path";
 import { StartError } from "../calling/start-error.ts";
@@ -37,7 +38,7 @@ async function wholeMatch(pattern: string | undefined): Promise<(text: string) =
     const compiled = RE2JS.compile(pattern);
     return (text) => compiled.matches(text);
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     throw new StartError(`allowlist.pattern=${pattern} of config.providers is invalid: ${reason}`);
   }
 }

@@ -1,4 +1,5 @@
 /** Reads Java .properties files, the format of broker and client configurations. */
+import { messageOf } from "@samsa/env";
 import { readFileSync } from "node:fs";
 import { parseLines } from "dot-properties";
 import { StartError } from "../calling/start-error.ts";
@@ -23,7 +24,7 @@ export function readProperties(file: string, unmarked: "utf-8" | "latin1" = "lat
   try {
     return parseProperties(textOfFile(readFileSync(file), unmarked));
   } catch (error) {
-    throw new StartError(`${file} cannot be read: ${Error.isError(error) ? error.message : String(error)}`);
+    throw new StartError(`${file} cannot be read: ${messageOf(error)}`);
   }
 }
 

@@ -1,6 +1,7 @@
 /**
  * Decodes numbers in keys, values and headers: of a given type, or guessed if the bytes can hardly be anything else.
  */
+import { messageOf } from "@samsa/env";
 import { isUtf8 } from "node:buffer";
 import { bigint64, float32, float64, int16, int32 } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
@@ -46,7 +47,7 @@ export function numberIn(bytes: Buffer, type: ValueType | undefined): string | u
   try {
     return read[type](bytes);
   } catch (error) {
-    throw new StartError(Error.isError(error) ? error.message : String(error));
+    throw new StartError(messageOf(error));
   }
 }
 

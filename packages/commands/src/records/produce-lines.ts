@@ -2,6 +2,7 @@
  * Converts lines to records, with the properties of Kafka's line reader. Lines are decoded as Latin-1, so that bytes
  * that are not UTF-8 are sent unchanged.
  */
+import { messageOf } from "@samsa/env";
 import type { RecordToSend } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
 import type { TextWriters } from "./registry-values.ts";
@@ -83,7 +84,7 @@ export function encodedLines(parse: LineParser, writers: TextWriters): LineParse
       try {
         return write(bytes.toString());
       } catch (error) {
-        const reason = Error.isError(error) ? error.message : String(error);
+        const reason = messageOf(error);
         throw new StartError(`The ${part} of line ${number} does not match its schema: ${reason}`, { cause: error });
       }
     };

@@ -56,7 +56,7 @@ test("consume decodes values by their registry schemas without losing digits", a
   assert.match(seen.complaint, /^These values seem to have a schema. --registry URL decodes them.\nProcessed/);
   assert.match((await consume("--registry")).complaint, /This cluster runs no schema registry/);
   const refused = await consume("--property", "basic.auth.user.info=a:b");
-  assert.match(refused.complaint, /basic\.auth\.user\.info needs schema\.registry\.url/);
+  assert.match(refused.complaint, /basic\.auth\.user\.info requires schema\.registry\.url/);
 });
 
 test("produce encodes JSON lines with the topic's latest schemas, and consume prints the same lines", async (context) => {

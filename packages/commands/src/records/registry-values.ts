@@ -3,7 +3,7 @@
  * consumers and producers: `schema.registry.url`, `basic.auth.user.info` and so on.
  */
 import type { RecordOrigin, ValueType } from "@samsa/client";
-import type { Logger, TlsOptions } from "@samsa/env";
+import { type Logger, type TlsOptions, messageOf } from "@samsa/env";
 import type { RegistryOptions } from "@samsa/registry/api";
 import type { TextWriter } from "@samsa/registry/text-writer";
 import { hasSchema, schemaPlaceOf } from "@samsa/registry/value-text";
@@ -123,8 +123,4 @@ async function tlsOf(properties: ReadonlyMap<string, string>): Promise<{ readonl
   } catch (error) {
     throw new StartError(messageOf(error), { cause: error });
   }
-}
-
-function messageOf(error: unknown): string {
-  return Error.isError(error) ? error.message : String(error);
 }

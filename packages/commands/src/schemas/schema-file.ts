@@ -1,4 +1,5 @@
 /** Reads a schema from a file, which may have Windows line endings or a byte-order mark. */
+import { messageOf } from "@samsa/env";
 import { readFileSync } from "node:fs";
 import { extname } from "node:path";
 import { plainText } from "@samsa/registry/api";
@@ -38,7 +39,7 @@ export function readSchemaFile(path: string, type: SchemaTypeName | undefined): 
     if (schema.trim() === "") throw new Error("it is empty");
     return { schema, schemaType: type === undefined && byEnding === "JSON" && isAvro(schema) ? "AVRO" : byEnding };
   } catch (error) {
-    throw new StartError(`${path} cannot be read: ${Error.isError(error) ? error.message : String(error)}`);
+    throw new StartError(`${path} cannot be read: ${messageOf(error)}`);
   }
 }
 

@@ -1,4 +1,5 @@
 /** `samsa schemas` with a registry, and with files as editors of all systems write them. */
+import { messageOf } from "@samsa/env";
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -43,7 +44,7 @@ test("schemas are registered from files, checked, shown and deleted", async (con
     await addClusterCommands(program, terminal, (name) => name === "schemas");
     await program
       .parseAsync(["schemas", ...args, "--registry", address, "--timeout", "1000"], { from: "user" })
-      .catch((error: unknown) => complaints.push(Error.isError(error) ? error.message : String(error)));
+      .catch((error: unknown) => complaints.push(messageOf(error)));
     return { output: output.join(""), complaint: complaints.join("\n") };
   };
 
@@ -70,7 +71,7 @@ test("schemas are registered from files, checked, shown and deleted", async (con
   assert.equal((await samsa("register", "sales-value", sale, ...reference)).output, "sales-value version 1, id 4\n");
   assert.match(
     (await samsa("register", "sales-value", file("sale.txt", ""))).complaint,
-    /--type AVRO, JSON or PROTOBUF sets its type/,
+    /Set its type with --type AVRO, JSON or PROTOBUF/,
   );
   const commented = file("order.json", `// the orders\r\n${order(id)}`);
   assert.equal(

@@ -1,6 +1,6 @@
 /** `samsa schemas`: the schemas in a registry, Samsa's or any other with Confluent's API. */
 
-import { createRealWorld, silentLogger } from "@samsa/env";
+import { createRealWorld, silentLogger, messageOf } from "@samsa/env";
 import { RegistryApi, RegistryError, registrySettings } from "@samsa/registry/api";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { nearestKey } from "../calling/nearest-key.ts";
@@ -109,7 +109,7 @@ type Method = "GET" | "POST" | "PUT" | "DELETE";
 
 function registryAt(found: FoundServer, options: SchemasOptions): AskRegistry {
   const failed = (error: unknown): never => {
-    const message = Error.isError(error) ? error.message : String(error);
+    const message = messageOf(error);
     const hint =
       RegistryError.is(error) && error.code === 401 && found.user === undefined ? " Use --user NAME to log in." : "";
     throw new StartError(`${message.replace(/^new Registry: url/, "--registry")}${hint}`, { cause: error });

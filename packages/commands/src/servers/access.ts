@@ -2,6 +2,7 @@
  * The credentials and trusted certificates for a server with an HTTP API. The password can be given without exposing it to other users
  * of the machine.
  */
+import { messageOf } from "@samsa/env";
 import { readFileSync } from "node:fs";
 import { callersPath } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -71,7 +72,7 @@ function firstLineOf(file: string): string {
     const [line = ""] = readFileSync(callersPath(file), "utf8").split(/\r?\n/);
     if (line !== "") return line;
   } catch (error) {
-    throw new StartError(`${file} cannot be read: ${Error.isError(error) ? error.message : String(error)}`);
+    throw new StartError(`${file} cannot be read: ${messageOf(error)}`);
   }
   throw new StartError(`The first line of ${file} is empty: it must contain the password.`);
 }

@@ -2,6 +2,7 @@
  * Loads user-defined functions: each file of a directory is a module, which exports the results of `scalar`, `aggregate`
  * and similar functions.
  */
+import { messageOf } from "@samsa/env";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -33,7 +34,7 @@ function filesOf(directory: string): string[] {
       .filter((name) => moduleName.test(name) && !notMeant.test(name))
       .sort();
   } catch (error) {
-    throw new StartError(`The directory of functions cannot be read: ${Error.isError(error) ? error.message : error}`);
+    throw new StartError(`The directory of functions cannot be read: ${messageOf(error)}`);
   }
 }
 
@@ -41,6 +42,6 @@ async function exportsOf(path: string): Promise<object> {
   try {
     return (await import(pathToFileURL(path).href)) as object;
   } catch (error) {
-    throw new StartError(`${path} cannot be loaded: ${Error.isError(error) ? error.message : error}`);
+    throw new StartError(`${path} cannot be loaded: ${messageOf(error)}`);
   }
 }

@@ -1,4 +1,5 @@
 /** Runs commands inside a test, with the arguments of a shell, and captures their output. */
+import { messageOf } from "@samsa/env";
 import { Command } from "commander";
 import { addClusterCommands, type ClusterCommand } from "../cluster-commands.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -55,7 +56,7 @@ export async function callCommand(
   try {
     await program.parseAsync(brokers === undefined ? args : [...args, "--bootstrap-server", brokers], { from: "user" });
   } catch (error) {
-    said.push(Error.isError(error) ? error.message : String(error));
+    said.push(messageOf(error));
     code = 1;
   }
   return { code, output: Buffer.concat(output), complaint: said.join("\n") };

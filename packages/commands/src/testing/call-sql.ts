@@ -1,4 +1,5 @@
 /** Runs `samsa sql` inside a test, in a pipe or on a terminal, with a fake SQL server whose responses are given. */
+import { messageOf } from "@samsa/env";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -76,7 +77,7 @@ export async function callSql(args: readonly string[], input: string | Buffer = 
     onInterrupt: () => () => {},
   };
   const code = await run(terminal, args).catch((error: unknown) => {
-    said.push(Error.isError(error) ? error.message : String(error));
+    said.push(messageOf(error));
     return 1;
   });
   return { code, output: output.join(""), complaint: said.join("\n") };

@@ -1,5 +1,7 @@
 /** `samsa topics create NAME --table`: waits until the topic's table exists, or reports why it cannot. */
 
+import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "@samsa/env";
 import type { Admin, KafkaError } from "@samsa/client";
 import { parseColumns } from "@samsa/values";
 import { type Command, Option } from "commander";
@@ -79,7 +81,7 @@ function checkedColumns(columns: string): string {
     if (columns.trim() !== "") parseColumns(columns);
     return columns.trim();
   } catch (error) {
-    throw new StartError(`--columns is invalid: ${Error.isError(error) ? error.message : String(error)}`);
+    throw new StartError(`--columns is invalid: ${messageOf(error)}`);
   }
 }
 
@@ -160,7 +162,7 @@ export async function tableMade(
       if (options.replaceTable === true && !isReplaced) terminal.writeMessage(notReplaced(options.tableName ?? topic));
       return undefined;
     }
-    await new Promise((resolve) => setTimeout(resolve, lookMs));
+    await sleep(lookMs);
   }
 }
 

@@ -112,7 +112,7 @@ test("while the schema registry is down no record counts as bad, and all arrive 
   await worker.configure("into", { ...avro, "connector.class": "counter", topic: "avro-counts" });
   await worker.configure("out", { ...avro, "connector.class": "collector", topics: "avro-counts" });
   await opened.reaches("into", "RESTARTING", 0);
-  assert.match(worker.storage.statuses.tasks("into").get(0)?.trace ?? "", /schema registry at .* does not answer/);
+  assert.match(worker.storage.statuses.tasks("into").get(0)?.trace ?? "", /schema registry at .* does not respond/);
   await registry.listen(world, port);
   await worker.restart({ connector: "into", includeTasks: true, onlyFailed: false });
   await until(opened.kafka, () => written.length === 5);

@@ -99,7 +99,7 @@ test("a value whose schema is missing, or that does not match it, is a row with 
     rows.map(({ a }) => a),
     [1, undefined, undefined, 2],
   );
-  assert.match(String(rows[1]?.kafka_unfit), /1 bytes follow the data/);
+  assert.match(String(rows[1]?.kafka_unfit), /1 unexpected bytes follow the Avro data/);
   assert.match(String(rows[2]?.kafka_unfit), /the schema 2313 is not in the registry/);
 });
 

@@ -3,7 +3,7 @@
  * connections, overload, and servers that are about to elect a leader.
  */
 import { tlsReason } from "@samsa/client/internals";
-import { Backoff, type HttpResponse, type Logger, type World } from "@samsa/env";
+import { Backoff, type HttpResponse, type Logger, type World, messageOf, sleep } from "@samsa/env";
 import { RegistryError } from "./registry-error.ts";
 import type { RegistrySettings } from "./registry-options.ts";
 
@@ -72,7 +72,7 @@ export class RegistryApi {
         this.#warn(error);
         this.#turn++;
         const background = patience.isInBackground === true;
-        await new Promise<void>((resolve) => void clock.setTimer(backoff.leftMs, resolve, { background }));
+        await sleep(clock, backoff.leftMs, { background });
       }
     }
   }
@@ -130,8 +130,4 @@ export class RegistryApi {
 /** The registry's codes begin with the status. */
 function statusOf({ code }: RegistryError): number {
   return code >= 1000 ? Math.floor(code / 100) : code;
-}
-
-function messageOf(error: unknown): string {
-  return Error.isError(error) ? error.message : String(error);
 }

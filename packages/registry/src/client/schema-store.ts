@@ -2,7 +2,7 @@
  * The schemas that were fetched from the registry. Each is fetched only once, because the schema of an id never
  * changes.
  */
-import type { Clock } from "@samsa/env";
+import { type Clock, BoundedMap } from "@samsa/env";
 import type { SchemaReference, SchemaSource, SchemaType } from "../schemas/schema.ts";
 import { defaultContext, joinSubject, splitSubject } from "../state/subject-name.ts";
 import type { Patience, RegistryApi } from "./registry-api.ts";
@@ -39,7 +39,7 @@ export class SchemaStore {
   readonly #clock: Clock;
   readonly #context: string;
   readonly #schemas = new Map<SchemaKey, StoredSchema>();
-  readonly #missing = new Map<SchemaKey, { readonly error: RegistryError; readonly untilMs: number }>();
+  readonly #missing = new BoundedMap<SchemaKey, { readonly error: RegistryError; readonly untilMs: number }>(missingMax);
   readonly #underWay = new Map<SchemaKey, Promise<void>>();
 
   /** Each context has its own ids, and so needs its own store. */
@@ -123,8 +123,6 @@ export class SchemaStore {
     } catch (error) {
       // Other errors, such as a refused login, are not caused by the record.
       if (!RegistryError.is(error) || !isMissing(error)) throw error;
-      const [oldest] = this.#missing.keys();
-      if (this.#missing.size >= missingMax && oldest !== undefined) this.#missing.delete(oldest);
       const reason = new RegistryError(error.code, `the schema ${key} is not in the registry`);
       this.#missing.set(key, { error: reason, untilMs: this.#clock.monotonicMs() + missingMs });
     }

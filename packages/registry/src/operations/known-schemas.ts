@@ -1,4 +1,5 @@
 /** Parses schemas, and finds the stored schema with the same content, whichever registry has written it. */
+import { BoundedMap } from "@samsa/env";
 import { RegistryError } from "../registry-error.ts";
 import { InvalidSchema, type ParsedSchema, parseSchema } from "../schemas/index.ts";
 import type { RegistryState } from "../state/registry-state.ts";
@@ -12,7 +13,7 @@ const parsedMax = 500;
 export class KnownSchemas {
   readonly #state: RegistryState;
   /** In order of their last use. */
-  readonly #parsed = new Map<IdentifiedSchema, ParsedSchema>();
+  readonly #parsed = new BoundedMap<IdentifiedSchema, ParsedSchema>(parsedMax);
 
   constructor(state: RegistryState) {
     this.#state = state;
@@ -46,8 +47,6 @@ export class KnownSchemas {
         { isStored: true },
       );
     this.#parsed.set(stored, parsed);
-    const [oldest] = this.#parsed.keys();
-    if (this.#parsed.size > parsedMax && oldest !== undefined) this.#parsed.delete(oldest);
     return parsed;
   }
 

@@ -2,7 +2,7 @@
  * Parses and formats JSON schemas, with limits. Numbers keep their exact text, such as `1.0` or 2^63. Comments are
  * allowed, as in Java's Avro.
  */
-import { type ExactNumber, isExactNumber, parseExactJson } from "@samsa/values";
+import { type ExactNumber, isExactNumber, isPlainObject, parseExactJson } from "@samsa/values";
 import { InvalidSchema, type SchemaType } from "./schema.ts";
 
 /** More than the default maximum size of a record in `_schemas`. */
@@ -19,7 +19,7 @@ export type JsonNumber = ExactNumber;
 export const isJsonNumber: (value: unknown) => value is JsonNumber = isExactNumber;
 
 export function isJsonObject(value: unknown): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value) && !isJsonNumber(value);
+  return isPlainObject(value);
 }
 
 /** Throws InvalidSchema. */

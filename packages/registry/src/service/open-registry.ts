@@ -2,7 +2,7 @@
 
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerOf } from "@samsa/client/internals";
-import { createRealWorld } from "@samsa/env";
+import { createRealWorld, messageOf } from "@samsa/env";
 import { schemasTopicDefault } from "../state/subject-name.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
 import { kafkaSchemasTopic } from "../storage/schemas-topic.ts";
@@ -35,7 +35,7 @@ export async function openRegistry(options: OpenRegistryOptions): Promise<Regist
         own,
         logger,
         changed: () => log.resign(),
-        failed: (error) => logger.error(`This registry cannot accept writes: ${Error.isError(error) ? error.message : error}`),
+        failed: (error) => logger.error(`This registry cannot accept writes: ${messageOf(error)}`),
       });
     return new Registry({ log, elect, logger, close: () => kafka.close() });
   } catch (error) {

@@ -201,7 +201,7 @@ test("with two registries acting as primary, each id has one schema and no schem
         given.set(id, subject);
         return;
       } catch (error) {
-        assert.match(String(error), /may be tried again/);
+        assert.match(String(error), /safe to retry/);
       }
     }
   };

@@ -5,7 +5,7 @@
  * registry can write between `takeOver` and the next failure.
  */
 import { type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
-import type { Clock, Logger } from "@samsa/env";
+import { type Clock, type Logger, messageOf } from "@samsa/env";
 import type { StoredRecord } from "../records/stored-record.ts";
 import { RegistryError } from "../registry-error.ts";
 import { RegistryState } from "../state/registry-state.ts";
@@ -109,7 +109,7 @@ export class RegistryLog {
     try {
       this.#state.replay({ key, value });
     } catch (error) {
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = messageOf(error);
       this.#options.logger.warn(`The record at offset ${offset} of the schemas topic is ignored: ${reason}`);
     }
   }

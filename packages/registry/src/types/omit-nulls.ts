@@ -1,8 +1,8 @@
 /** Removes nulls that a schema forbids from plain values: an Avro field gets its default, a JSON property is absent. */
+import { isPlainObject } from "@samsa/values";
 import { type AnnotatedField, type AnnotatedType, entryOf } from "./annotated-type.ts";
 
 type Change = (plain: unknown) => unknown;
-type Properties = Readonly<Record<string, unknown>>;
 
 export function omitNulls(type: AnnotatedType): Change {
   return changeOf(type) ?? ((plain) => plain);
@@ -22,7 +22,7 @@ function changeOf(type: AnnotatedType): Change | undefined {
   const change = changeOf(type.values);
   if (change === undefined) return undefined;
   return (plain) =>
-    isObject(plain) ? Object.fromEntries(Object.entries(plain).map(([key, value]) => [key, change(value)])) : plain;
+    isPlainObject(plain) ? Object.fromEntries(Object.entries(plain).map(([key, value]) => [key, change(value)])) : plain;
 }
 
 function ofItems(change: Change | undefined): Change | undefined {
@@ -39,7 +39,7 @@ function ofFields(fields: readonly AnnotatedField[]): Change | undefined {
     .filter(({ isOmitted, change }) => isOmitted || change !== undefined);
   if (affected.length === 0) return undefined;
   return (plain) => {
-    if (!isObject(plain)) return plain;
+    if (!isPlainObject(plain)) return plain;
     const result = { ...plain };
     for (const { property, isOmitted, change } of affected) {
       if (!Object.hasOwn(result, property)) continue;
@@ -48,8 +48,4 @@ function ofFields(fields: readonly AnnotatedField[]): Change | undefined {
     }
     return result;
   };
-}
-
-function isObject(value: unknown): value is Properties {
-  return Object.prototype.toString.call(value) === "[object Object]";
 }

@@ -152,7 +152,7 @@ for (const schemaType of ["AVRO", "JSON", "PROTOBUF"] as const)
       for (const value of values) {
         const run = (): unknown => convert(written, row)(roundTrip(source, orThrow(convert(row, written)([value]))));
         if (schemaType === "JSON" && typeof value === "number" && !Number.isFinite(value))
-          assert.throws(run, /JSON does not have/);
+          assert.throws(run, /cannot be represented in JSON/);
         else if (schemaType === "PROTOBUF" && name === "c_list" && (value as Value[])[0] === null)
           assert.throws(run, /is null/);
         else assert.deepEqual(run(), [value], name);

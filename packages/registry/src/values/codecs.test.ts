@@ -97,7 +97,7 @@ test("Avro values are resolved to the reader's schema, but never to a logical ty
 test("a small Avro payload that expands to billions of values is rejected", () => {
   const huge = hex("80808080808001");
   assert.throws(() => read(avro({ type: "array", items: "null" }), huge), /more than 16 fields and items/);
-  assert.throws(() => read(avro({ type: "map", values: "int" }), huge), /end too early/);
+  assert.throws(() => read(avro({ type: "map", values: "int" }), huge), /is truncated/);
   let doubling: object = record("L0");
   for (let level = 1; level < 40; level++)
     doubling = record(`L${level}`, { name: "a", type: doubling }, { name: "b", type: `L${level - 1}` });

@@ -2,6 +2,7 @@
  * Reads a JAAS file, as named in KAFKA_OPTS (`-Djava.security.auth.login.config=FILE`). For each listener, or for all,
  * it provides what `listener.name.<listener>.<mechanism>.sasl.jaas.config` sets for one; that setting takes precedence.
  */
+import { messageOf } from "@samsa/env";
 import { readFileSync } from "node:fs";
 import { StartError } from "@samsa/commands/calling";
 import { javaProperty, textOfFile } from "@samsa/commands/properties";
@@ -37,7 +38,7 @@ function sectionsOf(file: string): ReadonlyMap<string, readonly LoginModule[]> {
   try {
     return parseJaasFile(textOfFile(readFileSync(file), "utf-8"));
   } catch (error) {
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     throw new StartError(`The JAAS file ${file} in KAFKA_OPTS cannot be read: ${reason}`);
   }
 }

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { RemoteStorageConfig } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
-import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
+import { type ObjectStore, ObjectStoreError, type World, messageOf } from "@samsa/env";
 import { type BrokerConfig, remoteStorageManager } from "@samsa/metadata/configuration";
 import { locateStore, type S3Settings, type StoreLocation } from "@samsa/stores";
 import { segmentDecryption } from "../remote-storage/segment-decryption.ts";
@@ -115,7 +115,7 @@ function decryptionOf(text: (key: string) => string | undefined): RemoteStorageC
     try {
       keys.set(name, readFileSync(file, "utf8"));
     } catch (error) {
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = messageOf(error);
       throw new StartError(`rsm.config.${setting}=${file} cannot be read: ${reason}`);
     }
   }

@@ -2,6 +2,7 @@
  * The keystores and truststores of a container: in the images of Apache Kafka and Confluent, variables name files in
  * /etc/kafka/secrets. Passwords are in separate files.
  */
+import { messageOf } from "@samsa/env";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { StartError } from "@samsa/commands/calling";
@@ -33,7 +34,7 @@ export function secretFileSettings(environment: Environment, directory = "/etc/k
       return [[key, isPath ? path : content.replace(/\n+$/, "")]];
     } catch (error) {
       throw new StartError(
-        `${variable}: ${path} cannot be read: ${Error.isError(error) ? error.message : String(error)}`,
+        `${variable}: ${path} cannot be read: ${messageOf(error)}`,
       );
     }
   });

@@ -8,7 +8,7 @@ import { isIP } from "node:net";
 import type { Admin } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
 import { listOf, readProperties } from "@samsa/commands/properties";
-import { createRealWorld, silentLogger } from "@samsa/env";
+import { createRealWorld, silentLogger, messageOf } from "@samsa/env";
 import {
   BrokerConfig,
   type BrokerListeners,
@@ -148,7 +148,7 @@ function passwordIn(own: Settings) {
     const [username, password] = [options.get("username"), options.get("password")];
     if (username !== undefined && password !== undefined) return { username, password, options };
   } catch (error) {
-    if (own.has(key)) throw new StartError(`${key} is invalid: ${Error.isError(error) ? error.message : error}`);
+    if (own.has(key)) throw new StartError(`${key} is invalid: ${messageOf(error)}`);
   }
   throw new StartError(
     `The nodes of this cluster authenticate to each other: ${key} must contain this node's username="…" and password="…".`,
@@ -166,7 +166,7 @@ export async function refuseStrangeCertificate(config: BrokerConfig): Promise<vo
   const { readClientTls } = await import("@samsa/metadata/tls");
   const { files } = createRealWorld({ logger: silentLogger });
   const { cert } = await readClientTls(files, (key) => config.texts.get(key)).catch((error: unknown) => {
-    throw new StartError(Error.isError(error) ? error.message : String(error));
+    throw new StartError(messageOf(error));
   });
   if (cert === undefined) return;
   const certificate = new X509Certificate(cert);

@@ -40,7 +40,7 @@ interface Services {
 const reasons = [
   /^c_string c_string: .* U\+0000/,
   /^c_(?:date|timestamp\d) c_\w+: .* outside the range of PostgreSQL/,
-  /^c_float\d\d .* which JSON does not have/,
+  /^c_float\d\d .* which cannot be represented in JSON/,
   // Protobuf has no null in a list.
   /^c_list .* is null; the schema has/,
   // OpenSearch has no field without a name, and no list of numbers and texts.
