@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { install, paths } from "@samsa/interop-tests/install";
 import { Registry } from "@samsa/registry";
-import { SmallRegistry } from "@samsa/registry/testing";
+import { FakeRegistry } from "@samsa/registry/testing";
 
 /** Samsa's share of the other library's time. */
 const ratioMax = 0.5;
@@ -88,7 +88,7 @@ async function cpuPerRecord<Item>(items: readonly Item[], work: (item: Item) => 
 /** Returns false if the limit is missed. */
 export async function compareAvroByRegistry(): Promise<boolean> {
   install(["registry-clients"]);
-  const server = new SmallRegistry();
+  const server = new FakeRegistry();
   const url = `http://127.0.0.1:${await server.listen(createRealWorld({ logger: silentLogger }))}`;
   const subjects = [await ofSamsa(url), await ofKafkaJs(url)];
   const written: Buffer[] = [];

@@ -15,7 +15,7 @@ import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-g
 import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { connectForFrames } from "@samsa/transport";
 import { type RunningNode, startNode } from "samsa";
-import { type Call, callCommand } from "./testing/call-command.ts";
+import { type CallOptions, callCommand } from "./testing/call-command.ts";
 
 let node: RunningNode;
 const directory = mkdtempSync(join(tmpdir(), "samsa-commands-"));
@@ -29,7 +29,7 @@ after(async () => {
   rmSync(directory, { recursive: true });
 });
 
-const call = (options: Partial<Call>, args: readonly string[]) =>
+const call = (options: Partial<CallOptions>, args: readonly string[]) =>
   callCommand({ brokers: node.bootstrapServers, ...options }, args);
 
 async function samsa(...args: string[]) {
@@ -39,8 +39,8 @@ async function samsa(...args: string[]) {
 
 /** Returns the printed output, which must be one JSON value and nothing else. */
 async function json<Value>(...args: string[]): Promise<Value> {
-  const { code, output, complaint } = await samsa(...args, "--json");
-  assert.deepEqual([code, complaint], [0, ""]);
+  const { code, output, stderr } = await samsa(...args, "--json");
+  assert.deepEqual([code, stderr], [0, ""]);
   return JSON.parse(output) as Value;
 }
 
@@ -55,7 +55,7 @@ test("topics: the options of kafka-topics.sh and the short syntax have the same 
     "--config",
     "retention.ms=5000000000",
   );
-  assert.deepEqual(byFlags, { code: 0, output: "Created topic paid.\n", complaint: "" });
+  assert.deepEqual(byFlags, { code: 0, output: "Created topic paid.\n", stderr: "" });
   assert.equal((await samsa("topics", "create", "paid")).code, 1);
   assert.equal((await samsa("topics", "create", "paid", "--if-not-exists")).code, 0);
   const described = await samsa("topics", "describe", "paid");
@@ -95,13 +95,13 @@ test("a misspelled argument gets a one-line error with a suggestion", async () =
     [["reassign", "lst"], 'Unknown action "samsa reassign lst"; did you mean list?'],
     [["reassign", "--topics", "orders", "--brokers", "1,2"], "Broker 2 is not online; the online brokers are: 1."],
   ] as const) {
-    assert.deepEqual(await samsa(...args), { code: 1, output: "", complaint: sentence });
+    assert.deepEqual(await samsa(...args), { code: 1, output: "", stderr: sentence });
   }
 });
 
 test("an unreachable bootstrap server fails at once with a one-line error", async () => {
-  const { code, complaint } = await call({ brokers: "127.0.0.1:1" }, ["topics"]);
-  assert.deepEqual([code, complaint], [1, "connection refused by 127.0.0.1:1"]);
+  const { code, stderr } = await call({ brokers: "127.0.0.1:1" }, ["topics"]);
+  assert.deepEqual([code, stderr], [1, "connection refused by 127.0.0.1:1"]);
 });
 
 test("missing arguments are reported before the command connects to the cluster", async () => {
@@ -112,9 +112,9 @@ test("missing arguments are reported before the command connects to the cluster"
     ["acls", "add"],
     ["consume"],
   ]) {
-    const { code, complaint } = await call({ brokers: "127.0.0.1:1" }, args);
+    const { code, stderr } = await call({ brokers: "127.0.0.1:1" }, args);
     assert.equal(code, 1);
-    assert.match(complaint, /^(Missing|Specify) /, args.join(" "));
+    assert.match(stderr, /^(Missing|Specify) /, args.join(" "));
   }
 });
 
@@ -152,16 +152,16 @@ test("lines sent with produce are printed unchanged by consume, with keys and he
   const input = "trace:7,trace:6,2:b,1:a\tk1\tone\r\ntrace:8\tk2\ttwo";
   const properties = ["--property", "parse.key=true", "--reader-property", "parse.headers=true"];
   await samsa("topics", "create", "lines", "--partitions", "1");
-  assert.equal((await call({ input }, ["produce", "lines", ...properties])).complaint, "");
+  assert.equal((await call({ input }, ["produce", "lines", ...properties])).stderr, "");
   const raw = Buffer.from([0x1b, 0x5b, 0x33, 0x31, 0x6d, 0xff]);
   await call({ input: raw }, ["produce", "lines", "--compression-codec", "zstd"]);
   const read = ["consume", "lines", "--from-beginning", "--max-messages", "3"];
   const printed = ["print.key", "print.headers", "print.offset"].flatMap((key) => ["--property", `${key}=true`]);
-  const { output, complaint } = await call({}, [...read, ...printed]);
+  const { output, stderr } = await call({}, [...read, ...printed]);
   const lines = "Offset:0\ttrace:7,trace:6,2:b,1:a\tk1\tone\nOffset:1\ttrace:8\tk2\ttwo\nOffset:2\tNO_HEADERS\tnull\t";
   assert.deepEqual(output, Buffer.concat([Buffer.from(lines), raw, Buffer.from("\n")]));
-  assert.equal(complaint, "Processed a total of 3 messages");
-  const shown = await call({ isForEyes: true }, [
+  assert.equal(stderr, "Processed a total of 3 messages");
+  const shown = await call({ isOutputTty: true }, [
     "consume",
     "lines",
     "--partition",
@@ -180,8 +180,8 @@ test("lines sent with produce are printed unchanged by consume, with keys and he
     records.map(({ value }) => value),
     ["one", "two", { base64: raw.toString("base64") }],
   );
-  const patient = await samsa(...read, "--timeout-ms", String(2 ** 32));
-  assert.equal(patient.output.trim().split("\n").length, 3);
+  const withLongTimeout = await samsa(...read, "--timeout-ms", String(2 ** 32));
+  assert.equal(withLongTimeout.output.trim().split("\n").length, 3);
   const none = await samsa("consume", "lines", "--timeout-ms", "50");
   assert.deepEqual([none.code, none.output], [0, ""]);
 });
@@ -209,7 +209,7 @@ test("groups shows the lag in records and in time, and resets offsets", async ()
   const reset = ["groups", "reset-offsets", "billing", "--topic", "bills"];
   const dry = await samsa(...reset, "--to-latest");
   assert.match(dry.output, /billing {2}bills {10}0 {11}4\n$/);
-  assert.equal(dry.complaint, "Dry run: nothing was changed. --execute applies the change.");
+  assert.equal(dry.stderr, "Dry run: nothing was changed. --execute applies the change.");
   for (const [how, offset] of [
     [["--shift-by", "1"], 2],
     [["--to-offset", "3"], 3],
@@ -237,13 +237,13 @@ test("with many groups, the table shows those with the largest lag, and output f
   // Topics later in the alphabet have more lag.
   for (const [index, name] of names.entries())
     await groups.alterOffsets(name, [{ topic: "crowded", partition: written, offset: 30 - index }]);
-  const people = (await call({ isForEyes: true }, ["groups"])).output.toString().trimEnd().split("\n");
+  const tableLines = (await call({ isOutputTty: true }, ["groups"])).output.toString().trimEnd().split("\n");
   assert.deepEqual(
-    people.slice(1, -1).map((line) => line.split(/ +/)[0]),
+    tableLines.slice(1, -1).map((line) => line.split(/ +/)[0]),
     names.toReversed().slice(0, 20),
   );
-  assert.match(people.at(-1) ?? "", /^25 groups, 24 of them with a total lag of 300 records/);
-  const all = (await call({ isForEyes: true }, ["groups", "--all-groups"])).output.toString();
+  assert.match(tableLines.at(-1) ?? "", /^25 groups, 24 of them with a total lag of 300 records/);
+  const all = (await call({ isOutputTty: true }, ["groups", "--all-groups"])).output.toString();
   assert.equal(all.trimEnd().split("\n").length, 26);
   const scripts = await json<{ groupId: string; lag: number; waitingMs: number }[]>("groups");
   assert.deepEqual(
@@ -265,7 +265,7 @@ test("groups remove-member removes a member by its id", async () => {
   const [member] = await json<{ memberId: string }[]>("groups", "describe", "leavers", "--members");
   const removed = await samsa("groups", "remove-member", "leavers", "--member", member?.memberId ?? "");
   assert.equal(removed.output, `Removed member ${member?.memberId}.\n`);
-  assert.match((await samsa("groups", "remove-member", "leavers")).complaint, /Missing --member/);
+  assert.match((await samsa("groups", "remove-member", "leavers")).stderr, /Missing --member/);
   await kafka.close();
   await samsa("groups", "delete", "leavers");
 });
@@ -289,8 +289,8 @@ async function joinStreamsGroup(groupId: string, memberId: string, topic: string
 test("describing a streams group shows its threads, their tasks and the lag", async () => {
   await samsa("topics", "create", "paid", "--partitions", "2");
   await call({ input: "a\nb\n" }, ["produce", "paid"]);
-  const { complaint } = await samsa("configs", "alter", "group", "totals", "streams.initial.rebalance.delay.ms=0");
-  assert.equal(complaint, "");
+  const { stderr } = await samsa("configs", "alter", "group", "totals", "streams.initial.rebalance.delay.ms=0");
+  assert.equal(stderr, "");
   await samsa("groups", "reset-offsets", "totals", "--topic", "paid", "--to-earliest", "--execute");
   await joinStreamsGroup("totals", "thread", "paid");
   const [group] = await json<{ type: string; state: string; lag: number }[]>("groups");
@@ -324,14 +324,14 @@ test("offsets lists offsets, and delete-records deletes by arguments or by a JSO
     { topic: "old", partition: 0, offset: 2 },
   ]);
   const half = await samsa("delete-records", "old:0:3", "none:0:1");
-  assert.deepEqual([half.code, half.complaint], [1, "topic none does not exist"]);
+  assert.deepEqual([half.code, half.stderr], [1, "topic none does not exist"]);
   assert.match(half.output, / 3\n$/);
 });
 
 test("transactions, log directories, cluster and features are described", async () => {
   assert.equal((await samsa("transactions", "find-hanging")).code, 0);
   assert.match(
-    (await samsa("transactions", "abort", "--topic", "orders", "--partition", "0", "--start-offset", "5")).complaint,
+    (await samsa("transactions", "abort", "--topic", "orders", "--partition", "0", "--start-offset", "5")).stderr,
     /^No open transaction starts at offset 5/,
   );
   assert.match((await samsa("log-dirs")).output, /^BROKER {2}DIRECTORY +REPLICAS +SIZE +FREE +VOLUME {2}CORDONED\n/);
@@ -346,7 +346,7 @@ test("transactions, log directories, cluster and features are described", async 
     assert.match((await samsa("cluster", "cluster-id", name, file)).output, /^Cluster ID: \S{22}\n$/);
   writeFileSync(file, "security.protocol=SASL_SSL\nsasl.mechanism=GSSAPI\n");
   assert.match(
-    (await samsa("cluster", "--command-config", file)).complaint,
+    (await samsa("cluster", "--command-config", file)).stderr,
     /^sasl\.mechanism=GSSAPI is not supported;/,
   );
   assert.match((await samsa("features")).output, /^metadata\.version +7 +33 +30$/m);
@@ -356,11 +356,11 @@ test("reassign: Kafka's file moves a replica to the other log directory of its b
   const directories = ["a", "b"].map((name) => join(directory, name));
   await using two = await startNode({ topics: { orders: 1 }, properties: { "log.dirs": directories.join() } });
   const of = async (...args: string[]) => (await call({ brokers: two.bootstrapServers }, args)).output.toString();
-  const placeOf = async () => {
+  const directoryOf = async () => {
     const [replica] = JSON.parse(await of("log-dirs", "describe", "orders", "--json")) as { path: string }[];
     return replica?.path;
   };
-  const before = await placeOf();
+  const before = await directoryOf();
   const other = directories.find((path) => path !== before) ?? "";
   const file = join(directory, "places.json");
   const move = async (path: string, ...more: string[]): Promise<string> => {
@@ -370,15 +370,15 @@ test("reassign: Kafka's file moves a replica to the other log directory of its b
   };
   const verify = async () =>
     call({ brokers: two.bootstrapServers }, ["reassign", "verify", "--reassignment-json-file", file]);
-  const said = await move(other);
+  const result = await move(other);
   while (!(await verify()).output.toString().endsWith("done\n"));
-  assert.equal(await placeOf(), other);
+  assert.equal(await directoryOf(), other);
 
-  const [, , wayBack = ""] = said.split("\n");
+  const [, , wayBack = ""] = result.split("\n");
   writeFileSync(file, wayBack);
   await of("reassign", "execute", "--reassignment-json-file", file);
   while (!(await verify()).output.toString().endsWith("done\n"));
-  assert.equal(await placeOf(), before);
+  assert.equal(await directoryOf(), before);
 
   const moveRate = async () => {
     const { output } = await call({ brokers: two.bootstrapServers }, ["configs", "describe", "broker", "1", "--json"]);
@@ -387,9 +387,9 @@ test("reassign: Kafka's file moves a replica to the other log directory of its b
   };
   await move("/no/such", "--replica-alter-log-dirs-throttle", "1000000");
   assert.equal(await moveRate(), "1000000");
-  const { output, complaint } = await verify();
+  const { output, stderr } = await verify();
   assert.match(output.toString(), / elsewhere\n$/);
-  assert.equal(complaint, "orders-0 on broker 1 is not being moved to /no/such.\nRemoved the throttles.");
+  assert.equal(stderr, "orders-0 on broker 1 is not being moved to /no/such.\nRemoved the throttles.");
   assert.equal(await moveRate(), undefined);
 });
 
@@ -432,13 +432,13 @@ test("deleting an unknown setting with configs fails", async () => {
   assert.deepEqual(misspelt, {
     code: 1,
     output: "",
-    complaint: "Unknown setting retention.m; did you mean retention.ms?",
+    stderr: "Unknown setting retention.m; did you mean retention.ms?",
   });
   assert.match((await samsa("configs", "describe", "topic", "kept")).output, /retention\.ms +7200000/);
   const quota = await samsa("configs", "alter", "client", "shop", "--delete-config", "producer_bytes_rate");
-  assert.equal(quota.complaint, "Unknown setting producer_bytes_rate; did you mean producer_byte_rate?");
+  assert.equal(quota.stderr, "Unknown setting producer_bytes_rate; did you mean producer_byte_rate?");
   const taken = await samsa("configs", "alter", "--topic", "kept", "--delete-config", "retention.ms");
-  assert.deepEqual(taken, { code: 0, output: "Updated the configuration of topic kept.\n", complaint: "" });
+  assert.deepEqual(taken, { code: 0, output: "Updated the configuration of topic kept.\n", stderr: "" });
 });
 
 test("groups describe handles a group without partitions, such as a Kafka Connect group", async () => {
@@ -453,10 +453,10 @@ test("groups describe handles a group without partitions, such as a Kafka Connec
   const protocols = [{ name: "compatible", metadata: Buffer.alloc(0) }];
   const request = { groupId: "connect-cluster", sessionTimeoutMs: 10_000, protocolType: "connect", protocols };
   (await client.call(api, 0, request)).frame.release();
-  const { code, output, complaint } = await samsa("groups", "describe", "connect-cluster");
+  const { code, output, stderr } = await samsa("groups", "describe", "connect-cluster");
   assert.deepEqual([code, output], [0, ""]);
   assert.match(
-    complaint,
+    stderr,
     /^Group connect-cluster \(\w+, 1 member\) has no committed offsets and no assigned partitions\./,
   );
   client.close();
@@ -467,7 +467,7 @@ test("groups validates a subscription regex by the broker's rules", async () => 
     await samsa("groups", "--validate-regex", "a.*"),
     await samsa("groups", "--validate-regex", "a("),
   ];
-  assert.deepEqual(valid, { code: 0, output: "The regular expression `a.*` is valid.\n", complaint: "" });
+  assert.deepEqual(valid, { code: 0, output: "The regular expression `a.*` is valid.\n", stderr: "" });
   assert.equal(invalid.code, 1);
-  assert.match(invalid.complaint, /^The regular expression `a\(` is invalid: /);
+  assert.match(invalid.stderr, /^The regular expression `a\(` is invalid: /);
 });

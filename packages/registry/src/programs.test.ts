@@ -6,7 +6,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { Builder, run } from "@samsa/streams";
 import { type RunningNode, startNode } from "samsa";
 import { Registry } from "./index.ts";
-import { SmallRegistry } from "./testing/small-registry.ts";
+import { FakeRegistry } from "./testing/small-registry.ts";
 
 interface Order {
   readonly id: number;
@@ -17,7 +17,7 @@ const world = createRealWorld({ logger: silentLogger });
 
 let node: RunningNode;
 let kafka: Kafka;
-let server: SmallRegistry;
+let server: FakeRegistry;
 let port: number;
 let orders: ValueType<Order>;
 
@@ -27,7 +27,7 @@ before(async () => {
     properties: { "group.initial.rebalance.delay.ms": "0" },
   });
   kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
-  server = new SmallRegistry();
+  server = new FakeRegistry();
   port = await server.listen(world);
   orders = await registry().avro<Order>("orders-value", schema);
 });
@@ -124,9 +124,9 @@ test("while the registry is unavailable, a consumer waits, can be closed, and lo
   const options = { group: "patient", topics: "waiting", from: "earliest" } as const;
   for (const way of ["loop", "batches", "run"] as const) {
     const value = away.value<Order>();
-    const asked = Promise.withResolvers<void>();
+    const requested = Promise.withResolvers<void>();
     const prepare: typeof value.prepare = (bytes, origin) => {
-      asked.resolve();
+      requested.resolve();
       return value.prepare?.(bytes, origin);
     };
     const refuse = () => assert.fail("no record is bad");
@@ -135,7 +135,7 @@ test("while the registry is unavailable, a consumer waits, can be closed, and lo
       if (way === "run") return consumer.run(refuse);
       for await (const _ of way === "loop" ? consumer : consumer.batches()) refuse();
     })();
-    await asked.promise;
+    await requested.promise;
     await consumer.close();
     await reading;
   }

@@ -4,12 +4,12 @@ import { type TestContext, test } from "node:test";
 import { KafkaError, nullable, type ValueType } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { Registry, RegistryError, type RegistryOptions } from "./index.ts";
-import { SmallRegistry } from "./testing/small-registry.ts";
+import { FakeRegistry } from "./testing/small-registry.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 
 async function start(context: TestContext, options: Partial<RegistryOptions> = {}) {
-  const server = new SmallRegistry();
+  const server = new FakeRegistry();
   const port = await server.listen(world);
   context.after(() => server.close());
   const registry = new Registry({ url: `http://127.0.0.1:${port}`, logger: silentLogger, ...options });
@@ -164,9 +164,9 @@ test("JSON values are validated against their schema when they are written and r
 test("references of Avro schemas are resolved, also indirect ones", async (context) => {
   const { server, registry } = await start(context);
   server.add("city", JSON.stringify({ type: "enum", name: "people.City", symbols: ["OSLO", "ROME"] }));
-  const person = { type: "record", name: "people.Person", fields: [{ name: "city", type: "City" }] };
+  const user = { type: "record", name: "people.Person", fields: [{ name: "city", type: "City" }] };
   const cityReference = { name: "people.City", subject: "city", version: 1 };
-  server.add("person", JSON.stringify(person), { references: [cityReference] });
+  server.add("person", JSON.stringify(user), { references: [cityReference] });
   const schema = { type: "record", name: "Sale", fields: [{ name: "who", type: "people.Person" }] };
   const references = [{ name: "people.Person", subject: "person", version: 1 }];
   const type = await registry.avro("sales", schema, { references });
@@ -226,7 +226,7 @@ test("requests to an unreachable registry are retried, and cached schemas keep w
   const reading = read(any, unknown).finally(() => {
     isRead = true;
   });
-  const again = new SmallRegistry();
+  const again = new FakeRegistry();
   again.add("orders-value", JSON.stringify(order), { id: 5 });
   again.intercept = () =>
     again.requests.length < 3 ? [500, { error_code: 50002, message: "Operation timed out" }] : undefined;

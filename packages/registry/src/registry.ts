@@ -16,7 +16,7 @@ import { plainText } from "./schemas/json-text.ts";
 import type { SchemaReference, SchemaType } from "./schemas/schema.ts";
 import { splitSubject } from "./state/subject-name.ts";
 import { registryValue } from "./values/registry-value.ts";
-import { writingOf } from "./values/writing.ts";
+import { schemaWriterOf } from "./values/writing.ts";
 
 export interface SchemaOptions {
   /** The schemas of other subjects that this one uses. */
@@ -92,11 +92,11 @@ export class Registry {
     given: string | object | undefined,
     options: MessageOptions,
   ): Promise<ValueType<T>> {
-    const patience = { forMs: this.#api.timeoutMs };
+    const retry = { forMs: this.#api.timeoutMs };
     const schemas = this.#storeOf(subject);
     const stored =
       given === undefined
-        ? await schemas.version(subject, "latest", patience)
+        ? await schemas.version(subject, "latest", retry)
         : await this.#registered(
             subject,
             schemaType,
@@ -108,19 +108,19 @@ export class Registry {
       throw new Error(`the schema of ${subject} is of the type ${source.schemaType}, not ${schemaType}`);
     schemas.add(stored);
     // Stores of streams have values of all versions, and read them without waiting.
-    await schemas.loadVersions(subject, patience);
+    await schemas.loadVersions(subject, retry);
     const reader = { source, messageName: options.message };
     const guid = options.inHeader === true ? await this.#guidOf(stored, schemas) : undefined;
-    return registryValue({ schemas, reader }, writingOf(stored, { guid, message: options.message }));
+    return registryValue({ schemas, reader }, schemaWriterOf(stored, { guid, message: options.message }));
   }
 
   /** Not every registry returns it when a schema is registered. */
   async #guidOf({ id, guid }: StoredSchema, schemas: SchemaStore): Promise<string> {
     if (guid !== undefined) return guid;
-    const patience = { forMs: this.#api.timeoutMs };
-    const answer = (await this.#api.ask("GET", schemas.pathOf(id), patience)) as { readonly guid?: string };
-    if (answer.guid === undefined) throw new Error("this registry does not support schema GUIDs, which are required to identify a schema in a header");
-    return answer.guid;
+    const retry = { forMs: this.#api.timeoutMs };
+    const response = (await this.#api.request("GET", schemas.pathOf(id), retry)) as { readonly guid?: string };
+    if (response.guid === undefined) throw new Error("this registry does not support schema GUIDs, which are required to identify a schema in a header");
+    return response.guid;
   }
 
   async #registered(
@@ -129,13 +129,13 @@ export class Registry {
     schema: string,
     { references = [], register = true, normalize = false }: SchemaOptions,
   ): Promise<StoredSchema> {
-    const patience = { forMs: this.#api.timeoutMs };
-    const dependencies = await this.#storeOf(subject).dependencies(references, patience);
+    const retry = { forMs: this.#api.timeoutMs };
+    const dependencies = await this.#storeOf(subject).dependencies(references, retry);
     const source = { schemaType, schema, references, dependencies };
     const path = `/subjects/${encodeURIComponent(subject)}${register ? "/versions" : ""}`;
     const body = { schema, ...(schemaType === "AVRO" ? {} : { schemaType }), references };
-    const answer = await this.#api.ask("POST", `${path}${normalize ? "?normalize=true" : ""}`, patience, body);
-    const { id, guid } = answer as { readonly id: number; readonly guid?: string };
+    const response = await this.#api.request("POST", `${path}${normalize ? "?normalize=true" : ""}`, retry, body);
+    const { id, guid } = response as { readonly id: number; readonly guid?: string };
     return { id, guid, source };
   }
 }

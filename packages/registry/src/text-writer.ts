@@ -6,7 +6,7 @@ import { type RegistryOptions, registrySettings } from "./client/registry-option
 import { SchemaStore, type StoredSchema } from "./client/schema-store.ts";
 import { Slab } from "./values/slab.ts";
 import { textParser } from "./values/text-parser.ts";
-import { writingOf } from "./values/writing.ts";
+import { schemaWriterOf } from "./values/writing.ts";
 
 /** Throws if the text is not JSON or does not match the schema. */
 export type TextWriter = (text: string) => Buffer;
@@ -24,7 +24,7 @@ export async function textWriter(options: RegistryOptions, subject: string): Pro
     if (RegistryError.is(error) && error.code === subjectNotFound) return undefined;
     throw error;
   }
-  const { encoder, prefix } = writingOf(stored);
+  const { encoder, prefix } = schemaWriterOf(stored);
   const parse = textParser(stored.source);
   const slab = new Slab();
   return (text) => encoder.encode(parse(text), prefix, slab);

@@ -1,6 +1,6 @@
 /** Formats values of any schema as JSON, with bytes in base64. */
 
-export { hasSchema, schemaPlaceOf } from "./values/wire-format.ts";
+export { hasSchema, readSchemaPrefix } from "./values/wire-format.ts";
 
 /** Converts NaN and numbers beyond 2^53 to strings, for programs whose JSON parsers would lose them. */
 export function plainValue(value: unknown): unknown {

@@ -14,7 +14,7 @@ const main = join(import.meta.dirname, "main.ts");
 interface Outcome {
   readonly code: number | null;
   readonly output: string;
-  readonly complaint: string;
+  readonly stderr: string;
 }
 
 function samsa(...args: string[]): Outcome {
@@ -25,7 +25,7 @@ function samsa(...args: string[]): Outcome {
 function samsaIn(environment: Record<string, string>, ...args: string[]): Outcome {
   const env = { ...process.env, npm_lifecycle_event: "test", ...environment };
   const result = spawnSync(process.execPath, [main, ...args], { encoding: "utf8", env });
-  return { code: result.status, output: result.stdout, complaint: result.stderr };
+  return { code: result.status, output: result.stdout, stderr: result.stderr };
 }
 
 test("storage generates a cluster id, formats and describes directories, and rejects invalid input", (context) => {
@@ -49,21 +49,21 @@ test("storage generates a cluster id, formats and describes directories, and rej
   assert.deepEqual([before.code, before.output], [1, `Found problem:\n  ${directory}/data does not exist\n`]);
   const unformatted = samsa("start", config);
   assert.equal(unformatted.code, 1);
-  assert(unformatted.complaint.includes(`${main} storage format --config ${config} --cluster-id`));
+  assert(unformatted.stderr.includes(`${main} storage format --config ${config} --cluster-id`));
   const byNpm = samsaIn(
     { npm_package_name: "samsa", npm_lifecycle_event: "start", INIT_CWD: directory },
     "start",
     "server.properties",
   );
   assert.equal(
-    byNpm.complaint.split("\n")[1],
+    byNpm.stderr.split("\n")[1],
     `  npx samsa storage format --config ${config} --cluster-id "$(npx samsa storage random-uuid)" --standalone`,
   );
   const undecided = samsa("storage", "format", "-c", config, "-t", id.output.trim());
-  assert.match(undecided.complaint, /you must specify one of the following: --standalone/);
+  assert.match(undecided.stderr, /you must specify one of the following: --standalone/);
   assert.equal(undecided.code, 1);
   const formatted = samsa("storage", "format", "-c", config, "-t", id.output.trim(), "--standalone");
-  assert.equal(formatted.code, 0, formatted.complaint);
+  assert.equal(formatted.code, 0, formatted.stderr);
   assert(existsSync(join(directory, "data/bootstrap.checkpoint")));
   const after = samsa("storage", "info", "-c", config);
   assert.equal(after.code, 0);
@@ -77,18 +77,18 @@ test("--version prints Samsa's version, except in schemas, where it selects a sc
   assert.match(samsa("topics", "--version").output, /^\d+\.\d+\.\d+\n$/);
   assert.deepEqual(samsa("schemas", "show", "--version", "1"), {
     ...{ code: 1, output: "" },
-    complaint: "Missing argument. Usage: samsa schemas show SUBJECT\n",
+    stderr: "Missing argument. Usage: samsa schemas show SUBJECT\n",
   });
 });
 
 test("an invalid start prints a one-line error without a stack trace and exits with code 1", () => {
   const bad = samsa("start", "--override", "num.partitions=0");
   assert.deepEqual(
-    [bad.code, bad.complaint],
+    [bad.code, bad.stderr],
     [1, "Invalid value 0 for configuration num.partitions: Value must be at least 1\n"],
   );
   const unbuilt = samsa("start", "--override", "authorizer.class.name=x");
-  assert.match(unbuilt.complaint, /^authorizer\.class\.name=x is not supported: Java plug-in classes cannot be loaded/);
+  assert.match(unbuilt.stderr, /^authorizer\.class\.name=x is not supported: Java plug-in classes cannot be loaded/);
   assert.equal(samsa("start", "/nowhere/server.properties").code, 1);
   assert.equal(samsa("nonsense").code, 1);
 });
@@ -112,7 +112,7 @@ test("with --log-format json, a start error is also logged as the last JSON line
   const message = "Invalid value 0 for configuration num.partitions: Value must be at least 1";
   assert.deepEqual(line, { level: "error", logger: "samsa", message });
   assert.match(time ?? "", /^\d{4}-/);
-  assert.equal(bad.complaint, `${message}\n`);
+  assert.equal(bad.stderr, `${message}\n`);
 });
 
 test("--help lists the options, and a usage error points to --help", () => {
@@ -122,7 +122,7 @@ test("--help lists the options, and a usage error points to --help", () => {
   assert(!format.includes("default: []") && format.includes("--add-scram"));
   for (const accepted of ["4.3 (default) or 4.4", "the same on each"])
     assert(format.replaceAll(/\s+/g, " ").includes(accepted), accepted);
-  assert.match(samsa("start", "--nonsense").complaint, /unknown option.*\n\(add --help after the command/);
+  assert.match(samsa("start", "--nonsense").stderr, /unknown option.*\n\(add --help after the command/);
 });
 
 test("unavailable ports and directories are reported with a hint", async (context) => {
@@ -134,7 +134,7 @@ test("unavailable ports and directories are reported with a hint", async (contex
   const address = server.address();
   assert(address !== null && typeof address === "object");
   const start = (listeners: string, logDirectory: string) =>
-    samsa("start", "--override", `listeners=${listeners}`, "--override", `log.dirs=${logDirectory}`).complaint;
+    samsa("start", "--override", `listeners=${listeners}`, "--override", `log.dirs=${logDirectory}`).stderr;
   assert.equal(
     start(`PLAINTEXT://127.0.0.1:${address.port},CONTROLLER://127.0.0.1:0`, join(directory, "a")),
     `Listener PLAINTEXT cannot listen on 127.0.0.1:${address.port}: the port is in use (another Kafka or Samsa?). ` +
@@ -197,23 +197,23 @@ test("start logs when it is ready, stops cleanly on SIGTERM, and restarts on its
 function startNode(
   directory: string,
   ...options: string[]
-): { readonly node: ChildProcessWithoutNullStreams; said(text: string): Promise<void> } {
+): { readonly node: ChildProcessWithoutNullStreams; waitForLine(text: string): Promise<void> } {
   const freePorts = ["--override", "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0"];
   const node = spawn(process.execPath, [main, "start", ...freePorts, ...options], { cwd: directory });
-  const said = async (text: string): Promise<void> => {
+  const waitForLine = async (text: string): Promise<void> => {
     for await (const line of createInterface(node.stdout)) if (line.includes(text)) return;
     assert.fail(`the node ended without saying ${text}`);
   };
-  return { node, said };
+  return { node, waitForLine };
 }
 
 test("start stops cleanly on SIGTERM and SIGHUP after stdout and stderr are closed", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-unread-"));
   context.after(() => rmSync(directory, { recursive: true }));
   for (const signal of ["SIGTERM", "SIGHUP"] as const) {
-    const { node, said } = startNode(directory);
+    const { node, waitForLine } = startNode(directory);
     context.after(() => node.kill("SIGKILL"));
-    await said("Samsa is ready");
+    await waitForLine("Samsa is ready");
     node.stdout.destroy();
     node.stderr.destroy();
     node.kill(signal);
@@ -226,17 +226,17 @@ test("start stops cleanly on SIGTERM and SIGHUP after stdout and stderr are clos
 test("start exits without an error on a signal before the node is ready", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-early-"));
   context.after(() => rmSync(directory, { recursive: true }));
-  const { node, said } = startNode(directory, "--log-level", "debug");
+  const { node, waitForLine } = startNode(directory, "--log-level", "debug");
   context.after(() => node.kill("SIGKILL"));
-  let complaint = "";
+  let stderr = "";
   node.stderr.on("data", (chunk) => {
-    complaint += chunk;
+    stderr += chunk;
   });
-  await said("Raft role candidate");
+  await waitForLine("Raft role candidate");
   node.kill("SIGTERM");
   node.stdout.resume();
   await once(node, "exit");
-  assert.deepEqual([complaint, node.exitCode, node.signalCode], ["", 0, null]);
+  assert.deepEqual([stderr, node.exitCode, node.signalCode], ["", 0, null]);
 });
 
 /** Runs a command from the clone's root; resolves when the last process that writes to its output has ended. */

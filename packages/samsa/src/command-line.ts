@@ -4,7 +4,7 @@
  */
 
 import { addClusterCommands } from "@samsa/commands";
-import { callersPath, firstFailure, speaksForItself } from "@samsa/commands/calling";
+import { resolveFromCallerDirectory, firstFailure, isUserFacingError } from "@samsa/commands/calling";
 import { linesWithoutControls, processTerminal } from "@samsa/commands/terminal";
 import { logLevels } from "@samsa/servers/log-lines";
 import { addLogOptions } from "@samsa/servers/log-options";
@@ -22,7 +22,7 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
     await program.parseAsync(args, { from: "user" });
   } catch (thrown) {
     const error = firstFailure(thrown);
-    console.error(speaksForItself(error) ? linesWithoutControls(error.message) : error);
+    console.error(isUserFacingError(error) ? linesWithoutControls(error.message) : error);
     process.exit(1);
   }
 }
@@ -66,7 +66,7 @@ function addCompletion(program: Command): void {
 
 /** Has no default value, because the help would show it. */
 const collect = (value: string, previous: readonly string[] = []) => [...previous, value];
-const path = (value: string) => callersPath(value);
+const path = (value: string) => resolveFromCallerDirectory(value);
 
 function addStart(program: Command): void {
   const start = program

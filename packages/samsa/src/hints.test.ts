@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import type { Command } from "commander";
 import { commandLine } from "./command-line.ts";
-import { ownKeyNames } from "./settings/own-keys.ts";
+import { samsaKeyNames } from "./settings/own-keys.ts";
 
 const packages = join(import.meta.dirname, "../..");
 const program = await commandLine(() => true);
@@ -44,7 +44,7 @@ function refusedIn(message: string, commands: readonly string[]): string[] {
   const keys =
     message.match(/\bsamsa\.(?:servers|registry|connect|sql|tables|web|console|metrics)\.[a-z.]*[a-z]/g) ?? [];
   // The file of `samsa console --clusters` has these.
-  return [...options, ...keys.filter((key) => !ownKeyNames.includes(key) && !key.endsWith(".url"))];
+  return [...options, ...keys.filter((key) => !samsaKeyNames.includes(key) && !key.endsWith(".url"))];
 }
 
 test("the hint check detects an unknown option or setting in a message", () => {

@@ -19,22 +19,22 @@ function pathOf(command: Command): string[] {
 }
 
 /** Returns the error message for the arguments. */
-async function complaintOf(program: Command, args: readonly string[]): Promise<string> {
-  said.length = 0;
+async function stderrOf(program: Command, args: readonly string[]): Promise<string> {
+  messages.length = 0;
   await program.parseAsync(args, { from: "user" }).catch(() => {});
-  return said.join("");
+  return messages.join("");
 }
 
-const said: string[] = [];
+const messages: string[] = [];
 
 function listenTo(command: Command): void {
-  command.exitOverride().configureOutput({ writeErr: (text) => void said.push(text) });
-  if (command.commands.length === 0) command.action(() => void said.push("it begins"));
+  command.exitOverride().configureOutput({ writeErr: (text) => void messages.push(text) });
+  if (command.commands.length === 0) command.action(() => void messages.push("it begins"));
   else command.commands.forEach(listenTo);
 }
 
 test("each command reports an unknown option, and a missing or invalid option value", async () => {
-  const mistakes: string[] = [];
+  const errors: string[] = [];
   const program = await commandLine(() => true);
   listenTo(program);
   const all = leavesOf(program);
@@ -43,9 +43,9 @@ test("each command reports an unknown option, and a missing or invalid option va
     const path = pathOf(command);
     const given = command.options.filter(({ mandatory }) => mandatory).flatMap(({ long }) => [`${long}`, "given"]);
     const check = async (args: readonly string[], named: string) => {
-      const complaint = await complaintOf(program, [...path, ...args]);
-      if (!complaint.startsWith("error: ") || !complaint.includes(named))
-        mistakes.push(`${[...path, ...args].join(" ")}: ${complaint}`);
+      const stderr = await stderrOf(program, [...path, ...args]);
+      if (!stderr.startsWith("error: ") || !stderr.includes(named))
+        errors.push(`${[...path, ...args].join(" ")}: ${stderr}`);
     };
     await check([...given, "--no-such-option"], "--no-such-option");
     const needed = command.registeredArguments.filter(({ required }) => required);
@@ -56,5 +56,5 @@ test("each command reports an unknown option, and a missing or invalid option va
       if (argChoices !== undefined || numbers.test(flags)) await check([long, "wrong"], long);
     }
   }
-  assert.deepEqual(mistakes, []);
+  assert.deepEqual(errors, []);
 });

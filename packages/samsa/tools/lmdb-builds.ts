@@ -15,35 +15,35 @@ export const linuxPackages = ["@lmdb/lmdb-linux-arm64", "@lmdb/lmdb-linux-x64"];
 
 /** Writes `lmdb-linux-x64.glibc.node` and the builds for other platforms to the directory. */
 export function writeLmdbBuilds(directory: string): void {
-  const place = mkdtempSync(join(tmpdir(), "samsa-lmdb-"));
+  const location = mkdtempSync(join(tmpdir(), "samsa-lmdb-"));
   try {
     mkdirSync(directory);
-    for (const [name, file] of download(place)) {
-      execFileSync("tar", ["-xzf", file, "-C", place]);
+    for (const [name, file] of download(location)) {
+      execFileSync("tar", ["-xzf", file, "-C", location]);
       for (const cLibrary of ["glibc", "musl"]) {
-        const build = readFileSync(join(place, "package", `node.napi.${cLibrary}.node`));
+        const build = readFileSync(join(location, "package", `node.napi.${cLibrary}.node`));
         writeFileSync(join(directory, `${name.slice("@lmdb/".length)}.${cLibrary}.node`), withoutSymbols(build));
       }
     }
   } finally {
-    rmSync(place, { recursive: true, force: true });
+    rmSync(location, { recursive: true, force: true });
   }
 }
 
 /** Downloads the package files, and verifies them against package-lock.json. */
-function download(place: string): [name: string, file: string][] {
+function download(location: string): [name: string, file: string][] {
   const { packages } = JSON.parse(readFileSync(join(root, "package-lock.json"), "utf8"));
   const locked = linuxPackages.map((name) => ({ name, ...packages[`node_modules/${name}`] }));
   const versions = locked.map(({ name, version }) => `${name}@${version}`);
   const options = { encoding: "utf8", shell: process.platform === "win32" } as const;
-  const said = execFileSync(
+  const output = execFileSync(
     "npm",
-    ["pack", "--silent", "--prefer-offline", ...versions, `--pack-destination=${place}`],
+    ["pack", "--silent", "--prefer-offline", ...versions, `--pack-destination=${location}`],
     options,
   );
-  const files = said.trim().split(/\s+/);
+  const files = output.trim().split(/\s+/);
   return locked.map(({ name, integrity }, index) => {
-    const file = join(place, files[index] ?? "");
+    const file = join(location, files[index] ?? "");
     const hash = createHash("sha512").update(readFileSync(file)).digest("base64");
     assert.equal(`sha512-${hash}`, integrity, name);
     return [name, file];

@@ -12,44 +12,44 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { aclTable } from "./acls-table.ts";
 import { operationOf, principalOf, type Resource, type ResourceType } from "./acls-wanted.ts";
 
-export async function explain(
+export async function explainAcls(
   terminal: Terminal,
   acls: Admin["acls"],
-  [user, does, what, ...more]: readonly string[],
+  [user, operationName, what, ...more]: readonly string[],
   options: OutputOptions & { readonly host?: string },
 ): Promise<void> {
-  if (user === undefined || does === undefined || what === undefined || more.length > 0)
+  if (user === undefined || operationName === undefined || what === undefined || more.length > 0)
     throw new StartError(
       "Specify a principal, an operation and a resource: samsa acls explain User:shop READ topic:orders",
     );
   const resource = resourceOf(what);
   const { resourceType, resourceName } = resource;
-  const operation = supportedOperations[resourceType].find((each) => each === operationOf(does));
+  const operation = supportedOperations[resourceType].find((each) => each === operationOf(operationName));
   if (operation === undefined)
     throw new StartError(
-      `${resourceType} does not support the operation ${does}; expected one of: ${supportedOperations[resourceType].join(", ")}`,
+      `${resourceType} does not support the operation ${operationName}; expected one of: ${supportedOperations[resourceType].join(", ")}`,
     );
   const principal = principalOf(user);
   const question: AccessQuery = { ...resource, principal, operation, host: options.host };
   const lists = await Promise.all(
     resourcesToCheck(question).map((each) => acls.list({ ...each, patternType: "MATCH" })),
   );
-  const answer = explainAccess(lists.flat(), question);
-  const { elsewhere, ...asked } = answer;
+  const decision = explainAccess(lists.flat(), question);
+  const { elsewhere, ...fromHost } = decision;
   const action = `${operation} ${resourceType} ${resourceName}`;
-  print(terminal, options, answer, () =>
-    [asked, ...elsewhere].map((decision) => sentence(principal, action, decision)).join("\n"),
+  print(terminal, options, decision, () =>
+    [fromHost, ...elsewhere].map((decision) => sentence(principal, action, decision)).join("\n"),
   );
-  if (options.json !== true && asked.isAllowed !== true)
+  if (options.json !== true && fromHost.isAllowed !== true)
     terminal.writeMessage("Users in the brokers' super.users are always authorized, whatever the ACLs say.");
 }
 
 function sentence(principal: string, action: string, { host, isAllowed, rule }: AccessDecision): string {
-  const who = host === wildcard ? principal : `From ${host} ${principal}`;
+  const subject = host === wildcard ? principal : `From ${host} ${principal}`;
   if (rule !== null)
-    return `${who} ${isAllowed === true ? "is allowed to" : "is not allowed to"} ${action} by this ACL:\n${aclTable([rule])}`;
-  if (isAllowed === false) return `${who} is not allowed to ${action}: no ACL allows it.\n`;
-  return `${who} is not allowed to ${action}: the resource has no ACLs. If allow.everyone.if.no.acl.found is true, it is allowed.\n`;
+    return `${subject} ${isAllowed === true ? "is allowed to" : "is not allowed to"} ${action} by this ACL:\n${aclTable([rule])}`;
+  if (isAllowed === false) return `${subject} is not allowed to ${action}: no ACL allows it.\n`;
+  return `${subject} is not allowed to ${action}: the resource has no ACLs. If allow.everyone.if.no.acl.found is true, it is allowed.\n`;
 }
 
 /** Parses `topic:orders`; the cluster has no name. */

@@ -22,7 +22,7 @@ export interface ResourceOptions {
   readonly userPrincipal?: readonly string[];
 }
 
-export interface RuleOptions extends ResourceOptions {
+export interface AclOptions extends ResourceOptions {
   readonly allowPrincipal?: readonly string[];
   readonly denyPrincipal?: readonly string[];
   readonly allowHost?: readonly string[];
@@ -34,8 +34,8 @@ export interface RuleOptions extends ResourceOptions {
 }
 
 /** An ACL without its resource. */
-export type Entry = Pick<Acl, "principal" | "host" | "operation" | "permissionType">;
-export type Rule = Resource & Entry;
+export type AclEntry = Pick<Acl, "principal" | "host" | "operation" | "permissionType">;
+export type AclBinding = Resource & AclEntry;
 
 export function resourcesOf(options: ResourceOptions): Resource[] {
   const named = (resourceType: ResourceType, names: readonly string[] = []) =>
@@ -51,7 +51,7 @@ export function resourcesOf(options: ResourceOptions): Resource[] {
 }
 
 /** Returns an empty list if no principal is named. Throws `StartError` if options contradict each other. */
-export function rulesOf(options: RuleOptions): Rule[] {
+export function aclBindingsOf(options: AclOptions): AclBinding[] {
   const resources = resourcesOf(options);
   if (resources.length === 0 && options.idempotent !== true)
     throw new StartError(
@@ -72,7 +72,7 @@ export function rulesOf(options: RuleOptions): Rule[] {
 
 type Granted = readonly [Resource, readonly Operation[]];
 
-function producer(resources: readonly Resource[], { idempotent }: RuleOptions): Granted[] {
+function producer(resources: readonly Resource[], { idempotent }: AclOptions): Granted[] {
   const granted = resources.flatMap((resource): Granted[] => {
     if (resource.resourceType === "TOPIC") return [[resource, ["WRITE", "DESCRIBE", "CREATE"]]];
     return resource.resourceType === "TRANSACTIONAL_ID" ? [[resource, ["WRITE", "DESCRIBE"]]] : [];
@@ -88,7 +88,7 @@ function consumer(resources: readonly Resource[]): Granted[] {
   });
 }
 
-function refuseMisfits(options: RuleOptions): void {
+function refuseMisfits(options: AclOptions): void {
   const role = options.producer === true ? "--producer" : "--consumer";
   if (options.operation !== undefined)
     throw new StartError(`${role} implies the operations; it cannot be combined with --operation.`);
@@ -98,28 +98,28 @@ function refuseMisfits(options: RuleOptions): void {
   if (options.consumer === true && options.group === undefined) throw new StartError("--consumer requires --group.");
 }
 
-function rules(resources: readonly Resource[], operations: readonly Operation[], options: RuleOptions): Rule[] {
+function rules(resources: readonly Resource[], operations: readonly Operation[], options: AclOptions): AclBinding[] {
   const entries = [
     ...entriesOf("ALLOW", operations, options.allowPrincipal, options.allowHost),
     ...entriesOf("DENY", operations, options.denyPrincipal, options.denyHost),
   ];
   for (const { resourceType } of resources) {
     const supported = supportedOperations[resourceType];
-    const misfit = operations.find((operation) => operation !== "ALL" && !supported.includes(operation));
-    if (misfit !== undefined)
+    const unsupported = operations.find((operation) => operation !== "ALL" && !supported.includes(operation));
+    if (unsupported !== undefined)
       throw new StartError(
-        `${resourceType} does not support the operation ${misfit}; expected one of: ALL, ${supported.join(", ")}`,
+        `${resourceType} does not support the operation ${unsupported}; expected one of: ALL, ${supported.join(", ")}`,
       );
   }
   return resources.flatMap((resource) => entries.map((entry) => ({ ...resource, ...entry })));
 }
 
 function entriesOf(
-  permissionType: Entry["permissionType"],
+  permissionType: AclEntry["permissionType"],
   operations: readonly Operation[],
   principals: readonly string[] = [],
   hosts: readonly string[] = ["*"],
-): Entry[] {
+): AclEntry[] {
   return principals.flatMap((principal) =>
     operations.flatMap((operation) =>
       hosts.map((host) => ({ principal: principalOf(principal), host: host.trim(), operation, permissionType })),

@@ -22,12 +22,12 @@ async function acls(...args: string[]) {
   return { ...ended, output: ended.output.toString() };
 }
 
-async function says(line: string, ...parts: readonly (string | RegExp)[]) {
-  const { output, complaint } = await acls(...line.split(" "));
+async function assertOutput(line: string, ...parts: readonly (string | RegExp)[]) {
+  const { output, stderr } = await acls(...line.split(" "));
   for (const part of parts)
     assert(
-      typeof part === "string" ? (output + complaint).includes(part) : part.test(output + complaint),
-      output + complaint,
+      typeof part === "string" ? (output + stderr).includes(part) : part.test(output + stderr),
+      output + stderr,
     );
 }
 
@@ -52,7 +52,7 @@ test("acls add and remove with --producer and --consumer change the same ACLs as
   ];
   assert.deepEqual(await rules(), given);
   assert.equal(
-    (await acls("remove", ...roles)).complaint.split("\n").at(-1),
+    (await acls("remove", ...roles)).stderr.split("\n").at(-1),
     "Nothing was removed; --force removes ACLs without confirmation.",
   );
   assert.deepEqual(
@@ -76,30 +76,30 @@ test("acls explain shows the deciding ACL: DENY overrides ALLOW, and ACLs for si
     "prefixed",
   );
   await acls("add", "--deny", "User:*", "--deny-host", "10.0.0.9", "--topic", "orders");
-  await says(
+  await assertOutput(
     "explain User:shop DESCRIBE topic:orders",
     "User:shop is allowed to DESCRIBE TOPIC orders by this ACL",
     /ALLOW .* WRITE .* ord…/,
   );
-  await says(
+  await assertOutput(
     "explain User:shop DESCRIBE topic:orders",
     "From 10.0.0.9 User:shop is not allowed to",
     /DENY .* ALL .* orders/,
   );
-  await says(
+  await assertOutput(
     "explain User:shop WRITE topic:orders --host ::ffff:10.0.0.9",
     "From 10.0.0.9 User:shop is not allowed to",
   );
-  await says("explain User:shop READ topic:orders", "User:shop is not allowed to READ TOPIC orders: no ACL allows it.");
-  await says("explain User:shop CREATE topic:new", "User:shop is not allowed to CREATE TOPIC new");
+  await assertOutput("explain User:shop READ topic:orders", "User:shop is not allowed to READ TOPIC orders: no ACL allows it.");
+  await assertOutput("explain User:shop CREATE topic:new", "User:shop is not allowed to CREATE TOPIC new");
   await acls("add", "--allow", "User:shop", "--operation", "Create", "--cluster");
-  await says(
+  await assertOutput(
     "explain User:shop CREATE topic:new",
     "User:shop is allowed to CREATE TOPIC new by this ACL",
     /ALLOW .* CREATE .* CLUSTER/,
   );
   await acls("remove", "--force", "--cluster");
-  await says("explain User:shop READ group:g", "the resource has no ACLs", "super.users");
+  await assertOutput("explain User:shop READ group:g", "the resource has no ACLs", "super.users");
   const { output } = await acls("explain", "User:shop", "WRITE", "topic:orders", "--json");
   const { isAllowed, rule } = JSON.parse(output) as { isAllowed: boolean; rule: { resourceName: string } };
   assert.deepEqual([isAllowed, rule.resourceName], [true, "ord"]);
@@ -122,8 +122,8 @@ test("acls rejects invalid arguments with a one-line error", async () => {
     ["explain User:shop READ topc:t", "did you mean TOPIC?"],
     ["explain User:shop WRITE group:t", "GROUP does not support the operation WRITE"],
   ] as const) {
-    const { code, complaint } = await acls(...line.split(" "));
+    const { code, stderr } = await acls(...line.split(" "));
     assert.equal(code, 1, line);
-    assert(complaint.includes(sentence), `${line}: ${complaint}`);
+    assert(stderr.includes(sentence), `${line}: ${stderr}`);
   }
 });

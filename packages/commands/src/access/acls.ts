@@ -1,23 +1,23 @@
-/** `samsa acls`: kafka-acls.sh with its options, and `explain`, which shows the ACL that decides. */
+/** `samsa acls`: kafka-acls.sh with its options, and `explainAcls`, which shows the ACL that decides. */
 import type { Admin } from "@samsa/client";
 import { type Command, Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor } from "../cluster-command/actions.ts";
+import { addActions, parseAction } from "../cluster-command/actions.ts";
 import {
-  addAnswerOptions,
+  addOutputOptions,
   addClusterOptions,
   type ClusterOptions,
-  collect,
+  collectRepeatedOption,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { confirmed } from "../terminal/confirm.ts";
-import { print, succeeded } from "../terminal/output.ts";
+import { promptForConfirmation } from "../terminal/confirm.ts";
+import { print, successfulOutcomes } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { explain } from "./acls-explain.ts";
+import { explainAcls } from "./acls-explain.ts";
 import { aclTable } from "./acls-table.ts";
-import { type Acl, principalOf, type RuleOptions, resourcesOf, rulesOf } from "./acls-wanted.ts";
+import { type Acl, principalOf, type AclOptions, resourcesOf, aclBindingsOf } from "./acls-wanted.ts";
 
-interface AclsOptions extends ClusterOptions, RuleOptions {
+interface AclsOptions extends ClusterOptions, AclOptions {
   readonly resourcePatternType?: "literal" | "prefixed" | "any" | "match";
   readonly principal?: readonly string[];
   readonly host?: string;
@@ -29,37 +29,37 @@ const actions = ["list", "add", "remove", "explain"] as const;
 export function define(command: Command, terminal: Terminal): void {
   addActions(command, actions, { asFlags: true });
   command
-    .option("--topic <name>", "a topic, * for all; all resource options may be repeated", collect)
-    .option("--group <name>", "a group", collect)
+    .option("--topic <name>", "a topic, * for all; all resource options may be repeated", collectRepeatedOption)
+    .option("--group <name>", "a group", collectRepeatedOption)
     .option("--cluster", "the cluster resource")
-    .option("--transactional-id <id>", "a transactional id", collect)
-    .option("--delegation-token <id>", "a delegation token", collect)
-    .option("--user-principal <user>", "a user whose delegation tokens may be created or described", collect)
+    .option("--transactional-id <id>", "a transactional id", collectRepeatedOption)
+    .option("--delegation-token <id>", "a delegation token", collectRepeatedOption)
+    .option("--user-principal <user>", "a user whose delegation tokens may be created or described", collectRepeatedOption)
     .addOption(
       new Option(
         "--resource-pattern-type <type>",
         "add: an exact name or a prefix; list, remove: only ACLs of this type, any type, or all that match the name",
       ).choices(["literal", "prefixed", "any", "match"]),
     )
-    .option("--allow, --allow-principal <user>", "add, remove: a principal to allow, such as User:shop", collect)
-    .option("--deny, --deny-principal <user>", "add, remove: a principal to deny, which overrides every allow", collect)
-    .option("--allow-host <address>", "add, remove: allow only from this address", collect)
-    .option("--deny-host <address>", "add, remove: deny only from this address", collect)
-    .option("--operation <name>", "add, remove: Read, Write, Describe …; all by default", collect)
+    .option("--allow, --allow-principal <user>", "add, remove: a principal to allow, such as User:shop", collectRepeatedOption)
+    .option("--deny, --deny-principal <user>", "add, remove: a principal to deny, which overrides every allow", collectRepeatedOption)
+    .option("--allow-host <address>", "add, remove: allow only from this address", collectRepeatedOption)
+    .option("--deny-host <address>", "add, remove: deny only from this address", collectRepeatedOption)
+    .option("--operation <name>", "add, remove: Read, Write, Describe …; all by default", collectRepeatedOption)
     .option("--producer", "add, remove: the operations of a producer on its --topic and --transactional-id")
     .option("--consumer", "add, remove: the operations of a consumer on its --topic and --group")
     .option("--idempotent", "with --producer: required by brokers before Kafka 2.8")
-    .option("--principal <user>", "list: only ACLs of this principal", collect)
+    .option("--principal <user>", "list: only ACLs of this principal", collectRepeatedOption)
     .option("--host <address>", "explain: the client's address")
     .option("--force", "remove: without confirmation");
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: AclsOptions) => {
-    const { action, names } = askedFor(command, actions, words);
+    const { action, names } = parseAction(command, actions, words);
     if (action !== "explain" && names.length > 0)
       throw new StartError(`Unexpected arguments: ${names.join(" ")}. Use options such as --topic.`);
     await withAdmin(options, async ({ acls }) => {
-      if (action === "explain") await explain(terminal, acls, names, options);
+      if (action === "explain") await explainAcls(terminal, acls, names, options);
       else if (action === "add") await add(terminal, acls, options);
       else if (action === "remove") await remove(terminal, acls, options);
       else await list(terminal, acls, options);
@@ -80,19 +80,19 @@ async function add(terminal: Terminal, acls: Admin["acls"], options: AclsOptions
   const { resourcePatternType: type = "literal" } = options;
   if (type !== "literal" && type !== "prefixed")
     throw new StartError(`--resource-pattern-type ${type} only works for searching; a new ACL is literal or prefixed.`);
-  const rules = rulesOf(options);
+  const rules = aclBindingsOf(options);
   if (rules.length === 0) throw new StartError("Specify a principal: --allow User:name or --deny User:name.");
   const patternType = type === "literal" ? "LITERAL" : "PREFIXED";
   const outcomes = await acls.create(
     rules.map((rule) => ({ ...rule, patternType: rule.resourceType === "CLUSTER" ? "LITERAL" : patternType })),
   );
-  const created = succeeded(terminal, outcomes);
+  const created = successfulOutcomes(terminal, outcomes);
   print(terminal, options, outcomes, () => aclTable(created));
 }
 
 async function remove(terminal: Terminal, acls: Admin["acls"], options: AclsOptions): Promise<void> {
   const pattern = patternFilter(options.resourcePatternType ?? "literal");
-  const rules = rulesOf(options);
+  const rules = aclBindingsOf(options);
   const isPart = options.operation !== undefined || options.producer === true || options.consumer === true;
   if (rules.length === 0 && isPart) throw new StartError("Specify a principal: --allow User:name or --deny User:name.");
   const filters = (rules.length > 0 ? rules : resourcesOf(options)).map((each) => ({ ...each, ...pattern }));
@@ -100,10 +100,10 @@ async function remove(terminal: Terminal, acls: Admin["acls"], options: AclsOpti
   if (found.length === 0) throw new StartError("No ACL matches; samsa acls list shows the existing ones.");
   if (options.force !== true) {
     terminal.writeMessage(aclTable(found).trimEnd());
-    if (!(await confirmed(terminal, "Remove these ACLs?")))
+    if (!(await promptForConfirmation(terminal, "Remove these ACLs?")))
       return terminal.writeMessage("Nothing was removed; --force removes ACLs without confirmation.");
   }
-  const outcomes = succeeded(terminal, await acls.delete(filters));
+  const outcomes = successfulOutcomes(terminal, await acls.delete(filters));
   const removed = unique(outcomes.flatMap(({ deleted }) => deleted));
   print(terminal, options, removed, () => `Removed ${removed.length} ${removed.length === 1 ? "rule" : "rules"}.\n`);
 }

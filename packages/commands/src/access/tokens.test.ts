@@ -46,17 +46,17 @@ const ids = async (name: string) =>
 
 test("tokens create prints a client configuration that authenticates as the owner until the token is expired by id", async () => {
   const created = await as("mia", "tokens", "create", "--renewer", "User:joe");
-  assert.equal(created.complaint, "");
+  assert.equal(created.stderr, "");
   login("token", created.output.slice(created.output.indexOf("sasl.mechanism")));
   assert.equal((await as("token", "topics")).code, 0);
-  assert.match((await as("token", "tokens")).complaint, /DELEGATION_TOKEN_REQUEST_NOT_ALLOWED/);
+  assert.match((await as("token", "tokens")).stderr, /DELEGATION_TOKEN_REQUEST_NOT_ALLOWED/);
   const [id = ""] = await ids("mia");
   assert.deepEqual(await ids("joe"), [id]);
   assert.match((await as("joe", "tokens", "renew", id)).output, /^The token expires at 20/);
   assert.match((await as("mia", "tokens", "expire", id)).output, /^The token expires at 20/);
   assert.deepEqual(await ids("mia"), []);
-  assert.match((await as("token", "topics")).complaint, /SASL_AUTHENTICATION_FAILED|refused/);
-  assert.match((await as("mia", "tokens", "renew", id)).complaint, /not visible to you/);
+  assert.match((await as("token", "topics")).stderr, /SASL_AUTHENTICATION_FAILED|refused/);
+  assert.match((await as("mia", "tokens", "renew", id)).stderr, /not visible to you/);
 });
 
 test("tokens accepts the options of kafka-delegation-tokens.sh", async () => {

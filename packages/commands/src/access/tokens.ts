@@ -2,13 +2,13 @@
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor, required } from "../cluster-command/actions.ts";
+import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
 import {
-  addAnswerOptions,
+  addOutputOptions,
   addClusterOptions,
   type ClusterOptions,
-  collect,
-  wholeNumber,
+  collectRepeatedOption,
+  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { print } from "../terminal/output.ts";
@@ -37,29 +37,29 @@ export function define(command: Command, terminal: Terminal): void {
     .option(
       "--owner, --owner-principal <user>",
       "create: the user that the token authenticates as; describe: only this user's tokens",
-      collect,
+      collectRepeatedOption,
     )
     .option(
       "--renewer, --renewer-principal <user>",
       "create: a user who may renew the token besides its owner, such as User:shop",
-      collect,
+      collectRepeatedOption,
     )
-    .option("--max-life-time-period <ms>", "create: the maximum lifetime, including renewals", wholeNumber)
-    .option("--renew-time-period <ms>", "renew: how long the token is valid from now on", wholeNumber)
+    .option("--max-life-time-period <ms>", "create: the maximum lifetime, including renewals", parseWholeNumber)
+    .option("--renew-time-period <ms>", "renew: how long the token is valid from now on", parseWholeNumber)
     .option(
       "--expiry-time-period <ms>",
       "expire: the time until it expires; by default it expires at once",
-      wholeNumber,
+      parseWholeNumber,
     )
     .option("--hmac <secret>", "renew, expire: the HMAC of the token instead of its id");
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: TokensOptions) => {
-    const { action = "describe", names } = askedFor(command, actions, words);
+    const { action = "describe", names } = parseAction(command, actions, words);
     await withAdmin(options, async ({ tokens }) => {
       if (action === "create") return create(terminal, tokens, options);
       if (action === "describe") return describe(terminal, tokens, options);
-      const hmac = options.hmac ?? (await secretOf(tokens, required(names[0], `samsa tokens ${action} ID`)));
+      const hmac = options.hmac ?? (await secretOf(tokens, requiredArgument(names[0], `samsa tokens ${action} ID`)));
       const ended =
         action === "renew"
           ? await tokens.renew(hmac, period("periodMs", options.renewTimePeriod))

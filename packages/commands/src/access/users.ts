@@ -4,15 +4,15 @@
  */
 import type { Admin } from "@samsa/client";
 import { type Command, Option } from "commander";
-import { addActions, askedFor, required } from "../cluster-command/actions.ts";
+import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
 import {
-  addAnswerOptions,
+  addOutputOptions,
   addClusterOptions,
   type ClusterOptions,
-  wholeNumber,
+  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { type OutputOptions, print, printErrors, succeeded } from "../terminal/output.ts";
+import { type OutputOptions, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
 import { readSecret } from "../terminal/secret.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -32,23 +32,23 @@ export function define(command: Command, terminal: Terminal): void {
   addActions(command, actions, { asFlags: false });
   command
     .addOption(new Option("--mechanism <name>", "only this SCRAM mechanism; by default all").choices(mechanisms))
-    .option("--iterations <number>", "add: the number of hash iterations, 4096 to 16384", wholeNumber)
+    .option("--iterations <number>", "add: the number of hash iterations, 4096 to 16384", parseWholeNumber)
     .addHelpText(
       "after",
       "\nThe password is prompted for, or read from standard input: samsa users add shop < password.txt",
     );
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: UsersOptions) => {
-    const { action = "list", names } = askedFor(command, actions, words);
+    const { action = "list", names } = parseAction(command, actions, words);
     if (action === "list") return withAdmin(options, ({ users }) => list(terminal, users, names, options));
-    const name = required(names[0], `samsa users ${action} NAME`);
-    const wanted = options.mechanism === undefined ? mechanisms : [options.mechanism];
+    const name = requiredArgument(names[0], `samsa users ${action} NAME`);
+    const requested = options.mechanism === undefined ? mechanisms : [options.mechanism];
     if (action === "remove")
-      return withAdmin(options, ({ users }) => remove(terminal, users, { name, wanted }, options));
+      return withAdmin(options, ({ users }) => remove(terminal, users, { name, requested }, options));
     const password = await readSecret(terminal, `Password of ${name}:`);
     const { iterations } = options;
-    const credentials = wanted.map((mechanism) => ({
+    const credentials = requested.map((mechanism) => ({
       name,
       mechanism,
       password,
@@ -58,15 +58,15 @@ export function define(command: Command, terminal: Terminal): void {
       // A request can contain only one change per user.
       const outcomes = [];
       for (const credential of credentials) outcomes.push(...(await users.alter([credential])));
-      succeeded(terminal, outcomes);
+      successfulOutcomes(terminal, outcomes);
       const isDone = outcomes.every(({ error }) => error === undefined);
-      print(terminal, options, outcomes, () => (isDone ? `${name} can log in with ${wanted.join(" and ")}.\n` : ""));
+      print(terminal, options, outcomes, () => (isDone ? `${name} can log in with ${requested.join(" and ")}.\n` : ""));
     });
   });
 }
 
 async function list(terminal: Terminal, users: Users, names: readonly string[], options: OutputOptions): Promise<void> {
-  const found = succeeded(terminal, await users.describe(names.length === 0 ? undefined : names));
+  const found = successfulOutcomes(terminal, await users.describe(names.length === 0 ? undefined : names));
   const rows = found.flatMap(({ name, credentials }) => credentials.map((credential) => ({ name, ...credential })));
   print(terminal, options, found, () =>
     table(rows, {
@@ -81,13 +81,13 @@ async function list(terminal: Terminal, users: Users, names: readonly string[], 
 async function remove(
   terminal: Terminal,
   users: Users,
-  { name, wanted }: { readonly name: string; readonly wanted: readonly Mechanism[] },
+  { name, requested }: { readonly name: string; readonly requested: readonly Mechanism[] },
   options: UsersOptions,
 ): Promise<void> {
-  const [user] = succeeded(terminal, await users.describe([name]));
+  const [user] = successfulOutcomes(terminal, await users.describe([name]));
   if (user === undefined) return;
   const present = user.credentials.map(({ mechanism }) => mechanism);
-  const removed = options.mechanism === undefined ? present : wanted;
+  const removed = options.mechanism === undefined ? present : requested;
   const outcomes = [];
   for (const mechanism of removed) outcomes.push(...(await users.delete([{ name, mechanism }])));
   printErrors(terminal, outcomes);

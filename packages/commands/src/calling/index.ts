@@ -1,3 +1,3 @@
-export { callersPath, commandForm, shellWord } from "./invocation.ts";
+export { resolveFromCallerDirectory, commandPrefix, shellQuote } from "./invocation.ts";
 export { nearestKey } from "./nearest-key.ts";
-export { firstFailure, StartError, speaksForItself } from "./start-error.ts";
+export { firstFailure, StartError, isUserFacingError } from "./start-error.ts";

@@ -4,32 +4,32 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { callersPath, commandForm, shellWord } from "./invocation.ts";
+import { resolveFromCallerDirectory, commandPrefix, shellQuote } from "./invocation.ts";
 
 const byHand = { env: {}, argv: ["/opt/node", "/opt/a b/main.ts", "start"] };
 const byNpm = { ...byHand, env: { npm_package_name: "samsa", npm_lifecycle_event: "start", INIT_CWD: "/home/me" } };
 
-test("commandForm matches how the CLI was invoked: through npm, by name or with node", () => {
+test("commandPrefix matches how the CLI was invoked: through npm, by name or with node", () => {
   for (const npm_lifecycle_event of ["start", "samsa", "npx"])
-    assert.equal(commandForm({ ...byNpm, env: { ...byNpm.env, npm_lifecycle_event } }), "npx samsa");
-  assert.equal(commandForm({ env: {}, argv: ["/opt/node", "/usr/bin/samsa"] }), "samsa");
+    assert.equal(commandPrefix({ ...byNpm, env: { ...byNpm.env, npm_lifecycle_event } }), "npx samsa");
+  assert.equal(commandPrefix({ env: {}, argv: ["/opt/node", "/usr/bin/samsa"] }), "samsa");
   for (const script of ["node_modules/.bin/samsa", "node_modules/samsa/bin/samsa.js"])
-    assert.equal(commandForm({ env: {}, argv: ["/opt/node", `/home/me/project/${script}`] }), "npx samsa");
-  assert.equal(commandForm(byHand), "/opt/node '/opt/a b/main.ts'");
-  assert.equal(commandForm({ ...byHand, env: { npm_lifecycle_event: "test" } }), commandForm(byHand));
+    assert.equal(commandPrefix({ env: {}, argv: ["/opt/node", `/home/me/project/${script}`] }), "npx samsa");
+  assert.equal(commandPrefix(byHand), "/opt/node '/opt/a b/main.ts'");
+  assert.equal(commandPrefix({ ...byHand, env: { npm_lifecycle_event: "test" } }), commandPrefix(byHand));
 });
 
 test("relative paths are resolved from the directory in which npm was called", () => {
-  assert.equal(callersPath("conf/x.properties", byNpm), "/home/me/conf/x.properties");
-  assert.equal(callersPath("/etc/x.properties", byNpm), "/etc/x.properties");
-  assert.equal(callersPath("conf/x.properties", byHand), "conf/x.properties");
+  assert.equal(resolveFromCallerDirectory("conf/x.properties", byNpm), "/home/me/conf/x.properties");
+  assert.equal(resolveFromCallerDirectory("/etc/x.properties", byNpm), "/etc/x.properties");
+  assert.equal(resolveFromCallerDirectory("conf/x.properties", byHand), "conf/x.properties");
   const ofProject = { ...byNpm, env: { ...byNpm.env, npm_package_name: "shop" } };
-  assert.equal(callersPath("conf/x.properties", ofProject), "conf/x.properties", "a project's own `npm start`");
+  assert.equal(resolveFromCallerDirectory("conf/x.properties", ofProject), "conf/x.properties", "a project's own `npm start`");
   const elsewhere = { ...byHand, env: { npm_lifecycle_event: "test", INIT_CWD: "/home/me" } };
-  assert.equal(callersPath("x.properties", elsewhere), "x.properties");
+  assert.equal(resolveFromCallerDirectory("x.properties", elsewhere), "x.properties");
 });
 
-test("shellWord quotes an argument only if the shell requires it", () => {
-  assert.equal(shellWord("/a/b-1.properties"), "/a/b-1.properties");
-  assert.equal(shellWord("it's"), "'it'\\''s'");
+test("shellQuote quotes an argument only if the shell requires it", () => {
+  assert.equal(shellQuote("/a/b-1.properties"), "/a/b-1.properties");
+  assert.equal(shellQuote("it's"), "'it'\\''s'");
 });

@@ -20,20 +20,20 @@ function isNpmScript({ env }: Invocation): boolean {
 }
 
 /** Returns the words that precede the sub-command on the caller's command line, such as `npx samsa`. */
-export function commandForm(invocation: Invocation = process): string {
+export function commandPrefix(invocation: Invocation = process): string {
   if (isNpmScript(invocation)) return "npx samsa";
   const [node = "node", script = "samsa"] = invocation.argv;
   // The script's path has one of these forms: with npm's symlinks, or without them, where the platform has none.
   if (/[\\/]node_modules[\\/](\.bin[\\/]samsa|samsa[\\/]bin[\\/]samsa\.js)$/.test(script)) return "npx samsa";
-  return basename(script) === "samsa" ? "samsa" : `${shellWord(node)} ${shellWord(script)}`;
+  return basename(script) === "samsa" ? "samsa" : `${shellQuote(node)} ${shellQuote(script)}`;
 }
 
 /** Resolves a path relative to the caller's directory. */
-export function callersPath(path: string, invocation: Invocation = process): string {
+export function resolveFromCallerDirectory(path: string, invocation: Invocation = process): string {
   const { INIT_CWD: directory } = invocation.env;
   return isNpmScript(invocation) && directory !== undefined ? resolve(directory, path) : path;
 }
 
-export function shellWord(text: string): string {
+export function shellQuote(text: string): string {
   return /^[\w./:@%+=,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

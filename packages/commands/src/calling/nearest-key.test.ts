@@ -15,5 +15,5 @@ test("nearestKey suggests the closest name within an edit distance of two", () =
     ["num.i.thre", undefined],
     ["", undefined],
   ] as const;
-  for (const [written, meant] of cases) assert.equal(nearestKey(written, names), meant, written);
+  for (const [written, suggestion] of cases) assert.equal(nearestKey(written, names), suggestion, written);
 });

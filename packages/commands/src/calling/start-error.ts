@@ -30,7 +30,7 @@ export function firstFailure(error: unknown): unknown {
  * Whether the message is sufficient for the user: an error written for users, or a system error (a port in use, a
  * missing permission). Other errors are printed with their stack trace.
  */
-export function speaksForItself(error: unknown): error is Error {
+export function isUserFacingError(error: unknown): error is Error {
   if (!Error.isError(error)) return false;
   return namesOfRefusals.has(error.name) || "syscall" in error;
 }

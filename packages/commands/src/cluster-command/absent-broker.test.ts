@@ -66,9 +66,9 @@ after(async () => {
 async function samsa(...args: string[]) {
   const startedMs = performance.now();
   const options = { brokers: first.bootstrapServers };
-  const { code, output, complaint } = await callCommand(options, [...args, "--timeout", String(timeoutMs)]);
+  const { code, output, stderr } = await callCommand(options, [...args, "--timeout", String(timeoutMs)]);
   assert(performance.now() - startedMs < timeoutMs, `${args.join(" ")} waits for all of its time`);
-  return { code, output: output.toString(), complaint };
+  return { code, output: output.toString(), stderr };
 }
 
 const reason = /^broker 2 is unavailable: 127\.0\.0\.1:\d+ did not respond in \d+ ms$/m;
@@ -76,7 +76,7 @@ const reason = /^broker 2 is unavailable: 127\.0\.0\.1:\d+ did not respond in \d
 test("with a broker down, offsets and groups describe print partial results, as a table and as JSON", async () => {
   const offsets = await samsa("offsets", "orders");
   assert.equal(offsets.code, 1);
-  assert.match(offsets.complaint, reason);
+  assert.match(offsets.stderr, reason);
   assert.match(offsets.output, /orders +0 +0 +1 +1\norders +1 +unknown +unknown +unknown\n$/);
   const described = await samsa("groups", "describe", "billing");
   assert.equal(described.code, 1);
@@ -100,9 +100,9 @@ test("with a broker down, listings omit its part and exit with code 1", async ()
     ["log-dirs"],
     ["configs", "describe", "broker"],
   ]) {
-    const { code, complaint } = await samsa(...args);
+    const { code, stderr } = await samsa(...args);
     assert.deepEqual([code, args], [1, args]);
-    assert.match(complaint, reason);
+    assert.match(stderr, reason);
   }
   assert.match((await samsa("groups")).output, /^billing +\S+ +Empty +unknown +unknown$/m);
   const listed = JSON.parse((await samsa("groups", "list", "--json")).output) as { groupId?: string; error?: object }[];
@@ -113,9 +113,9 @@ test("with a broker down, listings omit its part and exit with code 1", async ()
 });
 
 test("with a broker down, delete-records still deletes on the reachable broker and exits with code 1", async () => {
-  const { code, output, complaint } = await samsa("delete-records", "orders:0:1", "orders:1:1");
+  const { code, output, stderr } = await samsa("delete-records", "orders:0:1", "orders:1:1");
   assert.deepEqual([code, output], [1, "TOPIC   PARTITION  LOW-WATERMARK\norders          0              1\n"]);
-  assert.match(complaint, reason);
+  assert.match(stderr, reason);
 });
 
 test("reassign moves partitions off an offline broker and throttles only online brokers", async () => {
@@ -144,11 +144,11 @@ test("consume reports that the records of partitions without a leader are missin
   const read = ["consume", "orders", "--from-beginning", "--timeout-ms", "300"];
   const consumed = await callCommand({ brokers: first.bootstrapServers }, read);
   assert.deepEqual([consumed.code, consumed.output.toString()], [1, "another book\n"]);
-  assert.match(consumed.complaint, /^orders-1 has no leader: its records are missing\.$/m);
-  const { code, complaint } = await samsa("transactions");
+  assert.match(consumed.stderr, /^orders-1 has no leader: its records are missing\.$/m);
+  const { code, stderr } = await samsa("transactions");
   assert.equal(code, 1);
   assert.match(
-    complaint,
+    stderr,
     /^__transaction_state has no leader for its partitions? \d+.*: data stored there is missing$/,
   );
 });

@@ -6,7 +6,7 @@ import { Argument, type Command, Option } from "commander";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 
-export interface Asked<Action> {
+export interface ParsedAction<Action> {
   /** Undefined if no action was given. */
   readonly action: Action | undefined;
   /** The arguments after the action. */
@@ -16,18 +16,18 @@ export interface Asked<Action> {
 /** `asFlags`: also accept the actions as flags, such as `--describe`, because Kafka's tool does. */
 export function addActions(command: Command, actions: readonly string[], { asFlags }: { asFlags: boolean }): void {
   const argument = new Argument("[words...]", "an action and its arguments");
-  // Not set with `choices`, which would also check the names after the action; `askedFor` checks the first word.
+  // Not set with `choices`, which would also check the names after the action; `parseAction` checks the first word.
   argument.argChoices = [...actions];
   command.addArgument(argument);
   if (asFlags) for (const action of actions) command.addOption(new Option(`--${action}`).hideHelp());
 }
 
 /** Throws `StartError` if the word is not one of the actions. */
-export function askedFor<Action extends string>(
+export function parseAction<Action extends string>(
   command: Command,
   actions: readonly Action[],
   words: readonly string[],
-): Asked<Action> {
+): ParsedAction<Action> {
   const flags = command.opts<Record<string, unknown>>();
   const flagged = actions.filter((action) => flags[camelCase(action)] === true);
   if (flagged.length > 1)
@@ -47,13 +47,13 @@ function camelCase(name: string): string {
 }
 
 /** Throws `StartError` if the value is missing. */
-export function required(value: string | undefined, what: string): string {
+export function requiredArgument(value: string | undefined, what: string): string {
   if (value === undefined || value === "") throw new StartError(`Missing argument. Usage: ${what}`);
   return value;
 }
 
 /** Throws `StartError` if several groups are named. */
-export function onlyOne([group, another]: readonly string[], what: string): string {
+export function singleGroup([group, another]: readonly string[], what: string): string {
   if (group === undefined || another !== undefined) throw new StartError(`${what} supports only one group at a time.`);
   return group;
 }

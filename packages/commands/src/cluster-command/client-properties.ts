@@ -5,7 +5,7 @@ import { parseJaasConfig, type TokenSource, tokenSource } from "@samsa/metadata/
 import { StartError } from "../calling/start-error.ts";
 import { saslOptionsOf } from "../logins/own-token.ts";
 import { javaProperty } from "../properties/java-options.ts";
-import { withProvidedValues } from "../properties/provided-values.ts";
+import { resolveConfigProviders } from "../properties/provided-values.ts";
 import { readProperties } from "../properties/read-properties.ts";
 
 type Properties = ReadonlyMap<string, string>;
@@ -16,7 +16,7 @@ const passwordMechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 
 /** Rejects with `StartError` if a setting is not supported, instead of ignoring it. */
 export function clientOptionsOf(file: string): Promise<Partial<KafkaOptions>> {
-  return withProvidedValues(readProperties(file), (properties) => optionsIn(properties, file));
+  return resolveConfigProviders(readProperties(file), (properties) => optionsIn(properties, file));
 }
 
 async function optionsIn(properties: Properties, file: string): Promise<Partial<KafkaOptions>> {

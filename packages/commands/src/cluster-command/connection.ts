@@ -1,7 +1,7 @@
 /** The connection options of all commands, and a client that is closed when the command ends. */
 import { type Admin, Kafka, type KafkaOptions } from "@samsa/client";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import type { OutputOptions } from "../terminal/output.ts";
 import { clientOptionsOf } from "./client-properties.ts";
@@ -15,8 +15,8 @@ export interface ClusterOptions extends OutputOptions {
 
 const defaultBrokers = "localhost:9092";
 const connectTimeoutMs = 10_000;
-const usualTimeoutMs = 30_000;
-const patienceShare = 1 / 15;
+const defaultTimeoutMs = 30_000;
+const brokerTimeoutShare = 1 / 15;
 
 /** `olderName`: a deprecated name of --command-config that Kafka's tool still accepts. */
 export function addClusterOptions(command: Command, olderName?: string): void {
@@ -24,16 +24,16 @@ export function addClusterOptions(command: Command, olderName?: string): void {
   command
     .option("--bootstrap-server <list>", "comma-separated broker addresses", defaultBrokers)
     .option(configFlags, "a configuration file for Kafka's clients, for example with security settings", (path) =>
-      callersPath(path),
+      resolveFromCallerDirectory(path),
     )
     .addOption(new Option("--bootstrap-controller <list>").hideHelp());
 }
 
 /** Adds the options for commands that print one complete result. */
-export function addAnswerOptions(command: Command): void {
+export function addOutputOptions(command: Command): void {
   command
     .option("--json", "print JSON")
-    .option("--timeout <ms>", "the timeout for the cluster's response", wholeNumber, usualTimeoutMs);
+    .option("--timeout <ms>", "the timeout for the cluster's response", parseWholeNumber, defaultTimeoutMs);
 }
 
 /** Does not connect yet. */
@@ -42,14 +42,14 @@ export async function openKafka(options: ClusterOptions, others: Partial<KafkaOp
     throw new StartError(
       "--bootstrap-controller is not supported; use --bootstrap-server, because brokers forward requests to the controller.",
     );
-  const { commandConfig, bootstrapServer, timeout = usualTimeoutMs } = options;
+  const { commandConfig, bootstrapServer, timeout = defaultTimeoutMs } = options;
   return new Kafka({
     clientId: "samsa",
     // Requests about a missing topic must not create it.
     allowAutoTopicCreation: false,
     timeoutMs: timeout,
     connectTimeoutMs: Math.min(connectTimeoutMs, timeout),
-    ...(commandConfig === undefined ? {} : await clientOptionsOf(callersPath(commandConfig))),
+    ...(commandConfig === undefined ? {} : await clientOptionsOf(resolveFromCallerDirectory(commandConfig))),
     ...others,
     brokers: bootstrapServer,
   });
@@ -80,18 +80,18 @@ export function withAdmin<Result>(
   options: ClusterOptions,
   work: (admin: Admin, kafka: Kafka) => Promise<Result>,
 ): Promise<Result> {
-  const brokerTimeoutMs = (options.timeout ?? usualTimeoutMs) * patienceShare;
+  const brokerTimeoutMs = (options.timeout ?? defaultTimeoutMs) * brokerTimeoutShare;
   return withKafka(options, (kafka) => work(kafka.admin({ brokerTimeoutMs }), kafka));
 }
 
 /** Parses an integer option. Throws commander's error for anything else. */
-export function wholeNumber(text: string): number {
+export function parseWholeNumber(text: string): number {
   if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(Number(text)))
     throw new InvalidArgumentError("Expected a whole number.");
   return Number(text);
 }
 
 /** Collects the values of an option that may be repeated. */
-export function collect(value: string, previous: readonly string[] = []): readonly string[] {
+export function collectRepeatedOption(value: string, previous: readonly string[] = []): readonly string[] {
   return [...previous, value];
 }

@@ -1,2 +1,2 @@
 export { clientOptionsOf, encryptionOf } from "./client-properties.ts";
-export { addClusterOptions, type ClusterOptions, wholeNumber, withKafka } from "./connection.ts";
+export { addClusterOptions, type ClusterOptions, parseWholeNumber, withKafka } from "./connection.ts";

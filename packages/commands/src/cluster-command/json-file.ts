@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { StartError } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
 
-export interface ListInFile<Item> {
+export interface JsonListFile<Item> {
   /** The key of the list in the file. */
   readonly list: "partitions" | "topics";
   readonly isItem: (value: unknown) => value is Item;
@@ -13,8 +13,8 @@ export interface ListInFile<Item> {
 }
 
 /** Throws `StartError`, which names what is missing. */
-export function listInFile<Item>(file: string, { list, isItem, fields }: ListInFile<Item>): Item[] {
-  const wrong = (why: string) => new StartError(`${file} is invalid: ${why}`);
+export function readJsonList<Item>(file: string, { list, isItem, fields }: JsonListFile<Item>): Item[] {
+  const wrong = (reason: string) => new StartError(`${file} is invalid: ${reason}`);
   let content: unknown;
   try {
     content = JSON.parse(textOfFile(readFileSync(file), "utf-8"));

@@ -9,14 +9,14 @@ export async function partitionsOf(admin: Pick<Admin, "topics">, texts: readonly
     const colon = text.indexOf(":");
     const [topic] = chooseTopics(all, [colon < 0 ? text : text.slice(0, colon)]);
     if (topic === undefined) return [];
-    const there = topic.partitions.map(({ partition }) => partition);
-    const wanted = colon < 0 ? there : partitionNumbers(text.slice(colon + 1));
-    const missing = wanted.find((partition) => !there.includes(partition));
+    const existing = topic.partitions.map(({ partition }) => partition);
+    const requested = colon < 0 ? existing : partitionNumbers(text.slice(colon + 1));
+    const missing = requested.find((partition) => !existing.includes(partition));
     if (missing !== undefined)
       throw new StartError(
-        `Topic ${topic.name} has no partition ${missing}: its partitions are 0 to ${there.length - 1}.`,
+        `Topic ${topic.name} has no partition ${missing}: its partitions are 0 to ${existing.length - 1}.`,
       );
-    return wanted.map((partition) => ({ topic: topic.name, partition }));
+    return requested.map((partition) => ({ topic: topic.name, partition }));
   });
 }
 
@@ -30,8 +30,8 @@ export function numbersOf(text: string): number[] | undefined {
   return /^\s*\d+\s*(,\s*\d+\s*)*$/.test(text) ? text.split(",").map(Number) : undefined;
 }
 
-function refuse(why: string): never {
-  throw new StartError(why);
+function refuse(reason: string): never {
+  throw new StartError(reason);
 }
 
 interface Topic {
@@ -66,7 +66,7 @@ export function matchingPartitions(topics: readonly Topic[], patterns: string): 
 }
 
 /** Formats partitions as `orders:0,1;paid:2`. */
-export function assignment(partitions: readonly { readonly topic: string; readonly partition: number }[]): string {
+export function formatAssignment(partitions: readonly { readonly topic: string; readonly partition: number }[]): string {
   const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
   const texts = Array.from(byTopic, ([topic, all]) => `${topic}:${all.map(({ partition }) => partition).join(",")}`);
   return texts.length === 0 ? "-" : texts.join(";");

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { readReassignment } from "../reassignment/kafka-json.ts";
-import { linesOf, withoutMark } from "../terminal/lines.ts";
+import { linesOf, stripBom } from "../terminal/lines.ts";
 import { clientOptionsOf } from "./client-properties.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "samsa-saved-"));
@@ -73,7 +73,7 @@ async function linesFrom(content: Buffer, chunkBytes: number): Promise<string[]>
     for (let at = 0; at < content.length; at += chunkBytes) yield content.subarray(at, at + chunkBytes);
   }
   const lines: string[] = [];
-  for await (const line of linesOf(withoutMark(chunks()))) lines.push(line.toString("latin1"));
+  for await (const line of linesOf(stripBom(chunks()))) lines.push(line.toString("latin1"));
   return lines;
 }
 

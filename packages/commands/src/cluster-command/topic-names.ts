@@ -13,10 +13,10 @@ interface Named {
  * Returns all topics if nothing is requested. Throws `StartError` if a name or pattern matches none, with a similar
  * name if there is one.
  */
-export function chooseTopics<Topic extends Named>(topics: readonly Topic[], wanted: readonly string[]): Topic[] {
-  if (wanted.length === 0) return [...topics];
+export function chooseTopics<Topic extends Named>(topics: readonly Topic[], requested: readonly string[]): Topic[] {
+  if (requested.length === 0) return [...topics];
   const chosen = new Set<Topic>();
-  const texts = wanted.flatMap((each) => each.split(",")).map((each) => each.trim());
+  const texts = requested.flatMap((each) => each.split(",")).map((each) => each.trim());
   for (const text of texts.filter((each) => each !== "")) {
     const found = matching(topics, text);
     if (found.length === 0) throw new StartError(noTopic(text, topics));
@@ -37,11 +37,11 @@ function noTopic(name: string, topics: readonly Named[]): string {
 function matching<Topic extends Named>(topics: readonly Topic[], text: string): Topic[] {
   const exact = topics.filter(({ name }) => name === text);
   if (exact.length > 0) return exact;
-  const pattern = wholeName(text);
+  const pattern = wholeNamePattern(text);
   return topics.filter(({ name }) => pattern.test(name));
 }
 
-export function wholeName(text: string): RegExp {
+export function wholeNamePattern(text: string): RegExp {
   try {
     return new RegExp(`^(?:${text})$`);
   } catch {

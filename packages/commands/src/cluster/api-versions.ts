@@ -8,7 +8,7 @@ import { apis } from "@samsa/protocol";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import type { Command } from "commander";
-import { addAnswerOptions, addClusterOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
+import { addOutputOptions, addClusterOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { print } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -25,7 +25,7 @@ const versionsApi = { request: apiVersionsRequest, response: apiVersionsResponse
 
 export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action((options: ClusterOptions) =>
     withKafka(options, async (kafka) => {
       const { brokers } = await kafka.admin().cluster.describe();

@@ -1,12 +1,12 @@
 /** `samsa cluster`: kafka-cluster.sh. Prints the cluster's id and its brokers. */
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor } from "../cluster-command/actions.ts";
+import { addActions, parseAction } from "../cluster-command/actions.ts";
 import {
-  addAnswerOptions,
+  addOutputOptions,
   addClusterOptions,
   type ClusterOptions,
-  wholeNumber,
+  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { print } from "../terminal/output.ts";
@@ -23,12 +23,12 @@ const actions = ["cluster-id", "list-endpoints", "unregister"] as const;
 export function define(command: Command, terminal: Terminal): void {
   addActions(command, actions, { asFlags: false });
   command
-    .option("--id <broker>", "unregister: the id of a broker that will not return", wholeNumber)
+    .option("--id <broker>", "unregister: the id of a broker that will not return", parseWholeNumber)
     .option("--include-fenced-brokers", "list-endpoints: include fenced brokers");
   addClusterOptions(command, "--config");
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: ClusterCommandOptions) => {
-    const { action, names } = askedFor(command, actions, words);
+    const { action, names } = parseAction(command, actions, words);
     await withAdmin(options, async ({ cluster }) => {
       if (action === "unregister") {
         const id = options.id ?? Number(names[0] ?? Number.NaN);

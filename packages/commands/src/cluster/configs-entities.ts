@@ -4,9 +4,9 @@
  */
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { type Limited, type LimitedType, limitedTypes } from "./configs-users.ts";
+import { type QuotaEntity, type QuotaEntityType, quotaEntityTypes } from "./configs-users.ts";
 
-export interface LimitedOptions {
+export interface QuotaEntityOptions {
   readonly user?: string;
   readonly userDefaults?: true;
   readonly client?: string;
@@ -34,35 +34,35 @@ export function entitiesInOrder(command: Command): Entities {
   return { types, names };
 }
 
-/** `limited` is empty if the command applies to another kind of resource. `rest`: the remaining arguments. */
-export function limitedOf(
-  options: LimitedOptions,
+/** `quotaEntities` is empty if the command applies to another kind of resource. `rest`: the remaining arguments. */
+export function quotaEntityOf(
+  options: QuotaEntityOptions,
   { types, names }: Entities,
   words: readonly string[],
-): { readonly limited: readonly Limited[]; readonly rest: readonly string[] } {
-  const short: readonly Limited[] = [
+): { readonly quotaEntities: readonly QuotaEntity[]; readonly rest: readonly string[] } {
+  const short: readonly QuotaEntity[] = [
     { type: "user", name: options.userDefaults === true ? "" : options.user },
     { type: "client", name: options.clientDefaults === true ? "" : options.client },
     { type: "ip", name: options.ipDefaults === true ? "" : options.ip },
   ];
   const named = short.filter(({ name }) => name !== undefined);
-  const byType = types.flatMap((word, index): Limited[] => {
-    const type = limitedType(word);
+  const byType = types.flatMap((word, index): QuotaEntity[] => {
+    const type = quotaEntityType(word);
     return type === undefined ? [] : [{ type, name: names[index] }];
   });
   const [word = "", name, ...rest] = words;
-  const type = limitedType(word);
+  const type = quotaEntityType(word);
   const isByWords = named.length + types.length === 0 && type !== undefined;
-  const limited = isByWords ? [{ type, name }] : [...byType, ...named];
-  if (limited.length > 0 && byType.length < types.length)
+  const quotaEntities = isByWords ? [{ type, name }] : [...byType, ...named];
+  if (quotaEntities.length > 0 && byType.length < types.length)
     throw new StartError("Quotas of users, clients and IP addresses cannot be combined with other resources.");
-  if (new Set(limited.map((each) => each.type)).size < limited.length)
+  if (new Set(quotaEntities.map((each) => each.type)).size < quotaEntities.length)
     throw new StartError("Each type can be given only once.");
-  if (limited.length > 1 && limited.some((each) => each.type === "ip"))
+  if (quotaEntities.length > 1 && quotaEntities.some((each) => each.type === "ip"))
     throw new StartError("An IP address cannot be combined with users and clients.");
-  return { limited, rest: isByWords ? rest : words };
+  return { quotaEntities, rest: isByWords ? rest : words };
 }
 
-function limitedType(word: string): LimitedType | undefined {
-  return limitedTypes.find((type) => type === word || `${type}s` === word);
+function quotaEntityType(word: string): QuotaEntityType | undefined {
+  return quotaEntityTypes.find((type) => type === word || `${type}s` === word);
 }

@@ -3,7 +3,7 @@ import type { Admin, KafkaError } from "@samsa/client";
 import { addressQuotaKeys, clientQuotaKeys } from "@samsa/metadata/quotas";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { type OutputOptions, print, printErrors, succeeded } from "../terminal/output.ts";
+import { type OutputOptions, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -11,12 +11,12 @@ type Entity = Parameters<Admin["quotas"]["alter"]>[0][number]["entity"];
 type Mechanism = Parameters<Admin["users"]["delete"]>[0][number]["mechanism"];
 
 /** The entity types with quotas. They can be combined by repeating `--entity-type`, for example a user and a client. */
-export const limitedTypes = ["user", "client", "ip"] as const;
+export const quotaEntityTypes = ["user", "client", "ip"] as const;
 
-export type LimitedType = (typeof limitedTypes)[number];
+export type QuotaEntityType = (typeof quotaEntityTypes)[number];
 
-export interface Limited {
-  readonly type: LimitedType;
+export interface QuotaEntity {
+  readonly type: QuotaEntityType;
   /** An empty string is the default entity; undefined stands for all entities of the type. */
   readonly name: string | undefined;
 }
@@ -32,25 +32,25 @@ interface Row {
   readonly value: number | string;
 }
 
-export async function describeLimited(
+export async function describeQuotaEntity(
   terminal: Terminal,
   { quotas, users }: Pick<Admin, "quotas" | "users">,
-  limited: readonly Limited[],
+  quotaEntities: readonly QuotaEntity[],
   options: OutputOptions,
 ): Promise<void> {
   const filter = Object.fromEntries(
-    limited.map(({ type, name }) => [fields[type], name === undefined ? true : name === "" ? null : name]),
+    quotaEntities.map(({ type, name }) => [fields[type], name === undefined ? true : name === "" ? null : name]),
   );
   const found = await quotas.describe(filter, { isStrict: true });
   const rows: Row[] = found.flatMap(({ entity, values }) =>
     Object.entries(values).map(([name, value]) => ({ entity, name, value })),
   );
-  const [only, another] = limited;
+  const [only, another] = quotaEntities;
   if (only?.type === "user" && another === undefined && only.name !== "") {
     const described = await users.describe(only.name === undefined ? undefined : [only.name]);
     // Users without SCRAM credentials may still have quotas.
-    const asked = described.filter(({ error }) => error?.code !== "RESOURCE_NOT_FOUND");
-    for (const { name: user, credentials } of succeeded(terminal, asked))
+    const found = described.filter(({ error }) => error?.code !== "RESOURCE_NOT_FOUND");
+    for (const { name: user, credentials } of successfulOutcomes(terminal, found))
       for (const { mechanism, iterations } of credentials)
         rows.push({ entity: { user }, name: mechanism, value: `iterations=${iterations}` });
   }
@@ -59,23 +59,23 @@ export async function describeLimited(
   );
 }
 
-export async function alterLimited(
+export async function alterQuotaEntity(
   terminal: Terminal,
   { quotas, users }: Pick<Admin, "quotas" | "users">,
-  limited: readonly Limited[],
+  quotaEntities: readonly QuotaEntity[],
   { set, remove }: { readonly set: ReadonlyMap<string, string>; readonly remove: readonly string[] },
   options: OutputOptions,
 ): Promise<void> {
-  const unnamed = limited.find(({ name }) => name === undefined);
+  const unnamed = quotaEntities.find(({ name }) => name === undefined);
   if (unnamed !== undefined) throw new StartError(`Missing name of the ${unnamed.type}.`);
-  const entity: Entity = Object.fromEntries(limited.map(({ type, name }) => [fields[type], name === "" ? null : name]));
+  const entity: Entity = Object.fromEntries(quotaEntities.map(({ type, name }) => [fields[type], name === "" ? null : name]));
   const passwords = [...set].filter(([key]) => isMechanism(key));
   const logins = remove.filter(isMechanism);
   const rates = [...set].filter(([key]) => !isMechanism(key));
   const taken = remove.filter((key) => !isMechanism(key));
   refuseUnknownQuotas(entity, taken);
   const { user } = entity;
-  if (passwords.length + logins.length > 0 && (typeof user !== "string" || limited.length > 1))
+  if (passwords.length + logins.length > 0 && (typeof user !== "string" || quotaEntities.length > 1))
     throw new StartError("SCRAM credentials belong to a single user: use only --entity-type users --entity-name NAME.");
   const name = user ?? "";
   const credentials = passwords.map(([mechanism, value]) => ({
@@ -123,7 +123,7 @@ function numberOf(key: string, text: string): number {
 }
 
 function titleOf(entity: Entity): string {
-  return limitedTypes
+  return quotaEntityTypes
     .filter((type) => entity[fields[type]] !== undefined)
     .map((type) => (entity[fields[type]] === null ? `default for ${type}s` : `${type} ${entity[fields[type]]}`))
     .join(", ");

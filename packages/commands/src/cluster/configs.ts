@@ -1,23 +1,23 @@
 /** `samsa configs`: kafka-configs.sh, with its options. */
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor, required } from "../cluster-command/actions.ts";
-import { addAnswerOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
+import { addOutputOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { configLines } from "../kafka-output/cluster.ts";
 import { readProperties } from "../properties/read-properties.ts";
-import { print, succeeded } from "../terminal/output.ts";
+import { print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { entitiesInOrder, type LimitedOptions, limitedOf } from "./configs-entities.ts";
-import { alterLimited, describeLimited } from "./configs-users.ts";
+import { entitiesInOrder, type QuotaEntityOptions, quotaEntityOf } from "./configs-entities.ts";
+import { alterQuotaEntity, describeQuotaEntity } from "./configs-users.ts";
 
 type Resource = Parameters<Admin["configs"]["describe"]>[0][number];
 type Type = Resource["type"];
 
-interface ConfigsOptions extends ClusterOptions, LimitedOptions {
+interface ConfigsOptions extends ClusterOptions, QuotaEntityOptions {
   readonly entityType?: string;
   readonly entityName?: string;
   readonly entityDefault?: true;
@@ -58,21 +58,21 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--ip-defaults", "the default of all IP addresses")
     .option("--all", "describe: include default values")
     .option("--add-config <list>", "alter: key=value,key=[a,b]")
-    .option("--add-config-file <file>", "alter: a file with the settings to change", (path) => callersPath(path))
+    .option("--add-config-file <file>", "alter: a file with the settings to change", (path) => resolveFromCallerDirectory(path))
     .option("--delete-config <list>", "alter: comma-separated keys to reset to their defaults");
   const entities = entitiesInOrder(command);
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: ConfigsOptions) => {
-    const { action, names } = askedFor(command, actions, words);
-    const { limited, rest: settings } = limitedOf(options, entities, names);
-    if (limited.length > 0) {
+    const { action, names } = parseAction(command, actions, words);
+    const { quotaEntities, rest: settings } = quotaEntityOf(options, entities, names);
+    if (quotaEntities.length > 0) {
       if (action === "alter")
         return withAdmin(options, (admin) =>
-          alterLimited(terminal, admin, limited, changesOf(options, settings), options),
+          alterQuotaEntity(terminal, admin, quotaEntities, changesOf(options, settings), options),
         );
       refuseMore(settings);
-      return withAdmin(options, (admin) => describeLimited(terminal, admin, limited, options));
+      return withAdmin(options, (admin) => describeQuotaEntity(terminal, admin, quotaEntities, options));
     }
     const { resource, rest } = resourceOf(options, names);
     await withAdmin(options, async ({ configs, topics, cluster }) => {
@@ -121,7 +121,7 @@ function resourceOf(options: ConfigsOptions, words: readonly string[]): { resour
   const [type, name, ...rest] = words;
   return {
     resource: {
-      type: typeOf(required(type, `samsa configs describe TYPE NAME, with a type of ${types.join(", ")}`)),
+      type: typeOf(requiredArgument(type, `samsa configs describe TYPE NAME, with a type of ${types.join(", ")}`)),
       name,
     },
     rest,
@@ -153,19 +153,19 @@ async function describe(
   options: ConfigsOptions,
 ): Promise<void> {
   const outcomes = await configs.describe(resources);
-  const rows = succeeded(terminal, outcomes).flatMap(({ type, name, configs: entries }) =>
+  const rows = successfulOutcomes(terminal, outcomes).flatMap(({ type, name, configs: entries }) =>
     entries
       .filter(({ source }) => options.all === true || source === ownSource({ type, name }))
       .map((entry) => ({ type, resource: name, ...entry }))
       .toSorted((a, b) => (a.name < b.name ? -1 : 1)),
   );
-  const unanswered = outcomes.flatMap(({ type, name: resource, error }) =>
+  const failed = outcomes.flatMap(({ type, name: resource, error }) =>
     error === undefined ? [] : [{ type, resource, error }],
   );
   print(
     terminal,
     options,
-    [...rows, ...unanswered],
+    [...rows, ...failed],
     () =>
       table(rows, {
         TYPE: ({ type }) => type,
@@ -218,7 +218,7 @@ async function alter(
   if (remove.length > 0) await refuseUnknownKeys(configs, { type, name }, remove);
   const outcomes = await configs.alter([{ type, name, set: Object.fromEntries(set), remove }]);
   if (outcomes[0]?.error?.code === "INVALID_CONFIG") await refuseUnknownKeys(configs, { type, name }, [...set.keys()]);
-  const altered = succeeded(terminal, outcomes);
+  const altered = successfulOutcomes(terminal, outcomes);
   const isDone = altered.length > 0;
   print(
     terminal,

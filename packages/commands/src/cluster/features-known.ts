@@ -16,14 +16,14 @@ import { StartError } from "../calling/start-error.ts";
 import { type OutputOptions, print } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-export function nameAndLevel(text: string): [string, number] {
+export function parseFeatureLevel(text: string): [string, number] {
   const [, name, level] = /^([^=]+)=(\d+)$/.exec(text) ?? [];
   if (name === undefined) throw new StartError(`${text}: expected name=level, such as transaction.version=2`);
-  return [checkedName(name), Number(level)];
+  return [checkFeatureName(name), Number(level)];
 }
 
 /** Only typos of known names are refused, because a newer cluster may have additional features. */
-export function checkedName(name: string): string {
+export function checkFeatureName(name: string): string {
   const nearest = featureNames.includes(name) ? undefined : nearestKey(name, featureNames);
   if (nearest !== undefined) throw new StartError(`Unknown feature ${name}; did you mean ${nearest}?`);
   return name;
@@ -44,10 +44,10 @@ export function showRelease(terminal: Terminal, release: string = newestRelease,
   );
 }
 
-export function showNeeds(terminal: Terminal, features: readonly string[], options: OutputOptions = {}): void {
+export function showFeatureDependencies(terminal: Terminal, features: readonly string[], options: OutputOptions = {}): void {
   if (features.length === 0) throw new StartError("Missing feature: --feature NAME=LEVEL.");
   const all = features
-    .map(nameAndLevel)
+    .map(parseFeatureLevel)
     .map(([name, level]) => ({ name, level, needs: [...featureDependencies(name, level)] }));
   print(terminal, options, all, () =>
     all

@@ -1,20 +1,20 @@
 /** `samsa features`: kafka-features.sh. Shows and changes the feature levels of the cluster. */
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor } from "../cluster-command/actions.ts";
+import { addActions, parseAction } from "../cluster-command/actions.ts";
 import {
-  addAnswerOptions,
+  addOutputOptions,
   addClusterOptions,
   type ClusterOptions,
-  collect,
-  wholeNumber,
+  collectRepeatedOption,
+  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { featureLines } from "../kafka-output/cluster.ts";
-import { print, succeeded } from "../terminal/output.ts";
+import { print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { checkedName, nameAndLevel, releaseLevels, showNeeds, showRelease } from "./features-known.ts";
+import { checkFeatureName, parseFeatureLevel, releaseLevels, showFeatureDependencies, showRelease } from "./features-known.ts";
 
 interface FeaturesOptions extends ClusterOptions {
   readonly feature?: readonly string[];
@@ -31,7 +31,7 @@ const actions = ["describe", ...changes, "version-mapping", "feature-dependencie
 export function define(command: Command, terminal: Terminal): void {
   addActions(command, actions, { asFlags: false });
   command
-    .option("--feature <name=level>", "upgrade, downgrade, disable: a feature; may be repeated", collect)
+    .option("--feature <name=level>", "upgrade, downgrade, disable: a feature; may be repeated", collectRepeatedOption)
     .option(
       "--release-version <version>",
       "upgrade, downgrade: all features to the levels of this Kafka release, such as 4.3",
@@ -39,14 +39,14 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--metadata <version>", "upgrade, downgrade: only metadata.version, such as 4.3-IV0")
     .option("--dry-run", "validate the change without applying it")
     .option("--unsafe", "downgrade, disable: allow the loss of metadata")
-    .option("--node-id <id>", "describe: the features that this broker supports", wholeNumber);
+    .option("--node-id <id>", "describe: the features that this broker supports", parseWholeNumber);
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: FeaturesOptions) => {
-    const { action = "describe", names } = askedFor(command, actions, words);
+    const { action = "describe", names } = parseAction(command, actions, words);
     const features = [...(options.feature ?? []), ...names];
     if (action === "version-mapping") return showRelease(terminal, options.releaseVersion, options);
-    if (action === "feature-dependencies") return showNeeds(terminal, features, options);
+    if (action === "feature-dependencies") return showFeatureDependencies(terminal, features, options);
     if (action === "describe") return describe(terminal, options);
     await change(terminal, action, { ...options, feature: features });
   });
@@ -79,7 +79,7 @@ async function change(terminal: Terminal, action: (typeof changes)[number], opti
     const updates = Array.from(levels, ([name, level]) => ({ name, level, change: kind }) as const);
     const validateOnly = options.dryRun === true;
     const outcomes = await admin.cluster.updateFeatures(updates, { validateOnly });
-    const changed = succeeded(terminal, outcomes);
+    const changed = successfulOutcomes(terminal, outcomes);
     const verb = options.dryRun === true ? "can be" : "was";
     const end = (name: string) => (action === "disable" ? "disabled" : `${action}d to ${levels.get(name)}`);
     print(terminal, options, outcomes, () => changed.map(({ name }) => `${name} ${verb} ${end(name)}.\n`).join(""));
@@ -87,7 +87,7 @@ async function change(terminal: Terminal, action: (typeof changes)[number], opti
 }
 
 function levelsToDisable({ feature = [] }: FeaturesOptions): Map<string, number> {
-  return new Map(feature.map((name) => [checkedName(name), 0]));
+  return new Map(feature.map((name) => [checkFeatureName(name), 0]));
 }
 
 function levelsToReach(
@@ -106,7 +106,7 @@ function levelsToReach(
     levels.set(name, level);
   }
   for (const text of feature) {
-    const [name, level] = nameAndLevel(text);
+    const [name, level] = parseFeatureLevel(text);
     if (levels.has(name)) throw new StartError(`${name} is specified twice.`);
     levels.set(name, level);
   }

@@ -14,13 +14,13 @@ export interface QuorumChangeOptions extends OutputOptions {
 
 type Voter = Parameters<Admin["cluster"]["addVoter"]>[0];
 /** Reads the controller's data from its configuration file, on the machine where it runs. */
-export type VoterOf = (file: string) => Promise<Voter>;
+export type VoterReader = (file: string) => Promise<Voter>;
 
 /** `file`: the configuration of the new voter, which must be running already. */
 export async function addController(
   terminal: Terminal,
   admin: Admin,
-  { file, voterOf }: { readonly file: string | undefined; readonly voterOf: VoterOf },
+  { file, voterOf }: { readonly file: string | undefined; readonly voterOf: VoterReader },
   options: QuorumChangeOptions,
 ): Promise<void> {
   const path = file ?? options.commandConfig;

@@ -4,13 +4,13 @@
  */
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
-import { callersPath } from "../calling/invocation.ts";
-import { addActions, askedFor } from "../cluster-command/actions.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
+import { addActions, parseAction } from "../cluster-command/actions.ts";
 import {
-  addAnswerOptions,
+  addOutputOptions,
   addClusterOptions,
   type ClusterOptions,
-  wholeNumber,
+  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { quorumReplication, quorumStatus } from "../kafka-output/cluster.ts";
@@ -18,9 +18,9 @@ import { print } from "../terminal/output.ts";
 import { readableDuration, readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { addController, type QuorumChangeOptions, removeController, type VoterOf } from "./quorum-change.ts";
+import { addController, type QuorumChangeOptions, removeController, type VoterReader } from "./quorum-change.ts";
 
-export type { VoterOf } from "./quorum-change.ts";
+export type { VoterReader } from "./quorum-change.ts";
 
 interface QuorumOptions extends ClusterOptions, QuorumChangeOptions {
   readonly status?: true;
@@ -32,26 +32,26 @@ type Quorum = Awaited<ReturnType<Admin["cluster"]["quorum"]>>;
 
 const actions = ["describe", "add-controller", "remove-controller"] as const;
 
-export function define(command: Command, terminal: Terminal, voterOf: VoterOf): void {
+export function define(command: Command, terminal: Terminal, voterOf: VoterReader): void {
   addActions(command, actions, { asFlags: false });
   command
     .option("--status", "describe: the leader and the voters (default)")
     .option("--replication", "describe: the replication progress of each controller and broker")
     .option("--human-readable", "with --replication: durations instead of timestamps")
-    .option("-i, --controller-id <id>", "remove-controller: the controller id", wholeNumber)
+    .option("-i, --controller-id <id>", "remove-controller: the controller id", parseWholeNumber)
     .option(
       "-d, --controller-directory-id <id>",
       "remove-controller: the directory id, if the controller id is ambiguous",
     )
     .option("--dry-run", "add-controller, remove-controller: print the change without applying it");
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: QuorumOptions) => {
-    const { action, names } = askedFor(command, actions, words);
+    const { action, names } = parseAction(command, actions, words);
     await withAdmin(options, async (admin) => {
       const [word] = names;
       if (action === "add-controller") {
-        const file = word === undefined ? undefined : callersPath(word);
+        const file = word === undefined ? undefined : resolveFromCallerDirectory(word);
         return addController(terminal, admin, { file, voterOf }, options);
       }
       if (action === "remove-controller") return removeController(terminal, admin, word, options);

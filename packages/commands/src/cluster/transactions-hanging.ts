@@ -5,7 +5,7 @@
 import type { Admin, TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
-import { type Missing, type OutputOptions, print, printErrors, succeeded } from "../terminal/output.ts";
+import { type MissingResult, type OutputOptions, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
 import { readableDuration, readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -19,22 +19,22 @@ interface HangingOptions extends OutputOptions {
 
 const minuteMs = 60_000;
 
-export async function findHanging(terminal: Terminal, admin: Admin, options: HangingOptions): Promise<void> {
-  const asked = await admin.transactions.producers(await candidates(admin, options));
-  const found = succeeded(terminal, asked);
+export async function findHangingTransactions(terminal: Terminal, admin: Admin, options: HangingOptions): Promise<void> {
+  const described = await admin.transactions.producers(await candidates(admin, options));
+  const found = successfulOutcomes(terminal, described);
   const latestMs = Date.now() - options.maxTransactionTimeout * minuteMs;
   const open = found.flatMap(({ topic, partition, producers }) =>
     producers
       .filter(({ transactionStartOffset, lastTimestamp }) => transactionStartOffset >= 0 && lastTimestamp <= latestMs)
       .map((producer) => ({ topic, partition, ...producer })),
   );
-  const missing: Missing[] = [];
+  const missing: MissingResult[] = [];
   const hanging = await admin.transactions.hanging(open, { onMissing: (error) => void missing.push({ error }) });
   printErrors(terminal, missing);
   if (missing.length > 0)
     terminal.writeError("Some coordinators did not respond, so their open transactions cannot be checked.");
-  const unanswered = asked.filter(({ error }) => error !== undefined);
-  print(terminal, options, [...hanging, ...unanswered, ...missing], () =>
+  const failed = described.filter(({ error }) => error !== undefined);
+  print(terminal, options, [...hanging, ...failed, ...missing], () =>
     table(hanging, {
       TOPIC: ({ topic }) => topic,
       PARTITION: ({ partition }) => partition,

@@ -2,20 +2,20 @@
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor, required } from "../cluster-command/actions.ts";
+import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
 import {
-  addAnswerOptions,
+  addOutputOptions,
   addClusterOptions,
   type ClusterOptions,
-  wholeNumber,
+  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { transactionRows } from "../kafka-output/cluster.ts";
-import { type Missing, print, printErrors, succeeded } from "../terminal/output.ts";
+import { type MissingResult, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
 import { readableDuration, readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { findHanging } from "./transactions-hanging.ts";
+import { findHangingTransactions } from "./transactions-hanging.ts";
 
 interface TransactionsOptions extends ClusterOptions {
   readonly transactionalId?: string;
@@ -46,32 +46,32 @@ export function define(command: Command, terminal: Terminal): void {
   command
     .option("--transactionalId, --transactional-id <id>", "describe, forceTerminateTransaction: whose")
     .option("--transactional-id-pattern <pattern>", "list: a pattern that must match the whole transactional id")
-    .option("--duration-filter <ms>", "list: only transactions that have been open for longer", wholeNumber)
+    .option("--duration-filter <ms>", "list: only transactions that have been open for longer", parseWholeNumber)
     .option("--topic <name>", "describe-producers, abort, find-hanging: the topic")
-    .option("--partition <number>", "the partition of --topic", wholeNumber)
-    .option("--broker-id <id>", "find-hanging: only partitions that this broker leads", wholeNumber)
-    .option("--start-offset <offset>", "abort: the start offset of the transaction", wholeNumber)
-    .option("--producer-id <id>", "abort: the producer id, if the start offset is unknown", wholeNumber)
-    .option("--producer-epoch <number>", "abort: the producer epoch, with --producer-id", wholeNumber)
-    .option("--coordinator-epoch <number>", "abort: the coordinator epoch, with --producer-id", wholeNumber)
+    .option("--partition <number>", "the partition of --topic", parseWholeNumber)
+    .option("--broker-id <id>", "find-hanging: only partitions that this broker leads", parseWholeNumber)
+    .option("--start-offset <offset>", "abort: the start offset of the transaction", parseWholeNumber)
+    .option("--producer-id <id>", "abort: the producer id, if the start offset is unknown", parseWholeNumber)
+    .option("--producer-epoch <number>", "abort: the producer epoch, with --producer-id", parseWholeNumber)
+    .option("--coordinator-epoch <number>", "abort: the coordinator epoch, with --producer-id", parseWholeNumber)
     .option(
       "--max-transaction-timeout <minutes>",
       "find-hanging: the minimum age",
-      wholeNumber,
+      parseWholeNumber,
       maxTransactionTimeoutMinutes,
     );
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: TransactionsOptions) => {
-    const { action, names } = askedFor(command, actions, words);
+    const { action, names } = parseAction(command, actions, words);
     await withAdmin(options, async (admin) => {
       const id = () =>
-        required(options.transactionalId ?? names[0], `samsa transactions ${action} --transactional-id ID`);
+        requiredArgument(options.transactionalId ?? names[0], `samsa transactions ${action} --transactional-id ID`);
       if (action === undefined || action === "list") return list(terminal, admin, options);
       if (action === "describe") return describe(terminal, admin, id(), options);
       if (action === "describe-producers") return describeProducers(terminal, admin, options);
       if (action === "abort") return abort(terminal, admin, options);
-      if (action === "find-hanging") return findHanging(terminal, admin, options);
+      if (action === "find-hanging") return findHangingTransactions(terminal, admin, options);
       const transactionalId = id();
       await admin.transactions.fence(transactionalId);
       print(
@@ -86,7 +86,7 @@ export function define(command: Command, terminal: Terminal): void {
 
 async function list(terminal: Terminal, admin: Admin, options: TransactionsOptions): Promise<void> {
   const { durationFilter: durationMs, transactionalIdPattern } = options;
-  const missing: Missing[] = [];
+  const missing: MissingResult[] = [];
   const listed = await admin.transactions.list({
     onMissing: (error) => void missing.push({ error }),
     ...(durationMs === undefined ? {} : { durationMs }),
@@ -110,7 +110,7 @@ async function list(terminal: Terminal, admin: Admin, options: TransactionsOptio
 
 async function describe(terminal: Terminal, admin: Admin, id: string, options: TransactionsOptions): Promise<void> {
   const outcomes = await admin.transactions.describe([id]);
-  const found = succeeded(terminal, outcomes);
+  const found = successfulOutcomes(terminal, outcomes);
   print(terminal, options, outcomes, () =>
     table(found, {
       "TRANSACTIONAL-ID": ({ transactionalId }) => transactionalId,
@@ -132,10 +132,10 @@ function partitionOf({ topic, partition }: TransactionsOptions) {
 }
 
 async function describeProducers(terminal: Terminal, admin: Admin, options: TransactionsOptions): Promise<void> {
-  const asked = await admin.transactions.producers([partitionOf(options)]);
-  const producers = succeeded(terminal, asked).flatMap((partition) => partition.producers);
-  const unanswered = asked.filter(({ error }) => error !== undefined);
-  print(terminal, options, [...producers, ...unanswered], () =>
+  const described = await admin.transactions.producers([partitionOf(options)]);
+  const producers = successfulOutcomes(terminal, described).flatMap((partition) => partition.producers);
+  const failed = described.filter(({ error }) => error !== undefined);
+  print(terminal, options, [...producers, ...failed], () =>
     table(producers, {
       "PRODUCER-ID": ({ producerId }) => producerId,
       EPOCH: ({ producerEpoch }) => producerEpoch,
@@ -152,21 +152,21 @@ async function describeProducers(terminal: Terminal, admin: Admin, options: Tran
  * the start offset, the producer must be specified instead.
  */
 async function abort(terminal: Terminal, admin: Admin, options: TransactionsOptions): Promise<void> {
-  const place = partitionOf(options);
+  const partition = partitionOf(options);
   const { startOffset, producerId, producerEpoch, coordinatorEpoch } = options;
-  const where = `${place.topic}-${place.partition}`;
+  const where = `${partition.topic}-${partition.partition}`;
   if (startOffset !== undefined) {
-    const [found] = succeeded(terminal, await admin.transactions.producers([place]));
+    const [found] = successfulOutcomes(terminal, await admin.transactions.producers([partition]));
     if (found === undefined) return;
     const hanging = found.producers.find(({ transactionStartOffset }) => transactionStartOffset === startOffset);
     if (hanging === undefined) throw new StartError(`No open transaction starts at offset ${startOffset} of ${where}.`);
-    await admin.transactions.abort({ ...place, ...hanging });
+    await admin.transactions.abort({ ...partition, ...hanging });
   } else {
     if (producerId === undefined || producerEpoch === undefined || coordinatorEpoch === undefined)
       throw new StartError(
         "Specify the transaction: --start-offset, or --producer-id with --producer-epoch and --coordinator-epoch.",
       );
-    await admin.transactions.abort({ ...place, producerId, producerEpoch, coordinatorEpoch });
+    await admin.transactions.abort({ ...partition, producerId, producerEpoch, coordinatorEpoch });
   }
-  print(terminal, options, place, () => `Aborted the transaction in ${where}.\n`);
+  print(terminal, options, partition, () => `Aborted the transaction in ${where}.\n`);
 }

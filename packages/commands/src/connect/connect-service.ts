@@ -1,7 +1,7 @@
 /** A client for the REST API of Connect workers, Samsa's or Kafka's. */
-import { commandForm } from "../calling/invocation.ts";
+import { commandPrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { askServer, type ServerAccess, serverUrl } from "../sql-prompt/ask-server.ts";
+import { sendServerRequest, type ServerAccess, serverUrl } from "../sql-prompt/ask-server.ts";
 
 export interface TaskStatus {
   readonly id: number;
@@ -50,7 +50,7 @@ export function pluginPath(connector: string): string {
 }
 
 /** The worker has responded with an error. */
-export class WorkerRefusal extends StartError {
+export class WorkerResponseError extends StartError {
   readonly status: number;
 
   constructor(status: number, message: string) {
@@ -59,7 +59,7 @@ export class WorkerRefusal extends StartError {
   }
 }
 
-const answerMsMax = 60_000;
+const responseMsMax = 60_000;
 
 export class ConnectService {
   readonly #url: URL;
@@ -79,34 +79,34 @@ export class ConnectService {
   }
 
   /**
-   * Rejects with `WorkerRefusal`, or with `StartError` if the worker cannot be reached. Returns undefined for a
+   * Rejects with `WorkerResponseError`, or with `StartError` if the worker cannot be reached. Returns undefined for a
    * response without a body.
    */
-  async ask<Answer>(method: string, path: string, body?: unknown): Promise<Answer> {
-    const request = { method, answerMsMax, ...(body === undefined ? {} : { body: JSON.stringify(body) }) };
-    const answer = await askServer(new URL(path, this.#url), this.#access, request).catch(
+  async request<Answer>(method: string, path: string, body?: unknown): Promise<Answer> {
+    const request = { method, responseMsMax, ...(body === undefined ? {} : { body: JSON.stringify(body) }) };
+    const response = await sendServerRequest(new URL(path, this.#url), this.#access, request).catch(
       (error: NodeJS.ErrnoException) => {
         const hint =
           error.code === "ECONNREFUSED"
-            ? ` ${commandForm()} start --connect starts one with a node, and ${commandForm()} connect worker for any cluster.`
+            ? ` ${commandPrefix()} start --connect starts one with a node, and ${commandPrefix()} connect worker for any cluster.`
             : "";
         throw new StartError(`No Connect worker responds at ${this.address}: ${error.message || error.code}.${hint}`);
       },
     );
-    const { status, body: answered } = answer;
-    const json: unknown = jsonIn(answered);
+    const { status, body: responseBody } = response;
+    const json: unknown = jsonIn(responseBody);
     if (status < 300) return json as Answer;
-    const { message = answered.slice(0, 1000) } = (json ?? {}) as { readonly message?: string };
+    const { message = responseBody.slice(0, 1000) } = (json ?? {}) as { readonly message?: string };
     const hint = status === 401 ? " Use --user NAME to log in." : "";
     // Kafka Connect's message refers to an endpoint that lists the same errors.
     const reason = message.replace(/\nYou can also find the above list of errors at the endpoint.*$/s, "");
-    throw new WorkerRefusal(status, `${reason || `The Connect worker responded with status ${status}.`}${hint}`);
+    throw new WorkerResponseError(status, `${reason || `The Connect worker responded with status ${status}.`}${hint}`);
   }
 }
 
-function jsonIn(answered: string): unknown {
+function jsonIn(responseBody: string): unknown {
   try {
-    return answered === "" ? undefined : JSON.parse(answered);
+    return responseBody === "" ? undefined : JSON.parse(responseBody);
   } catch {
     return undefined;
   }

@@ -4,7 +4,7 @@ import { messageOf } from "@samsa/env";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { propertiesOf } from "../cluster-command/properties.ts";
 import { addServerOptions, findServer, type ServerOptions, serverKinds } from "../servers/find-server.ts";
@@ -28,17 +28,17 @@ interface ConnectOptions extends ServerOptions {
 }
 
 const startMsMax = 10_000;
-const lookMs = 200;
+const pollIntervalMs = 200;
 
 export function define(command: Command, terminal: Terminal): void {
   addServiceOptions(command).action(async (_: unknown, called: Command) => {
     await using worker = await opened(called, terminal);
     const { options, service } = worker;
-    const answer = await service.ask<Record<string, ListedConnector>>(
+    const response = await service.request<Record<string, ListedConnector>>(
       "GET",
       "/connectors?expand=status&expand=progress",
     );
-    const connectors = Object.values(answer);
+    const connectors = Object.values(response);
     const none = "There are no connectors. connect plugins lists the available types.\n";
     print(terminal, options, connectors, () =>
       connectors.length === 0 ? none : connectorTable(connectors, Date.now()),
@@ -55,12 +55,12 @@ export function define(command: Command, terminal: Terminal): void {
       const { options, service } = worker;
       const { config } = called.opts<{ readonly config?: string }>();
       const given = { ...configIn(config), ...Object.fromEntries(propertiesOf(pairs)) };
-      await service.ask("PUT", `${pathOf(name)}/config`, { ...given, "connector.class": connector });
+      await service.request("PUT", `${pathOf(name)}/config`, { ...given, "connector.class": connector });
       const status = await startedStatus(service, name);
       print(terminal, options, status, () => connectorTable([{ status }], Date.now()));
       if (stateOf({ status }) === "FAILED") process.exitCode = 1;
     });
-  const change = (word: string, description: string, method: string, path: string, said: string) =>
+  const change = (word: string, description: string, method: string, path: string, message: string) =>
     addServiceOptions(command.command(word))
       .description(description)
       .argument("<name...>", "the connector names")
@@ -69,11 +69,11 @@ export function define(command: Command, terminal: Terminal): void {
         const { options, service } = worker;
         const lines: string[] = [];
         for (const name of names) {
-          const answer = await service.ask<Partial<ConnectorStatus> | undefined>(method, pathOf(name) + path);
+          const response = await service.request<Partial<ConnectorStatus> | undefined>(method, pathOf(name) + path);
           // A restart does not resume stopped and paused connectors.
-          const state = answer?.connector?.state ?? "";
+          const state = response?.connector?.state ?? "";
           const isIdle = state === "STOPPED" || state === "PAUSED";
-          lines.push(`${name} ${isIdle ? `is ${state.toLowerCase()}; connect resume continues it` : said}.\n`);
+          lines.push(`${name} ${isIdle ? `is ${state.toLowerCase()}; connect resume continues it` : message}.\n`);
         }
         print(terminal, options, names, () => lines.join(""));
       });
@@ -92,9 +92,9 @@ export function define(command: Command, terminal: Terminal): void {
       const { options, service } = worker;
       const { reset, set } = called.opts<{ readonly reset?: true; readonly set?: string }>();
       const path = `${pathOf(name)}/offsets`;
-      if (reset === true) await service.ask("DELETE", path);
-      if (set !== undefined) await service.ask("PATCH", path, { offsets: jsonIn(set, "--set") });
-      const { offsets } = await service.ask<{ readonly offsets: readonly { partition: unknown; offset: unknown }[] }>(
+      if (reset === true) await service.request("DELETE", path);
+      if (set !== undefined) await service.request("PATCH", path, { offsets: jsonIn(set, "--set") });
+      const { offsets } = await service.request<{ readonly offsets: readonly { partition: unknown; offset: unknown }[] }>(
         "GET",
         path,
       );
@@ -112,11 +112,11 @@ export function define(command: Command, terminal: Terminal): void {
       await using worker = await opened(called, terminal);
       const { options, service } = worker;
       if (connector !== undefined) {
-        const settings = await service.ask<readonly PluginSetting[]>("GET", pluginPath(connector));
+        const settings = await service.request<readonly PluginSetting[]>("GET", pluginPath(connector));
         print(terminal, options, settings, () => settingsTable(settings));
         return;
       }
-      const plugins = await service.ask<readonly { class: string; type: string; version: string }[]>(
+      const plugins = await service.request<readonly { class: string; type: string; version: string }[]>(
         "GET",
         "/connector-plugins",
       );
@@ -151,17 +151,17 @@ function pathOf(name: string): string {
 async function startedStatus(service: ConnectService, name: string): Promise<ConnectorStatus> {
   const endMs = Date.now() + startMsMax;
   for (;;) {
-    const status = await service.ask<ConnectorStatus>("GET", `${pathOf(name)}/status`);
+    const status = await service.request<ConnectorStatus>("GET", `${pathOf(name)}/status`);
     const isSettled = status.tasks.length > 0 || ["FAILED", "STOPPED", "PAUSED"].includes(status.connector.state);
     if ((isSettled && stateOf({ status }) !== "UNASSIGNED") || Date.now() > endMs) return status;
-    await sleep(lookMs);
+    await sleep(pollIntervalMs);
   }
 }
 
 /** A file as Kafka Connect's, with the settings alone or in `config`. */
 function configIn(file: string | undefined): Config {
   if (file === undefined) return {};
-  const path = callersPath(file);
+  const path = resolveFromCallerDirectory(file);
   if (!/\.json$/i.test(file)) return Object.fromEntries(propertiesOf([], path));
   const json = jsonIn(readFileSync(path, "utf8"), file) as { readonly config?: Config } & Config;
   return typeof json.config === "object" ? json.config : json;
@@ -179,7 +179,7 @@ function settingsTable(settings: readonly PluginSetting[]): string {
   return table(settings, {
     SETTING: ({ name }) => name,
     TYPE: ({ type }) => type.toLowerCase(),
-    DEFAULT: ({ required, default_value: usual }) => (required ? "(required)" : (usual ?? "")),
+    DEFAULT: ({ required, default_value: defaultValue }) => (required ? "(required)" : (defaultValue ?? "")),
     MEANING: ({ documentation }) => documentation,
   });
 }

@@ -17,7 +17,7 @@ export function waitingMsOf({ progress }: ListedConnector, nowMs: number): numbe
 }
 
 /** Why the connector or its tasks do not run. */
-export function reasonsOf({ status: { connector, tasks } }: ListedConnector): readonly string[] {
+export function failureReasonsOf({ status: { connector, tasks } }: ListedConnector): readonly string[] {
   return [...new Set([connector, ...tasks].flatMap(({ trace }) => trace ?? []))];
 }
 

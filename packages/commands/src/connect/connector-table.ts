@@ -2,7 +2,7 @@
 import { readableDuration, readableSize } from "../terminal/readable.ts";
 import { type Columns, table } from "../terminal/table.ts";
 import type { ListedConnector } from "./connect-service.ts";
-import { reasonsOf, stateOf, waitingMsOf, workersOf } from "./connector-state.ts";
+import { failureReasonsOf, stateOf, waitingMsOf, workersOf } from "./connector-state.ts";
 
 export function connectorTable(connectors: readonly ListedConnector[], nowMs: number): string {
   const states: Columns<ListedConnector> = {
@@ -19,7 +19,7 @@ export function connectorTable(connectors: readonly ListedConnector[], nowMs: nu
     ...(isKnown ? progressColumns(nowMs) : {}),
     ...(hasSeveralWorkers ? { "TASKS AT": workersInWords } : {}),
   });
-  const reasons = connectors.flatMap((each) => reasonsOf(each).map((reason) => `\n${each.status.name}: ${reason}\n`));
+  const reasons = connectors.flatMap((each) => failureReasonsOf(each).map((reason) => `\n${each.status.name}: ${reason}\n`));
   return shown + reasons.join("");
 }
 

@@ -7,6 +7,6 @@ export {
   type ListedConnector,
   type PluginSetting,
   pluginPath,
-  WorkerRefusal,
+  WorkerResponseError,
 } from "./connect-service.ts";
-export { reasonsOf, stateOf, waitingMsOf, workersOf } from "./connector-state.ts";
+export { failureReasonsOf, stateOf, waitingMsOf, workersOf } from "./connector-state.ts";

@@ -1,11 +1,11 @@
 /** `samsa groups describe`: shows the partitions, the members or the state of groups. */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
-import { assignment } from "../cluster-command/partition-names.ts";
+import { formatAssignment } from "../cluster-command/partition-names.ts";
 import { groupMembers, groupPositions, groupState } from "../kafka-output/groups.ts";
 import { byPartition } from "../terminal/by-partition.ts";
-import { type OutputOptions, print, printErrors, unlessRefused } from "../terminal/output.ts";
+import { type OutputOptions, print, printErrors, resultOrKafkaError } from "../terminal/output.ts";
 import { readableDuration } from "../terminal/readable.ts";
-import { table, unknown } from "../terminal/table.ts";
+import { table, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface GroupViews extends OutputOptions {
@@ -36,10 +36,10 @@ interface Position extends TopicPartition {
 
 const dash = (value: string | number | null) => value ?? "-";
 /** If there is no lag, no time is shown. */
-export const duration = (ms: number | null) => (ms === null || ms === 0 ? "-" : readableDuration(ms));
-/** Returns `unknown` instead of the text if its request has failed. */
-export const missing = ({ error }: { readonly error?: KafkaError | undefined }, text: string | number) =>
-  error === undefined ? text : unknown;
+export const formatLagTime = (ms: number | null) => (ms === null || ms === 0 ? "-" : readableDuration(ms));
+/** Returns `unknownCell` instead of the text if its request has failed. */
+export const orUnknown = ({ error }: { readonly error?: KafkaError | undefined }, text: string | number) =>
+  error === undefined ? text : unknownCell;
 
 export async function describeGroups(
   terminal: Terminal,
@@ -54,7 +54,7 @@ export async function describeGroups(
   if (options.state !== undefined) return showStates(terminal, groups, failed, options);
   const positions: Position[] = [];
   for (const { group, found } of await Promise.all(
-    groups.map(async (group) => ({ group: group.groupId, found: await unlessRefused(positionsOf(admin, group)) })),
+    groups.map(async (group) => ({ group: group.groupId, found: await resultOrKafkaError(positionsOf(admin, group)) })),
   )) {
     if (KafkaError.is(found)) failed.push({ group, error: found });
     else positions.push(...found);
@@ -78,9 +78,9 @@ export async function describeGroups(
         PARTITION: ({ partition }) => partition,
         ...(options.verbose === true ? epoch : {}),
         "CURRENT-OFFSET": ({ offset }) => dash(offset),
-        "LOG-END-OFFSET": ({ endOffset }) => endOffset ?? unknown,
-        LAG: (position) => (position.endOffset === null ? unknown : dash(position.lag)),
-        WAITING: (position) => missing(position, duration(position.waitingMs)),
+        "LOG-END-OFFSET": ({ endOffset }) => endOffset ?? unknownCell,
+        LAG: (position) => (position.endOffset === null ? unknownCell : dash(position.lag)),
+        WAITING: (position) => orUnknown(position, formatLagTime(position.waitingMs)),
         "CONSUMER-ID": ({ memberId }) => dash(memberId),
         HOST: ({ host }) => dash(host),
         "CLIENT-ID": ({ clientId }) => dash(clientId),
@@ -164,8 +164,8 @@ function showMembers(
   type Member = (typeof members)[number];
   const assignments = {
     "CURRENT-EPOCH": ({ epoch }: Member) => (epoch < 0 ? "-" : epoch),
-    "CURRENT-ASSIGNMENT": ({ partitions }: Member) => assignment(partitions),
-    "TARGET-ASSIGNMENT": ({ targetPartitions }: Member) => assignment(targetPartitions),
+    "CURRENT-ASSIGNMENT": ({ partitions }: Member) => formatAssignment(partitions),
+    "TARGET-ASSIGNMENT": ({ targetPartitions }: Member) => formatAssignment(targetPartitions),
   };
   const hasTasks = groups.some(({ type }) => type === "streams");
   const tasks = {
@@ -193,7 +193,7 @@ function showMembers(
 /** Formats tasks as `0:1,2;1:0`, by subtopology. */
 function tasksOf({ tasks }: Group["members"][number], role: "active" | "standby"): string {
   const own = tasks.filter((task) => task.role === role);
-  return assignment(own.map(({ subtopologyId: topic, partition }) => ({ topic, partition })));
+  return formatAssignment(own.map(({ subtopologyId: topic, partition }) => ({ topic, partition })));
 }
 
 function showStates(

@@ -3,10 +3,10 @@
  * lag, and a summary.
  */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
-import { type Missing, type OutputOptions, print, printErrors, unlessRefused } from "../terminal/output.ts";
-import { table, unknown } from "../terminal/table.ts";
+import { type MissingResult, type OutputOptions, print, printErrors, resultOrKafkaError } from "../terminal/output.ts";
+import { table, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { duration, missing } from "./groups-describe.ts";
+import { formatLagTime, orUnknown } from "./groups-describe.ts";
 import { shareLag } from "./share-groups-describe.ts";
 
 type ListedGroup = Awaited<ReturnType<Admin["groups"]["list"]>>[number];
@@ -17,14 +17,14 @@ interface GroupLag extends ListedGroup {
   readonly error?: KafkaError | undefined;
 }
 
-interface Place extends TopicPartition {
+interface LaggingPartition extends TopicPartition {
   readonly offset: number;
 }
 
 interface Counted {
   readonly group: GroupLag;
   /** The partitions in which the group has lag. */
-  readonly behind: readonly Place[];
+  readonly behind: readonly LaggingPartition[];
 }
 
 export interface OverviewOptions extends OutputOptions {
@@ -34,13 +34,13 @@ export interface OverviewOptions extends OutputOptions {
 /** More lines would not fit on a screen. */
 const shownMax = 20;
 
-export async function overview(terminal: Terminal, admin: Admin, options: OverviewOptions): Promise<void> {
-  const unheard: Missing[] = [];
+export async function showGroupsOverview(terminal: Terminal, admin: Admin, options: OverviewOptions): Promise<void> {
+  const unheard: MissingResult[] = [];
   const listed = await admin.groups.list({ onMissing: (error) => void unheard.push({ error }) });
   const groups = await counted(admin, listed);
-  const isForPeople = terminal.isForEyes && options.json !== true;
-  const chosen = isForPeople ? groups.toSorted((one, other) => lagOf(other) - lagOf(one)) : groups;
-  const isCut = isForPeople && options.allGroups !== true && groups.length > shownMax;
+  const isForUsers = terminal.isOutputTty && options.json !== true;
+  const chosen = isForUsers ? groups.toSorted((one, other) => lagOf(other) - lagOf(one)) : groups;
+  const isCut = isForUsers && options.allGroups !== true && groups.length > shownMax;
   const rows = await withWaits(admin, isCut ? chosen.slice(0, shownMax) : chosen);
   printErrors(terminal, [...unheard, ...rows]);
   const shown = () =>
@@ -48,8 +48,8 @@ export async function overview(terminal: Terminal, admin: Admin, options: Overvi
       GROUP: ({ groupId }) => groupId,
       TYPE: ({ type }) => type,
       STATE: ({ state }) => state,
-      LAG: ({ lag }) => lag ?? unknown,
-      WAITING: (row) => missing(row, duration(row.waitingMs)),
+      LAG: ({ lag }) => lag ?? unknownCell,
+      WAITING: (row) => orUnknown(row, formatLagTime(row.waitingMs)),
     });
   print(terminal, options, [...rows, ...unheard], () => (isCut ? `${shown()}${summary(groups)}` : shown()));
 }
@@ -67,7 +67,7 @@ function summary(groups: readonly Counted[]): string {
 
 async function counted(admin: Admin, groups: readonly ListedGroup[]): Promise<Counted[]> {
   const others = groups.flatMap(({ groupId, type }) => (type === "share" ? [] : groupId));
-  const found = await unlessRefused(admin.groups.offsetsOf(others));
+  const found = await resultOrKafkaError(admin.groups.offsetsOf(others));
   const offsetsOf = new Map(KafkaError.is(found) ? [] : found.map((each) => [each.groupId, each]));
   return Promise.all(
     groups.map(async (group): Promise<Counted> => {
@@ -86,18 +86,18 @@ async function counted(admin: Admin, groups: readonly ListedGroup[]): Promise<Co
   );
 }
 
-const placeName = ({ topic, partition, offset }: Place) => `${topic}-${partition}@${offset}`;
+const partitionKey = ({ topic, partition, offset }: LaggingPartition) => `${topic}-${partition}@${offset}`;
 
 /** Adds the longest wait of each group. Equal positions of several groups are requested only once. */
 async function withWaits(
   admin: Admin,
   groups: readonly Counted[],
 ): Promise<(GroupLag & { readonly waitingMs: number | null })[]> {
-  const places = new Map(groups.flatMap(({ behind }) => behind.map((place) => [placeName(place), place])));
-  const waits = new Map((await admin.groups.waitingMs([...places.values()])).map((wait) => [placeName(wait), wait]));
+  const partitions = new Map(groups.flatMap(({ behind }) => behind.map((partition) => [partitionKey(partition), partition])));
+  const waits = new Map((await admin.groups.waitingMs([...partitions.values()])).map((wait) => [partitionKey(wait), wait]));
   return groups.map(({ group, behind }) => {
     if (group.lag === null || group.type === "share") return { ...group, waitingMs: null };
-    const ofGroup = behind.map((place) => waits.get(placeName(place)));
+    const ofGroup = behind.map((partition) => waits.get(partitionKey(partition)));
     const error = ofGroup.find((wait) => wait?.error)?.error;
     if (error !== undefined) return { ...group, lag: null, waitingMs: null, error };
     return { ...group, waitingMs: Math.max(0, ...ofGroup.map((wait) => wait?.waitingMs ?? 0)) };

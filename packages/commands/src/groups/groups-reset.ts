@@ -4,12 +4,12 @@
  */
 import { readFileSync } from "node:fs";
 import type { Admin, OffsetResetTarget, Outcome, TopicPartition } from "@samsa/client";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { partitionsOf } from "../cluster-command/partition-names.ts";
 import { newOffsets } from "../kafka-output/groups.ts";
 import { textOfFile } from "../properties/file-text.ts";
-import { type OutputOptions, print, succeeded } from "../terminal/output.ts";
+import { type OutputOptions, print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -73,7 +73,7 @@ export async function resetOffsets(
     await refuseActive(admin, group);
     const offsets = await offsetsToSet(terminal, admin, group, options);
     const done =
-      options.execute === true ? succeeded(terminal, await admin.groups.alterOffsets(group, offsets)) : offsets;
+      options.execute === true ? successfulOutcomes(terminal, await admin.groups.alterOffsets(group, offsets)) : offsets;
     const isDone = ({ topic, partition }: TopicPartition) =>
       done.some((each) => each.topic === topic && each.partition === partition);
     rows.push(...offsets.filter(isDone).map((each) => ({ group, ...each })));
@@ -126,7 +126,7 @@ async function offsetsToSet(
     throw new StartError("Missing --topic or --all-topics.");
   const partitions =
     "offsets" in goal || options.allTopics === true ? undefined : await partitionsOf(admin, options.topic ?? []);
-  const planned = succeeded(terminal, await admin.groups.planOffsets(group, goal, partitions && { partitions }));
+  const planned = successfulOutcomes(terminal, await admin.groups.planOffsets(group, goal, partitions && { partitions }));
   return planned.map(({ topic, partition, offset, requestedOffset, startOffset, endOffset }) => {
     if (offset !== requestedOffset)
       terminal.writeMessage(
@@ -169,7 +169,7 @@ function timeOf({ toDatetime, byDuration }: ResetOptions): number {
 
 /** Parses a CSV file with topic, partition and offset, preceded by the group if there are several. */
 function offsetsOfFile(file: string, group: string): NewOffset[] {
-  const lines = textOfFile(readFileSync(callersPath(file)), "utf-8")
+  const lines = textOfFile(readFileSync(resolveFromCallerDirectory(file)), "utf-8")
     .split("\n")
     .filter((line) => line.trim() !== "");
   return lines.flatMap((line) => {

@@ -5,21 +5,21 @@ import type { Command } from "commander";
 import { RE2JS } from "re2js";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor, onlyOne, required } from "../cluster-command/actions.ts";
+import { addActions, parseAction, singleGroup, requiredArgument } from "../cluster-command/actions.ts";
 import {
-  addAnswerOptions,
+  addOutputOptions,
   addClusterOptions,
   type ClusterOptions,
-  collect,
-  wholeNumber,
+  collectRepeatedOption,
+  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { partitionsOf } from "../cluster-command/partition-names.ts";
-import { type Missing, print, printErrors, succeeded } from "../terminal/output.ts";
+import { type MissingResult, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { describeGroups, type GroupViews } from "./groups-describe.ts";
-import { overview } from "./groups-overview.ts";
+import { showGroupsOverview } from "./groups-overview.ts";
 import { type ResetOptions, resetOffsets } from "./groups-reset.ts";
 
 interface GroupsOptions extends ClusterOptions, GroupViews, ResetOptions {
@@ -35,7 +35,7 @@ const actions = ["list", "describe", "delete", "delete-offsets", "remove-member"
 export function define(command: Command, terminal: Terminal): void {
   addActions(command, actions, { asFlags: true });
   command
-    .option("--group <name>", "the group; may be repeated", collect)
+    .option("--group <name>", "the group; may be repeated", collectRepeatedOption)
     .option("--all-groups", "all groups")
     .option("--offsets", "describe: partitions with their lag (default)")
     .option("--members", "describe: the members")
@@ -45,15 +45,15 @@ export function define(command: Command, terminal: Terminal): void {
     .option(
       "--topic <topic>",
       "delete-offsets, reset-offsets: a topic, or some of its partitions such as orders:0,1; may be repeated",
-      collect,
+      collectRepeatedOption,
     )
-    .option("--member <id>", "remove-member: the member id; may be repeated", collect)
+    .option("--member <id>", "remove-member: the member id; may be repeated", collectRepeatedOption)
     .option("--all-topics", "reset-offsets: all topics with committed offsets")
     .option("--to-earliest", "reset-offsets: to the earliest offset")
     .option("--to-latest", "reset-offsets: to the latest offset")
     .option("--to-current", "reset-offsets: to the current offset")
-    .option("--to-offset <offset>", "reset-offsets: to this offset", wholeNumber)
-    .option("--shift-by <number>", "reset-offsets: by this number of records, forward or back", wholeNumber)
+    .option("--to-offset <offset>", "reset-offsets: to this offset", parseWholeNumber)
+    .option("--shift-by <number>", "reset-offsets: by this number of records, forward or back", parseWholeNumber)
     .option(
       "--to-datetime <time>",
       "reset-offsets: to the first record since this time, such as 2026-12-31T23:59:00.000",
@@ -68,15 +68,15 @@ export function define(command: Command, terminal: Terminal): void {
       "check whether this regular expression is valid for subscriptions of consumer groups",
     );
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: GroupsOptions) => {
-    const { action, names } = askedFor(command, actions, words);
+    const { action, names } = parseAction(command, actions, words);
     if (options.validateRegex !== undefined) return validateRegex(terminal, options.validateRegex);
-    const wanted = [...(options.group ?? []), ...names];
+    const requested = [...(options.group ?? []), ...names];
     await withAdmin(options, async (admin, kafka) => {
-      if (action === undefined) return overview(terminal, admin, options);
+      if (action === undefined) return showGroupsOverview(terminal, admin, options);
       if (action === "list") return list(terminal, admin, options);
-      const groups = await chosen(terminal, admin, wanted, { action, isAll: options.allGroups === true });
+      const groups = await chosen(terminal, admin, requested, { action, isAll: options.allGroups === true });
       if (action === "describe") return describeGroups(terminal, admin, groups, options);
       if (action === "delete") return remove(terminal, admin, groups, options);
       if (action === "remove-member") return removeMembers(terminal, admin, groups, options);
@@ -106,18 +106,18 @@ function validateRegex(terminal: Terminal, pattern: string): void {
 async function chosen(
   terminal: Terminal,
   admin: Admin,
-  wanted: readonly string[],
+  requested: readonly string[],
   { action, isAll }: { readonly action: string; readonly isAll: boolean },
 ): Promise<readonly string[]> {
-  if (!isAll) required(wanted[0], `samsa groups ${action} NAME`);
-  const missing: Missing[] = [];
+  if (!isAll) requiredArgument(requested[0], `samsa groups ${action} NAME`);
+  const missing: MissingResult[] = [];
   const listed = await admin.groups.list({ onMissing: (error) => void missing.push({ error }) });
   const all = listed.flatMap(({ groupId, type }) => (type === "share" ? [] : groupId));
   if (isAll) {
     printErrors(terminal, missing);
     return all;
   }
-  for (const name of wanted) {
+  for (const name of requested) {
     // If a broker has not responded, the group may still exist; its coordinator will report that.
     if (all.includes(name)) continue;
     if (listed.some(({ groupId }) => groupId === name))
@@ -127,16 +127,16 @@ async function chosen(
     if (nearest !== undefined) throw new StartError(`Group ${name} does not exist; did you mean ${nearest}?`);
     if (action !== "reset-offsets") throw new StartError(`Group ${name} does not exist.`);
   }
-  return wanted;
+  return requested;
 }
 
 async function list(terminal: Terminal, admin: Admin, options: GroupsOptions): Promise<void> {
   const { state, type } = options;
-  const among = (wanted: string | true | undefined) =>
-    typeof wanted === "string" ? wanted.split(",").map((each) => each.trim()) : undefined;
+  const among = (requested: string | true | undefined) =>
+    typeof requested === "string" ? requested.split(",").map((each) => each.trim()) : undefined;
   const states = among(state);
   const types = among(type);
-  const missing: Missing[] = [];
+  const missing: MissingResult[] = [];
   const groups = await admin.groups.list({
     ...(states && { states }),
     ...(types && { types }),
@@ -161,7 +161,7 @@ async function remove(
   options: GroupsOptions,
 ): Promise<void> {
   const outcomes = await admin.groups.delete(groups);
-  const deleted = succeeded(terminal, outcomes);
+  const deleted = successfulOutcomes(terminal, outcomes);
   print(terminal, options, outcomes, () => deleted.map(({ groupId }) => `Deleted group ${groupId}.\n`).join(""));
 }
 
@@ -171,11 +171,11 @@ async function deleteOffsets(
   groups: readonly string[],
   options: GroupsOptions,
 ): Promise<void> {
-  const group = onlyOne(groups, "Offsets are deleted");
+  const group = singleGroup(groups, "Offsets are deleted");
   if (options.topic === undefined) throw new StartError("Missing --topic.");
   const partitions = await partitionsOf(admin, options.topic);
   const outcomes = await admin.groups.deleteOffsets(group, partitions);
-  const deleted = succeeded(terminal, outcomes);
+  const deleted = successfulOutcomes(terminal, outcomes);
   print(terminal, options, outcomes, () =>
     table(deleted, { TOPIC: ({ topic }) => topic, PARTITION: ({ partition }) => partition, STATUS: () => "deleted" }),
   );
@@ -187,12 +187,12 @@ async function removeMembers(
   groups: readonly string[],
   options: GroupsOptions,
 ): Promise<void> {
-  const group = onlyOne(groups, "Members are removed");
+  const group = singleGroup(groups, "Members are removed");
   if (options.member === undefined) throw new StartError("Missing --member.");
   const outcomes = await admin.groups.removeMembers(
     group,
     options.member.map((memberId) => ({ memberId })),
   );
-  const removed = succeeded(terminal, outcomes);
+  const removed = successfulOutcomes(terminal, outcomes);
   print(terminal, options, outcomes, () => removed.map(({ memberId }) => `Removed member ${memberId}.\n`).join(""));
 }

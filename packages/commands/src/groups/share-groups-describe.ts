@@ -1,8 +1,8 @@
 /** `samsa share-groups`: shows the lag of all share groups, or the partitions, members or state of some. */
 import type { Admin, KafkaError, TopicPartition } from "@samsa/client";
-import { assignment } from "../cluster-command/partition-names.ts";
-import { type Missing, type OutputOptions, print, printErrors, succeeded, unlessRefused } from "../terminal/output.ts";
-import { table, unknown } from "../terminal/table.ts";
+import { formatAssignment } from "../cluster-command/partition-names.ts";
+import { type MissingResult, type OutputOptions, print, printErrors, successfulOutcomes, resultOrKafkaError } from "../terminal/output.ts";
+import { table, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface ShareGroupViews extends OutputOptions {
@@ -24,8 +24,8 @@ interface Position extends TopicPartition {
 const dash = (value: number | null) => (value === null || value < 0 ? "-" : value);
 
 /** One line per group, with its total lag. */
-export async function overview(terminal: Terminal, admin: Admin, options: OutputOptions): Promise<void> {
-  const unheard: Missing[] = [];
+export async function showShareGroupsOverview(terminal: Terminal, admin: Admin, options: OutputOptions): Promise<void> {
+  const unheard: MissingResult[] = [];
   const groups = await admin.shareGroups.list({ onMissing: (error) => void unheard.push({ error }) });
   const rows = await Promise.all(
     groups.map(async (group) => ({ ...group, ...(await shareLag(admin, group.groupId)) })),
@@ -35,7 +35,7 @@ export async function overview(terminal: Terminal, admin: Admin, options: Output
     table(rows, {
       GROUP: ({ groupId }) => groupId,
       STATE: ({ state }) => state,
-      LAG: ({ lag }) => lag ?? unknown,
+      LAG: ({ lag }) => lag ?? unknownCell,
     }),
   );
 }
@@ -47,7 +47,7 @@ export async function shareLag(
   admin: Admin,
   groupId: string,
 ): Promise<{ readonly lag: number | null; readonly error?: KafkaError | undefined }> {
-  const positions = await unlessRefused(admin.shareGroups.offsets(groupId));
+  const positions = await resultOrKafkaError(admin.shareGroups.offsets(groupId));
   if (!Array.isArray(positions)) return { lag: null, error: positions };
   const error = positions.find((position) => position.error)?.error;
   if (error !== undefined) return { lag: null, error };
@@ -64,7 +64,7 @@ export async function describeShareGroups(
   if (options.state !== undefined) return showStates(terminal, admin, groupIds, options);
   const found = await Promise.all(
     groupIds.map(async (group) => {
-      const offsets = await unlessRefused(admin.shareGroups.offsets(group));
+      const offsets = await resultOrKafkaError(admin.shareGroups.offsets(group));
       return Array.isArray(offsets) ? offsets.map((offset) => ({ group, ...offset })) : [{ group, error: offsets }];
     }),
   );
@@ -79,8 +79,8 @@ export async function describeShareGroups(
       TOPIC: ({ topic }) => topic,
       PARTITION: ({ partition }) => partition,
       ...(options.verbose === true ? { "LEADER-EPOCH": (each: Position) => dash(each.leaderEpoch) } : {}),
-      "START-OFFSET": ({ startOffset, error }) => (error === undefined ? dash(startOffset) : unknown),
-      LAG: ({ lag, error }) => (error === undefined ? dash(lag) : unknown),
+      "START-OFFSET": ({ startOffset, error }) => (error === undefined ? dash(startOffset) : unknownCell),
+      LAG: ({ lag, error }) => (error === undefined ? dash(lag) : unknownCell),
     }),
   );
 }
@@ -92,7 +92,7 @@ async function showMembers(
   options: ShareGroupViews,
 ): Promise<void> {
   const outcomes = await admin.shareGroups.describe(groupIds);
-  const members = succeeded(terminal, outcomes).flatMap(({ groupId: group, members: all }) =>
+  const members = successfulOutcomes(terminal, outcomes).flatMap(({ groupId: group, members: all }) =>
     all.map((member) => ({ group, ...member })),
   );
   type Member = (typeof members)[number];
@@ -105,7 +105,7 @@ async function showMembers(
       "CLIENT-ID": ({ clientId }) => clientId,
       "#PARTITIONS": ({ partitions }) => partitions.length,
       ...(options.verbose === true ? { "MEMBER-EPOCH": ({ epoch }: Member) => epoch } : {}),
-      ASSIGNMENT: ({ partitions }) => assignment(partitions),
+      ASSIGNMENT: ({ partitions }) => formatAssignment(partitions),
     }),
   );
 }
@@ -117,7 +117,7 @@ async function showStates(
   options: ShareGroupViews,
 ): Promise<void> {
   const outcomes = await admin.shareGroups.describe(groupIds);
-  const groups = succeeded(terminal, outcomes);
+  const groups = successfulOutcomes(terminal, outcomes);
   type Group = (typeof groups)[number];
   const epochs = {
     "GROUP-EPOCH": ({ epoch }: Group) => epoch,

@@ -49,11 +49,11 @@ test("share-groups shows lag and members, and resets and deletes a group without
   const { output } = await samsa("share-groups", "describe", "workers", "--members", "--json");
   const [member] = JSON.parse(output) as { partitions: unknown }[];
   assert.deepEqual(member?.partitions, [{ topic: "jobs", partition: 0 }]);
-  assert.match((await samsa(...reset, "--to-earliest", "--execute")).complaint, /^Group workers has members/);
+  assert.match((await samsa(...reset, "--to-earliest", "--execute")).stderr, /^Group workers has members/);
   await consumer.close();
   const [group] = JSON.parse((await samsa("groups", "--json")).output) as { type: string; lag: number }[];
   assert.deepEqual([group?.type, group?.lag], ["share", 1]);
-  assert.match((await samsa("groups", "describe", "workers")).complaint, /is a share group: use samsa share-groups/);
+  assert.match((await samsa("groups", "describe", "workers")).stderr, /is a share group: use samsa share-groups/);
   const forgotten = await samsa("share-groups", "delete-offsets", "workers", "--topic", "jobs");
   assert.equal(forgotten.output, "TOPIC  STATUS\njobs   deleted\n");
   assert.equal((await samsa("share-groups", "delete", "workers")).output, "Deleted share group workers.\n");
@@ -67,8 +67,8 @@ test("share-groups rejects invalid arguments with a one-line error", async () =>
     [["reset-offsets", "workers", "--all-topics"], /^Specify exactly one of --to-earliest, .* and --from-file\.$/],
     [["delete-offsets", "workers"], /^Share group workers does not exist\.$/],
   ] as const) {
-    const { code, complaint } = await samsa("share-groups", ...args);
+    const { code, stderr } = await samsa("share-groups", ...args);
     assert.equal(code, 1);
-    assert.match(complaint, sentence);
+    assert.match(stderr, sentence);
   }
 });

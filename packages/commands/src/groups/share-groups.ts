@@ -3,20 +3,20 @@ import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor, onlyOne, required } from "../cluster-command/actions.ts";
+import { addActions, parseAction, singleGroup, requiredArgument } from "../cluster-command/actions.ts";
 import {
-  addAnswerOptions,
+  addOutputOptions,
   addClusterOptions,
   type ClusterOptions,
-  collect,
-  wholeNumber,
+  collectRepeatedOption,
+  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { type Missing, print, printErrors, succeeded } from "../terminal/output.ts";
+import { type MissingResult, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type ResetOptions, resetOffsets } from "./groups-reset.ts";
-import { describeShareGroups, overview, type ShareGroupViews } from "./share-groups-describe.ts";
+import { describeShareGroups, showShareGroupsOverview, type ShareGroupViews } from "./share-groups-describe.ts";
 
 interface ShareGroupsOptions extends ClusterOptions, ShareGroupViews, ResetOptions {
   readonly group?: readonly string[];
@@ -28,7 +28,7 @@ const actions = ["list", "describe", "delete", "delete-offsets", "reset-offsets"
 export function define(command: Command, terminal: Terminal): void {
   addActions(command, actions, { asFlags: true });
   command
-    .option("--group <name>", "the share group; may be repeated", collect)
+    .option("--group <name>", "the share group; may be repeated", collectRepeatedOption)
     .option("--all-groups", "all share groups")
     .option("--offsets", "describe: partitions with their lag (default)")
     .option("--members", "describe: the members")
@@ -37,14 +37,14 @@ export function define(command: Command, terminal: Terminal): void {
     .option(
       "--topic <topic>",
       "delete-offsets: a topic; reset-offsets: a topic, or some of its partitions such as orders:0,1; may be repeated",
-      collect,
+      collectRepeatedOption,
     )
     .option("--all-topics", "reset-offsets: all topics that the group has read")
     .option("--to-earliest", "reset-offsets: to the earliest offset")
     .option("--to-latest", "reset-offsets: to the latest offset")
     .option("--to-current", "reset-offsets: to the current offset, or to the latest where the group has none")
-    .option("--to-offset <offset>", "reset-offsets: to this offset", wholeNumber)
-    .option("--shift-by <number>", "reset-offsets: by this number of records, forward or back", wholeNumber)
+    .option("--to-offset <offset>", "reset-offsets: to this offset", parseWholeNumber)
+    .option("--shift-by <number>", "reset-offsets: by this number of records, forward or back", parseWholeNumber)
     .option(
       "--to-datetime <time>",
       "reset-offsets: to the first record since this time, such as 2026-12-31T23:59:00.000",
@@ -55,14 +55,14 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--dry-run", "reset-offsets: show the new offsets without applying them (default)")
     .option("--execute", "reset-offsets: apply the new offsets");
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: ShareGroupsOptions) => {
-    const { action, names } = askedFor(command, actions, words);
-    const wanted = [...(options.group ?? []), ...names];
+    const { action, names } = parseAction(command, actions, words);
+    const requested = [...(options.group ?? []), ...names];
     await withAdmin(options, async (admin) => {
-      if (action === undefined) return overview(terminal, admin, options);
+      if (action === undefined) return showShareGroupsOverview(terminal, admin, options);
       if (action === "list") return list(terminal, admin, options);
-      const groups = await chosen(terminal, admin, wanted, { action, isAll: options.allGroups === true });
+      const groups = await chosen(terminal, admin, requested, { action, isAll: options.allGroups === true });
       if (action === "describe") return describeShareGroups(terminal, admin, groups, options);
       if (action === "delete") return remove(terminal, admin, groups, options);
       if (action === "delete-offsets") return deleteOffsets(terminal, admin, groups, options);
@@ -75,18 +75,18 @@ export function define(command: Command, terminal: Terminal): void {
 async function chosen(
   terminal: Terminal,
   admin: Admin,
-  wanted: readonly string[],
+  requested: readonly string[],
   { action, isAll }: { readonly action: string; readonly isAll: boolean },
 ): Promise<readonly string[]> {
-  if (!isAll) required(wanted[0], `samsa share-groups ${action} NAME`);
-  const missing: Missing[] = [];
+  if (!isAll) requiredArgument(requested[0], `samsa share-groups ${action} NAME`);
+  const missing: MissingResult[] = [];
   const listed = await admin.groups.list({ onMissing: (error) => void missing.push({ error }) });
   const all = listed.flatMap(({ groupId, type }) => (type === "share" ? groupId : []));
   if (isAll) {
     printErrors(terminal, missing);
     return all;
   }
-  for (const name of wanted) {
+  for (const name of requested) {
     if (all.includes(name)) continue;
     const other = listed.find(({ groupId }) => groupId === name);
     if (other !== undefined) throw new StartError(`${name} is not a share group: use samsa groups.`);
@@ -96,14 +96,14 @@ async function chosen(
     if (nearest !== undefined) throw new StartError(`Share group ${name} does not exist; did you mean ${nearest}?`);
     if (action !== "reset-offsets") throw new StartError(`Share group ${name} does not exist.`);
   }
-  return wanted;
+  return requested;
 }
 
 async function list(terminal: Terminal, admin: Admin, options: ShareGroupsOptions): Promise<void> {
   const { state } = options;
   const states = typeof state === "string" ? state.split(",").map((each) => each.trim()) : undefined;
-  const missing: Missing[] = [];
-  const onMissing = (error: Missing["error"]) => void missing.push({ error });
+  const missing: MissingResult[] = [];
+  const onMissing = (error: MissingResult["error"]) => void missing.push({ error });
   const groups = await admin.shareGroups.list({ ...(states && { states }), onMissing });
   printErrors(terminal, missing);
   const titled = () => table(groups, { GROUP: ({ groupId }) => groupId, STATE: (group) => group.state });
@@ -119,7 +119,7 @@ async function remove(
   options: ShareGroupsOptions,
 ): Promise<void> {
   const outcomes = await admin.shareGroups.delete(groups);
-  const deleted = succeeded(terminal, outcomes);
+  const deleted = successfulOutcomes(terminal, outcomes);
   print(terminal, options, outcomes, () => deleted.map(({ groupId }) => `Deleted share group ${groupId}.\n`).join(""));
 }
 
@@ -129,9 +129,9 @@ async function deleteOffsets(
   groups: readonly string[],
   options: ShareGroupsOptions,
 ): Promise<void> {
-  const group = onlyOne(groups, "Offsets are deleted");
+  const group = singleGroup(groups, "Offsets are deleted");
   if (options.topic === undefined) throw new StartError("Missing --topic.");
   const outcomes = await admin.shareGroups.deleteOffsets(group, options.topic);
-  const deleted = succeeded(terminal, outcomes);
+  const deleted = successfulOutcomes(terminal, outcomes);
   print(terminal, options, outcomes, () => table(deleted, { TOPIC: ({ topic }) => topic, STATUS: () => "deleted" }));
 }

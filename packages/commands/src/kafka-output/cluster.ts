@@ -1,7 +1,7 @@
 /** The output formats of kafka-metadata-quorum.sh, kafka-features.sh, kafka-transactions.sh and kafka-configs.sh. */
 import type { Admin } from "@samsa/client";
 import { metadataFeature, metadataVersionName } from "@samsa/metadata/releases";
-import { lines, tabbed } from "./kafka-lines.ts";
+import { joinLines, formatTabSeparated } from "./kafka-lines.ts";
 
 type Quorum = Awaited<ReturnType<Admin["cluster"]["quorum"]>>;
 type Replica = Quorum["voters"][number];
@@ -33,7 +33,7 @@ export function quorumStatus(clusterId: string | null, quorum: Quorum, nowMs: nu
     CurrentVoters: shown(voters, true),
     CurrentObservers: shown(observers, false),
   };
-  return lines(Object.entries(values).map(([name, value]) => `${`${name}:`.padEnd(24)}${value}`));
+  return joinLines(Object.entries(values).map(([name, value]) => `${`${name}:`.padEnd(24)}${value}`));
 }
 
 export function quorumReplication({ leaderId, voters, observers }: Quorum): string {
@@ -48,7 +48,7 @@ export function quorumReplication({ leaderId, voters, observers }: Quorum): stri
     status,
   ];
   const leaderFirst = voters.toSorted((a, b) => Number(b.id === leaderId) - Number(a.id === leaderId));
-  return tabbed(
+  return formatTabSeparated(
     ["NodeId", "DirectoryId", "LogEndOffset", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"],
     [
       ...leaderFirst.map((each) => row(each, each.id === leaderId ? "Leader" : "Follower")),
@@ -60,7 +60,7 @@ export function quorumReplication({ leaderId, voters, observers }: Quorum): stri
 type Features = Awaited<ReturnType<Admin["cluster"]["features"]>>;
 
 export function featureLines({ features, epoch }: Features): string {
-  return lines(
+  return joinLines(
     features
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
       .map(({ name, supported, level }) => {
@@ -75,7 +75,7 @@ export function featureLines({ features, epoch }: Features): string {
 }
 
 export function transactionRows(listed: Awaited<ReturnType<Admin["transactions"]["list"]>>): string {
-  return tabbed(
+  return formatTabSeparated(
     ["TransactionalId", "Coordinator", "ProducerId", "TransactionState"],
     listed.map(({ transactionalId, coordinator, producerId, state }) => [
       transactionalId,
@@ -95,7 +95,7 @@ interface ConfigRow {
 
 /** `entity`: a type and a name, such as "topic orders". */
 export function configLines(entity: string, rows: readonly ConfigRow[], { all }: { readonly all?: true }): string {
-  return lines([
+  return joinLines([
     `${all === true ? "All" : "Dynamic"} configs for ${entity} are:`,
     ...rows.map(({ name, value, isSensitive, synonyms }) => {
       const shown = synonyms.map((each) => `${each.source}:${each.name}=${each.value}`);

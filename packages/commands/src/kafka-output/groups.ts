@@ -1,6 +1,6 @@
 /** The output formats of kafka-consumer-groups.sh. */
 import type { TopicPartition } from "@samsa/client";
-import { columns, lines } from "./kafka-lines.ts";
+import { formatColumns, joinLines } from "./kafka-lines.ts";
 
 interface Position extends TopicPartition {
   readonly offset: number | null;
@@ -66,7 +66,7 @@ export function groupPositions(
   ]);
   return withState(
     group,
-    columns(widths, [["GROUP", "TOPIC", "PARTITION", ...epoch("LEADER-EPOCH"), ...titles], ...rows]),
+    formatColumns(widths, [["GROUP", "TOPIC", "PARTITION", ...epoch("LEADER-EPOCH"), ...titles], ...rows]),
   );
 }
 
@@ -85,19 +85,19 @@ export function groupMembers(group: Pick<State, "groupId" | "state">, members: r
     clientId,
     partitions.length,
   ]);
-  return withState(group, columns(widths, [["GROUP", "CONSUMER-ID", "HOST", "CLIENT-ID", "#PARTITIONS"], ...rows]));
+  return withState(group, formatColumns(widths, [["GROUP", "CONSUMER-ID", "HOST", "CLIENT-ID", "#PARTITIONS"], ...rows]));
 }
 
 export function groupState(group: State): string {
   const { groupId, coordinator, assignor, state, members } = group;
-  const place = `${coordinator.host}:${coordinator.port}  (${coordinator.id})`;
+  const address = `${coordinator.host}:${coordinator.port}  (${coordinator.id})`;
   return withState(
     group,
-    columns(
-      [longest([groupId]), Math.max(25, place.length), 20, 20],
+    formatColumns(
+      [longest([groupId]), Math.max(25, address.length), 20, 20],
       [
         ["GROUP", "COORDINATOR (ID)", "ASSIGNMENT-STRATEGY", "STATE", "#MEMBERS"],
-        [groupId, place, assignor === "" ? "-" : assignor, state, members.length],
+        [groupId, address, assignor === "" ? "-" : assignor, state, members.length],
       ],
     ),
   );
@@ -108,5 +108,5 @@ export function newOffsets(
 ): string {
   const widths = [longest(rows.map(({ group }) => group)), longest(rows.map(({ topic }) => topic)), 10];
   const cells = rows.map(({ group, topic, partition, offset }) => [group, topic, partition, offset]);
-  return lines([""]) + columns(widths, [["GROUP", "TOPIC", "PARTITION", "NEW-OFFSET"], ...cells]);
+  return joinLines([""]) + formatColumns(widths, [["GROUP", "TOPIC", "PARTITION", "NEW-OFFSET"], ...cells]);
 }

@@ -1,7 +1,7 @@
 /** The output formats of kafka-topics.sh, kafka-get-offsets.sh and kafka-log-dirs.sh. */
 import type { Admin, TopicPartition } from "@samsa/client";
 import { byPartition } from "../terminal/by-partition.ts";
-import { lines } from "./kafka-lines.ts";
+import { joinLines } from "./kafka-lines.ts";
 
 interface DescribedTopic {
   readonly name: string;
@@ -12,7 +12,7 @@ interface DescribedTopic {
 }
 
 export function describedTopics(topics: readonly DescribedTopic[]): string {
-  return lines(
+  return joinLines(
     topics.flatMap(({ name, id, partitions, changedConfigs }) => {
       const configs = Object.entries(changedConfigs).map(([key, value]) => `${key}=${value}`);
       const replicas = partitions[0]?.replicas.length ?? 0;
@@ -29,7 +29,7 @@ export function describedTopics(topics: readonly DescribedTopic[]): string {
 }
 
 export function offsetLines(offsets: readonly (TopicPartition & { readonly offset: number | null })[]): string {
-  return lines(
+  return joinLines(
     offsets
       .filter(({ offset }) => offset !== null)
       .map(({ topic, partition, offset }) => `${topic}:${partition}:${offset}`),
@@ -40,16 +40,16 @@ type LogDirectory = Extract<
   Awaited<ReturnType<Admin["logDirs"]["describe"]>>[number],
   { readonly directories: unknown }
 >["directories"][number];
-type Answered = Extract<LogDirectory, { readonly replicas: unknown }>;
+type DescribedDirectory = Extract<LogDirectory, { readonly replicas: unknown }>;
 
 export function logDirectoryLines(
-  asked: readonly number[],
-  directories: readonly (Pick<Answered, "path" | "replicas"> & { readonly broker: number })[],
+  brokerIds: readonly number[],
+  directories: readonly (Pick<DescribedDirectory, "path" | "replicas"> & { readonly broker: number })[],
 ): string {
   const brokers = Map.groupBy(directories, ({ broker }) => broker);
-  return lines([
+  return joinLines([
     "Querying brokers for log directories information",
-    `Received log directory information from brokers ${asked.join()}`,
+    `Received log directory information from brokers ${brokerIds.join()}`,
     JSON.stringify({
       brokers: Array.from(brokers, ([broker, all]) => ({
         broker,

@@ -16,7 +16,7 @@ export interface WebRequest {
 }
 
 /** Rejects with an error that names the server and contains nothing from the request. */
-export async function askWeb({ url, headers = {}, body, tls, timeoutMs }: WebRequest): Promise<string> {
+export async function sendWebRequest({ url, headers = {}, body, tls, timeoutMs }: WebRequest): Promise<string> {
   const target = new URL(url);
   const { protocol, host, pathname } = target;
   const { http, files } = createRealWorld({ logger: silentLogger });

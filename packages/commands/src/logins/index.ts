@@ -1,2 +1,2 @@
-export { askWeb } from "./ask-web.ts";
+export { sendWebRequest } from "./ask-web.ts";
 export { saslOptionsOf } from "./own-token.ts";

@@ -2,12 +2,12 @@
 import { readFile } from "node:fs/promises";
 import type { KafkaOptions } from "@samsa/client";
 import type { NodeLogin, TokenServer, TokenSource, UnsignedToken } from "@samsa/metadata/configuration";
-import { askWeb } from "./ask-web.ts";
+import { sendWebRequest } from "./ask-web.ts";
 
 type SaslOptions = Exclude<KafkaOptions["sasl"], undefined>;
 
 /** For connecting and for reading, if the settings contain no timeout. */
-const usualTimeoutMs = 10_000;
+const defaultTimeoutMs = 10_000;
 /** A token is reused until this share of its lifetime has passed. */
 const usedShare = 0.8;
 
@@ -20,7 +20,7 @@ export function saslOptionsOf(login: NodeLogin): SaslOptions {
 function tokenFrom(source: TokenSource): () => Promise<string> {
   if (source.kind === "unsigned") return async () => unsignedToken(source);
   if (source.kind === "file") return async () => (await readFile(new URL(source.url), "utf8")).trim();
-  return usedAgain(() => askForToken(source));
+  return usedAgain(() => requestToken(source));
 }
 
 /** Creates an unsigned token, which servers accept only for tests. */
@@ -31,14 +31,14 @@ function unsignedToken({ claims, lifetimeSeconds }: UnsignedToken): string {
   return `${encoded({ alg: "none" })}.${encoded({ ...Object.fromEntries(claims), ...times })}.`;
 }
 
-async function askForToken(server: TokenServer): Promise<string> {
+async function requestToken(server: TokenServer): Promise<string> {
   const { url, clientId, clientSecret, scope, encodesHeader, tls } = server;
   const encoded = (text: string) => (encodesHeader ? formEncoded(text) : text);
   const credentials = Buffer.from(`${encoded(clientId)}:${encoded(clientSecret)}`).toString("base64");
-  const answer = await askWeb({
+  const response = await sendWebRequest({
     url,
     tls,
-    timeoutMs: (server.connectTimeoutMs || usualTimeoutMs) + (server.readTimeoutMs || usualTimeoutMs),
+    timeoutMs: (server.connectTimeoutMs || defaultTimeoutMs) + (server.readTimeoutMs || defaultTimeoutMs),
     headers: {
       accept: "application/json",
       authorization: `Basic ${credentials}`,
@@ -46,7 +46,7 @@ async function askForToken(server: TokenServer): Promise<string> {
     },
     body: `grant_type=client_credentials${scope === undefined ? "" : `&scope=${formEncoded(scope)}`}`,
   });
-  const { access_token: access, id_token: id } = objectIn(answer);
+  const { access_token: access, id_token: id } = objectIn(response);
   const token = access ?? id;
   if (typeof token === "string" && /^[\w.~+/=-]+$/.test(token)) return token;
   throw new Error(`${new URL(url).host} returned no token`);
@@ -57,14 +57,14 @@ function formEncoded(text: string): string {
 }
 
 /** Caches the token until it is about to expire. */
-function usedAgain(ask: () => Promise<string>): () => Promise<string> {
-  let asked: Promise<string> | undefined;
+function usedAgain(fetchToken: () => Promise<string>): () => Promise<string> {
+  let pending: Promise<string> | undefined;
   let untilMs = 0;
   return () => {
-    if (asked !== undefined && Date.now() < untilMs) return asked;
+    if (pending !== undefined && Date.now() < untilMs) return pending;
     const begunMs = Date.now();
     untilMs = Number.POSITIVE_INFINITY;
-    asked = ask().then(
+    pending = fetchToken().then(
       (token) => {
         untilMs = begunMs + usedShare * (endMsOf(token) - begunMs);
         return token;
@@ -74,7 +74,7 @@ function usedAgain(ask: () => Promise<string>): () => Promise<string> {
         throw error;
       },
     );
-    return asked;
+    return pending;
   };
 }
 

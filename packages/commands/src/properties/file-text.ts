@@ -12,13 +12,13 @@ type Encoding = (typeof byteOrderMarks)[number]["encoding"];
 /**
  * Returns undefined if there is no byte-order mark. `head`: at least the first three bytes of the file, if it has them.
  */
-export function markedEncoding(head: Buffer): Encoding | undefined {
+export function encodingFromBom(head: Buffer): Encoding | undefined {
   return byteOrderMarks.find(({ mark }) => head.subarray(0, mark.length).equals(mark))?.encoding;
 }
 
 /** `unmarked`: the encoding to assume without a byte-order mark. */
 export function textOfFile(content: Buffer, unmarked: "utf-8" | "latin1"): string {
-  const encoding = markedEncoding(content) ?? utf16WithoutMark(content);
+  const encoding = encodingFromBom(content) ?? utf16WithoutMark(content);
   return encoding === undefined ? content.toString(unmarked) : new TextDecoder(encoding).decode(content);
 }
 

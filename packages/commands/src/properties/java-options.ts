@@ -9,11 +9,11 @@ export function javaProperty(javaOptions: string, name: string): string | undefi
 }
 
 /** Adds the allowed URLs for tokens and keys, unless the settings contain them. */
-export function withAllowedPlaces(
+export function withAllowedOAuthUrls(
   settings: ReadonlyMap<string, string>,
   javaOptions = "",
 ): ReadonlyMap<string, string> {
   const pairs = allowedLocationKeys.map((key) => [key, javaProperty(javaOptions, key)] as const);
-  const said = pairs.filter((pair): pair is [string, string] => pair[1] !== undefined);
-  return new Map([...said, ...settings]);
+  const defined = pairs.filter((pair): pair is [string, string] => pair[1] !== undefined);
+  return new Map([...defined, ...settings]);
 }

@@ -6,16 +6,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { StartError } from "../calling/start-error.ts";
-import { withProvidedValues } from "./provided-values.ts";
+import { resolveConfigProviders } from "./provided-values.ts";
 
-const place = realpathSync(mkdtempSync(join(tmpdir(), "samsa-values-")));
-after(() => rmSync(place, { recursive: true }));
-const file = join(place, "secrets.properties");
+const directory = realpathSync(mkdtempSync(join(tmpdir(), "samsa-values-")));
+after(() => rmSync(directory, { recursive: true }));
+const file = join(directory, "secrets.properties");
 writeFileSync(file, "pw=geheim\nref=${env:SAMSA_TEST_PW}\nempty=\numl=\u00e4\nesc=a\\tb\nx\\:y=colon\n");
-writeFileSync(join(place, "token"), "tok\n");
-mkdirSync(join(place, "sub"));
-writeFileSync(join(place, "sub/deep"), "deep");
-symlinkSync(join(place, "token"), join(place, "sub/link"));
+writeFileSync(join(directory, "token"), "tok\n");
+mkdirSync(join(directory, "sub"));
+writeFileSync(join(directory, "sub/deep"), "deep");
+symlinkSync(join(directory, "token"), join(directory, "sub/link"));
 process.env.SAMSA_TEST_PW = "se$&cret";
 process.env.SAMSA_OTHER = "oth";
 process.env.SAMSA_REF = "${env:SAMSA_TEST_PW}";
@@ -30,7 +30,7 @@ const classes = {
 
 async function provided(text: string, others: Record<string, string> = {}): Promise<string | undefined> {
   const settings = new Map(Object.entries({ ...classes, ...others, a: text }));
-  return withProvidedValues(settings, (values) => values.get("a"));
+  return resolveConfigProviders(settings, (values) => values.get("a"));
 }
 
 /** For texts that are not replaced. */
@@ -52,11 +52,11 @@ test("an unresolved placeholder stays literal, with a warning if its config prov
     await assertKept(text);
   await assertKept("${x:y ${env:SAMSA_TEST_PW}");
   const settings = new Map(Object.entries({ ...classes, a: "${env:SAMSA_NOTHING}", b: "${other:x}" }));
-  assert.deepEqual(await withProvidedValues(settings, (_, warnings) => warnings), [
+  assert.deepEqual(await resolveConfigProviders(settings, (_, warnings) => warnings), [
     "a: ${env:SAMSA_NOTHING} cannot be resolved and is used literally",
   ]);
   assert.equal(
-    await withProvidedValues(new Map([["a", "${env:SAMSA_TEST_PW}"]]), (all) => all.get("a")),
+    await resolveConfigProviders(new Map([["a", "${env:SAMSA_TEST_PW}"]]), (all) => all.get("a")),
     "${env:SAMSA_TEST_PW}",
   );
   await assertKept("${env:SAMSA_TEST_PW}", { "config.providers": "late" });
@@ -78,13 +78,13 @@ test("FileConfigProvider substitutes a key of a properties file", async () => {
 });
 
 test("DirectoryConfigProvider substitutes the whole content of a file", async () => {
-  assert.equal(await provided(`\${dir:${place}:token}`), "tok\n");
-  assert.equal(await provided(`\${dir:${place}/sub:link}`), "tok\n");
+  assert.equal(await provided(`\${dir:${directory}:token}`), "tok\n");
+  assert.equal(await provided(`\${dir:${directory}/sub:link}`), "tok\n");
   for (const rest of [
-    `${place}:none`,
-    `${place}:sub`,
-    `${place}:sub/deep`,
-    `${place}/sub:..`,
+    `${directory}:none`,
+    `${directory}:sub`,
+    `${directory}:sub/deep`,
+    `${directory}/sub:..`,
     "/nowhere:x",
     `${file}:x`,
   ])
@@ -95,15 +95,15 @@ test("allowed.paths restricts config providers, after symbolic links are resolve
   const files = (paths: string) => ({ "config.providers.file.param.allowed.paths": paths });
   const directories = (paths: string) => ({ "config.providers.dir.param.allowed.paths": paths });
   assert.equal(
-    await provided(`\${file:${place}/sub/../secrets.properties:pw}`, files(`${place}/sub,${file}`)),
+    await provided(`\${file:${directory}/sub/../secrets.properties:pw}`, files(`${directory}/sub,${file}`)),
     "geheim",
   );
-  await assertKept(`\${file:${file}:pw}`, files(`${place}/sub`));
-  await assertKept(`\${file:${place}/sub/../secrets.properties:pw}`, files(`${place}/sub`));
-  await assertKept("${file:/nowhere/x:pw}", files(place));
-  await assertKept(`\${dir:${place}:token}`, directories(`${place}/sub`));
-  assert.equal(await provided(`\${dir:${place}/sub:deep}`, directories(`${place}/sub`)), "deep");
-  for (const paths of ["tmp", "/nowhere", `${place}, ${file}`])
+  await assertKept(`\${file:${file}:pw}`, files(`${directory}/sub`));
+  await assertKept(`\${file:${directory}/sub/../secrets.properties:pw}`, files(`${directory}/sub`));
+  await assertKept("${file:/nowhere/x:pw}", files(directory));
+  await assertKept(`\${dir:${directory}:token}`, directories(`${directory}/sub`));
+  assert.equal(await provided(`\${dir:${directory}/sub:deep}`, directories(`${directory}/sub`)), "deep");
+  for (const paths of ["tmp", "/nowhere", `${directory}, ${file}`])
     await assert.rejects(provided("a", files(paths)), StartError);
 });
 
@@ -118,7 +118,7 @@ test("an error shows the config provider placeholder, not its resolved value", a
   const refuse = (values: ReadonlyMap<string, string>) => {
     throw new StartError(`a=${values.get("a")} is not a number`);
   };
-  await assert.rejects(withProvidedValues(settings, refuse), { message: "a=${env:SAMSA_TEST_PW} is not a number" });
+  await assert.rejects(resolveConfigProviders(settings, refuse), { message: "a=${env:SAMSA_TEST_PW} is not a number" });
   await assert.rejects(provided("${env:path:x}"), {
     message: "a has ${env:path:x}: environment variables have no path",
   });

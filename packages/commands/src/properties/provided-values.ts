@@ -20,7 +20,7 @@ const variable = /\$\{(?<provider>[^:}]*):(?<rest>[^}]*)\}/g;
  * Calls `use` with the resolved settings and returns its result. `warnings`: the references without a value. Throws
  * `StartError` if a provider class is not supported, or a file cannot be read.
  */
-export async function withProvidedValues<Result>(
+export async function resolveConfigProviders<Result>(
   written: Settings,
   use: (settings: Settings, warnings: readonly string[]) => Result | Promise<Result>,
 ): Promise<Result> {

@@ -54,10 +54,10 @@ function propertiesFile(parameters: Parameters): Lookup {
 function directory(parameters: Parameters): Lookup {
   const allowed = allowedPaths(parameters("allowed.paths"));
   return (path, key) => {
-    const place = path === "" ? undefined : allowed(path);
+    const allowedPath = path === "" ? undefined : allowed(path);
     // The key must be a plain file name, so that it cannot leave the directory.
-    if (place === undefined || basename(key) !== key) return undefined;
-    const file = join(place, key);
+    if (allowedPath === undefined || basename(key) !== key) return undefined;
+    const file = join(allowedPath, key);
     return statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file, "utf8") : undefined;
   };
 }
@@ -88,7 +88,7 @@ function realPath(path: string): string | undefined {
   }
 }
 
-function isWithin(place: string, path: string): boolean {
-  const way = relative(place, path);
+function isWithin(allowedPath: string, path: string): boolean {
+  const way = relative(allowedPath, path);
   return way === "" || (!isAbsolute(way) && way.split(/[\\/]/)[0] !== "..");
 }

@@ -3,30 +3,30 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin } from "@samsa/client";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { nameOf, replicaSizes, sizeOf, sizeOn } from "./sizes.ts";
-import { type Change, newReplicas } from "./throttle.ts";
+import { partitionName, replicaSizes, sizeOf, sizeOnBroker } from "./sizes.ts";
+import { type PartitionChange, newReplicas } from "./throttle.ts";
 
-const lookEveryMs = 500;
+const intervalMs = 500;
 const barWidth = 30;
-const clearRest = "\x1b[K";
+const clearToLineEnd = "\x1b[K";
 
 /**
  * `isShown`: show a progress bar. Resolves with false if Ctrl-C has stopped the display; the reassignment continues.
  */
-export async function watchCopying(
+export async function watchReassignment(
   terminal: Terminal,
   admin: Admin,
-  { changes, isShown }: { readonly changes: readonly Change[]; readonly isShown: boolean },
+  { changes, isShown }: { readonly changes: readonly PartitionChange[]; readonly isShown: boolean },
 ): Promise<boolean> {
   const interrupt = new AbortController();
   const ignoreInterrupts = terminal.onInterrupt(() => interrupt.abort());
-  const names = new Set(changes.map(({ after }) => nameOf(after)));
+  const names = new Set(changes.map(({ after }) => partitionName(after)));
   try {
     while (!interrupt.signal.aborted) {
-      const underWay = new Set((await admin.partitions.reassignments()).map(nameOf).filter((name) => names.has(name)));
-      if (isShown) terminal.write(`\r${await progressOf(admin, changes, underWay)}${clearRest}`);
-      if (underWay.size === 0) return true;
-      await sleep(lookEveryMs, undefined, { signal: interrupt.signal }).catch(() => {});
+      const inProgress = new Set((await admin.partitions.reassignments()).map(partitionName).filter((name) => names.has(name)));
+      if (isShown) terminal.write(`\r${await progressOf(admin, changes, inProgress)}${clearToLineEnd}`);
+      if (inProgress.size === 0) return true;
+      await sleep(intervalMs, undefined, { signal: interrupt.signal }).catch(() => {});
     }
     return false;
   } finally {
@@ -35,7 +35,7 @@ export async function watchCopying(
   }
 }
 
-async function progressOf(admin: Admin, changes: readonly Change[], underWay: ReadonlySet<string>): Promise<string> {
+async function progressOf(admin: Admin, changes: readonly PartitionChange[], inProgress: ReadonlySet<string>): Promise<string> {
   const sizes = await replicaSizes(admin);
   let bytes = 0;
   let copiedBytes = 0;
@@ -43,10 +43,10 @@ async function progressOf(admin: Admin, changes: readonly Change[], underWay: Re
     const size = sizeOf(sizes, after);
     for (const broker of newReplicas(before, after)) {
       bytes += size;
-      copiedBytes += underWay.has(nameOf(after)) ? sizeOn(sizes, after, broker) : size;
+      copiedBytes += inProgress.has(partitionName(after)) ? sizeOnBroker(sizes, after, broker) : size;
     }
   }
-  const done = changes.length - underWay.size;
+  const done = changes.length - inProgress.size;
   const part = bytes === 0 ? done / changes.length : copiedBytes / bytes;
   const filled = Math.floor(part * barWidth);
   const bar = "#".repeat(filled) + "-".repeat(barWidth - filled);

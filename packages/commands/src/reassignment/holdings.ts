@@ -1,9 +1,9 @@
 /** Counts the partitions of each broker by topic, as replicas or as leaders. */
-import type { PlacedPartition } from "./placement.ts";
+import type { PartitionAssignment } from "./placement.ts";
 
-export class Holdings {
+export class PartitionsByBroker {
   readonly #counts = new Map<number, number>();
-  readonly #topics = new Map<number, Map<string, Set<PlacedPartition>>>();
+  readonly #topics = new Map<number, Map<string, Set<PartitionAssignment>>>();
 
   countOf(broker: number): number {
     return this.#counts.get(broker) ?? 0;
@@ -13,9 +13,9 @@ export class Holdings {
     return this.#topics.get(broker)?.get(topic)?.size ?? 0;
   }
 
-  add(broker: number, partition: PlacedPartition): void {
+  add(broker: number, partition: PartitionAssignment): void {
     const { topic } = partition.before;
-    const topics = this.#topics.get(broker) ?? new Map<string, Set<PlacedPartition>>();
+    const topics = this.#topics.get(broker) ?? new Map<string, Set<PartitionAssignment>>();
     this.#topics.set(broker, topics);
     const ofTopic = topics.get(topic);
     if (ofTopic === undefined) topics.set(topic, new Set([partition]));
@@ -23,7 +23,7 @@ export class Holdings {
     this.#counts.set(broker, this.countOf(broker) + 1);
   }
 
-  remove(broker: number, partition: PlacedPartition): void {
+  remove(broker: number, partition: PartitionAssignment): void {
     if (this.#topics.get(broker)?.get(partition.before.topic)?.delete(partition) === true)
       this.#counts.set(broker, this.countOf(broker) - 1);
   }
@@ -32,8 +32,8 @@ export class Holdings {
    * Returns a partition that can be moved between the brokers, of the topic whose surplus at `from` is largest, so that
    * topics are spread evenly.
    */
-  oneToGive(from: number, to: number, may: (partition: PlacedPartition) => boolean): PlacedPartition | undefined {
-    let found: PlacedPartition | undefined;
+  oneToGive(from: number, to: number, may: (partition: PartitionAssignment) => boolean): PartitionAssignment | undefined {
+    let found: PartitionAssignment | undefined;
     let most = Number.NEGATIVE_INFINITY;
     for (const [topic, partitions] of this.#topics.get(from) ?? []) {
       const surplus = partitions.size - this.countOfTopic(to, topic);

@@ -1,7 +1,7 @@
 /** The JSON format in which Kafka's tool stores reassignments. */
 import type { Admin, TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
-import { listInFile } from "../cluster-command/json-file.ts";
+import { readJsonList } from "../cluster-command/json-file.ts";
 import type { PartitionReplicas } from "./placement.ts";
 
 type ReplicaPlace = Parameters<Admin["logDirs"]["move"]>[0][number];
@@ -15,12 +15,12 @@ const anyDirectory = "any";
 export interface Reassignment {
   readonly partitions: readonly PartitionReplicas[];
   /** Replicas with a specific log directory. */
-  readonly places: readonly ReplicaPlace[];
+  readonly directories: readonly ReplicaPlace[];
 }
 
 /** Throws `StartError`. */
 export function readReassignment(file: string): Reassignment {
-  const written = listInFile(file, { list: "partitions", isItem: isWritten, fields: "topic, partition and replicas" });
+  const written = readJsonList(file, { list: "partitions", isItem: isWritten, fields: "topic, partition and replicas" });
   const seen = new Set<string>();
   for (const { topic, partition, replicas, log_dirs: directories } of written) {
     const name = `${topic}-${partition}`;
@@ -32,7 +32,7 @@ export function readReassignment(file: string): Reassignment {
   }
   return {
     partitions: written.map(({ topic, partition, replicas }) => ({ topic, partition, replicas })),
-    places: written.flatMap(({ topic, partition, replicas, log_dirs: directories = [] }) =>
+    directories: written.flatMap(({ topic, partition, replicas, log_dirs: directories = [] }) =>
       directories
         .map((path, index) => ({ topic, partition, broker: replicas[index] ?? -1, path }))
         .filter(({ path }) => path !== anyDirectory),
@@ -42,7 +42,7 @@ export function readReassignment(file: string): Reassignment {
 
 /** Throws `StartError`. */
 export function readTopics(file: string): string[] {
-  const topics = listInFile(file, { list: "topics", isItem: isTopic, fields: "topic" });
+  const topics = readJsonList(file, { list: "topics", isItem: isTopic, fields: "topic" });
   return topics.map(({ topic }) => topic);
 }
 

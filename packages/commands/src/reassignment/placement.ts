@@ -5,44 +5,44 @@
  * least as many replicas of the partition as its current one.
  */
 import type { TopicPartition } from "@samsa/client";
-import { Holdings } from "./holdings.ts";
+import { PartitionsByBroker } from "./holdings.ts";
 
 export interface PartitionReplicas extends TopicPartition {
   /** Broker ids; the first one is the preferred leader. */
   readonly replicas: readonly number[];
 }
 
-export interface BrokerPlace {
+export interface BrokerWithRack {
   readonly id: number;
   readonly rack: string | null;
 }
 
-export interface PlacedPartition {
+export interface PartitionAssignment {
   readonly before: PartitionReplicas;
   readonly brokers: Set<number>;
   leader: number;
 }
 
 /** Moves one replica to another broker. */
-export interface Step {
-  readonly partition: PlacedPartition;
+export interface ReplicaMove {
+  readonly partition: PartitionAssignment;
   readonly from: number;
   readonly to: number;
 }
 
-const nothing: ReadonlySet<PlacedPartition> = new Set();
+const nothing: ReadonlySet<PartitionAssignment> = new Set();
 
 export class Placement {
-  readonly partitions: readonly PlacedPartition[];
+  readonly partitions: readonly PartitionAssignment[];
   /** The brokers that may have replicas, in order of preference if nothing else decides. */
   readonly brokers: readonly number[];
   readonly #racks: ReadonlyMap<number, string>;
-  readonly replicas = new Holdings();
+  readonly replicas = new PartitionsByBroker();
   /** For each broker the partitions that must be copied to it. */
-  readonly #copied: ReadonlyMap<number, Set<PlacedPartition>>;
+  readonly #copied: ReadonlyMap<number, Set<PartitionAssignment>>;
 
   /** Replicas on brokers that are not in the list are dropped. */
-  constructor(partitions: readonly PartitionReplicas[], brokers: readonly BrokerPlace[]) {
+  constructor(partitions: readonly PartitionReplicas[], brokers: readonly BrokerWithRack[]) {
     this.brokers = brokers.map(({ id }) => id);
     // Racks are ignored unless all brokers have one.
     const isRackAware = brokers.every(({ rack }) => rack !== null);
@@ -54,36 +54,36 @@ export class Placement {
   }
 
   /** Returns the partitions that must be copied to the broker. */
-  copiedTo(broker: number): ReadonlySet<PlacedPartition> {
+  copiedTo(broker: number): ReadonlySet<PartitionAssignment> {
     return this.#copied.get(broker) ?? nothing;
   }
 
   /** Returns the number of the partition's replicas in the broker's rack. */
-  rackLoadOf(broker: number, { brokers }: PlacedPartition): number {
+  rackLoadOf(broker: number, { brokers }: PartitionAssignment): number {
     const rack = this.#racks.get(broker);
     let load = 0;
     for (const each of brokers) if (this.#racks.get(each) === rack) load++;
     return load;
   }
 
-  add(partition: PlacedPartition, broker: number): void {
+  add(partition: PartitionAssignment, broker: number): void {
     partition.brokers.add(broker);
     this.replicas.add(broker, partition);
     if (!partition.before.replicas.includes(broker)) this.#copied.get(broker)?.add(partition);
   }
 
-  remove(partition: PlacedPartition, broker: number): void {
+  remove(partition: PartitionAssignment, broker: number): void {
     partition.brokers.delete(broker);
     this.replicas.remove(broker, partition);
     this.#copied.get(broker)?.delete(partition);
   }
 
-  take({ partition, from, to }: Step): void {
+  take({ partition, from, to }: ReplicaMove): void {
     this.remove(partition, from);
     this.add(partition, to);
   }
 
-  mayTake({ partition, from, to }: Step): boolean {
+  mayTake({ partition, from, to }: ReplicaMove): boolean {
     if (partition.brokers.has(to)) return false;
     return (
       this.#racks.get(from) === this.#racks.get(to) || this.rackLoadOf(to, partition) < this.rackLoadOf(from, partition)

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import type { BrokerPlace, PartitionReplicas } from "./placement.ts";
+import type { BrokerWithRack, PartitionReplicas } from "./placement.ts";
 import { planReassignment } from "./plan.ts";
 
 interface Cluster {
-  readonly brokers: readonly BrokerPlace[];
+  readonly brokers: readonly BrokerWithRack[];
   readonly partitions: readonly PartitionReplicas[];
 }
 
@@ -29,7 +29,7 @@ const clusters = ({ racks }: { readonly racks: number }): fc.Arbitrary<Cluster> 
 const after = (partitions: readonly PartitionReplicas[], plan: readonly PartitionReplicas[]) =>
   partitions.map((before) => plan.find(({ partition }) => partition === before.partition) ?? before);
 
-const counts = (brokers: readonly BrokerPlace[], ids: readonly number[]) =>
+const counts = (brokers: readonly BrokerWithRack[], ids: readonly number[]) =>
   brokers.map(({ id }) => ids.filter((each) => each === id).length);
 
 const spread = (numbers: readonly number[]) => Math.max(...numbers) - Math.min(...numbers);
@@ -71,7 +71,7 @@ test("a balancing plan evens out replicas and leaders to within one, with the fe
         brokers,
         partitions.flatMap(({ replicas }) => replicas),
       ).toSorted((a, b) => b - a);
-      const tooMany = loads.map((load, place) => Math.max(0, load - (place < withMost ? most : most - 1)));
+      const tooMany = loads.map((load, index) => Math.max(0, load - (index < withMost ? most : most - 1)));
       assert.equal(
         copiedOf(partitions, planned),
         tooMany.reduce((sum, each) => sum + each, 0),

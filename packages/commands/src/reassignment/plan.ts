@@ -6,12 +6,12 @@
  * via a third broker if racks prevent the direct way, until no possible move reduces a difference of two or more.
  * Finally the leaders are balanced in the same way, which copies no data.
  */
-import { Holdings } from "./holdings.ts";
-import { type BrokerPlace, type PartitionReplicas, type PlacedPartition, Placement, type Step } from "./placement.ts";
+import { PartitionsByBroker } from "./holdings.ts";
+import { type BrokerWithRack, type PartitionReplicas, type PartitionAssignment, Placement, type ReplicaMove } from "./placement.ts";
 
 export interface PlanOptions {
   /** The allowed brokers; of several equally good ones the first is chosen. */
-  readonly brokers: readonly BrokerPlace[];
+  readonly brokers: readonly BrokerWithRack[];
   /** The number of replicas of each partition; by default it stays the same. */
   readonly replicationFactor?: number | undefined;
   /** Also move replicas only to balance the brokers. */
@@ -39,7 +39,7 @@ export function planReassignment(
     .filter(({ replicas }, index) => replicas.join() !== partitions[index]?.replicas.join());
 }
 
-function setCount(placement: Placement, partition: PlacedPartition, count: number): void {
+function setCount(placement: Placement, partition: PartitionAssignment, count: number): void {
   const { brokers, before } = partition;
   while (brokers.size > count) {
     const leader = before.replicas.find((broker) => brokers.has(broker));
@@ -63,7 +63,7 @@ function setCount(placement: Placement, partition: PlacedPartition, count: numbe
   }
 }
 
-function spreadOverRacks(placement: Placement, partition: PlacedPartition): void {
+function spreadOverRacks(placement: Placement, partition: PartitionAssignment): void {
   for (;;) {
     const steps = [...partition.brokers].flatMap((from) =>
       placement.brokers
@@ -88,15 +88,15 @@ interface Between {
   readonly from: number;
   readonly to: number;
   /** Partitions that other steps of the same chain move. */
-  readonly taken: readonly PlacedPartition[];
+  readonly taken: readonly PartitionAssignment[];
 }
 
 /**
  * Returns a move of a replica that is copied in any case, so another destination costs nothing. A partition that then
  * stays on one of its previous brokers is preferred.
  */
-function copyBetween(placement: Placement, { from, to, taken }: Between): Step | undefined {
-  let found: Step | undefined;
+function copyBetween(placement: Placement, { from, to, taken }: Between): ReplicaMove | undefined {
+  let found: ReplicaMove | undefined;
   for (const partition of placement.copiedTo(from)) {
     const step = { partition, from, to };
     if (taken.includes(partition) || !placement.mayTake(step)) continue;
@@ -106,7 +106,7 @@ function copyBetween(placement: Placement, { from, to, taken }: Between): Step |
   return found;
 }
 
-function moveBetween(placement: Placement, { from, to, taken }: Between): Step | undefined {
+function moveBetween(placement: Placement, { from, to, taken }: Between): ReplicaMove | undefined {
   const partition = placement.replicas.oneToGive(
     from,
     to,
@@ -120,14 +120,14 @@ function moveBetween(placement: Placement, { from, to, taken }: Between): Step |
  * only change if `isBalancing` is set.
  */
 function balanceLeaders(placement: Placement, isBalancing: boolean): void {
-  const led = new Holdings();
+  const led = new PartitionsByBroker();
   for (const partition of placement.partitions) {
     const { before, brokers } = partition;
     partition.leader = before.replicas.find((broker) => brokers.has(broker)) ?? [...brokers][0] ?? -1;
     led.add(partition.leader, partition);
   }
-  const stepBetween = (from: number, to: number): Step | undefined => {
-    const may = (each: PlacedPartition) => each.brokers.has(to) && (isBalancing || isChanged(each));
+  const stepBetween = (from: number, to: number): ReplicaMove | undefined => {
+    const may = (each: PartitionAssignment) => each.brokers.has(to) && (isBalancing || isChanged(each));
     const partition = led.oneToGive(from, to, may);
     return partition === undefined ? undefined : { partition, from, to };
   };
@@ -142,11 +142,11 @@ function balanceLeaders(placement: Placement, isBalancing: boolean): void {
   }
 }
 
-function isChanged({ before, brokers }: PlacedPartition): boolean {
+function isChanged({ before, brokers }: PartitionAssignment): boolean {
   return before.replicas.length !== brokers.size || before.replicas.some((broker) => !brokers.has(broker));
 }
 
-type StepBetween = (from: number, to: number, taken: readonly PlacedPartition[]) => Step | undefined;
+type StepBetween = (from: number, to: number, taken: readonly PartitionAssignment[]) => ReplicaMove | undefined;
 
 /** Returns the shortest chain of moves from the fullest possible broker to one that has at least two fewer. */
 function wayDown(brokers: readonly number[], loadOf: (broker: number) => number, stepBetween: StepBetween) {
@@ -154,7 +154,7 @@ function wayDown(brokers: readonly number[], loadOf: (broker: number) => number,
   const least = loadOf(byLoad[0] ?? -1);
   for (const source of byLoad.toReversed()) {
     if (loadOf(source) - least < 2) return undefined;
-    const ways = new Map<number, readonly Step[]>([[source, []]]);
+    const ways = new Map<number, readonly ReplicaMove[]>([[source, []]]);
     for (const [from, way] of ways) {
       const taken = way.map(({ partition }) => partition);
       for (const to of byLoad) {
@@ -169,7 +169,7 @@ function wayDown(brokers: readonly number[], loadOf: (broker: number) => number,
   return undefined;
 }
 
-function orderOf({ before, brokers, leader }: PlacedPartition): number[] {
+function orderOf({ before, brokers, leader }: PartitionAssignment): number[] {
   const kept = before.replicas.filter((broker) => brokers.has(broker));
   return [...new Set([leader, ...kept, ...brokers])];
 }
@@ -177,10 +177,10 @@ function orderOf({ before, brokers, leader }: PlacedPartition): number[] {
 /**
  * Returns the item with the smallest scores in lexicographic order, the first of several. `items` must not be empty.
  */
-function best<Item>(items: readonly Item[], figuresOf: (item: Item) => readonly number[]): Item {
+function best<Item>(items: readonly Item[], scoresOf: (item: Item) => readonly number[]): Item {
   const compare = (a: readonly number[], b: readonly number[]) =>
-    a.map((figure, index) => figure - (b[index] ?? 0)).find((difference) => difference !== 0) ?? 0;
-  const [first, ...others] = items.map((item) => ({ item, figures: figuresOf(item) }));
+    a.map((score, index) => score - (b[index] ?? 0)).find((difference) => difference !== 0) ?? 0;
+  const [first, ...others] = items.map((item) => ({ item, scores: scoresOf(item) }));
   if (first === undefined) throw new Error("the list of candidates must not be empty");
-  return others.reduce((least, each) => (compare(each.figures, least.figures) < 0 ? each : least), first).item;
+  return others.reduce((least, each) => (compare(each.scores, least.scores) < 0 ? each : least), first).item;
 }

@@ -4,14 +4,14 @@ import { readableSize } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { PartitionReplicas } from "./placement.ts";
-import { nameOf, replicaSizes, sizeOf } from "./sizes.ts";
-import { type Change, newReplicas } from "./throttle.ts";
+import { partitionName, replicaSizes, sizeOf } from "./sizes.ts";
+import { type PartitionChange, newReplicas } from "./throttle.ts";
 import { partitionsOf } from "./wanted.ts";
 
 /** More rows would push the totals off the screen. */
 const rowsMax = 40;
 
-export async function showChanges(terminal: Terminal, admin: Admin, changes: readonly Change[]): Promise<void> {
+export async function showChanges(terminal: Terminal, admin: Admin, changes: readonly PartitionChange[]): Promise<void> {
   const sizes = await replicaSizes(admin);
   const rows = changes.map(({ before, after }) => ({ before, after, copies: newReplicas(before, after) }));
   const partitions = table(rows.slice(0, rowsMax), {
@@ -30,10 +30,10 @@ export async function showChanges(terminal: Terminal, admin: Admin, changes: rea
 }
 
 /** Counts all topics, also the unchanged ones. */
-async function brokersTable(admin: Admin, changes: readonly Change[]): Promise<string> {
+async function brokersTable(admin: Admin, changes: readonly PartitionChange[]): Promise<string> {
   const before = (await admin.topics.list()).flatMap(partitionsOf);
-  const changed = new Map(changes.map(({ after }) => [nameOf(after), after]));
-  const after = before.map((each) => changed.get(nameOf(each)) ?? each);
+  const changed = new Map(changes.map(({ after }) => [partitionName(after), after]));
+  const after = before.map((each) => changed.get(partitionName(each)) ?? each);
   const ids = [...new Set([...before, ...after].flatMap(({ replicas }) => replicas))].toSorted((a, b) => a - b);
   const replicas = (all: readonly PartitionReplicas[], id: number) =>
     all.filter((each) => each.replicas.includes(id)).length;

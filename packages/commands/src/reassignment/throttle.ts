@@ -4,7 +4,7 @@
  */
 import type { Admin } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
-import { printErrors, succeeded } from "../terminal/output.ts";
+import { printErrors, successfulOutcomes } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { PartitionReplicas } from "./placement.ts";
 
@@ -14,7 +14,7 @@ const moveRate = "replica.alter.log.dirs.io.max.bytes.per.second";
 const leaders = "leader.replication.throttled.replicas";
 const followers = "follower.replication.throttled.replicas";
 
-export interface Change {
+export interface PartitionChange {
   readonly before: PartitionReplicas;
   readonly after: PartitionReplicas;
 }
@@ -29,15 +29,15 @@ const absentCodes: ReadonlySet<string> = new Set(["CONNECTION_FAILED", "TIMED_OU
 export async function setThrottles(
   terminal: Terminal,
   admin: Admin,
-  changes: readonly Change[],
+  changes: readonly PartitionChange[],
   bytesPerSecond: number,
 ): Promise<number[]> {
   const copied = changes.filter(({ before, after }) => newReplicas(before, after).length > 0);
   const concerned = [...new Set(copied.flatMap(({ before, after }) => [...before.replicas, ...after.replicas]))];
-  const there = (await admin.cluster.describe()).brokers.map(({ id }) => id);
+  const existing = (await admin.cluster.describe()).brokers.map(({ id }) => id);
   const rate = Object.fromEntries(rates.map((key) => [key, String(bytesPerSecond)]));
   const ofBrokers = await admin.configs.alter(
-    concerned.filter((id) => there.includes(id)).map((id) => ({ type: "broker", name: String(id), set: rate })),
+    concerned.filter((id) => existing.includes(id)).map((id) => ({ type: "broker", name: String(id), set: rate })),
   );
   const throttled = ofBrokers.filter(({ error }) => error === undefined).map(({ name }) => Number(name));
   const replicas = ({ partition }: PartitionReplicas, ids: readonly number[]) =>
@@ -104,7 +104,7 @@ export async function removeThrottles(
       { keys: [...rates, moveRate] },
     ),
   ]);
-  const changes = succeeded(terminal, found.flat())
+  const changes = successfulOutcomes(terminal, found.flat())
     .map(({ type, name, configs }) => ({
       type,
       name,
@@ -113,7 +113,7 @@ export async function removeThrottles(
         .map((config) => config.name),
     }))
     .filter(({ remove }) => remove.length > 0);
-  return succeeded(terminal, await admin.configs.alter(changes)).length;
+  return successfulOutcomes(terminal, await admin.configs.alter(changes)).length;
 }
 
 export function newReplicas(before: PartitionReplicas, after: PartitionReplicas): number[] {

@@ -4,12 +4,12 @@
  */
 import { type Kafka, KafkaError, type RecordOrigin, type ValueType } from "@samsa/client";
 import type { RegistryOptions } from "@samsa/registry/api";
-import { hasSchema, schemaPlaceOf } from "@samsa/registry/value-text";
+import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";
 import type { LoginOptions } from "../servers/access.ts";
-import { NoServer, registryOptionsOf, serverKinds, serverOfCluster } from "../servers/find-server.ts";
+import { ServerNotFoundError, registryOptionsOf, serverKinds, serverOfCluster } from "../servers/find-server.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { warningsTo } from "../terminal/warnings.ts";
-import { type ReadValue, valuesAt } from "./registry-values.ts";
+import { type ReadValue, registryValueType } from "./registry-values.ts";
 
 /** Binary keys can look as if each had another schema, and each would cost a request. */
 const unknownSchemasMax = 10;
@@ -40,7 +40,7 @@ export class ClusterRegistry implements AsyncDisposable {
     this.#terminal = terminal;
   }
 
-  /** Rejects with `NoServer`, `StartError` or the client's error. */
+  /** Rejects with `ServerNotFoundError`, `StartError` or the client's error. */
   async find(isOptional = false): Promise<RegistryOptions> {
     const search = { kind: serverKinds.registry, options: this.#options, terminal: this.#terminal, isOptional };
     const found = await serverOfCluster(this.#kafka, { ...search, urlOption: "--registry URL" });
@@ -56,18 +56,18 @@ export class ClusterRegistry implements AsyncDisposable {
     let isSearched = false;
     const isDecoded = (bytes: Buffer, origin: RecordOrigin | undefined) =>
       hasSchema(bytes, origin) &&
-      schemaPlaceOf(bytes, origin).key !== 0 &&
-      !unknown.has(schemaPlaceOf(bytes, origin).key);
+      readSchemaPrefix(bytes, origin).key !== 0 &&
+      !unknown.has(readSchemaPrefix(bytes, origin).key);
     const prepare = (bytes: Buffer, origin?: RecordOrigin): Promise<unknown> | undefined => {
       if (!isDecoded(bytes, origin) || unknown.size >= unknownSchemasMax) return undefined;
       if (isSearched)
         return type?.prepare?.(bytes, origin)?.catch((error: Error) => {
           if (unknown.size === 0)
             logger.warn(`Values whose schema cannot be read are printed unchanged: ${error.message}`);
-          unknown.add(schemaPlaceOf(bytes, origin).key);
+          unknown.add(readSchemaPrefix(bytes, origin).key);
         });
       finding ??= this.#findIfAny().then(async (options) => {
-        type = options && (await valuesAt(options, logger));
+        type = options && (await registryValueType(options, logger));
         isSearched = true;
       });
       return finding.then(() => prepare(bytes, origin));
@@ -92,7 +92,7 @@ export class ClusterRegistry implements AsyncDisposable {
     } catch (error) {
       // Old brokers do not know the request. Other errors of the cluster also fail the command itself.
       if (KafkaError.is(error)) return undefined;
-      if (!(error instanceof NoServer)) throw error;
+      if (!(error instanceof ServerNotFoundError)) throw error;
       if (error.reason === "unusable") this.#terminal.writeMessage(`Schemas are not used. ${error.message}`);
       return undefined;
     }

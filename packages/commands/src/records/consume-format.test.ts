@@ -15,13 +15,13 @@ const recordOf = (value: Buffer | null, key: Buffer | null = null) =>
 
 const bytes = (value: string | Buffer | null) => (typeof value === "string" ? Buffer.from(value) : value);
 
-function printed(value: string | Buffer | null, valueType?: ValueType, isForEyes = false): string {
-  const format = recordFormatter(new Map([["line.separator", ""]]), { isForEyes, valueType });
+function printed(value: string | Buffer | null, valueType?: ValueType, isOutputTty = false): string {
+  const format = recordFormatter(new Map([["line.separator", ""]]), { isOutputTty, valueType });
   return Buffer.from(format(recordOf(bytes(value)))).toString("latin1");
 }
 
-const inJson = (value: string | Buffer | null, valueType?: ValueType, isForEyes = false): unknown =>
-  (JSON.parse(String(jsonFormatter({ isForEyes, valueType })(recordOf(bytes(value))))) as { value: unknown }).value;
+const inJson = (value: string | Buffer | null, valueType?: ValueType, isOutputTty = false): unknown =>
+  (JSON.parse(String(jsonFormatter({ isOutputTty, valueType })(recordOf(bytes(value))))) as { value: unknown }).value;
 
 test("consume detects int32, int64 and float64 values by their bytes and prints them as numbers", () => {
   const negative = -42;
@@ -56,11 +56,11 @@ test("an explicit value type overrides detection, and bytes of the wrong length 
 });
 
 test("on a terminal, consume distinguishes null, empty and malformed text, and neutralizes control characters", () => {
-  const eyes = (value: string | Buffer | null) => Buffer.from(printed(value, undefined, true), "latin1").toString();
-  assert.deepEqual([null, "null", "", '""'].map(eyes), ["null", '"null"', '""', '"\\"\\""']);
-  assert.equal(eyes(Buffer.from("caf\xe9 \x1b[31m", "latin1")), "caf\\xe9 \\u001b[31m");
-  assert.equal(eyes("ж\u009b31m"), "ж\\u009b31m");
+  const onTerminal = (value: string | Buffer | null) => Buffer.from(printed(value, undefined, true), "latin1").toString();
+  assert.deepEqual([null, "null", "", '""'].map(onTerminal), ["null", '"null"', '""', '"\\"\\""']);
+  assert.equal(onTerminal(Buffer.from("caf\xe9 \x1b[31m", "latin1")), "caf\\xe9 \\u001b[31m");
+  assert.equal(onTerminal("ж\u009b31m"), "ж\\u009b31m");
   assert.equal(inJson("\u009b31m", undefined, true), "\u009b31m");
-  assert(!String(jsonFormatter({ isForEyes: true })(recordOf(bytes("\u009b31m\u{e0001}")))).includes("\u009b"));
+  assert(!String(jsonFormatter({ isOutputTty: true })(recordOf(bytes("\u009b31m\u{e0001}")))).includes("\u009b"));
   assert.deepEqual([printed(null), printed("")], ["null", ""]);
 });

@@ -5,7 +5,7 @@ import { plainValue } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { StartError } from "../calling/start-error.ts";
 import { readableBytes, withoutControls } from "../terminal/readable.ts";
-import { numberIn, typeOfClass, type ValueType } from "./consume-values.ts";
+import { decodeNumber, typeOfClass, type ValueType } from "./consume-values.ts";
 import { type ReadValue, SchemaValue } from "./registry-values.ts";
 
 type Record = ConsumedRecord<ReadValue, ReadValue>;
@@ -39,7 +39,7 @@ export interface FormatOptions {
    * On a terminal, null, empty values, invalid UTF-8 and control characters are made visible; otherwise texts are
    * written unchanged.
    */
-  readonly isForEyes: boolean;
+  readonly isOutputTty: boolean;
   /** If undefined, the type of values that are not text is guessed. */
   readonly keyType?: ValueType | undefined;
   readonly valueType?: ValueType | undefined;
@@ -47,7 +47,7 @@ export interface FormatOptions {
 
 export function recordFormatter(
   properties: ReadonlyMap<string, string>,
-  { isForEyes, keyType, valueType }: FormatOptions,
+  { isOutputTty, keyType, valueType }: FormatOptions,
 ): RecordFormatter {
   for (const key of properties.keys())
     if (!formatterKeys.some((known) => known === key))
@@ -63,13 +63,13 @@ export function recordFormatter(
     if (bytes === null) return Buffer.from(nothing);
     if (bytes instanceof SchemaValue) {
       const text = `${printJson(bytes.value)}${hasIds ? `${setting("schema.id.separator")}${bytes.schema}` : ""}`;
-      return Buffer.from(isForEyes ? withoutControls(text) : text);
+      return Buffer.from(isOutputTty ? withoutControls(text) : text);
     }
-    const number = numberIn(bytes, type);
+    const number = decodeNumber(bytes, type);
     if (number !== undefined) return Buffer.from(number);
-    return isForEyes ? Buffer.from(unmistakable(readableBytes(bytes), nothing)) : bytes;
+    return isOutputTty ? Buffer.from(unmistakable(readableBytes(bytes), nothing)) : bytes;
   };
-  const named = (key: string) => Buffer.from(isForEyes ? withoutControls(key) : key);
+  const named = (key: string) => Buffer.from(isOutputTty ? withoutControls(key) : key);
   const fields: readonly (readonly [FormatterKey, (record: Record) => Buffer])[] = [
     ["print.timestamp", ({ timestamp }) => Buffer.from(`CreateTime:${timestamp}`)],
     ["print.partition", ({ partition }) => Buffer.from(`Partition:${partition}`)],
@@ -113,13 +113,13 @@ function unmistakable(text: string, nothing: string): string {
 }
 
 /** Formats each record as one line. Bytes that are neither text nor a number become `{"base64": …}`. */
-export function jsonFormatter({ isForEyes, keyType, valueType }: FormatOptions): RecordFormatter {
+export function jsonFormatter({ isOutputTty, keyType, valueType }: FormatOptions): RecordFormatter {
   return ({ topic, partition, offset, timestamp, key, value, headerList }) => {
     const headers = headerList.map((header) => ({ key: header.key, value: jsonOf(header.value, undefined) }));
     const shown = { key: jsonOf(key, keyType), value: jsonOf(value, valueType) };
     const schemas = { ...schemaIn("keySchema", key), ...schemaIn("valueSchema", value) };
     const line = JSON.stringify({ topic, partition, offset, timestamp, ...shown, ...schemas, headers });
-    return `${isForEyes ? withoutControls(line) : line}\n`;
+    return `${isOutputTty ? withoutControls(line) : line}\n`;
   };
 }
 
@@ -130,7 +130,7 @@ function schemaIn(name: string, value: ReadValue): { readonly [name: string]: nu
 function jsonOf(bytes: ReadValue, type: ValueType | undefined): unknown {
   if (bytes === null) return null;
   if (bytes instanceof SchemaValue) return plainValue(bytes.value);
-  const digits = numberIn(bytes, type);
+  const digits = decodeNumber(bytes, type);
   // A number that JSON parsers would change, such as an integer beyond 2^53, is written as a string. So are those in
   // values with a schema.
   if (digits !== undefined)

@@ -41,7 +41,7 @@ export function typeOfClass(name: string): ValueType {
  * Returns the number in decimal; undefined if the bytes are not a number. Without a type it is guessed. Throws
  * `StartError` if the length does not match the type.
  */
-export function numberIn(bytes: Buffer, type: ValueType | undefined): string | undefined {
+export function decodeNumber(bytes: Buffer, type: ValueType | undefined): string | undefined {
   if (type === undefined) return guessed(bytes);
   if (type === "text" || type === "bytes") return undefined;
   try {
@@ -78,7 +78,7 @@ const firstPrintable = 0x20;
 /** Small negative numbers begin with these bytes, while texts in old encodings hardly do. */
 const smallNegative = 0xffff;
 /** The range of most amounts, measurements and ratios. */
-const usualDouble = { min: 1e-6, max: 1e15 };
+const plausibleDouble = { min: 1e-6, max: 1e15 };
 
 /** Recognizes the formats of Java's serializers: an integer or a double of eight bytes, or an integer of four. */
 function guessed(bytes: Buffer): string | undefined {
@@ -89,5 +89,5 @@ function guessed(bytes: Buffer): string | undefined {
   if (bytes.length === 4) return isSmall || hasControls ? read.int32(bytes) : undefined;
   if (isSmall) return read.int64(bytes);
   const size = Math.abs(bytes.readDoubleBE());
-  return size >= usualDouble.min && size < usualDouble.max ? read.float64(bytes) : undefined;
+  return size >= plausibleDouble.min && size < plausibleDouble.max ? read.float64(bytes) : undefined;
 }

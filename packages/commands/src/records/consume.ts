@@ -5,23 +5,23 @@
 
 import type { ConsumedRecord, ConsumerOptions, Kafka } from "@samsa/client";
 import { type Command, Option } from "commander";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import {
   addClusterOptions,
   type ClusterOptions,
-  collect,
-  wholeNumber,
+  collectRepeatedOption,
+  parseWholeNumber,
   withKafka,
 } from "../cluster-command/connection.ts";
 import { propertiesOf } from "../cluster-command/properties.ts";
-import { chooseTopics, wholeName } from "../cluster-command/topic-names.ts";
+import { chooseTopics, wholeNamePattern } from "../cluster-command/topic-names.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { warningsTo } from "../terminal/warnings.ts";
 import { ClusterRegistry, type RegistryOption, registryAndTopic } from "./cluster-registry.ts";
 import { formatterKeys, jsonFormatter, type RecordFormatter, recordFormatter } from "./consume-format.ts";
 import { typeOfClass, type ValueType, valueTypes } from "./consume-values.ts";
-import { type ReadValue, registryIn, splitProperties, valuesAt } from "./registry-values.ts";
+import { type ReadValue, registryIn, splitProperties, registryValueType } from "./registry-values.ts";
 
 interface ConsumeOptions extends ClusterOptions {
   readonly topic?: string;
@@ -57,7 +57,7 @@ export function define(command: Command, terminal: Terminal): void {
     .argument("[topic]", "the topic to read")
     .option("--topic <name>", "same as the argument")
     .option("--include <pattern>", "all topics whose whole name matches a pattern")
-    .option("--partition <number>", "only this partition", wholeNumber)
+    .option("--partition <number>", "only this partition", parseWholeNumber)
     .option("--offset <offset>", "the start offset: earliest, latest or a number; requires --partition")
     .option("--from-beginning", "start at the earliest record instead of the latest")
     .option("--json", "print each record as a line of JSON")
@@ -71,9 +71,9 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--registry [url]", "decode keys and values by their schemas in the cluster's registry, or in this one")
     .option("--no-registry", "do not decode by schemas, which is the default unless the output is a terminal")
     .option("--group <name>", "join this consumer group, which commits offsets")
-    .option("--max-messages <number>", "exit after this number of records", wholeNumber)
+    .option("--max-messages <number>", "exit after this number of records", parseWholeNumber)
     .option("--until-end", "exit after the last record that exists now")
-    .option("--timeout-ms <ms>", "exit when no record has arrived for this long", wholeNumber)
+    .option("--timeout-ms <ms>", "exit when no record has arrived for this long", parseWholeNumber)
     .addOption(
       new Option("--isolation-level <level>", "whether to include records of open and aborted transactions").choices(
         isolationLevels,
@@ -82,16 +82,16 @@ export function define(command: Command, terminal: Terminal): void {
     .option(
       "--formatter-property <key=value>",
       `the output format: ${formatterKeys.join(", ")}; may be repeated`,
-      collect,
+      collectRepeatedOption,
     )
-    .addOption(new Option("--property <key=value>").argParser(collect).hideHelp())
-    .option("--formatter-config <file>", "a file with formatter properties", (path) => callersPath(path))
+    .addOption(new Option("--property <key=value>").argParser(collectRepeatedOption).hideHelp())
+    .option("--formatter-config <file>", "a file with formatter properties", (path) => resolveFromCallerDirectory(path))
     .option(
       "--command-property <key=value>",
       "consumer settings: auto.offset.reset, group.id or isolation.level",
-      collect,
+      collectRepeatedOption,
     )
-    .addOption(new Option("--consumer-property <key=value>").argParser(collect).hideHelp());
+    .addOption(new Option("--consumer-property <key=value>").argParser(collectRepeatedOption).hideHelp());
   for (const flags of [
     "--formatter <class>",
     "--key-deserializer <class>",
@@ -116,7 +116,7 @@ export function define(command: Command, terminal: Terminal): void {
       ),
     );
     const types = {
-      isForEyes: terminal.isForEyes,
+      isOutputTty: terminal.isOutputTty,
       keyType: key ?? (keyDeserializer === undefined ? undefined : typeOfClass(keyDeserializer)),
       valueType: value ?? (valueDeserializer === undefined ? undefined : typeOfClass(valueDeserializer)),
     };
@@ -126,9 +126,9 @@ export function define(command: Command, terminal: Terminal): void {
       async (kafka) => {
         await using ofCluster = new ClusterRegistry(kafka, options, terminal);
         const address = (await registryIn(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
-        const requested = address && (await valuesAt(address, warningsTo(terminal)));
+        const requested = address && (await registryValueType(address, warningsTo(terminal)));
         // A program that reads the output gets the stored bytes, whichever schemas exist.
-        const isAutomatic = registry !== false && terminal.isForEyes && !terminal.isForKafkaScripts;
+        const isAutomatic = registry !== false && terminal.isOutputTty && !terminal.isForKafkaScripts;
         const type = requested ?? (isAutomatic ? ofCluster.values() : undefined);
         const isHinted = requested === undefined && registry !== false && types.valueType === undefined;
         const read = {
@@ -164,7 +164,7 @@ async function consumerOptions(kafka: Kafka, name: string | undefined, options: 
   if ((name === undefined) === (include === undefined))
     throw new StartError("Missing topic. Usage: samsa consume TOPIC, or --include PATTERN.");
   if (include !== undefined) {
-    const pattern = wholeName(include);
+    const pattern = wholeNamePattern(include);
     if (options.untilEnd === true && !(await kafka.admin().topics.list()).some(({ name }) => pattern.test(name)))
       throw new StartError(`No topic matches ${include}.`);
     return { ...common, topics: pattern, ...(group === undefined ? {} : { group }) };
@@ -176,9 +176,9 @@ async function consumerOptions(kafka: Kafka, name: string | undefined, options: 
     return { ...common, topics: topic, ...(group === undefined ? {} : { group }) };
   }
   if (group !== undefined) throw new StartError("--partition and --group cannot be combined.");
-  const there = topics.find((each) => each.name === topic)?.partitions.length ?? 0;
-  if (partition >= there)
-    throw new StartError(`Topic ${topic} has no partition ${partition}: its partitions are 0 to ${there - 1}.`);
+  const existing = topics.find((each) => each.name === topic)?.partitions.length ?? 0;
+  if (partition >= existing)
+    throw new StartError(`Topic ${topic} has no partition ${partition}: its partitions are 0 to ${existing - 1}.`);
   if (offset === undefined || offset === "earliest" || offset === "latest")
     return { ...common, ...(offset === undefined ? {} : { from: offset }), partitions: [{ topic, partition }] };
   if (!/^\d+$/.test(offset)) throw new StartError(`--offset ${offset}: expected earliest, latest or a number`);
@@ -211,7 +211,7 @@ async function printRecords(
   const timer = timeoutMs === undefined ? undefined : setTimeout(endInTime, Math.min(timeoutMs, timerMsMax));
   let count = 0;
   // In a pipe, nobody looks at the bytes.
-  let isHintUseful = terminal.isForEyes && isHinted;
+  let isHintUseful = terminal.isOutputTty && isHinted;
   try {
     if (maxMessages === 0) return;
     for await (const record of consumer as AsyncIterable<ConsumedRecord<ReadValue, ReadValue>>) {

@@ -2,23 +2,23 @@
 
 import type { ProducerOptions } from "@samsa/client";
 import { type Command, Option } from "commander";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { required } from "../cluster-command/actions.ts";
+import { requiredArgument } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   type ClusterOptions,
-  collect,
-  wholeNumber,
+  collectRepeatedOption,
+  parseWholeNumber,
   withKafka,
 } from "../cluster-command/connection.ts";
 import { propertiesOf } from "../cluster-command/properties.ts";
-import { linesOf, withoutMark } from "../terminal/lines.ts";
+import { linesOf, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { warningsTo } from "../terminal/warnings.ts";
 import { ClusterRegistry, type RegistryOption, registryAndTopic } from "./cluster-registry.ts";
 import { encodedLines, lineParser, readerKeys } from "./produce-lines.ts";
-import { registryIn, splitProperties, writersAt } from "./registry-values.ts";
+import { registryIn, splitProperties, topicWriters } from "./registry-values.ts";
 
 interface ProduceOptions extends ClusterOptions {
   readonly topic?: string;
@@ -56,9 +56,9 @@ export function define(command: Command, terminal: Terminal): void {
   command
     .argument("[topic]", "the topic to write to")
     .option("--topic <name>", "same as the argument")
-    .option("--reader-property <key=value>", `the input format: ${readerKeys.join(", ")}; may be repeated`, collect)
-    .addOption(new Option("--property <key=value>", "same as --reader-property").argParser(collect).hideHelp())
-    .option("--reader-config <file>", "a file with reader properties", (path) => callersPath(path))
+    .option("--reader-property <key=value>", `the input format: ${readerKeys.join(", ")}; may be repeated`, collectRepeatedOption)
+    .addOption(new Option("--property <key=value>", "same as --reader-property").argParser(collectRepeatedOption).hideHelp())
+    .option("--reader-config <file>", "a file with reader properties", (path) => resolveFromCallerDirectory(path))
     .option(
       "--registry [url]",
       "lines are JSON, and are encoded with the topic's newest schemas in the cluster's registry, or in this one",
@@ -68,25 +68,25 @@ export function define(command: Command, terminal: Terminal): void {
       "--request-required-acks <acks>",
       "-1 or all: all in-sync replicas; 1: only the leader; 0: no acknowledgement",
     )
-    .option("--batch-size <bytes>", "the maximum batch size", wholeNumber)
-    .option("--max-memory-bytes <bytes>", "the maximum size of unsent records", wholeNumber)
-    .option("--timeout <ms>", "how long a batch waits for more records", wholeNumber)
-    .option("--request-timeout-ms <ms>", "the timeout of requests", wholeNumber)
+    .option("--batch-size <bytes>", "the maximum batch size", parseWholeNumber)
+    .option("--max-memory-bytes <bytes>", "the maximum size of unsent records", parseWholeNumber)
+    .option("--timeout <ms>", "how long a batch waits for more records", parseWholeNumber)
+    .option("--request-timeout-ms <ms>", "the timeout of requests", parseWholeNumber)
     .option("--sync", "wait for the acknowledgement of each record before sending the next")
     .option(
       "--command-property <key=value>",
       "producer settings: acks, compression.type, linger.ms, batch.size or client.id",
-      collect,
+      collectRepeatedOption,
     )
-    .addOption(new Option("--producer-property <key=value>").argParser(collect).hideHelp())
+    .addOption(new Option("--producer-property <key=value>").argParser(collectRepeatedOption).hideHelp())
     .addOption(new Option("--line-reader <class>").hideHelp());
-  for (const flags of withoutEffect) command.addOption(new Option(flags).argParser(wholeNumber).hideHelp());
+  for (const flags of withoutEffect) command.addOption(new Option(flags).argParser(parseWholeNumber).hideHelp());
   addClusterOptions(command, "--producer.config");
   command.action(async (name: string | undefined, options: ProduceOptions) => {
     if (options.lineReader !== undefined)
       throw new StartError("--line-reader is not supported: Java classes cannot be loaded.");
     const { registry, topic: named } = registryAndTopic(options.registry, name ?? options.topic);
-    const topic = required(named, "samsa produce TOPIC");
+    const topic = requiredArgument(named, "samsa produce TOPIC");
     const { timeout: lingerMs, requestTimeoutMs, ...cluster } = options;
     // A missing topic is created if the brokers have auto.create.topics.enable, as with Kafka's producer.
     const others = {
@@ -106,12 +106,12 @@ export function define(command: Command, terminal: Terminal): void {
         const parseLine = lineParser(properties);
         await using ofCluster = new ClusterRegistry(kafka, cluster, terminal);
         const address = (await registryIn(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
-        const writers = address && (await writersAt(address, topic));
+        const writers = address && (await topicWriters(address, topic));
         const parse = writers === undefined ? parseLine : encodedLines(parseLine, writers);
         await using producer = kafka.producer(settings);
         if (terminal.isTyped) terminal.writeMessage("Each line is sent as a record; Ctrl-D ends the input.");
         let count = 0;
-        for await (const line of linesOf(terminal.isTyped ? terminal.input : withoutMark(terminal.input))) {
+        for await (const line of linesOf(terminal.isTyped ? terminal.input : stripBom(terminal.input))) {
           const record = parse(line, ++count);
           if (record === undefined) continue;
           const delivery = producer.send(topic, record);

@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { Registry } from "@samsa/registry";
-import { ModelTopic, openTestRegistry } from "@samsa/registry/testing";
+import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
 import { createRegistryServer, signInAt } from "@samsa/servers/registry";
 import { startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
 
 test("consume decodes values by their registry schemas without losing digits", async (context) => {
   await using node = await startNode({ topics: { orders: 1 } });
-  await using registry = await openTestRegistry(new ModelTopic());
+  await using registry = await openTestRegistry(new FakeSchemasTopic());
   const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
   context.after(() => server.close());
   const url = await server.listen({ host: "127.0.0.1", port: 0 });
@@ -39,8 +39,8 @@ test("consume decodes values by their registry schemas without losing digits", a
     printed.output.toString("latin1"),
     'a\t{"id":9007199254740993,"proof":"aGk="}\nb\tplain\nc\t\0\0\0\0c\0\n',
   );
-  assert.match(printed.complaint, /cannot be decoded are printed unchanged: the schema 99 is not in the registry/);
-  assert.doesNotMatch(printed.complaint, /nor a GUID/, "plain texts cause no warning");
+  assert.match(printed.stderr, /cannot be decoded are printed unchanged: the schema 99 is not in the registry/);
+  assert.doesNotMatch(printed.stderr, /nor a GUID/, "plain texts cause no warning");
   assert.equal(printed.code, 0);
   const inJson = await consume("--json", "--property", `schema.registry.url=${url}`);
   const [first, second] = inJson.output
@@ -52,16 +52,16 @@ test("consume decodes values by their registry schemas without losing digits", a
   assert.match(withIds.output.toString(), /^\{.*\}\t1\nplain\n/);
   assert.deepEqual([first.key, first.value, second.value], ["a", { id: "9007199254740993", proof: "aGk=" }, "plain"]);
   const args = ["consume", "orders", "--from-beginning", "--max-messages", "3"];
-  const seen = await callCommand({ brokers: node.bootstrapServers, isForEyes: true }, args);
-  assert.match(seen.complaint, /^These values seem to have a schema. --registry URL decodes them.\nProcessed/);
-  assert.match((await consume("--registry")).complaint, /This cluster runs no schema registry/);
+  const seen = await callCommand({ brokers: node.bootstrapServers, isOutputTty: true }, args);
+  assert.match(seen.stderr, /^These values seem to have a schema. --registry URL decodes them.\nProcessed/);
+  assert.match((await consume("--registry")).stderr, /This cluster runs no schema registry/);
   const refused = await consume("--property", "basic.auth.user.info=a:b");
-  assert.match(refused.complaint, /basic\.auth\.user\.info requires schema\.registry\.url/);
+  assert.match(refused.stderr, /basic\.auth\.user\.info requires schema\.registry\.url/);
 });
 
 test("produce encodes JSON lines with the topic's latest schemas, and consume prints the same lines", async (context) => {
   await using node = await startNode({ topics: { orders: 1, sales: 1 } });
-  await using registry = await openTestRegistry(new ModelTopic());
+  await using registry = await openTestRegistry(new FakeSchemasTopic());
   const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
   context.after(() => server.close());
   const url = await server.listen({ host: "127.0.0.1", port: 0 });
@@ -85,7 +85,7 @@ test("produce encodes JSON lines with the topic's latest schemas, and consume pr
       .output;
   const orders = '7\t{"id":9007199254740993,"lines":[{"proof":"aGk="},{"proof":null}],"note":"ø"}\n';
   const written = await samsa(orders, "produce", "orders", "--property", "parse.key=true");
-  assert.deepEqual([written.code, written.complaint], [0, ""]);
+  assert.deepEqual([written.code, written.stderr], [0, ""]);
   assert.equal((await consume("orders")).toString(), orders);
   await samsa('{"unit_price":"9007199254740993","proofs":{"a":"aGk="}}\n', "produce", "sales");
   assert.equal((await consume("sales")).toString(), 'null\t{"unitPrice":9007199254740993,"proofs":{"a":"aGk="}}\n');
@@ -96,8 +96,8 @@ test("produce encodes JSON lines with the topic's latest schemas, and consume pr
     ["other", "{}", /no schema other-value. To register one: samsa schemas register other-value FILE/],
   ];
   for (const [topic, input, message] of wrong) {
-    const { code, complaint } = await samsa(input, "produce", topic);
-    assert.match(complaint, message);
+    const { code, stderr } = await samsa(input, "produce", topic);
+    assert.match(stderr, message);
     assert.equal(code, 1);
   }
 });
@@ -111,9 +111,9 @@ test("with a registry beside the node, pipes keep their bytes unless --registry 
   assert.equal((await produce('{"id": 1}\ntext\n', "orders")).code, 0);
   assert.equal((await produce('{"id": 2}\n', "orders", "--registry")).code, 0);
   assert.equal((await produce('{"id": 3}\n', "--registry", "orders")).code, 0);
-  assert.match((await produce("{}\n", "other", "--registry")).complaint, /no schema other-value/);
-  const consume = async (isForEyes: boolean, ...args: readonly string[]) =>
-    String((await callCommand({ brokers, isForEyes }, ["consume", ...args, "--from-beginning", "--until-end"])).output);
+  assert.match((await produce("{}\n", "other", "--registry")).stderr, /no schema other-value/);
+  const consume = async (isOutputTty: boolean, ...args: readonly string[]) =>
+    String((await callCommand({ brokers, isOutputTty }, ["consume", ...args, "--from-beginning", "--until-end"])).output);
   assert.equal(await consume(false, "orders"), '{"id": 1}\ntext\n\0\0\0\0\x01\x04\n\0\0\0\0\x01\x06\n');
   const decoded = '{"id": 1}\ntext\n{"id":2}\n{"id":3}\n';
   assert.equal(await consume(false, "orders", "--registry"), decoded);

@@ -6,7 +6,7 @@ import type { RecordOrigin, ValueType } from "@samsa/client";
 import { type Logger, type TlsOptions, messageOf } from "@samsa/env";
 import type { RegistryOptions } from "@samsa/registry/api";
 import type { TextWriter } from "@samsa/registry/text-writer";
-import { hasSchema, schemaPlaceOf } from "@samsa/registry/value-text";
+import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";
 import { StartError } from "../calling/start-error.ts";
 
 /** A value that was read by its schema. */
@@ -34,7 +34,7 @@ export function splitProperties(
 }
 
 /** Records without a schema are returned unchanged: keys are often strings. */
-export async function valuesAt(options: RegistryOptions, logger: Logger): Promise<ValueType<ReadValue>> {
+export async function registryValueType(options: RegistryOptions, logger: Logger): Promise<ValueType<ReadValue>> {
   const { Registry, RegistryError } = await import("@samsa/registry");
   const type = new Registry({ ...options, logger }).value();
   const logged = new Set<string>();
@@ -52,7 +52,7 @@ export async function valuesAt(options: RegistryOptions, logger: Logger): Promis
     decode(bytes, origin) {
       if (!hasSchema(bytes, origin)) return bytes;
       try {
-        return new SchemaValue(type.decode(bytes, origin), schemaPlaceOf(bytes, origin).key);
+        return new SchemaValue(type.decode(bytes, origin), readSchemaPrefix(bytes, origin).key);
       } catch (error) {
         const message = messageOf(error);
         if (!logged.has(message)) logger.warn(`Values that cannot be decoded are printed unchanged: ${message}`);
@@ -69,7 +69,7 @@ export interface TextWriters {
 }
 
 /** Encodes texts with the newest schemas of the topic. Throws `StartError`. */
-export async function writersAt(options: RegistryOptions, topic: string): Promise<TextWriters> {
+export async function topicWriters(options: RegistryOptions, topic: string): Promise<TextWriters> {
   const { textWriter } = await import("@samsa/registry/text-writer");
   const [key, value] = await Promise.all(["key", "value"].map((part) => textWriter(options, `${topic}-${part}`))).catch(
     (error: unknown) => {

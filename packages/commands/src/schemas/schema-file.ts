@@ -3,7 +3,7 @@ import { messageOf } from "@samsa/env";
 import { readFileSync } from "node:fs";
 import { extname } from "node:path";
 import { plainText } from "@samsa/registry/api";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
 
@@ -29,7 +29,7 @@ export function readSchemaFile(path: string, type: SchemaTypeName | undefined): 
       `${path} does not end in .avsc, .json or .proto. Set its type with --type AVRO, JSON or PROTOBUF.`,
     );
   try {
-    const text = textOfFile(readFileSync(callersPath(path)), "utf-8").replaceAll(/\r\n?/g, "\n");
+    const text = textOfFile(readFileSync(resolveFromCallerDirectory(path)), "utf-8").replaceAll(/\r\n?/g, "\n");
     const invalidAt = text.indexOf("\ufffd");
     if (invalidAt !== -1) {
       const line = text.slice(0, invalidAt).split("\n").length;

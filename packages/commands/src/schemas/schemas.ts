@@ -5,8 +5,8 @@ import { RegistryApi, RegistryError, registrySettings } from "@samsa/registry/ap
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor, required } from "../cluster-command/actions.ts";
-import { collect, wholeNumber } from "../cluster-command/connection.ts";
+import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
+import { collectRepeatedOption, parseWholeNumber } from "../cluster-command/connection.ts";
 import {
   addServerOptions,
   type FoundServer,
@@ -15,7 +15,7 @@ import {
   type ServerOptions,
   serverKinds,
 } from "../servers/find-server.ts";
-import { confirmed } from "../terminal/confirm.ts";
+import { promptForConfirmation } from "../terminal/confirm.ts";
 import { print } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -46,7 +46,7 @@ const actions = ["list", "show", "register", "check", "level", "delete"] as cons
 const levels = ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
 /** Instead of a level: removes the subject's own, so that the global one applies. */
 const noLevel = "DEFAULT";
-const usualTimeoutMs = 30_000;
+const defaultTimeoutMs = 30_000;
 
 export function define(command: Command, terminal: Terminal): void {
   addActions(command, actions, { asFlags: false });
@@ -61,7 +61,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option(
       "--reference <name=subject:version>",
       "register, check: a schema that this one refers to; may be repeated",
-      collect,
+      collectRepeatedOption,
     )
     .option("--normalize", "register, check: normalize the schema, so that insignificant order is ignored")
     .option("--deleted", "list, show: include deleted schemas")
@@ -69,9 +69,9 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--yes", "delete: do not prompt for confirmation")
     .addOption(new Option("-p, --password <password>").hideHelp())
     .option("--json", "print JSON")
-    .option("--timeout <ms>", "the request timeout", wholeNumber, usualTimeoutMs);
+    .option("--timeout <ms>", "the request timeout", parseWholeNumber, defaultTimeoutMs);
   command.action(async (words: readonly string[], options: SchemasOptions) => {
-    const { action = "list", names } = askedFor(command, actions, words);
+    const { action = "list", names } = parseAction(command, actions, words);
     await using found = await findServer(options.registry, {
       kind: serverKinds.registry,
       options,
@@ -96,18 +96,18 @@ function versionNumber(text: string): string {
   return text;
 }
 
-interface Asked {
+interface ActionContext {
   readonly terminal: Terminal;
   readonly options: SchemasOptions;
   readonly names: readonly string[];
-  readonly registry: AskRegistry;
+  readonly registry: RegistryRequester;
 }
 
 /** Rejects with `StartError` if the registry refuses. */
-type AskRegistry = <Answer>(method: Method, path: string, body?: object) => Promise<Answer>;
+type RegistryRequester = <Answer>(method: Method, path: string, body?: object) => Promise<Answer>;
 type Method = "GET" | "POST" | "PUT" | "DELETE";
 
-function registryAt(found: FoundServer, options: SchemasOptions): AskRegistry {
+function registryAt(found: FoundServer, options: SchemasOptions): RegistryRequester {
   const failed = (error: unknown): never => {
     const message = messageOf(error);
     const hint =
@@ -118,15 +118,15 @@ function registryAt(found: FoundServer, options: SchemasOptions): AskRegistry {
     const settings = registrySettings(registryOptionsOf(found), silentLogger);
     const api = new RegistryApi(createRealWorld({ logger: silentLogger }), silentLogger, settings);
     // A user sees the first failure at once, and can retry.
-    const patience = { forMs: 0, requestMs: options.timeout };
+    const retry = { forMs: 0, requestMs: options.timeout };
     return <Answer>(method: Method, path: string, body?: object) =>
-      api.ask(method, path, patience, body).catch(failed) as Promise<Answer>;
+      api.request(method, path, retry, body).catch(failed) as Promise<Answer>;
   } catch (error) {
     return failed(error);
   }
 }
 
-const run: Readonly<Record<(typeof actions)[number], (asked: Asked) => Promise<void>>> = {
+const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) => Promise<void>>> = {
   async list({ terminal, options, names, registry }) {
     const deleted = options.deleted === true ? "&deleted=true" : "";
     const all = await registry<readonly StoredSchema[]>("GET", `/schemas?latestOnly=true${deleted}`);
@@ -143,14 +143,14 @@ const run: Readonly<Record<(typeof actions)[number], (asked: Asked) => Promise<v
   },
 
   async show({ terminal, options, names: [name], registry }) {
-    const path = versionPath(required(name, "samsa schemas show SUBJECT"), options.version ?? "latest");
+    const path = versionPath(requiredArgument(name, "samsa schemas show SUBJECT"), options.version ?? "latest");
     const stored = await registry<StoredSchema>("GET", `${path}${options.deleted === true ? "?deleted=true" : ""}`);
     print(terminal, options, stored, () => `${readable(stored.schema)}\n`);
   },
 
   async register({ terminal, options, names: [name, file], registry }) {
-    const subject = required(name, "samsa schemas register SUBJECT FILE");
-    const body = bodyOf(required(file, "samsa schemas register SUBJECT FILE"), options);
+    const subject = requiredArgument(name, "samsa schemas register SUBJECT FILE");
+    const body = bodyOf(requiredArgument(file, "samsa schemas register SUBJECT FILE"), options);
     const path = `${subjectPath(subject)}/versions${normalizing(options)}`;
     const { id } = await registry<{ readonly id: number }>("POST", path, body);
     const found = await registry<StoredSchema>("POST", `${subjectPath(subject)}${normalizing(options)}`, body);
@@ -159,13 +159,13 @@ const run: Readonly<Record<(typeof actions)[number], (asked: Asked) => Promise<v
   },
 
   async check({ terminal, options, names: [name, file], registry }) {
-    const subject = required(name, "samsa schemas check SUBJECT FILE");
-    const body = bodyOf(required(file, "samsa schemas check SUBJECT FILE"), options);
+    const subject = requiredArgument(name, "samsa schemas check SUBJECT FILE");
+    const body = bodyOf(requiredArgument(file, "samsa schemas check SUBJECT FILE"), options);
     const version = options.version === undefined ? "" : `/${encodeURIComponent(options.version)}`;
     const path = `/compatibility${subjectPath(subject)}/versions${version}?verbose=true${options.normalize ? "&normalize=true" : ""}`;
-    const answer = await registry<Judgement>("POST", path, body);
-    const { is_compatible: isCompatible, messages = [] } = answer;
-    print(terminal, options, answer, () => (isCompatible ? `${subject} accepts this schema.\n` : ""));
+    const response = await registry<CompatibilityResponse>("POST", path, body);
+    const { is_compatible: isCompatible, messages = [] } = response;
+    print(terminal, options, response, () => (isCompatible ? `${subject} accepts this schema.\n` : ""));
     if (isCompatible) return;
     terminal.writeError(`${subject} does not accept this schema:`);
     for (const message of messages) terminal.writeError(`  ${message}`);
@@ -174,15 +174,15 @@ const run: Readonly<Record<(typeof actions)[number], (asked: Asked) => Promise<v
   async level({ terminal, options, names: [first, second], registry }) {
     const isForAll = first === undefined || isLevel(first);
     const path = isForAll ? "/config" : `/config/${encodeURIComponent(first)}`;
-    const wanted = (isForAll ? first : second)?.toUpperCase();
-    const subject = isForAll || wanted !== undefined ? "" : first;
+    const requested = (isForAll ? first : second)?.toUpperCase();
+    const subject = isForAll || requested !== undefined ? "" : first;
     const similar = nearestKey(subject.toUpperCase(), levels);
     if (similar !== undefined && !(await registry<readonly string[]>("GET", "/subjects")).includes(subject))
       throw new StartError(`${subject} is neither a subject nor a compatibility level; did you mean ${similar}?`);
-    if (wanted !== undefined && !isLevel(wanted))
-      throw new StartError(`${wanted} is not a compatibility level; expected one of: ${levels.join(", ")}, ${noLevel}`);
-    if (wanted === noLevel) await registry("DELETE", path);
-    else if (wanted !== undefined) await registry("PUT", path, { compatibility: wanted });
+    if (requested !== undefined && !isLevel(requested))
+      throw new StartError(`${requested} is not a compatibility level; expected one of: ${levels.join(", ")}, ${noLevel}`);
+    if (requested === noLevel) await registry("DELETE", path);
+    else if (requested !== undefined) await registry("PUT", path, { compatibility: requested });
     const { compatibilityLevel } = await registry<{ readonly compatibilityLevel: string }>(
       "GET",
       `${path}?defaultToGlobal=true`,
@@ -191,16 +191,16 @@ const run: Readonly<Record<(typeof actions)[number], (asked: Asked) => Promise<v
   },
 
   async delete({ terminal, options, names: [name], registry }) {
-    const subject = required(name, "samsa schemas delete SUBJECT");
+    const subject = requiredArgument(name, "samsa schemas delete SUBJECT");
     const { version } = options;
     const what = version === undefined ? `all versions of ${subject}` : `version ${version} of ${subject}`;
     const isPermanent = options.permanent === true;
     const question = `Delete ${what} permanently? Records with these schemas can no longer be decoded.`;
-    if (isPermanent && options.yes !== true && !(await confirmed(terminal, question)))
+    if (isPermanent && options.yes !== true && !(await promptForConfirmation(terminal, question)))
       throw new StartError(`Nothing was deleted. --yes deletes ${what} without confirmation.`);
     const path = version === undefined ? subjectPath(subject) : versionPath(subject, version);
-    const isThere = !isPermanent || (await hasValid(registry, subject, version));
-    const softly = isThere ? await registry<unknown>("DELETE", path) : undefined;
+    const exists = !isPermanent || (await hasValid(registry, subject, version));
+    const softly = exists ? await registry<unknown>("DELETE", path) : undefined;
     const deleted = isPermanent ? await registry<unknown>("DELETE", `${path}?permanent=true`) : softly;
     const versions = [deleted].flat();
     const text = () => `Deleted ${versions.map((each) => `${subject} version ${each}`).join(", ")}.\n`;
@@ -208,13 +208,13 @@ const run: Readonly<Record<(typeof actions)[number], (asked: Asked) => Promise<v
   },
 };
 
-interface Judgement {
+interface CompatibilityResponse {
   readonly is_compatible: boolean;
   readonly messages?: readonly string[];
 }
 
 /** A permanent deletion comes after a soft one, which may have been long ago. */
-async function hasValid(registry: AskRegistry, subject: string, version: string | undefined): Promise<boolean> {
+async function hasValid(registry: RegistryRequester, subject: string, version: string | undefined): Promise<boolean> {
   const all = await registry<readonly StoredSchema[]>("GET", "/schemas");
   return all.some((each) => each.subject === subject && (version === undefined || String(each.version) === version));
 }

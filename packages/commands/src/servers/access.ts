@@ -4,7 +4,7 @@
  */
 import { messageOf } from "@samsa/env";
 import { readFileSync } from "node:fs";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { clientOptionsOf } from "../cluster-command/client-properties.ts";
 import { readSecret } from "../terminal/secret.ts";
@@ -25,11 +25,11 @@ export interface LoginOptions {
 }
 
 /** `variable`: where the password may be. Throws `StartError` if there is a user name without a password. */
-export async function accessBy(options: LoginOptions, terminal: Terminal, variable: string): Promise<ServerLogin> {
+export async function loginFromOptions(options: LoginOptions, terminal: Terminal, variable: string): Promise<ServerLogin> {
   // Removes the password from the process list.
   if (options.password !== undefined) process.title = "samsa sql";
   const { sasl, tls } =
-    options.commandConfig === undefined ? {} : await clientOptionsOf(callersPath(options.commandConfig));
+    options.commandConfig === undefined ? {} : await clientOptionsOf(resolveFromCallerDirectory(options.commandConfig));
   const login = await loginBy(options, terminal, variable);
   const fileLogin = sasl !== undefined && "username" in sasl ? `${sasl.username}:${sasl.password}` : undefined;
   const known = login ?? fileLogin;
@@ -69,7 +69,7 @@ async function passwordOf(
 
 function firstLineOf(file: string): string {
   try {
-    const [line = ""] = readFileSync(callersPath(file), "utf8").split(/\r?\n/);
+    const [line = ""] = readFileSync(resolveFromCallerDirectory(file), "utf8").split(/\r?\n/);
     if (line !== "") return line;
   } catch (error) {
     throw new StartError(`${file} cannot be read: ${messageOf(error)}`);

@@ -12,11 +12,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { RegistryOptions } from "@samsa/registry/api";
 import type { Command } from "commander";
-import { commandForm } from "../calling/invocation.ts";
+import { commandPrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { openKafka } from "../cluster-command/connection.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { accessBy, type LoginOptions, type ServerLogin } from "./access.ts";
+import { loginFromOptions, type LoginOptions, type ServerLogin } from "./access.ts";
 import { type ClusterBroker, type ClusterServer, describeBrokers } from "./cluster-servers.ts";
 import { createTokenLogin } from "./token-login.ts";
 
@@ -62,11 +62,11 @@ export interface FoundServer extends AsyncDisposable {
 }
 
 /** The cluster has no such server that this command can use. */
-export class NoServer extends StartError {
+export class ServerNotFoundError extends StartError {
   /** `none`: no broker has it. `idle`: it starts when it is needed. `unknown`: there is no broker of Samsa. */
   readonly reason: "none" | "idle" | "unknown" | "broker down" | "unusable";
 
-  constructor(reason: NoServer["reason"], message: string) {
+  constructor(reason: ServerNotFoundError["reason"], message: string) {
     super(message);
     this.reason = reason;
   }
@@ -99,7 +99,7 @@ export function addServerOptions(command: Command, { passwordVariable }: ServerK
 
 /**
  * `url`: the address that the user has named. Without it and without `--bootstrap-server`, a server on the default port
- * is used, or else that of the node on the default port. Rejects with `NoServer`, `StartError` or the client's error.
+ * is used, or else that of the node on the default port. Rejects with `ServerNotFoundError`, `StartError` or the client's error.
  */
 export async function findServer(
   url: string | undefined,
@@ -131,7 +131,7 @@ async function serverOfBrokers(bootstrapServer: string, search: Search): Promise
 
 /** The server at an address that the user has named. */
 export async function serverAt(url: string, { kind, options, terminal }: Search): Promise<FoundServer> {
-  const access = await accessBy(options, terminal, kind.passwordVariable);
+  const access = await loginFromOptions(options, terminal, kind.passwordVariable);
   return { url, access, user: access.login?.split(":")[0], [Symbol.asyncDispose]: async () => {} };
 }
 
@@ -143,11 +143,11 @@ export async function serverOfCluster(kafka: Kafka, search: Search): Promise<Fou
   const { login, ...trust } = found.access;
   if (!server.requiresLogin) return { ...found, access: trust, user: undefined };
   if (!server.url.startsWith("https:") && !isLoopback(new URL(server.url).hostname))
-    throw new NoServer("unusable", `The ${kind.title} at ${server.url} does not encrypt passwords.`);
+    throw new ServerNotFoundError("unusable", `The ${kind.title} at ${server.url} does not encrypt passwords.`);
   if (login !== undefined) return found;
   const token = await createTokenLogin(kafka, server.brokerId).catch((error: unknown) => {
     if (!KafkaError.is(error) || !error.code.startsWith("DELEGATION_TOKEN_")) throw error;
-    throw new NoServer(
+    throw new ServerNotFoundError(
       "unusable",
       `The ${kind.title} at ${server.url} requires a login, and this one has no password. Use a user with a password, or set delegation.token.secret.key on all nodes, which lets certificates and OAuth tokens log in. ${urlOption} names another ${kind.title}.`,
     );
@@ -172,20 +172,20 @@ export function registryOptionsOf({ url, access: { login, ca } }: FoundServer): 
 async function listeningServer(kafka: Kafka, search: Search): Promise<ClusterServer & { readonly url: string }> {
   const { kind, waitsForIdle = false, isOptional = false } = search;
   const endMs = performance.now() + startWait.msMax;
-  let asksAll = false;
+  let queriesAllBrokers = false;
   for (;;) {
     const { brokers } = await describeBrokers(kafka, (first) =>
       first === undefined
         ? isOptional
-        : !asksAll && first.servers.some(({ name, url }) => name === kind.name && url !== null),
+        : !queriesAllBrokers && first.servers.some(({ name, url }) => name === kind.name && url !== null),
     );
     const servers = brokers.flatMap((broker) =>
       (broker.servers ?? []).filter(({ name }) => name === kind.name).map((server) => ({ broker, server })),
     );
     for (const { broker, server } of servers)
       if (server.url !== null && (await isReachable(kafka, server.url, broker))) return { ...server, url: server.url };
-    if (!asksAll && servers.some(({ server }) => server.url !== null)) {
-      asksAll = true;
+    if (!queriesAllBrokers && servers.some(({ server }) => server.url !== null)) {
+      queriesAllBrokers = true;
       continue;
     }
     const isComing = servers.some(
@@ -196,37 +196,37 @@ async function listeningServer(kafka: Kafka, search: Search): Promise<ClusterSer
   }
 }
 
-function noServer(brokers: readonly ClusterBroker[], { kind, urlOption }: Search): NoServer {
+function noServer(brokers: readonly ClusterBroker[], { kind, urlOption }: Search): ServerNotFoundError {
   const { name, title, flag } = kind;
   const elsewhere = `${urlOption} names one that runs elsewhere.`;
   const servers = brokers.flatMap(({ servers: own = [] }) => own.filter((server) => server.name === name));
   const local = servers.find(({ url }) => url !== null);
   if (local !== undefined)
-    return new NoServer(
+    return new ServerNotFoundError(
       "unusable",
       `The ${title} of broker ${local.brokerId} only listens on its own machine (${local.url}). The node's setting samsa.${name}.host=0.0.0.0 opens it to others. ${elsewhere}`,
     );
   const [first] = servers.toSorted((one, other) => Number(one.state === "idle") - Number(other.state === "idle"));
-  if (first?.state === "idle") return new NoServer("idle", `The ${title} has not been needed yet.`);
+  if (first?.state === "idle") return new ServerNotFoundError("idle", `The ${title} has not been needed yet.`);
   if (first !== undefined)
-    return new NoServer(
+    return new ServerNotFoundError(
       "unusable",
       `The ${title} of broker ${first.brokerId} ${first.state === "ready" ? "has no port" : `is in the state ${first.state}`}. See the node's log, and its setting samsa.${name}.port.`,
     );
   const failed = brokers.find(({ error }) => error !== undefined);
   if (failed !== undefined)
-    return new NoServer(
+    return new ServerNotFoundError(
       "broker down",
       `No broker reports a ${title}, but broker ${failed.id} does not respond: ${failed.error?.message}`,
     );
   if (brokers.every(({ servers: own }) => own === undefined))
-    return new NoServer(
+    return new ServerNotFoundError(
       "unknown",
       `The brokers of this cluster do not report their servers. ${urlOption} names the ${title}.`,
     );
-  return new NoServer(
+  return new ServerNotFoundError(
     "none",
-    `This cluster runs no ${title}. ${commandForm()} start ${flag} starts one, and ${elsewhere}`,
+    `This cluster runs no ${title}. ${commandPrefix()} start ${flag} starts one, and ${elsewhere}`,
   );
 }
 

@@ -1,2 +1,2 @@
 export { describeServers } from "./cluster-servers.ts";
-export { tokenIn } from "./token-login.ts";
+export { parseTokenUserName } from "./token-login.ts";

@@ -1,6 +1,6 @@
 /** `samsa status`: the brokers of a cluster and their sidecar servers, with addresses and states. */
 import type { Command } from "commander";
-import { addAnswerOptions, addClusterOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
+import { addOutputOptions, addClusterOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { print } from "../terminal/output.ts";
 import { shownAddress } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
@@ -16,7 +16,7 @@ interface Row {
 
 export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action((options: ClusterOptions) =>
     withKafka(options, async (kafka) => {
       const [{ clusterId, brokers }, registered] = await Promise.all([

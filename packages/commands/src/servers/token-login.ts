@@ -21,7 +21,7 @@ const expireMsMax = 3000;
 const describeApi = { request: describeDelegationTokenRequest, response: describeDelegationTokenResponse };
 
 /** Returns undefined if this name of HTTP Basic is that of a user. The owner is a claim, which a server must verify. */
-export function tokenIn(name: string): { readonly id: string; readonly owner: string } | undefined {
+export function parseTokenUserName(name: string): { readonly id: string; readonly owner: string } | undefined {
   const [id, owner] = name.startsWith(namePrefix) ? name.slice(namePrefix.length).split("/") : [];
   if (id === undefined || owner === undefined) return undefined;
   return { id, owner: Buffer.from(owner, "base64url").toString() };

@@ -11,7 +11,7 @@ export interface ServerRequest {
   readonly method: string;
   /** JSON; empty for none. */
   readonly body?: string;
-  readonly answerMsMax: number;
+  readonly responseMsMax: number;
 }
 
 /** Enough for the settings and states of thousands of connectors. */
@@ -23,10 +23,10 @@ export function serverUrl(address: string): URL | null {
 }
 
 /** Rejects with the platform's error if the server does not respond. */
-export async function askServer(
+export async function sendServerRequest(
   url: URL,
   { login, ca, checksHost = true }: ServerAccess,
-  { method, body = "", answerMsMax }: ServerRequest,
+  { method, body = "", responseMsMax }: ServerRequest,
 ): Promise<{ readonly status: number; readonly body: string }> {
   const headers = {
     accept: "application/json",
@@ -36,7 +36,7 @@ export async function askServer(
   const response = await createRealWorld({ logger: silentLogger }).http.request({
     ...{ method, url, headers, body, responseBytesMax },
     tls: { ca, checksHost },
-    timeoutMs: answerMsMax,
+    timeoutMs: responseMsMax,
     pool: "process",
   });
   return { status: response.status, body: response.body.toString() };

@@ -33,12 +33,12 @@ const questions = [
 ] as const;
 
 /** The maximum delay of a completion. */
-const patienceMs = 1000;
+const timeoutMs = 1000;
 
-export type Names = Readonly<Record<Kind, ReadonlySet<string>>>;
+export type CompletionNames = Readonly<Record<Kind, ReadonlySet<string>>>;
 
 /** Names that the server does not return in time are missing. */
-export async function namesAt(service: SqlService, state: SessionState): Promise<Names> {
+export async function fetchCompletionNames(service: SqlService, state: SessionState): Promise<CompletionNames> {
   const names = {
     sources: new Set(""),
     columns: new Set(""),
@@ -46,14 +46,14 @@ export async function namesAt(service: SqlService, state: SessionState): Promise
     topics: new Set(""),
     queries: new Set(""),
   };
-  const ask = async ({ ksql, list, kind, name }: (typeof questions)[number]) => {
-    for (const entity of await service.execute(ksql, state, AbortSignal.timeout(patienceMs)))
+  const send = async ({ ksql, list, kind, name }: (typeof questions)[number]) => {
+    for (const entity of await service.execute(ksql, state, AbortSignal.timeout(timeoutMs)))
       for (const each of itemsOf(entity, list)) {
         names[kind].add(textOfPlain(fieldOf(each, name) ?? ""));
         for (const field of itemsOf(each, "fields")) names.columns.add(textOfPlain(fieldOf(field, "name") ?? ""));
       }
   };
-  await Promise.allSettled(questions.map(ask));
+  await Promise.allSettled(questions.map(send));
   return names;
 }
 
@@ -63,7 +63,7 @@ function itemsOf(value: unknown, list: string): readonly unknown[] {
 }
 
 /** `typed`: the text before the cursor. Returns the completions of the last word, and that word. */
-export function completionsOf(typed: string, names: Names): [readonly string[], string] {
+export function completionsOf(typed: string, names: CompletionNames): [readonly string[], string] {
   const before = typed.slice(typed.lastIndexOf(";") + 1);
   const [, last = "", word = ""] = /(?:([A-Za-z]+)\s+)?([\w.`'-]*)$/.exec(before) ?? [];
   const kind = kindsBehind.get(last.toUpperCase());
@@ -79,7 +79,7 @@ export function completionsOf(typed: string, names: Names): [readonly string[], 
   return [different.length === 1 ? [`${different[0]} `] : different, word];
 }
 
-function wordsAt(before: string, word: string, names: Names): string[] {
+function wordsAt(before: string, word: string, names: CompletionNames): string[] {
   if (before.trim() === word) return [...firstWords];
   // Without a first letter there would be too many completions.
   if (word === "") return [];

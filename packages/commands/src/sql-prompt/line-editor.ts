@@ -7,7 +7,7 @@ import { Writable } from "node:stream";
 import type { Keyboard } from "../terminal/terminal.ts";
 
 /** `end`: Ctrl-D. `interrupt`: Ctrl-C; `isEmpty` is false if it has discarded a typed text. */
-export type Typed =
+export type EditorInput =
   | { readonly type: "line"; readonly text: string }
   | { readonly type: "interrupt"; readonly isEmpty: boolean }
   | { readonly type: "end" };
@@ -22,7 +22,7 @@ export interface LineEditorOptions {
 export class LineEditor {
   readonly #keyboard: Keyboard;
   readonly #interface: Interface;
-  readonly #typed: Typed[] = [];
+  readonly #typed: EditorInput[] = [];
   readonly #history: readonly string[];
   /** Node's own list, which Up and Down use. */
   #shownHistory: string[] = [];
@@ -57,7 +57,7 @@ export class LineEditor {
     });
   }
 
-  async next(prompt: string): Promise<Typed> {
+  async next(prompt: string): Promise<EditorInput> {
     const waiting = this.#typed.shift();
     if (waiting !== undefined) {
       if (waiting.type === "line") this.#keyboard.screen.write(`${prompt}${waiting.text}\n`);
@@ -88,7 +88,7 @@ export class LineEditor {
     this.#interface.close();
   }
 
-  #take(typed: Typed): void {
+  #take(typed: EditorInput): void {
     this.#typed.push(typed);
     this.#isSilent = true;
     this.#wake?.();

@@ -1,8 +1,8 @@
 /** The interactive prompt: a statement may span several lines and runs when its semicolon is entered. */
 import { inspect } from "node:util";
-import { firstFailure, speaksForItself } from "../calling/start-error.ts";
+import { firstFailure, isUserFacingError } from "../calling/start-error.ts";
 import type { Keyboard } from "../terminal/terminal.ts";
-import { completionsOf, type Names, namesAt } from "./completion.ts";
+import { completionsOf, type CompletionNames, fetchCompletionNames } from "./completion.ts";
 import { History, historyFile } from "./history.ts";
 import { LineEditor } from "./line-editor.ts";
 import type { Screen } from "./screen.ts";
@@ -25,11 +25,11 @@ export async function runPrompt({ keyboard, service, session, screen }: Prompt):
   screen.remark(`Connected to ${service.address}, version ${version}, service ${serviceId}. Type help for help.`);
   const history = new History(historyFile());
   let reader = new StatementReader();
-  let names: Promise<Names> | undefined;
+  let names: Promise<CompletionNames> | undefined;
   const editor = new LineEditor(keyboard, {
     history: history.entries,
     async complete(line) {
-      names ??= namesAt(service, session.state);
+      names ??= fetchCompletionNames(service, session.state);
       return completionsOf(reader.begun + line, await names);
     },
   });
@@ -40,7 +40,7 @@ export async function runPrompt({ keyboard, service, session, screen }: Prompt):
       return true;
     } catch (thrown) {
       const error = firstFailure(thrown);
-      screen.writeMessage(speaksForItself(error) ? error.message : inspect(error));
+      screen.writeMessage(isUserFacingError(error) ? error.message : inspect(error));
       return false;
     }
   };

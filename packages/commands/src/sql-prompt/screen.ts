@@ -4,7 +4,7 @@ import { linesWithoutControls } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 /** The width of terminals that do not report it. */
-const usualColumns = 80;
+const defaultColumns = 80;
 
 export class Screen {
   /** Writes one JSON value per line instead of tables. */
@@ -19,18 +19,18 @@ export class Screen {
 
   /** The width of a line; infinite if the output is not a terminal. */
   get width(): number {
-    return this.#terminal.isForEyes ? (this.#terminal.columns ?? usualColumns) : Number.POSITIVE_INFINITY;
+    return this.#terminal.isOutputTty ? (this.#terminal.columns ?? defaultColumns) : Number.POSITIVE_INFINITY;
   }
 
   write(text: string): void {
     if (text === "") return;
-    this.#terminal.write(this.#terminal.isForEyes ? linesWithoutControls(text) : text);
+    this.#terminal.write(this.#terminal.isOutputTty ? linesWithoutControls(text) : text);
     this.note(text);
   }
 
   /** Whether hints for users are shown. */
   get isWatched(): boolean {
-    return this.#terminal.isForEyes && !this.isJson;
+    return this.#terminal.isOutputTty && !this.isJson;
   }
 
   /** Shows a hint that is not part of the result. */

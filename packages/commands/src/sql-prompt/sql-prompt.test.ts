@@ -60,8 +60,8 @@ after(async () => {
 });
 
 test("a pull query prints a table with exact numbers and without raw control characters", async () => {
-  const { code, output, complaint } = await callSql([server.address, "--execute", "SELECT * FROM t;"]);
-  assert.deepEqual([code, complaint], [0, ""]);
+  const { code, output, stderr } = await callSql([server.address, "--execute", "SELECT * FROM t;"]);
+  assert.deepEqual([code, stderr], [0, ""]);
   assert.equal(
     output,
     [
@@ -74,8 +74,8 @@ test("a pull query prints a table with exact numbers and without raw control cha
 });
 
 test("a query with unreadable rows prints the server's warning apart from the result", async () => {
-  const { code, output, complaint } = await callSql([server.address, "--execute", "SELECT * FROM bad;"]);
-  assert.deepEqual([code, output, complaint.trim()], [0, "", "Warning: CITY is INTEGER"]);
+  const { code, output, stderr } = await callSql([server.address, "--execute", "SELECT * FROM bad;"]);
+  assert.deepEqual([code, output, stderr.trim()], [0, "", "Warning: CITY is INTEGER"]);
 });
 
 test("sql --json prints one object per row and one value per statement result", async () => {
@@ -99,15 +99,15 @@ test("a script ends at the first error, which names the file", async () => {
   const file = join(directory, "script.sql");
   writeFileSync(file, Buffer.from("\ufeff-- first; this\r\nCREATE STREAM orders;\r\nWHAT; SHOW STREAMS;", "utf16le"));
   const before = server.requests.length;
-  const { code, output, complaint } = await callSql([server.address, "--file", file]);
-  assert.deepEqual([code, output, complaint], [1, "Stream created\n", `${file}: line 1:1: what is WHAT;`]);
-  const asked = server.requests.slice(before);
+  const { code, output, stderr } = await callSql([server.address, "--file", file]);
+  assert.deepEqual([code, output, stderr], [1, "Stream created\n", `${file}: line 1:1: what is WHAT;`]);
+  const requests = server.requests.slice(before);
   assert.deepEqual(
-    asked.map(({ ksql }) => ksql),
+    requests.map(({ ksql }) => ksql),
     ["\nCREATE STREAM orders;", "\n\nWHAT;"],
     "with their place in the file",
   );
-  assert.equal(asked[1]?.commandSequenceNumber, 7, "the server waits until the stream is there");
+  assert.equal(requests[1]?.commandSequenceNumber, 7, "the server waits until the stream is there");
 });
 
 test("properties from SET and variables from DEFINE are sent with each later statement", async () => {
@@ -117,39 +117,39 @@ test("properties from SET and variables from DEFINE are sent with each later sta
   assert.deepEqual(streamsProperties, { "auto.offset.reset": "earliest" });
   assert.deepEqual(sessionVariables, { day: "1", City: "Oslo" });
   const wrong = await callSql([server.address], "\n  SET x=1;");
-  assert.match(wrong.complaint, /^Line 2, column 7: .*\n {4}SET x=1;\n {8}\^$/);
+  assert.match(wrong.stderr, /^Line 2, column 7: .*\n {4}SET x=1;\n {8}\^$/);
 });
 
 test("a recursive RUN SCRIPT stops at the nesting limit", async () => {
   const file = join(directory, "itself.sql");
   writeFileSync(file, `RUN SCRIPT '${file}';`);
-  const { code, complaint } = await callSql([server.address, "--file", file]);
+  const { code, stderr } = await callSql([server.address, "--file", file]);
   assert.equal(code, 1);
-  assert.match(complaint, /itself\.sql was not run: scripts are nested more than 20 deep\.$/);
+  assert.match(stderr, /itself\.sql was not run: scripts are nested more than 20 deep\.$/);
 });
 
 test("PRINT shows lines as they are", async () => {
   const { output } = await callSql([server.address, "-e", "PRINT orders"]);
   assert.equal(output, 'key: 1, value: {"a":1}\nkey: 2\n');
   const failed = await callSql([server.address, "-e", "PRINT gone"]);
-  assert.deepEqual([failed.code, failed.output, failed.complaint], [1, "key: 1\n", "The topic is gone."]);
+  assert.deepEqual([failed.code, failed.output, failed.stderr], [1, "key: 1\n", "The topic is gone."]);
 });
 
 test("the SQL prompt takes credentials from the server URL", async () => {
   const [, host] = server.address.split("//");
   assert.equal((await callSql([`http://mia:se%40cret@${host}`, "-e", "SHOW SECRETS;"])).output, "None.\n");
-  const { complaint } = await callSql([server.address, "-e", "SHOW SECRETS;"]);
-  assert.match(complaint, /requires a login: --user NAME/);
+  const { stderr } = await callSql([server.address, "-e", "SHOW SECRETS;"]);
+  assert.match(stderr, /requires a login: --user NAME/);
 });
 
 test("the SQL prompt reads the password interactively, from a file or from an environment variable", async (context) => {
-  const ask = [server.address, "--user", "mia", "-e", "SHOW SECRETS;"];
-  assert.match((await callSql(ask)).complaint, /Cannot prompt for the password of mia: set SAMSA_SQL_PASSWORD/);
+  const args = [server.address, "--user", "mia", "-e", "SHOW SECRETS;"];
+  assert.match((await callSql(args)).stderr, /Cannot prompt for the password of mia: set SAMSA_SQL_PASSWORD/);
   const file = join(directory, "password");
   writeFileSync(file, "se@cret\n");
-  assert.equal((await callSql([...ask, "--password-file", file])).output, "None.\n");
-  assert.match((await callSql([...ask, "-p", "wrong"])).complaint, /rejected the user name or password/);
-  const typing = typeSql(ask.slice(0, 3));
+  assert.equal((await callSql([...args, "--password-file", file])).output, "None.\n");
+  assert.match((await callSql([...args, "-p", "wrong"])).stderr, /rejected the user name or password/);
+  const typing = typeSql(args.slice(0, 3));
   await typing.until("Password of mia:");
   typing.press("se@cret\r");
   await typing.until("sql> ");
@@ -162,7 +162,7 @@ test("the SQL prompt reads the password interactively, from a file or from an en
   rmSync(join(directory, "samsa"), { recursive: true });
   process.env.SAMSA_SQL_PASSWORD = "se@cret";
   context.after(() => delete process.env.SAMSA_SQL_PASSWORD);
-  assert.equal((await callSql(ask)).output, "None.\n");
+  assert.equal((await callSql(args)).output, "None.\n");
 });
 
 test("a pull query on a non-materialized table prints a one-time hint that it reads the whole topic", async () => {
@@ -172,15 +172,15 @@ test("a pull query on a non-materialized table prints a one-time hint that it re
   typing.press(`${statement}\r`);
   await typing.until("each lookup reads its whole topic");
   await typing.until("sql> ");
-  const asked = server.requests.length;
+  const requests = server.requests.length;
   typing.press(`${statement}\r`);
   await typing.until("0 rows");
   await typing.until("sql> ");
-  assert.equal(server.requests.length, asked + 1);
+  assert.equal(server.requests.length, requests + 1);
   typing.press("exit\r");
   assert.equal(await typing.ended, 0);
   await callSql([server.address, "-e", statement]);
-  assert.equal(server.requests.length, asked + 2, "scripts ask for nothing else");
+  assert.equal(server.requests.length, requests + 2, "scripts ask for nothing else");
   // Deletes the history for the next tests.
   rmSync(join(directory, "samsa"), { recursive: true });
 });
@@ -189,7 +189,7 @@ test("an unreachable address, or one that is not a SQL server, gets a one-line e
   const absent = await callSql(["127.0.0.1:1", "-e", "SHOW STREAMS;"]);
   assert.equal(absent.code, 1);
   assert.match(
-    absent.complaint,
+    absent.stderr,
     /^No SQL server is listening at http:\/\/127\.0\.0\.1:1\. To start one: .* sql server --/,
   );
 });

@@ -1,7 +1,7 @@
 /** A client for the HTTP API of SQL servers, Samsa's or ksqlDB's: one statement per request, with streamed rows. */
 import { createRealWorld, type HttpStream, readResponse, silentLogger } from "@samsa/env";
 import { parseExactJson, textOfPlain } from "@samsa/values";
-import { commandForm } from "../calling/invocation.ts";
+import { commandPrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 
 /** The part of a session that is sent with each statement. */
@@ -46,7 +46,7 @@ export class SqlService {
   /** Returns the server's version and service id, and checks the connection and the login. */
   async greet(): Promise<{ readonly version: string; readonly serviceId: string }> {
     const signal = AbortSignal.timeout(greetingTimeoutMs);
-    const info = fieldOf(await this.#answer("info", undefined, signal), "KsqlServerInfo");
+    const info = fieldOf(await this.#requestJson("info", undefined, signal), "KsqlServerInfo");
     if (info === undefined) throw new StartError(`${this.address} responds, but is not a SQL server.`);
     // The request above needs no login, so this one checks it.
     await this.checkProperty("auto.offset.reset", signal);
@@ -55,13 +55,13 @@ export class SqlService {
 
   /** Rejects if the property cannot be set. */
   async checkProperty(name: string, signal: AbortSignal): Promise<void> {
-    await this.#answer(`is_valid_property/${encodeURIComponent(name)}`, undefined, signal);
+    await this.#requestJson(`is_valid_property/${encodeURIComponent(name)}`, undefined, signal);
   }
 
   /** Runs any statements other than SELECT and PRINT, and returns their results. */
   async execute(ksql: string, state: SessionState, signal: AbortSignal): Promise<readonly unknown[]> {
-    const answer = await this.#answer("ksql", bodyOf(ksql, state), signal);
-    return Array.isArray(answer) ? answer : [answer];
+    const response = await this.#requestJson("ksql", bodyOf(ksql, state), signal);
+    return Array.isArray(response) ? response : [response];
   }
 
   /** Runs a SELECT. Yields the header, the rows and possibly a final message, grouped as they arrive. */
@@ -111,7 +111,7 @@ export class SqlService {
     }
   }
 
-  async #answer(path: string, body: string | undefined, signal: AbortSignal): Promise<unknown> {
+  async #requestJson(path: string, body: string | undefined, signal: AbortSignal): Promise<unknown> {
     return this.#contentOf(await this.#request(path, body, signal));
   }
 
@@ -135,8 +135,8 @@ export class SqlService {
     });
     const written = body.toString();
     if (response.status === 401) {
-      const isSaid = this.#access.login !== undefined || this.#url.username !== "";
-      if (isSaid) throw new StartError(`${this.address} rejected the user name or password.`);
+      const hasLogin = this.#access.login !== undefined || this.#url.username !== "";
+      if (hasLogin) throw new StartError(`${this.address} rejected the user name or password.`);
       throw new StartError(`${this.address} requires a login: --user NAME.`);
     }
     const content = parsed(written);
@@ -149,7 +149,7 @@ export class SqlService {
   #explained(error: unknown): unknown {
     const { code, name, message } = error as NodeJS.ErrnoException;
     if (code === "ECONNREFUSED") {
-      const start = `${commandForm()} sql server --bootstrap-server localhost:9092`;
+      const start = `${commandPrefix()} sql server --bootstrap-server localhost:9092`;
       return new StartError(`No SQL server is listening at ${this.address}. To start one: ${start}`);
     }
     if (code === "ECONNRESET") return new StartError(`${this.address} closed the connection. Is it a SQL server?`);

@@ -6,8 +6,8 @@ import { readFileSync } from "node:fs";
 import type { Entity } from "@samsa/sql/entities";
 import { parseStatements } from "@samsa/sql/statements";
 import { withVariables } from "@samsa/sql/variables";
-import { callersPath } from "../calling/invocation.ts";
-import { StartError, speaksForItself } from "../calling/start-error.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
+import { StartError, isUserFacingError } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
 import { entityText } from "./results/entity.ts";
 import { showRows } from "./results/rows.ts";
@@ -61,12 +61,12 @@ export class SqlSession {
   async runFile(path: string, signal: AbortSignal): Promise<void> {
     if (this.#scriptDepth === scriptDepthMax)
       throw new StartError(`${path} was not run: scripts are nested more than ${scriptDepthMax} deep.`);
-    const script = textOfFile(readFileSync(callersPath(path)), "utf-8");
+    const script = textOfFile(readFileSync(resolveFromCallerDirectory(path)), "utf-8");
     this.#scriptDepth++;
     try {
       await this.runText(script, signal);
     } catch (error) {
-      throw speaksForItself(error) ? new StartError(`${path}: ${error.message}`) : error;
+      throw isUserFacingError(error) ? new StartError(`${path}: ${error.message}`) : error;
     } finally {
       this.#scriptDepth--;
     }
@@ -112,7 +112,7 @@ export class SqlSession {
       case "run script":
         return this.runFile(statement.path.value, signal);
       case "spool": {
-        const path = statement.path === "OFF" ? undefined : callersPath(statement.path.value);
+        const path = statement.path === "OFF" ? undefined : resolveFromCallerDirectory(statement.path.value);
         this.#screen.spoolTo(path);
         return this.#screen.remark(
           path === undefined ? "Output is no longer copied to a file." : `Output is also written to ${path}.`,
@@ -125,14 +125,14 @@ export class SqlSession {
     const isPush = /\bEMIT\b/i.test(text);
     const count = await showRows(this.#screen, this.#service.query(text, this.state, signal), isPush);
     this.#screen.remark(count === 1 ? "1 row" : `${count} rows`);
-    if (!isPush && this.#screen.isWatched) await this.#remarkOnLookUp(text, signal);
+    if (!isPush && this.#screen.isWatched) await this.#hintOnLookUp(text, signal);
   }
 
   /**
    * Suggests a faster table after a look-up in a table that no query maintains, once for each table: only tables
    * created by queries are materialized.
    */
-  async #remarkOnLookUp(text: string, signal: AbortSignal): Promise<void> {
+  async #hintOnLookUp(text: string, signal: AbortSignal): Promise<void> {
     const name = lookUp.exec(text)?.[1];
     if (name === undefined || this.#lookedUp.has(name)) return;
     this.#lookedUp.add(name);

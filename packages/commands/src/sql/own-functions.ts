@@ -13,7 +13,7 @@ const moduleName = /\.(?:[cm]?js|[cm]?ts)$/;
 const notMeant = /\.(?:test|spec|d)\.[cm]?[jt]s$/;
 
 /** Throws a StartError that names the file and what is wrong with it. */
-export async function ownFunctions(directory: string): Promise<SqlFunction[]> {
+export async function loadCustomFunctions(directory: string): Promise<SqlFunction[]> {
   const functions: SqlFunction[] = [];
   for (const name of filesOf(directory)) {
     const path = join(directory, name);

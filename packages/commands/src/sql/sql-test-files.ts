@@ -3,10 +3,10 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { functionsWith, readTestFile, runTest, SqlError, type TestOutcome } from "@samsa/sql";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
-import { ownFunctions } from "./own-functions.ts";
+import { loadCustomFunctions } from "./own-functions.ts";
 
 export interface FileOutcome extends TestOutcome {
   readonly file: string;
@@ -18,13 +18,13 @@ export async function runTestFiles(
   directory: string | undefined,
   done: (outcome: FileOutcome) => void,
 ): Promise<FileOutcome[]> {
-  const files = paths.flatMap((path) => filesAt(callersPath(path)));
+  const files = paths.flatMap((path) => filesAt(resolveFromCallerDirectory(path)));
   if (files.length === 0) throw new StartError("No test files found; their names end with .sql.");
-  const own = directory === undefined ? [] : await ownFunctions(directory);
+  const own = directory === undefined ? [] : await loadCustomFunctions(directory);
   const functions = functionsWith(createRealWorld({ logger: silentLogger }), own);
   const outcomes: FileOutcome[] = [];
   for (const path of files) {
-    const file = relative(callersPath("."), path);
+    const file = relative(resolveFromCallerDirectory("."), path);
     for (const test of testsOf(path, file)) {
       const outcome = { file, ...(await runTest(test, functions, (script) => textOfScript(path, script))) };
       outcomes.push(outcome);

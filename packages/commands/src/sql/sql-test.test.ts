@@ -35,7 +35,7 @@ CREATE STREAM far AS SELECT * FROM nowhere;
     `import { scalar } from ${JSON.stringify(library)};
 export const distance = scalar("DISTANCE", ["DOUBLE", "DOUBLE"], "DOUBLE", (a: number, b: number) => Math.hypot(a, b));`,
   );
-  const { output, complaint } = await callSql(["test", directory, "--functions", directory]);
+  const { output, stderr } = await callSql(["test", directory, "--functions", directory]);
   assert.match(
     output,
     /^✔ distances\n✖ another value \(.*points\.sql\)\n {4}Line 9, column 34: X of record 1 of POINTS is 3\.0, not 4\./,
@@ -44,7 +44,7 @@ export const distance = scalar("DISTANCE", ["DOUBLE", "DOUBLE"], "DOUBLE", (a: n
     output,
     /✔ a mistake that is meant\n {4}It fails as expected, but with another message: Line 13, .*table NOWHERE does not exist/,
   );
-  assert.match(complaint, /1 of 3 tests failed/);
+  assert.match(stderr, /1 of 3 tests failed/);
 });
 
 test("sql test supports RUN SCRIPT and asserts WRAP_SINGLE_VALUE", async () => {
@@ -76,12 +76,12 @@ RUN SCRIPT 'endless.sql';
 
 test("sql test rejects invalid test files and names the file", async () => {
   writeFileSync(join(directory, "empty.sql"), "SELECT 1;");
-  const { code, complaint } = await callSql(["test", join(directory, "empty.sql")]);
+  const { code, stderr } = await callSql(["test", join(directory, "empty.sql")]);
   assert.equal(code, 1);
-  assert.match(complaint, /empty\.sql contains no test\. A test starts with a line such as --@test:/);
+  assert.match(stderr, /empty\.sql contains no test\. A test starts with a line such as --@test:/);
   writeFileSync(join(directory, "empty.sql"), "--@tests: a");
   assert.match(
-    (await callSql(["test", join(directory, "empty.sql")])).complaint,
+    (await callSql(["test", join(directory, "empty.sql")])).stderr,
     /unknown directive --@tests\. Did you mean test\?/,
   );
 });

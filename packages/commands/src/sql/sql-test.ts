@@ -1,6 +1,6 @@
 /** `samsa sql test`: runs ksqlDB's test files, without a broker. */
 import type { Command } from "commander";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { FileOutcome } from "./sql-test-files.ts";
 
@@ -12,7 +12,7 @@ interface SqlTestOptions {
 export function define(command: Command, terminal: Terminal): void {
   command
     .argument("<path...>", "test files, or directories of them")
-    .option("--functions <directory>", "a directory with user-defined functions", (path) => callersPath(path))
+    .option("--functions <directory>", "a directory with user-defined functions", (path) => resolveFromCallerDirectory(path))
     .option("--json", "print one JSON value per test");
   command.action(async (paths: readonly string[]) => {
     // `samsa sql` also has the option --json, and commander assigns it there.

@@ -3,7 +3,7 @@
  */
 
 import { type Command, Option } from "commander";
-import { collect } from "../cluster-command/connection.ts";
+import { collectRepeatedOption } from "../cluster-command/connection.ts";
 import { propertiesOf } from "../cluster-command/properties.ts";
 import { addServerOptions, findServer, type ServerOptions, serverKinds } from "../servers/find-server.ts";
 import { runPrompt } from "../sql-prompt/prompt.ts";
@@ -11,7 +11,7 @@ import { Screen } from "../sql-prompt/screen.ts";
 import { SqlService } from "../sql-prompt/sql-service.ts";
 import { SqlSession } from "../sql-prompt/sql-session.ts";
 import { StatementReader } from "../sql-prompt/statement-reader.ts";
-import { linesOf, withoutMark } from "../terminal/lines.ts";
+import { linesOf, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { define as defineTest } from "./sql-test.ts";
 
@@ -27,7 +27,7 @@ export function define(command: Command, terminal: Terminal): void {
     .argument("[address]", "the address of the SQL server; by default that of the cluster")
     .option("-e, --execute <statements>", "run these statements and exit")
     .addOption(new Option("-f, --file <script>", "run the statements in a file and exit").conflicts("execute"))
-    .option("-d, --define <name=value>", "a variable to substitute in statements; may be repeated", collect)
+    .option("-d, --define <name=value>", "a variable to substitute in statements; may be repeated", collectRepeatedOption)
     .addOption(new Option("-p, --password <password>", "the password, as in ksqlDB's CLI").hideHelp())
     .option("--json", "print one JSON value per line");
   defineTest(command.command("test").description("run ksqlDB's test files, without a broker"), terminal);
@@ -57,7 +57,7 @@ export function define(command: Command, terminal: Terminal): void {
 /** Runs each statement as soon as it is complete. */
 async function runLines(session: SqlSession, input: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
   const reader = new StatementReader();
-  for await (const line of linesOf(withoutMark(input)))
+  for await (const line of linesOf(stripBom(input)))
     for (const statement of reader.add(`${line}\n`)) {
       await session.run(statement, signal);
       if (signal.aborted) return;

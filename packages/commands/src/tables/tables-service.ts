@@ -1,6 +1,6 @@
 /** A client for the server of a node's tables, which has Iceberg's catalog and the state of the tables. */
 import { StartError } from "../calling/start-error.ts";
-import { askServer, type ServerAccess, serverUrl } from "../sql-prompt/ask-server.ts";
+import { sendServerRequest, type ServerAccess, serverUrl } from "../sql-prompt/ask-server.ts";
 
 /** As the server describes a table. */
 export interface TableState {
@@ -29,14 +29,14 @@ export interface TableState {
   readonly isRefused: boolean;
 }
 
-const usualTablesUrl = "http://localhost:8181";
-const answerMsMax = 30_000;
+const defaultTablesUrl = "http://localhost:8181";
+const responseMsMax = 30_000;
 
 /** Nobody listens at the address. */
-export class NoTablesServer extends StartError {}
+export class CatalogUnreachableError extends StartError {}
 
 /** The server has refused the request. */
-export class TablesRefusal extends StartError {
+export class CatalogResponseError extends StartError {
   /** The HTTP status. */
   readonly status: number;
 
@@ -53,7 +53,7 @@ export class TablesService {
   /** Throws `StartError` if the address is invalid. */
   constructor(address: string, access: ServerAccess = {}) {
     const url = serverUrl(address);
-    if (url === null) throw new StartError(`${address} is not a valid catalog URL; expected one such as ${usualTablesUrl}.`);
+    if (url === null) throw new StartError(`${address} is not a valid catalog URL; expected one such as ${defaultTablesUrl}.`);
     this.#url = url;
     this.#access = access;
   }
@@ -64,12 +64,12 @@ export class TablesService {
   }
 
   list(): Promise<readonly TableState[]> {
-    return this.#ask("GET", "/samsa/tables");
+    return this.#request("GET", "/samsa/tables");
   }
 
   /** Returns null if the topic is no table. */
   read(topic: string): Promise<TableState | null> {
-    return this.#ask("GET", `/samsa/topics/${encodeURIComponent(topic)}`);
+    return this.#request("GET", `/samsa/topics/${encodeURIComponent(topic)}`);
   }
 
   /**
@@ -77,28 +77,28 @@ export class TablesService {
    * earlier release gets the column types of a new one.
    */
   rebuild(topic: string, { upgrade = false } = {}): Promise<TableState> {
-    return this.#ask("POST", `/samsa/topics/${encodeURIComponent(topic)}/rebuild${upgrade ? "?upgrade=true" : ""}`);
+    return this.#request("POST", `/samsa/topics/${encodeURIComponent(topic)}/rebuild${upgrade ? "?upgrade=true" : ""}`);
   }
 
   /** Rejects with `StartError`. */
-  async #ask<Answer>(method: string, path: string): Promise<Answer> {
-    const request = { method, answerMsMax };
-    const { status, body } = await askServer(new URL(path, this.#url), this.#access, request).catch(
+  async #request<Answer>(method: string, path: string): Promise<Answer> {
+    const request = { method, responseMsMax };
+    const { status, body } = await sendServerRequest(new URL(path, this.#url), this.#access, request).catch(
       (error: NodeJS.ErrnoException) => {
-        throw new NoTablesServer(`No catalog of tables responds at ${this.address}: ${error.message || error.code}.`);
+        throw new CatalogUnreachableError(`No catalog of tables responds at ${this.address}: ${error.message || error.code}.`);
       },
     );
     if (status === 200) return JSON.parse(body) as Answer;
     const hint = status === 401 ? " Use --user NAME to log in." : "";
-    throw new TablesRefusal(status, `${messageIn(body)}${hint}`);
+    throw new CatalogResponseError(status, `${messageIn(body)}${hint}`);
   }
 }
 
-function messageIn(answered: string): string {
+function messageIn(responseBody: string): string {
   try {
-    const { error } = JSON.parse(answered) as { readonly error: { readonly message: string } };
+    const { error } = JSON.parse(responseBody) as { readonly error: { readonly message: string } };
     return error.message;
   } catch {
-    return answered.slice(0, 1000);
+    return responseBody.slice(0, 1000);
   }
 }

@@ -1,22 +1,22 @@
 /** `samsa tables`: the topics that are tables, how complete they are, and how to read them. */
 
 import type { Command } from "commander";
-import { commandForm } from "../calling/invocation.ts";
+import { commandPrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import {
   addServerOptions,
   type FoundServer,
   findServer,
-  NoServer,
+  ServerNotFoundError,
   type ServerOptions,
   serverKinds,
 } from "../servers/find-server.ts";
-import { confirmed } from "../terminal/confirm.ts";
+import { promptForConfirmation } from "../terminal/confirm.ts";
 import { print } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
-import { table, unknown } from "../terminal/table.ts";
+import { table, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { NoTablesServer, type TableState, TablesService } from "./tables-service.ts";
+import { CatalogUnreachableError, type TableState, TablesService } from "./tables-service.ts";
 
 interface TablesOptions extends ServerOptions {
   readonly url?: string;
@@ -29,19 +29,19 @@ export function define(command: Command, terminal: Terminal): void {
     async (names: readonly string[], options: TablesOptions) => {
       await using found = await findCatalog(options, terminal).catch((error: unknown) => {
         // A node starts the server with its first table.
-        if (error instanceof NoServer && (error.reason === "idle" || error.reason === "none")) return undefined;
+        if (error instanceof ServerNotFoundError && (error.reason === "idle" || error.reason === "none")) return undefined;
         throw error;
       });
       const service = found && new TablesService(found.url, found.access);
       const tables =
         (await service?.list().catch((error: unknown) => {
-          if (error instanceof NoTablesServer) throw new StartError(`${error.message} ${howToBegin()}`);
+          if (error instanceof CatalogUnreachableError) throw new StartError(`${error.message} ${creationHint()}`);
           throw error;
         })) ?? [];
       const chosen = names.length === 0 ? tables : names.map((name) => tableCalled(name, tables));
       print(terminal, options, chosen, () =>
         service === undefined || chosen.length === 0
-          ? `There are no tables. ${howToBegin()}\n`
+          ? `There are no tables. ${creationHint()}\n`
           : shown(chosen, attachLine(service.address, found?.user)),
       );
     },
@@ -56,13 +56,13 @@ export function define(command: Command, terminal: Terminal): void {
       const service = new TablesService(found.url, found.access);
       const { rows, topic } = tableCalled(name, await service.list());
       const question = `The table ${name} has ${rows} rows. Only rows that are still in the topic ${topic} are restored. Rebuild it?`;
-      if (options.yes !== true && !(await confirmed(terminal, question))) return;
+      if (options.yes !== true && !(await promptForConfirmation(terminal, question))) return;
       const rebuilt = await service.rebuild(topic);
       print(
         terminal,
         options,
         rebuilt,
-        () => `The table ${name} is being rebuilt. ${commandForm()} tables shows the progress.\n`,
+        () => `The table ${name} is being rebuilt. ${commandPrefix()} tables shows the progress.\n`,
       );
     });
 }
@@ -77,13 +77,13 @@ function findCatalog(options: TablesOptions, terminal: Terminal): Promise<FoundS
   return findServer(options.url, { kind: serverKinds.tables, options, terminal, urlOption: "--url" });
 }
 
-function howToBegin(): string {
-  return `${commandForm()} topics create NAME --table creates a topic with a table, and ${commandForm()} topics alter NAME --table adds one.`;
+function creationHint(): string {
+  return `${commandPrefix()} topics create NAME --table creates a topic with a table, and ${commandPrefix()} topics alter NAME --table adds one.`;
 }
 
 function tableCalled(name: string, tables: readonly TableState[]): TableState {
   const found = tables.find((each) => each.name === name);
-  if (found === undefined) throw new StartError(`There is no table ${name}. ${howToBegin()}`);
+  if (found === undefined) throw new StartError(`There is no table ${name}. ${creationHint()}`);
   return found;
 }
 
@@ -95,7 +95,7 @@ function shown(tables: readonly TableState[], duckdbLine: string): string {
     UNFIT: ({ unfitRows }) => unfitRows,
     FILES: ({ files }) => files,
     SIZE: ({ bytes }) => readableSize(bytes),
-    "LAG (RECORDS)": ({ lag }) => lag ?? unknown,
+    "LAG (RECORDS)": ({ lag }) => lag ?? unknownCell,
     "ONE ROW PER": ({ isLatest }) => (isLatest ? "key" : "record"),
   });
   const problems = tables.flatMap(({ name, problem, warnings = [] }) =>

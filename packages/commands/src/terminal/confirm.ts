@@ -3,7 +3,7 @@ import { linesOf } from "./lines.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** Returns false if the input is not a terminal. */
-export async function confirmed(terminal: Terminal, question: string): Promise<boolean> {
+export async function promptForConfirmation(terminal: Terminal, question: string): Promise<boolean> {
   if (!terminal.isTyped) return false;
   terminal.writeMessage(`${question} (yes or no)`);
   for await (const line of linesOf(terminal.input)) return /^y(es)?$/i.test(line.toString().trim());

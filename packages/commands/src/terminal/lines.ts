@@ -1,5 +1,5 @@
 /** Splits a stream into lines, as bytes and without line ends. */
-import { markedEncoding } from "../properties/file-text.ts";
+import { encodingFromBom } from "../properties/file-text.ts";
 
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
@@ -30,11 +30,11 @@ const headBytes = 3;
  * Removes the byte-order mark, and converts UTF-16, in which the Windows shell writes files, to UTF-8. Input without a
  * mark is not changed.
  */
-export async function* withoutMark(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+export async function* stripBom(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let head: Buffer | undefined = Buffer.alloc(0);
   let decoder: TextDecoder | undefined;
   const begin = (bytes: Buffer): Uint8Array => {
-    const encoding = markedEncoding(bytes);
+    const encoding = encodingFromBom(bytes);
     if (encoding === "utf-8") return bytes.subarray(headBytes);
     if (encoding !== undefined) decoder = new TextDecoder(encoding);
     return decoded(bytes);

@@ -20,7 +20,7 @@ export function print(
 ): void {
   const shown = terminal.isForKafkaScripts ? kafkaText : text;
   const written = options.json === true ? `${toJson(value)}\n` : shown();
-  terminal.write(terminal.isForEyes ? linesWithoutControls(written) : written);
+  terminal.write(terminal.isOutputTty ? linesWithoutControls(written) : written);
 }
 
 function toJson(value: unknown): string {
@@ -34,33 +34,33 @@ interface Outcome {
 }
 
 /** Replaces a missing part of a result in the output of `--json`. */
-export interface Missing {
+export interface MissingResult {
   readonly error: KafkaError;
 }
 
 /** More lines would push the result off the screen. */
-const complaintsMax = 20;
+const errorsMax = 20;
 
 /** Prints each reason once, because one unreachable broker may affect many partitions. */
 export function printErrors(terminal: Terminal, outcomes: readonly Outcome[]): void {
   const messages = [...new Set(outcomes.flatMap(({ error }) => (error === undefined ? [] : [error.message])))];
-  for (const message of messages.slice(0, complaintsMax)) terminal.writeError(message);
-  const more = messages.length - complaintsMax;
+  for (const message of messages.slice(0, errorsMax)) terminal.writeError(message);
+  const more = messages.length - errorsMax;
   if (more > 0) terminal.writeError(`… and ${more} more errors; --json shows all.`);
 }
 
 /** Prints the errors, and returns the successful outcomes. */
-export function succeeded<Each extends Outcome>(
+export function successfulOutcomes<Each extends Outcome>(
   terminal: Terminal,
   outcomes: readonly Each[],
-): Exclude<Each, Missing>[] {
+): Exclude<Each, MissingResult>[] {
   printErrors(terminal, outcomes);
-  return outcomes.filter((outcome): outcome is Exclude<Each, Missing> => outcome.error === undefined);
+  return outcomes.filter((outcome): outcome is Exclude<Each, MissingResult> => outcome.error === undefined);
 }
 
 /** Returns an error of the cluster instead of throwing it, so that everything else is still shown. */
-export async function unlessRefused<Result>(asking: Promise<Result>): Promise<Result | KafkaError> {
-  return asking.catch((error: unknown) => {
+export async function resultOrKafkaError<Result>(request: Promise<Result>): Promise<Result | KafkaError> {
+  return request.catch((error: unknown) => {
     if (KafkaError.is(error)) return error;
     throw error;
   });

@@ -4,22 +4,22 @@ import { withoutControls } from "./readable.ts";
 export type Columns<Row> = Readonly<Record<string, (row: Row) => string | number>>;
 
 /** Replaces a value that a broker has not reported. The reason is printed to standard error. */
-export const unknown = "unknown";
+export const unknownCell = "unknown";
 
 const gap = "  ";
 /** A number, optionally with a unit. */
-const figure = /^-?\d+(\.\d+)?( [A-Za-z]+)?$/;
-const noFigure: ReadonlySet<string> = new Set(["-", unknown]);
+const numberPattern = /^-?\d+(\.\d+)?( [A-Za-z]+)?$/;
+const placeholders: ReadonlySet<string> = new Set(["-", unknownCell]);
 
 /** Returns the table with a header line and a final line feed; an empty string if there are no rows. */
 export function table<Row>(rows: readonly Row[], columns: Columns<Row>): string {
   if (rows.length === 0) return "";
   const all = Object.entries(columns).map(([title, cellOf]) => {
     const cells = rows.map((row) => withoutControls(String(cellOf(row))));
-    const isOfFigures =
-      cells.some((cell) => figure.test(cell)) && cells.every((cell) => noFigure.has(cell) || figure.test(cell));
+    const isNumeric =
+      cells.some((cell) => numberPattern.test(cell)) && cells.every((cell) => placeholders.has(cell) || numberPattern.test(cell));
     const width = Math.max(title.length, ...cells.map((cell) => cell.length));
-    return [title, ...cells].map((cell) => (isOfFigures ? cell.padStart(width) : cell.padEnd(width)));
+    return [title, ...cells].map((cell) => (isNumeric ? cell.padStart(width) : cell.padEnd(width)));
   });
   const lineCount = rows.length + 1;
   const lines = Array.from({ length: lineCount }, (_, line) =>

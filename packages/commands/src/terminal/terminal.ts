@@ -4,7 +4,7 @@ import { linesWithoutControls } from "./readable.ts";
 
 export interface Terminal {
   /** The output is a terminal, so control characters in it must be escaped. */
-  readonly isForEyes: boolean;
+  readonly isOutputTty: boolean;
   /** The command was called by the name of Kafka's tool, probably by a script that parses that tool's output. */
   readonly isForKafkaScripts?: boolean;
   /** The input is a terminal. */
@@ -29,7 +29,7 @@ export interface Keyboard {
 }
 
 export const processTerminal: Terminal = {
-  get isForEyes() {
+  get isOutputTty() {
     return process.stdout.isTTY === true;
   },
   get isForKafkaScripts() {
@@ -42,7 +42,7 @@ export const processTerminal: Terminal = {
     return process.stdin;
   },
   get keyboard() {
-    return this.isForEyes && this.isTyped ? { keys: process.stdin, screen: process.stdout } : undefined;
+    return this.isOutputTty && this.isTyped ? { keys: process.stdin, screen: process.stdout } : undefined;
   },
   get columns() {
     return process.stdout.columns;

@@ -4,11 +4,11 @@ import { Command } from "commander";
 import { addClusterCommands, type ClusterCommand } from "../cluster-commands.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-export interface Call {
+export interface CallOptions {
   /** Without it, the arguments say which cluster is meant. */
   readonly brokers?: string;
   readonly input?: string | Buffer;
-  readonly isForEyes?: boolean;
+  readonly isOutputTty?: boolean;
   readonly isForKafkaScripts?: boolean;
   /** Called with each line of standard error, for commands that run until they are interrupted. */
   readonly onLine?: (line: string) => void;
@@ -16,22 +16,22 @@ export interface Call {
   readonly interrupted?: Promise<void>;
 }
 
-export interface Ended {
+export interface CommandResult {
   readonly code: number;
   readonly output: Buffer;
-  readonly complaint: string;
+  readonly stderr: string;
 }
 
 export async function callCommand(
-  { brokers, input = "", isForEyes = false, isForKafkaScripts = false, onLine, interrupted }: Call,
+  { brokers, input = "", isOutputTty = false, isForKafkaScripts = false, onLine, interrupted }: CallOptions,
   args: readonly string[],
   commands?: Readonly<Record<string, ClusterCommand>>,
-): Promise<Ended> {
+): Promise<CommandResult> {
   const output: Buffer[] = [];
-  const said: string[] = [];
+  const messages: string[] = [];
   let code = 0;
   const terminal: Terminal = {
-    isForEyes,
+    isOutputTty,
     isForKafkaScripts,
     isTyped: false,
     input: (async function* () {
@@ -39,11 +39,11 @@ export async function callCommand(
     })(),
     write: (text) => void output.push(Buffer.from(text)),
     writeMessage(line) {
-      said.push(line);
+      messages.push(line);
       onLine?.(line);
     },
     writeError(line) {
-      said.push(line);
+      messages.push(line);
       code = 1;
     },
     onInterrupt(stop) {
@@ -51,13 +51,13 @@ export async function callCommand(
       return () => {};
     },
   };
-  const program = new Command("samsa").exitOverride().configureOutput({ writeErr: (text) => void said.push(text) });
+  const program = new Command("samsa").exitOverride().configureOutput({ writeErr: (text) => void messages.push(text) });
   await addClusterCommands(program, terminal, (name) => name === args[0], commands);
   try {
     await program.parseAsync(brokers === undefined ? args : [...args, "--bootstrap-server", brokers], { from: "user" });
   } catch (error) {
-    said.push(messageOf(error));
+    messages.push(messageOf(error));
     code = 1;
   }
-  return { code, output: Buffer.concat(output), complaint: said.join("\n") };
+  return { code, output: Buffer.concat(output), stderr: messages.join("\n") };
 }

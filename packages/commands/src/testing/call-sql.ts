@@ -21,24 +21,24 @@ interface Request {
  * The JSON of a response, with status 400 if it is an object with `error_code`; or a function that writes the response
  * itself.
  */
-type Answer = string | ((response: ServerResponse, request: IncomingMessage) => void);
+type ResponseBody = string | ((response: ServerResponse, request: IncomingMessage) => void);
 
 export interface TestServer extends AsyncDisposable {
   readonly address: string;
   readonly requests: readonly Request[];
 }
 
-/** `answers`: the response to each statement. */
-export async function startTestServer(answers: Readonly<Record<string, Answer>>): Promise<TestServer> {
+/** `responses`: the response to each statement. */
+export async function startTestServer(responses: Readonly<Record<string, ResponseBody>>): Promise<TestServer> {
   const requests: Request[] = [];
   const server = createServer(async (request, response) => {
     const path = request.url ?? "";
     const body = request.method === "POST" ? ((await json(request)) as Omit<Request, "path">) : {};
     requests.push({ path, ...body });
     const statement = (body.ksql ?? "").trim().replaceAll("\n", " ");
-    const answer = path === "/info" ? info : path.startsWith("/is_valid") ? "true" : answers[statement];
-    if (typeof answer === "function") return answer(response, request);
-    const text = answer ?? JSON.stringify({ error_code: 40001, message: `line 1:1: what is ${statement}` });
+    const reply = path === "/info" ? info : path.startsWith("/is_valid") ? "true" : responses[statement];
+    if (typeof reply === "function") return reply(response, request);
+    const text = reply ?? JSON.stringify({ error_code: 40001, message: `line 1:1: what is ${statement}` });
     response.statusCode = text.includes('"error_code"') ? 400 : 200;
     response.end(text);
   }).listen(0, "127.0.0.1");
@@ -58,29 +58,29 @@ const info = '{"KsqlServerInfo":{"version":"1.2","kafkaClusterId":"c","ksqlServi
 interface Ended {
   readonly code: number;
   readonly output: string;
-  readonly complaint: string;
+  readonly stderr: string;
 }
 
 /** Runs the command with piped input. */
 export async function callSql(args: readonly string[], input: string | Buffer = ""): Promise<Ended> {
-  const said: string[] = [];
+  const messages: string[] = [];
   const output: string[] = [];
   const terminal: Terminal = {
-    isForEyes: false,
+    isOutputTty: false,
     isTyped: false,
     input: (async function* () {
       yield Buffer.from(input);
     })(),
     write: (text) => void output.push(String(text)),
-    writeMessage: (line) => void said.push(line),
-    writeError: (line) => void said.push(line),
+    writeMessage: (line) => void messages.push(line),
+    writeError: (line) => void messages.push(line),
     onInterrupt: () => () => {},
   };
   const code = await run(terminal, args).catch((error: unknown) => {
-    said.push(messageOf(error));
+    messages.push(messageOf(error));
     return 1;
   });
-  return { code, output: output.join(""), complaint: said.join("\n") };
+  return { code, output: output.join(""), stderr: messages.join("\n") };
 }
 
 async function run(terminal: Terminal, args: readonly string[]): Promise<number> {
@@ -90,7 +90,7 @@ async function run(terminal: Terminal, args: readonly string[]): Promise<number>
   return 0;
 }
 
-export interface Typing {
+export interface PromptSession {
   /** Everything that has been written to the screen. */
   readonly screen: string;
   press(keys: string): void;
@@ -102,7 +102,7 @@ export interface Typing {
 }
 
 /** Runs the command on a terminal of the given width. */
-export function typeSql(args: readonly string[], columns = 80): Typing {
+export function typeSql(args: readonly string[], columns = 80): PromptSession {
   const keys = new PassThrough();
   const screen = Object.assign(new PassThrough({ encoding: "utf8" }), { columns });
   let shown = "";
@@ -111,7 +111,7 @@ export function typeSql(args: readonly string[], columns = 80): Typing {
     shown += text;
   });
   const terminal: Terminal = {
-    isForEyes: true,
+    isOutputTty: true,
     isTyped: true,
     input: keys,
     keyboard: { keys, screen },

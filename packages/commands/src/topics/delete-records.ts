@@ -1,11 +1,11 @@
 /** `samsa delete-records`: kafka-delete-records.sh. Deletes the records before an offset. */
 import type { TopicPartition } from "@samsa/client";
 import type { Command } from "commander";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addAnswerOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
-import { listInFile } from "../cluster-command/json-file.ts";
-import { print, succeeded } from "../terminal/output.ts";
+import { addOutputOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { readJsonList } from "../cluster-command/json-file.ts";
+import { print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -24,25 +24,25 @@ export function define(command: Command, terminal: Terminal): void {
     .option(
       "--offset-json-file <file>",
       'the same as a JSON file: {"partitions": [{"topic": …, "partition": …, "offset": …}]}',
-      (path) => callersPath(path),
+      (path) => resolveFromCallerDirectory(path),
     );
   addClusterOptions(command);
-  addAnswerOptions(command);
-  command.action(async (places: readonly string[], options: DeleteRecordsOptions) => {
+  addOutputOptions(command);
+  command.action(async (args: readonly string[], options: DeleteRecordsOptions) => {
     const ofFile =
       options.offsetJsonFile === undefined
         ? []
-        : listInFile(options.offsetJsonFile, {
+        : readJsonList(options.offsetJsonFile, {
             list: "partitions",
             isItem: isBefore,
             fields: "topic, partition and offset",
           });
-    const offsets = [...ofFile, ...places.map(placeOf)];
+    const offsets = [...ofFile, ...args.map(parseOffsetArgument)];
     if (offsets.length === 0)
       throw new StartError("Missing offsets. Usage: samsa delete-records TOPIC:PARTITION:OFFSET");
     await withAdmin(options, async (admin) => {
       const outcomes = await admin.records.delete(offsets);
-      const deleted = succeeded(terminal, outcomes);
+      const deleted = successfulOutcomes(terminal, outcomes);
       print(terminal, options, outcomes, () =>
         table(deleted, {
           TOPIC: ({ topic }) => topic,
@@ -54,7 +54,7 @@ export function define(command: Command, terminal: Terminal): void {
   });
 }
 
-function placeOf(text: string): Before {
+function parseOffsetArgument(text: string): Before {
   const [, topic, partition, offset] = /^([^:]+):(\d+):(\d+|-1)$/.exec(text) ?? [];
   if (topic === undefined) throw new StartError(`${text}: expected topic:partition:offset`);
   return { topic, partition: Number(partition), offset: Number(offset) };

@@ -4,12 +4,12 @@
  */
 import type { Admin, TopicPartition } from "@samsa/client";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addAnswerOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
-import { listInFile } from "../cluster-command/json-file.ts";
+import { addOutputOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { readJsonList } from "../cluster-command/json-file.ts";
 import { numbersOf, partitionsOf } from "../cluster-command/partition-names.ts";
-import { print, succeeded } from "../terminal/output.ts";
+import { print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -38,16 +38,16 @@ export function define(command: Command, terminal: Terminal): void {
     .option(
       "--path-to-json-file <file>",
       'the partitions in a JSON file: {"partitions": [{"topic": …, "partition": …}]}',
-      (path) => callersPath(path),
+      (path) => resolveFromCallerDirectory(path),
     );
   addClusterOptions(command, "--admin.config");
-  addAnswerOptions(command);
-  command.action(async (places: readonly string[], options: ElectOptions) => {
+  addOutputOptions(command);
+  command.action(async (args: readonly string[], options: ElectOptions) => {
     const { electionType: election } = options;
     await withAdmin(options, async (admin) => {
-      const partitions = await chosen(admin, places, options);
+      const partitions = await chosen(admin, args, options);
       const outcomes = await admin.partitions.electLeaders(partitions, { election });
-      const settled = succeeded(terminal, outcomes);
+      const settled = successfulOutcomes(terminal, outcomes);
       print(terminal, options, outcomes, () =>
         table(settled, {
           TOPIC: ({ topic }) => topic,
@@ -69,13 +69,13 @@ function numbers(text: string): readonly number[] {
 /** Returns null for all partitions. */
 async function chosen(
   admin: Admin,
-  places: readonly string[],
+  args: readonly string[],
   options: ElectOptions,
 ): Promise<readonly TopicPartition[] | null> {
   const { topic, partition, pathToJsonFile: file, allTopicPartitions } = options;
   if (partition !== undefined && topic === undefined) throw new StartError("--partition requires --topic.");
   const ofTopic = partition === undefined ? "" : `:${partition.join()}`;
-  const texts = [...places, ...(topic === undefined ? [] : [`${topic}${ofTopic}`])];
+  const texts = [...args, ...(topic === undefined ? [] : [`${topic}${ofTopic}`])];
   const isNamed = texts.length > 0 || file !== undefined;
   if (isNamed && allTopicPartitions === true)
     throw new StartError("--all-topic-partitions cannot be combined with names.");
@@ -87,7 +87,7 @@ async function chosen(
   const ofFile =
     file === undefined
       ? []
-      : listInFile(file, { list: "partitions", isItem: isPartition, fields: "topic and partition" });
+      : readJsonList(file, { list: "partitions", isItem: isPartition, fields: "topic and partition" });
   return [
     ...ofFile.map((each) => ({ topic: each.topic, partition: each.partition })),
     ...(await partitionsOf(admin, texts)),

@@ -1,12 +1,12 @@
 /** `samsa log-dirs`: kafka-log-dirs.sh. Shows the log directories of brokers, their free space and their replicas. */
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor } from "../cluster-command/actions.ts";
-import { addAnswerOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { addActions, parseAction } from "../cluster-command/actions.ts";
+import { addOutputOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { numbersOf } from "../cluster-command/partition-names.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
 import { logDirectoryLines } from "../kafka-output/topics.ts";
-import { type Missing, print, succeeded } from "../terminal/output.ts";
+import { type MissingResult, print, successfulOutcomes } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -24,23 +24,23 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--broker-list <ids>", "only these brokers, such as 1,2")
     .option("--topic-list <names>", "describe: only replicas of these topics, such as orders,paid");
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: LogDirsOptions) => {
-    const { action, names } = askedFor(command, actions, words);
+    const { action, names } = parseAction(command, actions, words);
     const topics = [...(options.topicList === undefined ? [] : [options.topicList]), ...names];
     await withAdmin(options, async (admin) => {
-      const wanted =
+      const requested =
         topics.length === 0 ? undefined : chooseTopics(await admin.topics.list(), topics).map(({ name }) => name);
       const brokers = await admin.logDirs.describe(brokersOf(options));
-      const found = succeeded(terminal, brokers).flatMap(({ broker, directories: all }) =>
+      const found = successfulOutcomes(terminal, brokers).flatMap(({ broker, directories: all }) =>
         all.map((directory) => ({ broker, ...directory })),
       );
-      const failed = [...brokers, ...found].flatMap(({ error, ...place }) =>
-        error === undefined ? [] : [{ ...place, error }],
+      const failed = [...brokers, ...found].flatMap(({ error, ...location }) =>
+        error === undefined ? [] : [{ ...location, error }],
       );
-      const directories = succeeded(terminal, found).map((directory) => ({
+      const directories = successfulOutcomes(terminal, found).map((directory) => ({
         ...directory,
-        replicas: directory.replicas.filter(({ topic }) => wanted?.includes(topic) ?? true),
+        replicas: directory.replicas.filter(({ topic }) => requested?.includes(topic) ?? true),
       }));
       if (terminal.isForKafkaScripts && options.json !== true)
         return terminal.write(
@@ -49,7 +49,7 @@ export function define(command: Command, terminal: Terminal): void {
             directories,
           ),
         );
-      if (action === undefined && wanted === undefined) return showDirectories(terminal, directories, failed, options);
+      if (action === undefined && requested === undefined) return showDirectories(terminal, directories, failed, options);
       const replicas = directories.flatMap(({ broker, path, replicas: all }) =>
         all.map((replica) => ({ broker, path, ...replica })),
       );
@@ -77,7 +77,7 @@ interface Directory {
 function showDirectories(
   terminal: Terminal,
   directories: readonly Directory[],
-  failed: readonly Missing[],
+  failed: readonly MissingResult[],
   options: LogDirsOptions,
 ): void {
   const rows = directories.map(({ replicas, ...directory }) => ({
@@ -111,7 +111,7 @@ interface Replica {
 function showReplicas(
   terminal: Terminal,
   replicas: readonly Replica[],
-  failed: readonly Missing[],
+  failed: readonly MissingResult[],
   options: LogDirsOptions,
 ): void {
   const sorted = replicas.toSorted((a, b) => b.sizeInBytes - a.sizeInBytes);

@@ -4,12 +4,12 @@
 import type { Admin, TopicPartition } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addAnswerOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { addOutputOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { matchingPartitions, partitionNumbers } from "../cluster-command/partition-names.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
 import { offsetLines } from "../kafka-output/topics.ts";
 import { print, printErrors } from "../terminal/output.ts";
-import { table, unknown } from "../terminal/table.ts";
+import { table, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 interface OffsetsOptions extends ClusterOptions {
@@ -23,7 +23,7 @@ interface OffsetsOptions extends ClusterOptions {
 type At = Parameters<Admin["records"]["offsets"]>[1];
 
 /** Includes the numbers that Kafka's tool accepts. */
-const places: Readonly<Record<string, At>> = {
+const namedTimes: Readonly<Record<string, At>> = {
   latest: "latest",
   "-1": "latest",
   earliest: "earliest",
@@ -50,9 +50,9 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option("--exclude-internal-topics", "without internal topics");
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (names: readonly string[], options: OffsetsOptions) => {
-    const at = options.time === undefined ? undefined : placeOf(options.time);
+    const at = options.time === undefined ? undefined : parseTime(options.time);
     await withAdmin(options, async (admin) => {
       const partitions = await chosen(admin, names, options);
       await (at === undefined
@@ -62,10 +62,10 @@ export function define(command: Command, terminal: Terminal): void {
   });
 }
 
-function placeOf(text: string): At {
-  const at = places[text.toLowerCase()] ?? (/^\d+$/.test(text) ? Number(text) : undefined);
+function parseTime(text: string): At {
+  const at = namedTimes[text.toLowerCase()] ?? (/^\d+$/.test(text) ? Number(text) : undefined);
   if (at === undefined)
-    throw new StartError(`--time ${text}: expected milliseconds, or one of ${Object.keys(places).join(", ")}`);
+    throw new StartError(`--time ${text}: expected milliseconds, or one of ${Object.keys(namedTimes).join(", ")}`);
   return at;
 }
 
@@ -74,11 +74,11 @@ async function chosen(admin: Admin, names: readonly string[], options: OffsetsOp
     ({ isInternal }) => !(isInternal && options.excludeInternalTopics === true),
   );
   if (options.topicPartitions !== undefined) return matchingPartitions(all, options.topicPartitions);
-  const wanted = options.partitions === undefined ? undefined : partitionNumbers(options.partitions);
+  const requested = options.partitions === undefined ? undefined : partitionNumbers(options.partitions);
   const topics = chooseTopics(all, [...names, ...(options.topic === undefined ? [] : [options.topic])]);
   return topics.flatMap(({ name: topic, partitions }) =>
     partitions
-      .filter(({ partition }) => wanted?.includes(partition) ?? true)
+      .filter(({ partition }) => requested?.includes(partition) ?? true)
       .map(({ partition }) => ({ topic, partition })),
   );
 }
@@ -109,9 +109,9 @@ async function showEnds(
       table(rows, {
         TOPIC: ({ topic }) => topic,
         PARTITION: ({ partition }) => partition,
-        EARLIEST: ({ earliest }) => earliest ?? unknown,
-        LATEST: ({ latest }) => latest ?? unknown,
-        RECORDS: ({ records }) => records ?? unknown,
+        EARLIEST: ({ earliest }) => earliest ?? unknownCell,
+        LATEST: ({ latest }) => latest ?? unknownCell,
+        RECORDS: ({ records }) => records ?? unknownCell,
       }),
     () => offsetLines(rows.map(({ topic, partition, latest: offset }) => ({ topic, partition, offset }))),
   );
@@ -140,7 +140,7 @@ async function showOffsets(
       table(rows, {
         TOPIC: ({ topic }) => topic,
         PARTITION: ({ partition }) => partition,
-        OFFSET: ({ offset }) => offset ?? unknown,
+        OFFSET: ({ offset }) => offset ?? unknownCell,
       }),
     () => offsetLines(rows),
   );

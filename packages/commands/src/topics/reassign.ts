@@ -4,30 +4,30 @@
  */
 import type { Admin, TopicPartition } from "@samsa/client";
 import type { Command } from "commander";
-import { callersPath } from "../calling/invocation.ts";
+import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor } from "../cluster-command/actions.ts";
+import { addActions, parseAction } from "../cluster-command/actions.ts";
 import {
-  addAnswerOptions,
+  addOutputOptions,
   addClusterOptions,
   type ClusterOptions,
-  wholeNumber,
+  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { watchCopying } from "../reassignment/copying.ts";
-import { directoriesOfReplicas, notInPlace, type ReplicaPlace } from "../reassignment/directories.ts";
+import { watchReassignment } from "../reassignment/copying.ts";
+import { directoriesOfReplicas, pendingReplicaMoves, type ReplicaDirectory } from "../reassignment/directories.ts";
 import { readReassignment, reassignmentJson } from "../reassignment/kafka-json.ts";
 import { showChanges } from "../reassignment/show-changes.ts";
-import { nameOf } from "../reassignment/sizes.ts";
-import { type Change, removeThrottles, setMoveThrottles, setThrottles } from "../reassignment/throttle.ts";
-import { isWanted, partitionsOf, type WantedOptions, wantedChanges } from "../reassignment/wanted.ts";
+import { partitionName } from "../reassignment/sizes.ts";
+import { type PartitionChange, removeThrottles, setMoveThrottles, setThrottles } from "../reassignment/throttle.ts";
+import { hasTargetAssignment, partitionsOf, type TargetOptions, requestedChanges } from "../reassignment/wanted.ts";
 import { byPartition } from "../terminal/by-partition.ts";
-import { confirmed } from "../terminal/confirm.ts";
-import { print, succeeded } from "../terminal/output.ts";
+import { promptForConfirmation } from "../terminal/confirm.ts";
+import { print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-interface ReassignOptions extends ClusterOptions, WantedOptions {
+interface ReassignOptions extends ClusterOptions, TargetOptions {
   readonly brokerList?: string;
   readonly throttle?: number;
   readonly replicaAlterLogDirsThrottle?: number;
@@ -43,20 +43,20 @@ interface Run {
   readonly options: ReassignOptions;
 }
 
-const nothingWanted = { partitions: [], places: [] };
+const noReassignment = { partitions: [], directories: [] };
 const nothingToDo = "Nothing to do: the replicas are already assigned like this.";
 const throttlesStay = "samsa reassign verify removes the throttles when the reassignment is complete.";
-const nothingUnderWay = "No reassignment is in progress.";
+const noneInProgress = "No reassignment is in progress.";
 const actions = ["list", "verify", "cancel", "generate", "execute"] as const;
 
 export function define(command: Command, terminal: Terminal): void {
-  const path = (value: string) => callersPath(value);
-  const ids = (value: string, previous: readonly number[] = []) => [...previous, wholeNumber(value)];
+  const path = (value: string) => resolveFromCallerDirectory(value);
+  const ids = (value: string, previous: readonly number[] = []) => [...previous, parseWholeNumber(value)];
   addActions(command, actions, { asFlags: true });
   command
     .option("--topics <names>", "the topics, such as orders,paid, or a pattern")
     .option("--brokers <ids>", "the target brokers, such as 1,2,3")
-    .option("--replication-factor <number>", "the target number of replicas", wholeNumber)
+    .option("--replication-factor <number>", "the target number of replicas", parseWholeNumber)
     .option("--internal", "with --replication-factor: include internal topics")
     .option("--balance", "balance replicas and leaders over brokers and racks, with as little copied as possible")
     .option("--remove-broker <id>", "move all replicas away from a broker; may be repeated", ids)
@@ -65,25 +65,25 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--broker-list <ids>", "generate: same as --brokers")
     .option("--disable-rack-aware", "ignore racks")
     .option("--disallow-replication-factor-change", "fail if the number of replicas would change")
-    .option("--throttle <bytes>", "the maximum rate of copying from and to each broker", wholeNumber)
+    .option("--throttle <bytes>", "the maximum rate of copying from and to each broker", parseWholeNumber)
     .option(
       "--replica-alter-log-dirs-throttle <bytes>",
       "the maximum rate of moves between the log directories of a broker",
-      wholeNumber,
+      parseWholeNumber,
     )
     .option("--preserve-throttles", "verify, cancel: keep the throttles")
     .option("--additional", "start although other reassignments are in progress")
     .option("--yes", "start without confirmation");
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], given: ReassignOptions) => {
-    const { action, names } = askedFor(command, actions, words);
+    const { action, names } = parseAction(command, actions, words);
     if (names.length > 0)
       throw new StartError(`Unexpected arguments: ${names.join(" ")}. Use --topics to select topics.`);
     const options = given.brokerList === undefined ? given : { ...given, brokers: given.brokerList };
     await withAdmin(options, async (admin) => {
       const run = { terminal, admin, options };
-      if (action === "list" || (action === undefined && !isWanted(options))) await list(run);
+      if (action === "list" || (action === undefined && !hasTargetAssignment(options))) await list(run);
       else if (action === "verify") await verify(run);
       else if (action === "cancel") await cancel(run);
       else if (action === "generate") await generate(run);
@@ -107,19 +107,19 @@ async function list({ terminal, admin, options }: Run): Promise<void> {
       REMOVING: ({ removing }) => ids(removing),
     }),
   );
-  if (found.length === 0) terminal.writeMessage(nothingUnderWay);
+  if (found.length === 0) terminal.writeMessage(noneInProgress);
 }
 
 /**
  * Like `--generate` of Kafka's tool: prints the current and the proposed assignment, both in the format of its files.
  */
 async function generate({ terminal, admin, options }: Run): Promise<void> {
-  const { before, changes } = await wantedChanges(admin, {
+  const { before, changes } = await requestedChanges(admin, {
     ...options,
-    ...(isWanted(options) ? {} : { balance: true }),
+    ...(hasTargetAssignment(options) ? {} : { balance: true }),
   });
-  const changed = new Map(changes.map(({ after }) => [nameOf(after), after]));
-  const proposed = before.map((each) => changed.get(nameOf(each)) ?? each);
+  const changed = new Map(changes.map(({ after }) => [partitionName(after), after]));
+  const proposed = before.map((each) => changed.get(partitionName(each)) ?? each);
   const texts = [reassignmentJson(before, await directoriesOfReplicas(admin)), reassignmentJson(proposed)] as const;
   const value = { current: JSON.parse(texts[0]), proposed: JSON.parse(texts[1]) };
   print(
@@ -135,20 +135,20 @@ async function generate({ terminal, admin, options }: Run): Promise<void> {
 async function execute(run: Run): Promise<void> {
   const { terminal, admin, options } = run;
   if (options.reassignmentJsonFile === undefined) throw new StartError("--execute requires --reassignment-json-file.");
-  const { before, changes } = await wantedChanges(admin, options);
+  const { before, changes } = await requestedChanges(admin, options);
   await refuseAnother(run);
-  const places = placesOf(options);
-  if (changes.length + places.length === 0) return terminal.writeMessage(nothingToDo);
+  const directories = replicaDirectoriesOf(options);
+  if (changes.length + directories.length === 0) return terminal.writeMessage(nothingToDo);
   if (options.json !== true)
     terminal.write(
       `Current partition replica assignment\n\n${reassignmentJson(before, await directoriesOfReplicas(admin))}\n\n` +
         "Save this to use as the --reassignment-json-file option during rollback\n",
     );
   const { begun } = changes.length === 0 ? { begun: [] } : await begin(run, changes);
-  const moved = await movePlaces(run, places);
+  const moved = await moveBetweenDirectories(run, directories);
   const sentences = [
-    ...(begun.length === 0 ? [] : [`Successfully started partition reassignments for ${begun.map(nameOf).join()}\n`]),
-    ...moved.map((each) => `Successfully started moving ${nameOf(each)} on broker ${each.broker} to ${each.path}\n`),
+    ...(begun.length === 0 ? [] : [`Successfully started partition reassignments for ${begun.map(partitionName).join()}\n`]),
+    ...moved.map((each) => `Successfully started moving ${partitionName(each)} on broker ${each.broker} to ${each.path}\n`),
   ];
   print(terminal, options, [...begun, ...moved], () => sentences.join(""));
   if ((options.throttle ?? options.replicaAlterLogDirsThrottle) !== undefined) terminal.writeMessage(throttlesStay);
@@ -156,46 +156,46 @@ async function execute(run: Run): Promise<void> {
 
 async function reassign(run: Run): Promise<void> {
   const { terminal, admin, options } = run;
-  const { changes: wanted, withoutLeader } = await wantedChanges(admin, options);
+  const { changes: requested, withoutLeader } = await requestedChanges(admin, options);
   await refuseAnother(run);
-  const places = placesOf(options);
-  const changes = wanted.filter(({ before }) => !withoutLeader.has(nameOf(before)));
-  for (const { before } of wanted)
-    if (withoutLeader.has(nameOf(before)))
-      terminal.writeError(`${nameOf(before)} has no leader, so it cannot be copied from ${before.replicas.join()}.`);
-  if (wanted.length + places.length === 0) terminal.writeMessage(nothingToDo);
+  const directories = replicaDirectoriesOf(options);
+  const changes = requested.filter(({ before }) => !withoutLeader.has(partitionName(before)));
+  for (const { before } of requested)
+    if (withoutLeader.has(partitionName(before)))
+      terminal.writeError(`${partitionName(before)} has no leader, so it cannot be copied from ${before.replicas.join()}.`);
+  if (requested.length + directories.length === 0) terminal.writeMessage(nothingToDo);
   if (options.json === true) terminal.write(`${reassignmentJson(changes.map(({ after }) => after))}\n`);
   else if (changes.length > 0) await showChanges(terminal, admin, changes);
-  if (changes.length + places.length === 0) return;
-  if (options.yes !== true && !(await confirmed(terminal, "Start this reassignment?")))
+  if (changes.length + directories.length === 0) return;
+  if (options.yes !== true && !(await promptForConfirmation(terminal, "Start this reassignment?")))
     return terminal.writeMessage("Nothing was changed; --yes starts without confirmation.");
   const { begun, withoutThrottle } = await begin(run, changes);
-  await movePlaces(run, places);
-  const names = new Set(begun.map(nameOf));
-  const underWay = changes.filter(({ after }) => names.has(nameOf(after)));
-  const isShown = terminal.isForEyes && options.json !== true;
-  if (!(await watchCopying(terminal, admin, { changes: underWay, isShown })))
+  await moveBetweenDirectories(run, directories);
+  const names = new Set(begun.map(partitionName));
+  const inProgress = changes.filter(({ after }) => names.has(partitionName(after)));
+  const isShown = terminal.isOutputTty && options.json !== true;
+  if (!(await watchReassignment(terminal, admin, { changes: inProgress, isShown })))
     return terminal.writeMessage(
       "The reassignment continues in the background: samsa reassign list shows it, verify removes the throttles, cancel stops it.",
     );
   if (options.throttle !== undefined) await removeThrottles(terminal, admin, withoutThrottle);
   // The command does not wait for moves between log directories.
-  if (options.replicaAlterLogDirsThrottle !== undefined && places.length > 0) terminal.writeMessage(throttlesStay);
-  await finish(run, underWay);
+  if (options.replicaAlterLogDirsThrottle !== undefined && directories.length > 0) terminal.writeMessage(throttlesStay);
+  await finish(run, inProgress);
 }
 
-async function movePlaces(
+async function moveBetweenDirectories(
   { terminal, admin, options }: Run,
-  places: readonly ReplicaPlace[],
-): Promise<readonly ReplicaPlace[]> {
+  directories: readonly ReplicaDirectory[],
+): Promise<readonly ReplicaDirectory[]> {
   const { replicaAlterLogDirsThrottle: bytesPerSecond } = options;
-  const brokers = places.map(({ broker }) => broker);
+  const brokers = directories.map(({ broker }) => broker);
   if (bytesPerSecond !== undefined) await setMoveThrottles(terminal, admin, brokers, bytesPerSecond);
-  return succeeded(terminal, await admin.logDirs.move(places));
+  return successfulOutcomes(terminal, await admin.logDirs.move(directories));
 }
 
-function placesOf({ reassignmentJsonFile: file }: ReassignOptions) {
-  return file === undefined ? [] : readReassignment(file).places;
+function replicaDirectoriesOf({ reassignmentJsonFile: file }: ReassignOptions) {
+  return file === undefined ? [] : readReassignment(file).directories;
 }
 
 /**
@@ -209,7 +209,7 @@ async function refuseAnother({ admin, options }: Run): Promise<void> {
     );
 }
 
-async function begin({ terminal, admin, options }: Run, changes: readonly Change[]) {
+async function begin({ terminal, admin, options }: Run, changes: readonly PartitionChange[]) {
   const { throttle, disallowReplicationFactorChange } = options;
   const withoutThrottle = throttle === undefined ? [] : await setThrottles(terminal, admin, changes, throttle);
   let begun: readonly TopicPartition[] = [];
@@ -218,7 +218,7 @@ async function begin({ terminal, admin, options }: Run, changes: readonly Change
       changes.map(({ after }) => after),
       { allowReplicationFactorChange: disallowReplicationFactorChange !== true },
     );
-    begun = succeeded(terminal, outcomes);
+    begun = successfulOutcomes(terminal, outcomes);
     return { begun, withoutThrottle };
   } finally {
     if (throttle !== undefined && begun.length === 0) await removeThrottles(terminal, admin, withoutThrottle);
@@ -229,33 +229,33 @@ async function begin({ terminal, admin, options }: Run, changes: readonly Change
  * Elects the preferred leaders at once, which the cluster itself would do only after minutes, and reports partitions
  * whose reassignment was cancelled.
  */
-async function finish({ terminal, admin, options }: Run, changes: readonly Change[]): Promise<void> {
+async function finish({ terminal, admin, options }: Run, changes: readonly PartitionChange[]): Promise<void> {
   const topics = await admin.topics.list();
-  const now = new Map(topics.flatMap(partitionsOf).map((each) => [nameOf(each), each.replicas.join()]));
-  const done = changes.filter(({ after }) => now.get(nameOf(after)) === after.replicas.join());
+  const now = new Map(topics.flatMap(partitionsOf).map((each) => [partitionName(each), each.replicas.join()]));
+  const done = changes.filter(({ after }) => now.get(partitionName(after)) === after.replicas.join());
   for (const { after } of changes)
-    if (now.get(nameOf(after)) !== after.replicas.join())
+    if (now.get(partitionName(after)) !== after.replicas.join())
       terminal.writeError(
-        `${nameOf(after)} is on ${now.get(nameOf(after)) ?? "no broker"}, not on ${after.replicas.join()}.`,
+        `${partitionName(after)} is on ${now.get(partitionName(after)) ?? "no broker"}, not on ${after.replicas.join()}.`,
       );
   if (done.length === 0) return;
-  succeeded(terminal, await admin.partitions.electLeaders(done.map(({ after }) => after)));
+  successfulOutcomes(terminal, await admin.partitions.electLeaders(done.map(({ after }) => after)));
   if (options.json !== true) terminal.write(`Reassigned ${counted(done.length, "partition")}.\n`);
 }
 
 async function verify({ terminal, admin, options }: Run): Promise<void> {
   const topics = await admin.topics.list();
-  const now = new Map(topics.flatMap(partitionsOf).map((each) => [nameOf(each), each.replicas]));
-  const underWay = (await admin.partitions.reassignments()).map(nameOf);
+  const now = new Map(topics.flatMap(partitionsOf).map((each) => [partitionName(each), each.replicas]));
+  const inProgress = (await admin.partitions.reassignments()).map(partitionName);
   const file = options.reassignmentJsonFile;
-  const { partitions: wanted, places } = file === undefined ? nothingWanted : readReassignment(file);
-  const elsewhere = await notInPlace(admin, places);
-  underWay.push(...elsewhere.filter(({ isMoving }) => isMoving).map(nameOf));
-  const rows = wanted.map(({ topic, partition, replicas }) => {
-    const present = now.get(nameOf({ topic, partition })) ?? [];
-    const isInPlace = !elsewhere.some((each) => nameOf(each) === nameOf({ topic, partition }));
-    const isDone = present.join() === replicas.join() && isInPlace;
-    const state = underWay.includes(nameOf({ topic, partition })) ? "under way" : isDone ? "done" : "elsewhere";
+  const { partitions: requested, directories } = file === undefined ? noReassignment : readReassignment(file);
+  const elsewhere = await pendingReplicaMoves(admin, directories);
+  inProgress.push(...elsewhere.filter(({ isMoving }) => isMoving).map(partitionName));
+  const rows = requested.map(({ topic, partition, replicas }) => {
+    const present = now.get(partitionName({ topic, partition })) ?? [];
+    const isComplete = !elsewhere.some((each) => partitionName(each) === partitionName({ topic, partition }));
+    const isDone = present.join() === replicas.join() && isComplete;
+    const state = inProgress.includes(partitionName({ topic, partition })) ? "under way" : isDone ? "done" : "elsewhere";
     return { topic, partition, replicas: present, wanted: replicas, state };
   });
   print(terminal, options, rows, () =>
@@ -267,31 +267,31 @@ async function verify({ terminal, admin, options }: Run): Promise<void> {
       STATE: ({ state }) => state,
     }),
   );
-  for (const place of elsewhere.filter(({ isMoving }) => !isMoving))
-    terminal.writeMessage(`${nameOf(place)} on broker ${place.broker} is not being moved to ${place.path}.`);
-  if (underWay.length > 0)
-    return terminal.writeMessage(`${counted(underWay.length, "partition")} still being reassigned.`);
-  if (wanted.length === 0) terminal.writeMessage(nothingUnderWay);
+  for (const replica of elsewhere.filter(({ isMoving }) => !isMoving))
+    terminal.writeMessage(`${partitionName(replica)} on broker ${replica.broker} is not being moved to ${replica.path}.`);
+  if (inProgress.length > 0)
+    return terminal.writeMessage(`${counted(inProgress.length, "partition")} still being reassigned.`);
+  if (requested.length === 0) terminal.writeMessage(noneInProgress);
   await clear({ terminal, admin, options });
 }
 
 async function cancel({ terminal, admin, options }: Run): Promise<void> {
   const { reassignmentJsonFile: file } = options;
-  const named = file === undefined ? undefined : new Set(readReassignment(file).partitions.map(nameOf));
-  const underWay = await admin.partitions.reassignments();
-  const chosen = underWay.filter((each) => named?.has(nameOf(each)) ?? true);
-  if (chosen.length === 0) terminal.writeMessage(nothingUnderWay);
+  const named = file === undefined ? undefined : new Set(readReassignment(file).partitions.map(partitionName));
+  const inProgress = await admin.partitions.reassignments();
+  const chosen = inProgress.filter((each) => named?.has(partitionName(each)) ?? true);
+  if (chosen.length === 0) terminal.writeMessage(noneInProgress);
   const outcomes = await admin.partitions.reassign(
     chosen.map(({ topic, partition }) => ({ topic, partition, replicas: null })),
   );
-  const cancelled = succeeded(terminal, outcomes);
+  const cancelled = successfulOutcomes(terminal, outcomes);
   print(
     terminal,
     options,
     outcomes,
     () => `Cancelled the reassignment of ${counted(cancelled.length, "partition")}.\n`,
   );
-  if (cancelled.length === underWay.length) await clear({ terminal, admin, options });
+  if (cancelled.length === inProgress.length) await clear({ terminal, admin, options });
 }
 
 async function clear({ terminal, admin, options }: Run): Promise<void> {

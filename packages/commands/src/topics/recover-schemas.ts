@@ -20,7 +20,7 @@ export async function recoverSchemas(
     const topics = listed.topics.filter(({ schemasTopicId }) => schemasTopicId === topicId).map(({ name }) => name);
     const saved = records.map(({ key, value }) => ({ key: key.toString(), value: value.toString() }));
     const { versions, subjects, conflict } = await restoreRegistry(kafka, saved).catch((error: unknown) => {
-      throw notRestored(error);
+      throw schemaRestoreError(error);
     });
     if (conflict === undefined) {
       if (versions > 0) terminal.writeMessage(`Schema versions restored with their old ids: ${versions}.`);
@@ -48,7 +48,7 @@ export function isSchemasDenied(error: unknown): boolean {
   return error.code === "TOPIC_AUTHORIZATION_FAILED" || error.code === "TRANSACTIONAL_ID_AUTHORIZATION_FAILED";
 }
 
-export function notRestored(error: unknown): StartError {
+export function schemaRestoreError(error: unknown): StartError {
   const hint = isSchemasDenied(error) ? `${permissions} ${withoutSchemas}` : withoutSchemas;
   return new StartError(`The schemas cannot be restored, so no topic is recovered: ${messageOf(error)}\n${hint}`);
 }

@@ -14,7 +14,7 @@ import { print } from "../terminal/output.ts";
 import { readableSize, readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { isSchemasDenied, notRestored, recoverSchemas } from "./recover-schemas.ts";
+import { isSchemasDenied, schemaRestoreError, recoverSchemas } from "./recover-schemas.ts";
 
 export interface RecoverOptions extends ClusterOptions {
   readonly all?: true;
@@ -65,13 +65,13 @@ export async function recover(terminal: Terminal, names: readonly string[], opti
     if (!validateOnly && options.withoutSchemas !== true) {
       const listing = { ...request, validateOnly: true, includeSchemas: true };
       const { topics, schemas } = await repeat(terminal, kafka, listing, options).catch((error: unknown) => {
-        throw isSchemasDenied(error) ? notRestored(error) : error;
+        throw isSchemasDenied(error) ? schemaRestoreError(error) : error;
       });
       const recoverable = topics.filter(({ state }) => states[state] === "recoverable");
       withSchemas = await recoverSchemas(terminal, kafka, { topics: recoverable, schemas });
     }
-    const answer = await repeat(terminal, kafka, request, options);
-    const topics = answer.topics.map(topicOf);
+    const response = await repeat(terminal, kafka, request, options);
+    const topics = response.topics.map(topicOf);
     const recovered = topics.filter(({ state }) => state === "recovered");
     // The partitions can be read when their leaders know the segments.
     const readable = recovered.flatMap(({ topic, partitions }) =>
@@ -101,19 +101,19 @@ async function repeat(
   let shownMs = Number.NEGATIVE_INFINITY;
   for (;;) {
     const deadline = new Deadline(clock, timeout);
-    const answer = await cluster.persist(
+    const response = await cluster.persist(
       "recovering topics",
       deadline,
       () => cluster.send({ broker }, api, () => request, { deadline }),
       { broker },
     );
-    if (answer.errorCode !== errorCode.NONE)
-      throw KafkaError.ofCode(answer.errorCode, "recovering topics", answer.errorMessage);
-    const isUnderWay = ({ state }: { readonly state: number }) =>
+    if (response.errorCode !== errorCode.NONE)
+      throw KafkaError.ofCode(response.errorCode, "recovering topics", response.errorMessage);
+    const isInProgress = ({ state }: { readonly state: number }) =>
       states[state] === "waiting" || states[state] === "recovering";
-    if (!answer.isReading && !answer.topics.some(isUnderWay)) return answer;
+    if (!response.isReading && !response.topics.some(isInProgress)) return response;
     if (clock.monotonicMs() - shownMs < progressMs) continue;
-    terminal.writeMessage(progressOf(answer));
+    terminal.writeMessage(progressOf(response));
     shownMs = clock.monotonicMs();
   }
 }

@@ -2,10 +2,10 @@
 import type { Admin, Kafka, KafkaError, TopicPartition } from "@samsa/client";
 import { Argument, type Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addAnswerOptions, addClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { addOutputOptions, addClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
-import { print, printErrors, succeeded } from "../terminal/output.ts";
-import { table, unknown } from "../terminal/table.ts";
+import { print, printErrors, successfulOutcomes } from "../terminal/output.ts";
+import { table, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type RecoverOptions, recover } from "./remote-storage-recover.ts";
 
@@ -24,7 +24,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--without-schemas", "recover: do not restore the saved schemas")
     .addHelpText("after", recoverHelp);
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (names: readonly string[], options: RecoverOptions) => {
     if (names[0] === recoverWord) return recover(terminal, names.slice(1), options);
     if (options.all === true) throw new StartError("--all is only for samsa remote-storage recover.");
@@ -50,7 +50,7 @@ async function tieredPartitions(terminal: Terminal, admin: Admin, names: readonl
     { keys: [tieredKey] },
   );
   const tiered = new Set(
-    succeeded(terminal, described)
+    successfulOutcomes(terminal, described)
       .filter(({ configs }) => configs.some(({ name, value }) => name === tieredKey && value === "true"))
       .map(({ name }) => name),
   );
@@ -112,11 +112,11 @@ function shown(rows: readonly PartitionState[]): string {
   return table(rows, {
     TOPIC: ({ topic }) => topic,
     PARTITION: ({ partition }) => partition,
-    EARLIEST: ({ earliest }) => earliest ?? unknown,
-    "ON BROKER FROM": ({ local }) => local ?? unknown,
-    "COPIED UP TO": ({ remote }) => (remote === -1 ? "-" : (remote ?? unknown)),
-    "LAG (RECORDS)": ({ lag }) => lag ?? unknown,
-    "LAG (TIME)": ({ lagMs }) => (lagMs === null ? unknown : durationText(lagMs)),
+    EARLIEST: ({ earliest }) => earliest ?? unknownCell,
+    "ON BROKER FROM": ({ local }) => local ?? unknownCell,
+    "COPIED UP TO": ({ remote }) => (remote === -1 ? "-" : (remote ?? unknownCell)),
+    "LAG (RECORDS)": ({ lag }) => lag ?? unknownCell,
+    "LAG (TIME)": ({ lagMs }) => (lagMs === null ? unknownCell : durationText(lagMs)),
   });
 }
 

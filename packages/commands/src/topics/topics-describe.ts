@@ -1,7 +1,7 @@
 /** `samsa topics describe`: shows partitions with their leaders and replicas, and the configuration of the topic. */
 import type { Admin } from "@samsa/client";
 import { describedTopics } from "../kafka-output/topics.ts";
-import { type OutputOptions, print, succeeded } from "../terminal/output.ts";
+import { type OutputOptions, print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
@@ -47,7 +47,7 @@ export async function describeTopics(
     .filter(({ configs }) => options.topicsWithOverrides !== true || Object.keys(configs).length > 0)
     .map((topic) => ({
       ...topic,
-      partitions: topic.partitions.filter((partition) => isWanted(partition, topic, options)),
+      partitions: topic.partitions.filter((partition) => isRequested(partition, topic, options)),
     }))
     .filter(({ partitions }) => partitions.length > 0);
   print(
@@ -62,12 +62,12 @@ export async function describeTopics(
 
 async function withConfigs(terminal: Terminal, admin: Admin, topics: readonly Topic[]): Promise<TopicWithConfigs[]> {
   const described = await admin.configs.describe(topics.map(({ name }) => ({ type: "topic", name })));
-  const configs = new Map(succeeded(terminal, described).map((topic) => [topic.name, topic.configs]));
+  const configs = new Map(successfulOutcomes(terminal, described).map((topic) => [topic.name, topic.configs]));
   return topics.map((topic) => {
     const entries = configs.get(topic.name) ?? [];
-    const valuesFrom = (isWanted: (source: string) => boolean) =>
+    const valuesFrom = (isRequested: (source: string) => boolean) =>
       Object.fromEntries(
-        entries.filter(({ source }) => isWanted(source)).map(({ name, value }) => [name, value ?? ""]),
+        entries.filter(({ source }) => isRequested(source)).map(({ name, value }) => [name, value ?? ""]),
       );
     return {
       ...topic,
@@ -79,14 +79,14 @@ async function withConfigs(terminal: Terminal, admin: Admin, topics: readonly To
 }
 
 /** A partition that matches any of the filters is shown, as in Kafka's tool. */
-function isWanted(partition: Partition, { minInSyncReplicas }: TopicWithConfigs, filters: DescribeFilters): boolean {
+function isRequested(partition: Partition, { minInSyncReplicas }: TopicWithConfigs, filters: DescribeFilters): boolean {
   const inSync = partition.inSyncReplicas.length;
   const verdicts = [
     filters.unavailablePartitions && partition.leader < 0,
     filters.underReplicatedPartitions && inSync < partition.replicas.length,
     filters.underMinIsrPartitions && inSync < minInSyncReplicas,
     filters.atMinIsrPartitions && inSync === minInSyncReplicas,
-  ].filter((verdict) => verdict !== undefined);
+  ].filter((matches) => matches !== undefined);
   return verdicts.length === 0 || verdicts.includes(true);
 }
 

@@ -2,17 +2,17 @@
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, askedFor, required } from "../cluster-command/actions.ts";
+import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
 import {
-  addAnswerOptions,
+  addOutputOptions,
   addClusterOptions,
   type ClusterOptions,
-  collect,
-  wholeNumber,
+  collectRepeatedOption,
+  parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
-import { print, succeeded } from "../terminal/output.ts";
+import { print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type DescribeFilters, describeTopics, isFiltered } from "./topics-describe.ts";
@@ -21,7 +21,7 @@ import {
   type TableOptions,
   tableChange,
   tableConfigs,
-  tableMade,
+  waitForTable,
   withTableHint,
 } from "./with-table.ts";
 
@@ -53,17 +53,17 @@ const actions = ["list", "describe", "create", "alter", "delete"] as const;
 export function define(command: Command, terminal: Terminal): void {
   addActions(command, actions, { asFlags: true });
   command
-    .option("--topic <name>", "the topic, or a pattern except for create", collect)
+    .option("--topic <name>", "the topic, or a pattern except for create", collectRepeatedOption)
     .option("--topic-id <id>", "describe: the topic id")
-    .option("--partitions <number>", "create, alter: the number of partitions", wholeNumber)
-    .option("--replication-factor <number>", "create: the number of replicas", wholeNumber)
+    .option("--partitions <number>", "create, alter: the number of partitions", parseWholeNumber)
+    .option("--replication-factor <number>", "create: the number of replicas", parseWholeNumber)
     .option("--replica-assignment <list>", "create, alter: the brokers of each partition, such as 1:2,2:3")
-    .option("--config <key=value>", "create: a topic setting; may be repeated", collect)
+    .option("--config <key=value>", "create: a topic setting; may be repeated", collectRepeatedOption)
     .option(
       "--keep-forever",
       "create, alter: keep all records, those of the last day on the brokers and older ones in remote storage",
     )
-    .option("--delete-config <key>", "not supported: use `samsa configs`", collect)
+    .option("--delete-config <key>", "not supported: use `samsa configs`", collectRepeatedOption)
     .option("--if-exists", "alter, delete, describe: ignore missing topics")
     .option("--if-not-exists", "create: ignore existing topics")
     .option("--exclude-internal", "without internal topics")
@@ -78,24 +78,24 @@ export function define(command: Command, terminal: Terminal): void {
       "--at-min-isr, --at-min-isr-partitions",
       "only partitions with exactly min.insync.replicas in-sync replicas",
     )
-    .option("--partition-size-limit-per-response <number>", "ignored", wholeNumber);
+    .option("--partition-size-limit-per-response <number>", "ignored", parseWholeNumber);
   addTableOptions(command);
   addClusterOptions(command);
-  addAnswerOptions(command);
+  addOutputOptions(command);
   command.action(async (words: readonly string[], options: TopicsOptions) => {
-    const { action, names } = askedFor(command, actions, words);
-    const wanted = [...(options.topic ?? []), ...names];
+    const { action, names } = parseAction(command, actions, words);
+    const requested = [...(options.topic ?? []), ...names];
     if (options.deleteConfig !== undefined)
       throw new StartError("--delete-config is not supported; use samsa configs alter topic NAME --delete-config KEY");
     await withAdmin(options, async (admin) => {
-      if (action === "create") await create(terminal, admin, wanted, options);
-      else if (action === "alter") await alter(terminal, admin, wanted, options);
-      else if (action === "delete") await remove(terminal, admin, wanted, options);
+      if (action === "create") await create(terminal, admin, requested, options);
+      else if (action === "alter") await alter(terminal, admin, requested, options);
+      else if (action === "delete") await remove(terminal, admin, requested, options);
       else
         await show(
           terminal,
           admin,
-          { action: action ?? (isFiltered(options) ? "describe" : undefined), wanted },
+          { action: action ?? (isFiltered(options) ? "describe" : undefined), requested },
           options,
         );
     });
@@ -105,10 +105,10 @@ export function define(command: Command, terminal: Terminal): void {
 async function show(
   terminal: Terminal,
   admin: Admin,
-  { action, wanted }: { readonly action: "list" | "describe" | undefined; readonly wanted: readonly string[] },
+  { action, requested }: { readonly action: "list" | "describe" | undefined; readonly requested: readonly string[] },
   options: TopicsOptions,
 ): Promise<void> {
-  const topics = await existing(admin, wanted, options);
+  const topics = await existing(admin, requested, options);
   if (action === "describe") return describeTopics(terminal, admin, topics, options);
   const rows = topics.map(({ name, isInternal, partitions }) => ({
     name,
@@ -129,7 +129,7 @@ async function show(
 
 async function existing(
   admin: Admin,
-  wanted: readonly string[],
+  requested: readonly string[],
   { topicId, ifExists, excludeInternal }: TopicsOptions,
 ) {
   const all = (await admin.topics.list()).filter(({ isInternal }) => !(isInternal && excludeInternal === true));
@@ -138,11 +138,11 @@ async function existing(
     if (found.length === 0 && ifExists !== true) throw new StartError(`No topic has the id ${topicId}.`);
     return found;
   }
-  const there = ifExists === true ? wanted.filter((name) => isThere(all, name)) : wanted;
-  return wanted.length > 0 && there.length === 0 ? [] : chooseTopics(all, there);
+  const existing = ifExists === true ? requested.filter((name) => exists(all, name)) : requested;
+  return requested.length > 0 && existing.length === 0 ? [] : chooseTopics(all, existing);
 }
 
-function isThere(all: Parameters<typeof chooseTopics>[0], name: string): boolean {
+function exists(all: Parameters<typeof chooseTopics>[0], name: string): boolean {
   try {
     return chooseTopics(all, [name]).length > 0;
   } catch (error) {
@@ -157,7 +157,7 @@ async function create(
   names: readonly string[],
   options: TopicsOptions,
 ): Promise<void> {
-  required(names[0], "samsa topics create NAME");
+  requiredArgument(names[0], "samsa topics create NAME");
   const { partitions, replicationFactor, ifNotExists } = options;
   const assignments = assignmentsOf(options);
   const configs = {
@@ -175,7 +175,7 @@ async function create(
     })),
   );
   const counted = outcomes.filter(({ error }) => !(ifNotExists === true && error?.code === "TOPIC_ALREADY_EXISTS"));
-  const created = succeeded(terminal, counted.map(withTableHint));
+  const created = successfulOutcomes(terminal, counted.map(withTableHint));
   print(terminal, options, counted, () => created.map(({ name }) => `Created topic ${name}.\n`).join(""));
   if (options.table === true) for (const { name } of created) await addTable(terminal, admin, name, options);
 }
@@ -183,23 +183,23 @@ async function create(
 async function alter(
   terminal: Terminal,
   admin: Admin,
-  wanted: readonly string[],
+  requested: readonly string[],
   options: TopicsOptions,
 ): Promise<void> {
-  required(wanted[0], "samsa topics alter NAME --partitions NUMBER");
+  requiredArgument(requested[0], "samsa topics alter NAME --partitions NUMBER");
   const { partitions } = options;
   if (options.keepForever === true) {
     if (partitions !== undefined) throw new StartError("--keep-forever and --partitions cannot be combined.");
-    return keepForever(terminal, admin, wanted, options);
+    return keepForever(terminal, admin, requested, options);
   }
   if (options.table !== undefined) {
     if (partitions !== undefined) throw new StartError("--table and --partitions cannot be combined.");
-    return alterTables(terminal, admin, wanted, options);
+    return alterTables(terminal, admin, requested, options);
   }
-  tableConfigs(options, wanted);
+  tableConfigs(options, requested);
   if (partitions === undefined) throw new StartError("Missing --partitions; use samsa configs to change settings.");
   const assignments = assignmentsOf(options);
-  const topics = await existing(admin, wanted, options);
+  const topics = await existing(admin, requested, options);
   const outcomes = await admin.topics.addPartitions(
     topics.map((topic) => ({
       name: topic.name,
@@ -208,7 +208,7 @@ async function alter(
       ...(assignments === undefined ? {} : { assignments: assignments.slice(topic.partitions.length) }),
     })),
   );
-  const altered = succeeded(terminal, outcomes);
+  const altered = successfulOutcomes(terminal, outcomes);
   print(terminal, options, outcomes, () =>
     altered.map(({ name }) => `Topic ${name} has ${partitions} partitions.\n`).join(""),
   );
@@ -218,14 +218,14 @@ async function alter(
 async function alterTables(
   terminal: Terminal,
   admin: Admin,
-  wanted: readonly string[],
+  requested: readonly string[],
   options: TopicsOptions,
 ): Promise<void> {
-  const topics = await existing(admin, wanted, options);
+  const topics = await existing(admin, requested, options);
   const names = topics.map(({ name }) => name);
   const change = tableChange(options, names);
   const outcomes = await admin.configs.alter(names.map((name) => ({ type: "topic" as const, name, ...change })));
-  const altered = succeeded(terminal, outcomes.map(withTableHint));
+  const altered = successfulOutcomes(terminal, outcomes.map(withTableHint));
   if (options.table === true) for (const { name } of altered) await addTable(terminal, admin, name, options);
   else
     print(terminal, options, outcomes, () =>
@@ -234,7 +234,7 @@ async function alterTables(
 }
 
 async function addTable(terminal: Terminal, admin: Admin, topic: string, options: TopicsOptions): Promise<void> {
-  const made = await tableMade({ terminal, admin }, topic, options);
+  const made = await waitForTable({ terminal, admin }, topic, options);
   if (made !== undefined && options.json !== true)
     print(terminal, options, made, () => `The table ${made.name} is at ${made.location}.\n`);
 }
@@ -242,27 +242,27 @@ async function addTable(terminal: Terminal, admin: Admin, topic: string, options
 async function keepForever(
   terminal: Terminal,
   admin: Admin,
-  wanted: readonly string[],
+  requested: readonly string[],
   options: TopicsOptions,
 ): Promise<void> {
-  const topics = await existing(admin, wanted, options);
+  const topics = await existing(admin, requested, options);
   const changes = topics.map(({ name }) => ({ type: "topic" as const, name, set: keepForeverConfigs }));
   const outcomes = await admin.configs.alter(changes);
-  const altered = succeeded(terminal, outcomes);
+  const altered = successfulOutcomes(terminal, outcomes);
   print(terminal, options, outcomes, () => altered.map(({ name }) => `Topic ${name} is kept for ever.\n`).join(""));
 }
 
 async function remove(
   terminal: Terminal,
   admin: Admin,
-  wanted: readonly string[],
+  requested: readonly string[],
   options: TopicsOptions,
 ): Promise<void> {
-  required(wanted[0], "samsa topics delete NAME");
-  const topics = await existing(admin, wanted, options);
+  requiredArgument(requested[0], "samsa topics delete NAME");
+  const topics = await existing(admin, requested, options);
   if (topics.length === 0) return print(terminal, options, [], () => "");
   const outcomes = await admin.topics.delete(topics.map(({ name }) => name));
-  const deleted = succeeded(terminal, outcomes);
+  const deleted = successfulOutcomes(terminal, outcomes);
   print(terminal, options, outcomes, () => deleted.map(({ name }) => `Deleted topic ${name}.\n`).join(""));
 }
 

@@ -5,17 +5,17 @@ import { messageOf } from "@samsa/env";
 import type { Admin, KafkaError } from "@samsa/client";
 import { parseColumns } from "@samsa/values";
 import { type Command, Option } from "commander";
-import { commandForm } from "../calling/invocation.ts";
+import { commandPrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import {
   type FoundServer,
   findServer,
-  NoServer,
+  ServerNotFoundError,
   type ServerOptions,
   serverAt,
   serverKinds,
 } from "../servers/find-server.ts";
-import { NoTablesServer, type TableState, TablesService } from "../tables/tables-service.ts";
+import { CatalogUnreachableError, type TableState, TablesService } from "../tables/tables-service.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface TableOptions extends ServerOptions {
@@ -35,7 +35,7 @@ const tableLatestKey = "samsa.table.latest";
 const tableColumnsKey = "samsa.table.columns";
 /** A node starts the server of the tables with the first one. */
 const waitMsMax = 20_000;
-const lookMs = 100;
+const pollIntervalMs = 100;
 
 export function addTableOptions(command: Command): void {
   command
@@ -109,7 +109,7 @@ export function withTableHint<Outcome extends { readonly error?: KafkaError | un
 }
 
 /** Rejects with `StartError` if the topic cannot have this table; then it has none. */
-export async function tableMade(
+export async function waitForTable(
   { terminal, admin }: { readonly terminal: Terminal; readonly admin: Admin },
   topic: string,
   options: TableOptions,
@@ -157,12 +157,12 @@ export async function tableMade(
     } else if (Date.now() > endMs) {
       const reason = state?.problem ?? `no catalog of tables responds at ${service.address}`;
       terminal.writeMessage(
-        `The table does not exist yet: ${reason.replace(/\.$/, "")}. ${commandForm()} tables shows when it does.`,
+        `The table does not exist yet: ${reason.replace(/\.$/, "")}. ${commandPrefix()} tables shows when it does.`,
       );
       if (options.replaceTable === true && !isReplaced) terminal.writeMessage(notReplaced(options.tableName ?? topic));
       return undefined;
     }
-    await sleep(lookMs);
+    await sleep(pollIntervalMs);
   }
 }
 
@@ -172,7 +172,7 @@ async function findCatalog(options: TableOptions, terminal: Terminal): Promise<F
   try {
     return await findServer(options.tablesUrl, search);
   } catch (error) {
-    if (!(error instanceof NoServer)) throw error;
+    if (!(error instanceof ServerNotFoundError)) throw error;
     // Brokers of earlier releases do not report their catalog.
     if (error.reason === "unknown") return serverAt(search.kind.defaultUrl, search);
     terminal.writeMessage(`Cannot check whether the table exists: ${error.message}`);
@@ -181,7 +181,7 @@ async function findCatalog(options: TableOptions, terminal: Terminal): Promise<F
 }
 
 function notReplaced(table: string): string {
-  return `No table was replaced. If there is an old one, ${commandForm()} tables rebuild ${table} replaces it.`;
+  return `No table was replaced. If there is an old one, ${commandPrefix()} tables rebuild ${table} replaces it.`;
 }
 
 /** An existing table keeps its kind, because the topic may not have all of its records any more. */
@@ -189,7 +189,7 @@ function otherRows({ name, isLatest }: TableState): string {
   const [now, then] = isLatest
     ? ["only the latest row of each key", "a row for each record"]
     : ["a row for each record", "only the latest row of each key"];
-  return `The table ${name} still has ${now}. ${commandForm()} tables rebuild ${name} fills it again from the topic, with ${then}.`;
+  return `The table ${name} still has ${now}. ${commandPrefix()} tables rebuild ${name} fills it again from the topic, with ${then}.`;
 }
 
 function otherTypes({ name }: TableState): string {
@@ -202,7 +202,7 @@ async function tablesOf(service: TablesService, terminal: Terminal): Promise<rea
     return await service.list();
   } catch (error) {
     // The server may not have started yet.
-    if (error instanceof NoTablesServer) return [];
+    if (error instanceof CatalogUnreachableError) return [];
     if (!(error instanceof StartError)) throw error;
     terminal.writeMessage(`Cannot check whether the table exists: ${error.message}`);
     return undefined;

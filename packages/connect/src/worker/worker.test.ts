@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { SmallRegistry } from "@samsa/registry/testing";
+import { FakeRegistry } from "@samsa/registry/testing";
 import { type RunningNode, startNode } from "samsa";
 import { sink, source } from "../connector/index.ts";
 import { targetRecord } from "../storage/configurations.ts";
@@ -93,7 +93,7 @@ test("a sink's problem remains after a restart of its worker, until a user resta
 });
 
 test("while the schema registry is down no record counts as bad, and all arrive once it answers", async () => {
-  const registry = new SmallRegistry();
+  const registry = new FakeRegistry();
   const world = createRealWorld({ logger: silentLogger });
   const port = await registry.listen(world);
   await registry.close();

@@ -1,6 +1,6 @@
 /** Records with the extreme values of each type, in each format that has the type, and the cells that they must become. */
 import { typeOfSchema } from "@samsa/registry/types";
-import { Slab, type StoredSchema, writingOf } from "@samsa/registry/values";
+import { Slab, type StoredSchema, schemaWriterOf } from "@samsa/registry/values";
 import {
   convert,
   encoder,
@@ -112,6 +112,6 @@ function jsonWriterOf(type: Type): (value: Value) => Buffer {
 
 function writerOf(type: Type, source: Source, id: number): (value: Value) => Buffer {
   const own = typeOfSchema(source);
-  const { encoder: codec, prefix } = writingOf({ id, guid: undefined, source });
+  const { encoder: codec, prefix } = schemaWriterOf({ id, guid: undefined, source });
   return (value) => Buffer.from(codec.encode(encoder(own)(orThrow(convert(type, own)(value))), prefix, new Slab()));
 }

@@ -2,7 +2,7 @@
 import type { RawRecord } from "@samsa/client/internals";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { Slab, type StoredSchema, writingOf } from "@samsa/registry/values";
+import { Slab, type StoredSchema, schemaWriterOf } from "@samsa/registry/values";
 import { type Cell, isRecordColumn } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { firstColumns } from "../columns/grown-columns.ts";
@@ -71,7 +71,7 @@ export class MemoryTable {
   encoder(schemaType: StoredSchema["source"]["schemaType"], schema: string | object): (plain: unknown) => Buffer {
     const text = typeof schema === "string" ? schema : JSON.stringify(schema);
     const source = { schemaType, schema: text, references: [], dependencies: new Map() };
-    const { encoder, prefix } = writingOf({ id: this.schemas.push(source), guid: undefined, source });
+    const { encoder, prefix } = schemaWriterOf({ id: this.schemas.push(source), guid: undefined, source });
     return (plain) => Buffer.from(encoder.encode(plain, prefix, new Slab()));
   }
 

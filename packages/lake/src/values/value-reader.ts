@@ -2,11 +2,11 @@
 import type { RawRecord } from "@samsa/client/internals";
 import type { AnnotatedType } from "@samsa/registry/types";
 import { hasSchema } from "@samsa/registry/value-text";
-import { schemaPlaceOf } from "@samsa/registry/values";
+import { readSchemaPrefix } from "@samsa/registry/values";
 import { headerOf } from "./json-values.ts";
 
 /** Where the schema and the data are. */
-export type SchemaReference = ReturnType<typeof schemaPlaceOf>;
+export type SchemaReference = ReturnType<typeof readSchemaPrefix>;
 
 /** The data of a JSON Schema stays in its bytes. */
 export type SchemaValue = { readonly type: AnnotatedType } & ({ readonly json: Buffer } | { readonly plain: unknown });
@@ -34,6 +34,6 @@ export function schemaReferenceOf(
 ): SchemaReference | undefined {
   const origin = record.headers && { part, header: (name: string) => headerOf(record, name) ?? undefined };
   if (bytes === null || !hasSchema(bytes, origin)) return undefined;
-  const reference = schemaPlaceOf(bytes, origin);
+  const reference = readSchemaPrefix(bytes, origin);
   return typeof reference.key === "number" && reference.key > schemaIdMax ? undefined : reference;
 }

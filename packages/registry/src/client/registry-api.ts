@@ -7,7 +7,7 @@ import { Backoff, type HttpResponse, type Logger, type World, messageOf, sleep }
 import { RegistryError } from "./registry-error.ts";
 import type { RegistrySettings } from "./registry-options.ts";
 
-export interface Patience {
+export interface RetryOptions {
   /** How long temporary errors are retried. Each server gets at least one request. */
   readonly forMs: number;
   /** The timeout of a single request; 10 seconds by default. */
@@ -18,26 +18,26 @@ export interface Patience {
 
 type Method = "GET" | "POST" | "PUT" | "DELETE";
 
-interface Asked {
+interface RegistryRequest {
   readonly method: Method;
   readonly path: string;
   readonly body: object | undefined;
-  readonly patience: Patience;
+  readonly retry: RetryOptions;
 }
 
 const mediaType = "application/vnd.schemaregistry.v1+json";
-const usualRequestMs = 10_000;
+const defaultRequestMs = 10_000;
 /** Many times the largest schema. */
 const responseBytesMax = 16 * 1024 * 1024;
-const pauses = { min: 100, max: 10_000 };
-const passingStatuses = new Set([408, 429, 500, 502, 503, 504]);
+const backoffRangeMs = { min: 100, max: 10_000 };
+const retriableStatuses = new Set([408, 429, 500, 502, 503, 504]);
 
 export class RegistryApi {
   readonly #world: World;
   readonly #logger: Logger;
   readonly #settings: RegistrySettings;
   /** The index of the server that responded last. */
-  #turn = 0;
+  #serverIndex = 0;
   #isWarned = false;
 
   constructor(world: World, logger: Logger, settings: RegistrySettings) {
@@ -54,30 +54,30 @@ export class RegistryApi {
    * `path` begins with a slash, and its parts are encoded. Rejects with RegistryError if the registry refuses the
    * request, and with the last error after the timeout.
    */
-  async ask(method: Method, path: string, patience: Patience, body?: object): Promise<unknown> {
+  async request(method: Method, path: string, retry: RetryOptions, body?: object): Promise<unknown> {
     const { clock } = this.#world;
-    const endMs = clock.monotonicMs() + patience.forMs;
-    const backoff = new Backoff(this.#world, pauses);
+    const endMs = clock.monotonicMs() + retry.forMs;
+    const backoff = new Backoff(this.#world, backoffRangeMs);
     for (let tries = 1; ; tries++) {
-      const url = this.#settings.urls[this.#turn % this.#settings.urls.length] as URL;
+      const url = this.#settings.urls[this.#serverIndex % this.#settings.urls.length] as URL;
       try {
-        const answer = this.#read(url, await this.#askOnce(url, { method, path, body, patience }));
+        const response = this.#read(url, await this.#requestOnce(url, { method, path, body, retry }));
         this.#isWarned = false;
-        return answer;
+        return response;
       } catch (error) {
-        if (RegistryError.is(error) && !passingStatuses.has(statusOf(error))) throw error;
+        if (RegistryError.is(error) && !retriableStatuses.has(statusOf(error))) throw error;
         backoff.failed();
         const isLast = clock.monotonicMs() + backoff.leftMs >= endMs;
         if (isLast && tries >= this.#settings.urls.length) throw error;
         this.#warn(error);
-        this.#turn++;
-        const background = patience.isInBackground === true;
+        this.#serverIndex++;
+        const background = retry.isInBackground === true;
         await sleep(clock, backoff.leftMs, { background });
       }
     }
   }
 
-  async #askOnce(url: URL, { method, path, body, patience }: Asked): Promise<HttpResponse> {
+  async #requestOnce(url: URL, { method, path, body, retry }: RegistryRequest): Promise<HttpResponse> {
     const { authorization, headers, tls } = this.#settings;
     const login = await authorization();
     try {
@@ -92,7 +92,7 @@ export class RegistryApi {
         },
         body: body === undefined ? undefined : JSON.stringify(body),
         tls,
-        timeoutMs: patience.requestMs ?? usualRequestMs,
+        timeoutMs: retry.requestMs ?? defaultRequestMs,
         responseBytesMax,
       });
     } catch (error) {
@@ -103,14 +103,14 @@ export class RegistryApi {
   }
 
   #read(url: URL, { status, body }: HttpResponse): unknown {
-    let answer: unknown;
+    let response: unknown;
     try {
-      answer = JSON.parse(body.toString("utf8"));
+      response = JSON.parse(body.toString("utf8"));
     } catch {
-      answer = undefined;
+      response = undefined;
     }
-    if (status >= 200 && status < 300 && answer !== undefined) return answer;
-    const { error_code: code, message } = (answer ?? {}) as {
+    if (status >= 200 && status < 300 && response !== undefined) return response;
+    const { error_code: code, message } = (response ?? {}) as {
       readonly error_code?: unknown;
       readonly message?: unknown;
     };

@@ -38,7 +38,7 @@ export interface RegistryOptions {
   readonly world?: World;
 }
 
-const usualPort = ":8081";
+const defaultPort = ":8081";
 
 const rules: OptionRules<RegistryOptions> = {
   url: required(either('the address of a registry, as "http://localhost:8081", or a list of them', text, listOf(text))),
@@ -93,7 +93,7 @@ export function registrySettings(options: RegistryOptions, logger: Logger): Regi
 /** Users also write `localhost:8081`, or only the host. */
 function addressOf(text: string): URL {
   const [, host = "", port = ""] = /^([\w.-]+|\[[\da-f:]+\])(:\d+)?\/*$/i.exec(text) ?? [];
-  const url = URL.parse(host === "" ? text : `http://${host}${port || usualPort}`);
+  const url = URL.parse(host === "" ? text : `http://${host}${port || defaultPort}`);
   if (url === null || !["http:", "https:"].includes(url.protocol))
     throw badOption(`url is not a valid registry URL; expected one such as "http://localhost:8081"`);
   url.pathname = url.pathname.replace(/\/+$/, "");

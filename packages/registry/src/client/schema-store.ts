@@ -5,7 +5,7 @@
 import { type Clock, BoundedMap } from "@samsa/env";
 import type { SchemaReference, SchemaSource, SchemaType } from "../schemas/schema.ts";
 import { defaultContext, joinSubject, splitSubject } from "../state/subject-name.ts";
-import type { Patience, RegistryApi } from "./registry-api.ts";
+import type { RetryOptions, RegistryApi } from "./registry-api.ts";
 import { RegistryError } from "./registry-error.ts";
 
 /** Its number, or its GUID as text. */
@@ -24,9 +24,9 @@ const missingMax = 1000;
 /** The maximum number of direct and indirect references of one schema. */
 const referencesMax = 500;
 /** Consumers wait without a time limit. */
-const forever: Patience = { forMs: Number.POSITIVE_INFINITY, isInBackground: true };
+const forever: RetryOptions = { forMs: Number.POSITIVE_INFINITY, isInBackground: true };
 
-interface SchemaAnswer {
+interface SchemaResponse {
   readonly id?: number;
   readonly guid?: string;
   readonly schema: string;
@@ -40,7 +40,7 @@ export class SchemaStore {
   readonly #context: string;
   readonly #schemas = new Map<SchemaKey, StoredSchema>();
   readonly #missing = new BoundedMap<SchemaKey, { readonly error: RegistryError; readonly untilMs: number }>(missingMax);
-  readonly #underWay = new Map<SchemaKey, Promise<void>>();
+  readonly #inFlight = new Map<SchemaKey, Promise<void>>();
 
   /** Each context has its own ids, and so needs its own store. */
   constructor(api: RegistryApi, clock: Clock, context: string = defaultContext) {
@@ -60,12 +60,12 @@ export class SchemaStore {
    * Returns undefined if `get` already has a result. Otherwise resolves when it has, even if the schema does not exist.
    * Rejects with the last error after the timeout.
    */
-  load(key: SchemaKey, patience: Patience = forever): Promise<void> | undefined {
+  load(key: SchemaKey, retry: RetryOptions = forever): Promise<void> | undefined {
     if (this.#schemas.has(key)) return undefined;
     if ((this.#missing.get(key)?.untilMs ?? 0) > this.#clock.monotonicMs()) return undefined;
-    const underWay = this.#underWay.get(key) ?? this.#load(key, patience).finally(() => this.#underWay.delete(key));
-    this.#underWay.set(key, underWay);
-    return underWay;
+    const inProgress = this.#inFlight.get(key) ?? this.#load(key, retry).finally(() => this.#inFlight.delete(key));
+    this.#inFlight.set(key, inProgress);
+    return inProgress;
   }
 
   pathOf(id: number): string {
@@ -79,23 +79,23 @@ export class SchemaStore {
   }
 
   /** Loads all current versions of a subject. */
-  async loadVersions(subject: string, patience: Patience): Promise<void> {
+  async loadVersions(subject: string, retry: RetryOptions): Promise<void> {
     const path = `/subjects/${encodeURIComponent(subject)}/versions`;
-    const versions = (await this.#api.ask("GET", path, patience)) as readonly number[];
+    const versions = (await this.#api.request("GET", path, retry)) as readonly number[];
     // One after the other: registries limit requests, and old versions are few.
-    for (const version of versions) this.add(await this.version(subject, version, patience));
+    for (const version of versions) this.add(await this.version(subject, version, retry));
   }
 
-  async version(subject: string, version: number | "latest", patience: Patience): Promise<StoredSchema> {
+  async version(subject: string, version: number | "latest", retry: RetryOptions): Promise<StoredSchema> {
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
-    const answer = (await this.#api.ask("GET", path, patience)) as SchemaAnswer;
-    return this.#schemaOf(answer, answer.id ?? 0, patience, splitSubject(subject).context);
+    const response = (await this.#api.request("GET", path, retry)) as SchemaResponse;
+    return this.#schemaOf(response, response.id ?? 0, retry, splitSubject(subject).context);
   }
 
   /** The texts of the references, in order of their dependencies. `context` is that of the referring schema. */
   async dependencies(
     references: readonly SchemaReference[],
-    patience: Patience,
+    retry: RetryOptions,
     context: string = this.#context,
   ): Promise<ReadonlyMap<string, string>> {
     const texts = new Map<string, string>();
@@ -106,19 +106,19 @@ export class SchemaStore {
       if (begun.size > referencesMax) throw new Error(`the schema has more than ${referencesMax} references`);
       const subject = given.startsWith(":.") ? given : joinSubject({ context: from, subject: given });
       const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
-      const answer = (await this.#api.ask("GET", path, patience)) as SchemaAnswer;
-      for (const each of answer.references ?? []) await add(each, splitSubject(subject).context);
-      texts.set(name, answer.schema);
+      const response = (await this.#api.request("GET", path, retry)) as SchemaResponse;
+      for (const each of response.references ?? []) await add(each, splitSubject(subject).context);
+      texts.set(name, response.schema);
     };
     for (const each of references) await add(each, context);
     return texts;
   }
 
-  async #load(key: SchemaKey, patience: Patience): Promise<void> {
+  async #load(key: SchemaKey, retry: RetryOptions): Promise<void> {
     const path = typeof key === "number" ? this.pathOf(key) : `/schemas/guids/${key}`;
     try {
-      const answer = (await this.#api.ask("GET", path, patience)) as SchemaAnswer;
-      const schema = await this.#schemaOf(answer, answer.id ?? (typeof key === "number" ? key : 0), patience);
+      const response = (await this.#api.request("GET", path, retry)) as SchemaResponse;
+      const schema = await this.#schemaOf(response, response.id ?? (typeof key === "number" ? key : 0), retry);
       this.#schemas.set(key, schema);
     } catch (error) {
       // Other errors, such as a refused login, are not caused by the record.
@@ -128,9 +128,9 @@ export class SchemaStore {
     }
   }
 
-  async #schemaOf(answer: SchemaAnswer, id: number, patience: Patience, context?: string): Promise<StoredSchema> {
-    const { schema, schemaType = "AVRO", references = [], guid } = answer;
-    const dependencies = await this.dependencies(references, patience, context);
+  async #schemaOf(response: SchemaResponse, id: number, retry: RetryOptions, context?: string): Promise<StoredSchema> {
+    const { schema, schemaType = "AVRO", references = [], guid } = response;
+    const dependencies = await this.dependencies(references, retry, context);
     return { id, guid, source: { schemaType, schema, references, dependencies } };
   }
 }

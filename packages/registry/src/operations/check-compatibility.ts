@@ -32,7 +32,7 @@ export function problemsOf(
     return [
       ...backward.map((problem) => ({ ...problem, version, reader: "new" as const })),
       // The hint changes the reader, and an old version cannot be changed.
-      ...forward.map(({ cure: _, ...problem }) => ({ ...problem, version, reader: "old" as const })),
+      ...forward.map(({ hint: _, ...problem }) => ({ ...problem, version, reader: "old" as const })),
     ];
   });
 }
@@ -51,14 +51,14 @@ function parsedOr(
   }
 }
 
-export function problemText({ version, reader, rule, path, message, cure }: VersionProblem): string {
-  const place = path === "" ? "" : `${path}: `;
+export function problemText({ version, reader, rule, path, message, hint }: VersionProblem): string {
+  const prefix = path === "" ? "" : `${path}: `;
   const old = `version ${version}`;
   const [read, written] = reader === "new" ? ["new schema", old] : [old, "new schema"];
-  return `${place}${message} (${rule}; reader: ${read}, writer: ${written})${cure === undefined ? "" : `. To fix it, ${cure}`}`;
+  return `${prefix}${message} (${rule}; reader: ${read}, writer: ${written})${hint === undefined ? "" : `. To fix it, ${hint}`}`;
 }
 
-export function incompatible(
+export function incompatibleSchemaError(
   subject: string,
   level: CompatibilityLevel,
   problems: readonly VersionProblem[],

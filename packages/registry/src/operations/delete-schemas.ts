@@ -7,7 +7,7 @@ import { RegistryError } from "../registry-error.ts";
 import type { RegistryState } from "../state/registry-state.ts";
 import { schemaValueText } from "../state/schema-value.ts";
 import type { SchemaVersion } from "../state/stored-schema.ts";
-import type { Outcome } from "./outcome.ts";
+import type { OperationResult } from "./outcome.ts";
 import { referrersOf } from "./references.ts";
 import { requireWritable } from "./settings.ts";
 
@@ -20,7 +20,7 @@ export function deleteSubject(
   state: RegistryState,
   subject: string,
   { isPermanent }: DeleteOptions,
-): Outcome<number[]> {
+): OperationResult<number[]> {
   const versions = state.versionsOf(subject);
   if (versions.length === 0) throw new RegistryError(40401, `Subject '${subject}' not found.`);
   requireWritable(state, subject);
@@ -28,7 +28,7 @@ export function deleteSubject(
   if (isPermanent) {
     if (valid.length > 0)
       throw new RegistryError(40405, `Subject '${subject}' was not deleted first before being permanently deleted`);
-    return { records: permanentDeletion(state, versions), answer: versions.map(({ version }) => version) };
+    return { records: permanentDeletion(state, versions), result: versions.map(({ version }) => version) };
   }
   const last = valid.at(-1);
   if (last === undefined)
@@ -39,14 +39,14 @@ export function deleteSubject(
     ...(state.mode(subject) === undefined ? [] : state.deletionsOf({ keytype: "MODE", subject })),
   ];
   const deletion = putRecord({ keytype: "DELETE_SUBJECT", subject }, { subject, version: last.version });
-  return { records: [deletion, ...settings], answer: valid.map(({ version }) => version) };
+  return { records: [deletion, ...settings], result: valid.map(({ version }) => version) };
 }
 
 export function deleteVersion(
   state: RegistryState,
   { subject, version, isDeleted, identified }: SchemaVersion,
   { isPermanent }: DeleteOptions,
-): Outcome<number> {
+): OperationResult<number> {
   requireWritable(state, subject);
   const schema = { subject, version, isDeleted, identified };
   if (isPermanent) {
@@ -55,7 +55,7 @@ export function deleteVersion(
         40407,
         `Subject '${subject}' Version ${version} was not deleted first before being permanently deleted`,
       );
-    return { records: permanentDeletion(state, [schema]), answer: version };
+    return { records: permanentDeletion(state, [schema]), result: version };
   }
   if (isDeleted)
     throw new RegistryError(
@@ -64,7 +64,7 @@ export function deleteVersion(
     );
   requireNoReferrers(state, [schema], { areDeletedCounted: false });
   const value = schemaValueText({ subject, version, ...identified, isDeleted: true });
-  return { records: [putRecord({ keytype: "SCHEMA", subject, version }, value)], answer: version };
+  return { records: [putRecord({ keytype: "SCHEMA", subject, version }, value)], result: version };
 }
 
 function permanentDeletion(state: RegistryState, versions: readonly SchemaVersion[]): StoredRecord[] {

@@ -1,7 +1,7 @@
 /** The result of an operation, and the records to write for it. The operation itself changes nothing. */
 import type { StoredRecord } from "../records/stored-record.ts";
 
-export interface Outcome<Answer> {
+export interface OperationResult<Answer> {
   readonly records: readonly StoredRecord[];
-  readonly answer: Answer;
+  readonly result: Answer;
 }

@@ -64,13 +64,13 @@ export function referrersOf(
   versions: readonly SchemaVersion[],
   { areDeletedCounted }: { readonly areDeletedCounted: boolean },
 ): IdentifiedSchema[] {
-  const wanted = new Set(versions.map(({ subject, version }) => `${version} ${subject}`));
+  const requested = new Set(versions.map(({ subject, version }) => `${version} ${subject}`));
   const found: IdentifiedSchema[] = [];
   for (const context of state.contexts)
     for (const schema of state.schemasOf(context)) {
       const { references } = schema.content;
       const refers = references.some(({ subject, version }) =>
-        wanted.has(`${version} ${referredSubject(context, subject)}`),
+        requested.has(`${version} ${referredSubject(context, subject)}`),
       );
       if (refers && (areDeletedCounted || [...schema.versions].some(({ isDeleted }) => !isDeleted))) found.push(schema);
     }

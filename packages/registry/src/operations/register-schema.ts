@@ -7,9 +7,9 @@ import { guidOf } from "../state/schema-guid.ts";
 import { schemaValueText } from "../state/schema-value.ts";
 import type { IdentifiedSchema, SchemaContent, SchemaVersion } from "../state/stored-schema.ts";
 import { splitSubject } from "../state/subject-name.ts";
-import { incompatible, problemsOf } from "./check-compatibility.ts";
+import { incompatibleSchemaError, problemsOf } from "./check-compatibility.ts";
 import type { KnownSchemas } from "./known-schemas.ts";
-import type { Outcome } from "./outcome.ts";
+import type { OperationResult } from "./outcome.ts";
 import { resolveReferences } from "./references.ts";
 import { configFor, requireWritable } from "./settings.ts";
 
@@ -30,7 +30,7 @@ export interface RegistryParts {
   readonly known: KnownSchemas;
 }
 
-export interface Normalizing {
+export interface NormalizeOptions {
   /** Whether schemas that differ only in the order of unordered elements are equal. */
   readonly normalize: boolean;
 }
@@ -46,8 +46,8 @@ export function registerSchema(
   { state, known }: RegistryParts,
   subject: string,
   request: SchemaRequest,
-  { normalize }: Normalizing,
-): Outcome<RegisteredSchema> {
+  { normalize }: NormalizeOptions,
+): OperationResult<RegisteredSchema> {
   requireSubject(subject);
   const mode = requireWritable(state, subject);
   const config = configFor(state, subject);
@@ -61,11 +61,11 @@ export function registerSchema(
   if (request.id !== undefined && request.id > 0)
     throw new RegistryError(42205, `Subject ${subject} is not in import mode, so a schema id cannot be specified.`);
   const same = versionWith(known, valid, content);
-  if (same !== undefined) return { records: [], answer: registered(same) };
+  if (same !== undefined) return { records: [], result: registered(same) };
   const { context } = splitSubject(subject);
   const parsed = known.parse(context, { ...request, references: content.references }, { isStored: false });
   const problems = problemsOf(parsed, valid, config.level, known);
-  if (problems.length > 0) throw incompatible(subject, config.level, problems);
+  if (problems.length > 0) throw incompatibleSchemaError(subject, config.level, problems);
   const identified = known.find(context, content);
   const id = identified?.id ?? state.highestId(context) + 1;
   return store(state, { subject, version: (versions.at(-1)?.version ?? 0) + 1, id, content, identified });
@@ -76,7 +76,7 @@ export function lookUpSchema(
   parts: RegistryParts,
   subject: string,
   request: SchemaRequest,
-  { normalize, isDeletedFound }: Normalizing & { readonly isDeletedFound: boolean },
+  { normalize, isDeletedFound }: NormalizeOptions & { readonly isDeletedFound: boolean },
 ): SchemaVersion {
   const { state, known } = parts;
   const versions = state.versionsOf(subject).filter(({ isDeleted }) => isDeletedFound || !isDeleted);
@@ -95,7 +95,7 @@ export function readContent(
   { state, known }: RegistryParts,
   subject: string,
   { schemaType, schema, references: given, metadata, ruleSet }: SchemaContent,
-  { normalize, isStored = false }: Normalizing & { readonly isStored?: boolean },
+  { normalize, isStored = false }: NormalizeOptions & { readonly isStored?: boolean },
 ) {
   const { context } = splitSubject(subject);
   const references: readonly SchemaReference[] = resolveReferences(state, context, given);
@@ -127,7 +127,7 @@ function importSchema(
   { state, known }: RegistryParts,
   subject: string,
   request: SchemaRequest,
-): Outcome<RegisteredSchema> {
+): OperationResult<RegisteredSchema> {
   const { id = 0, schemaType, schema, references, metadata, ruleSet } = request;
   if (id <= 0)
     throw new RegistryError(42205, `Subject ${subject} is in import mode, which requires an id for each schema.`);
@@ -139,7 +139,7 @@ function importSchema(
   const versions = state.versionsOf(subject);
   const same = versions.find((each) => each.identified === identified && !each.isDeleted);
   if (same !== undefined && (request.version ?? same.version) === same.version)
-    return { records: [], answer: registered(same) };
+    return { records: [], result: registered(same) };
   const version = request.version ?? (versions.at(-1)?.version ?? 0) + 1;
   return store(state, { subject, version, id, content, identified });
 }
@@ -156,7 +156,7 @@ interface NewVersion {
 function store(
   state: RegistryState,
   { subject, version, id, content, identified }: NewVersion,
-): Outcome<RegisteredSchema> {
+): OperationResult<RegisteredSchema> {
   if (state.schemaCount >= schemasMax)
     throw new RegistryError(50001, `This registry has reached its limit of ${schemasMax} schemas.`);
   if (id > numberMax)
@@ -171,7 +171,7 @@ function store(
     content: identified?.content ?? content,
     isDeleted: false,
   });
-  return { records: [putRecord({ keytype: "SCHEMA", subject, version }, value)], answer: { id, version, guid } };
+  return { records: [putRecord({ keytype: "SCHEMA", subject, version }, value)], result: { id, version, guid } };
 }
 
 function registered({ version, identified: { id, guid } }: SchemaVersion): RegisteredSchema {

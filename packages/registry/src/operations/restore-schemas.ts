@@ -6,9 +6,9 @@ import { guidOf } from "../state/schema-guid.ts";
 import { schemaValueText } from "../state/schema-value.ts";
 import type { SchemaVersion } from "../state/stored-schema.ts";
 import { storedSubject } from "../state/subject-name.ts";
-import type { Outcome } from "./outcome.ts";
+import type { OperationResult } from "./outcome.ts";
 
-export interface Restored {
+export interface RestoreResult {
   /** The number of versions that were added. */
   readonly versions: number;
   /** The subjects of the lost registry. */
@@ -18,19 +18,19 @@ export interface Restored {
 }
 
 /** The first record reserves all old ids, also after a conflict. What exists already is not changed. */
-export function restoreSchemas(state: RegistryState, saved: readonly StoredRecord[]): Outcome<Restored> {
+export function restoreSchemas(state: RegistryState, saved: readonly StoredRecord[]): OperationResult<RestoreResult> {
   const old = new RegistryState();
   const valid = saved.filter((record) => replays(old, record));
   old.replay(state.idsRecord);
   const all = [...old.contexts].flatMap((context) => [...old.schemasOf(context)].flatMap((each) => [...each.versions]));
   const conflict = all.map((version) => conflictOf(state, version)).find((each) => each !== undefined);
   const subjects = [...old.subjects];
-  if (conflict !== undefined) return { records: [old.idsRecord], answer: { versions: 0, subjects, conflict } };
+  if (conflict !== undefined) return { records: [old.idsRecord], result: { versions: 0, subjects, conflict } };
   const schemas = all.filter(({ subject, version }) => state.version(subject, version) === undefined).map(recordOf);
   const settings = valid.filter((record) => isMissingSetting(state, record));
   return {
     records: [old.idsRecord, ...schemas, ...settings],
-    answer: { versions: schemas.length, subjects, conflict },
+    result: { versions: schemas.length, subjects, conflict },
   };
 }
 

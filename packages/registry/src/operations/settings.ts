@@ -6,7 +6,7 @@ import { type JsonObject, putRecord } from "../records/stored-record.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { RegistryState } from "../state/registry-state.ts";
 import { defaultContext, joinSubject, splitSubject } from "../state/subject-name.ts";
-import type { Outcome } from "./outcome.ts";
+import type { OperationResult } from "./outcome.ts";
 
 export const compatibilityLevels = [
   "NONE",
@@ -26,7 +26,7 @@ const defaultLevel = "BACKWARD";
 const defaultMode = "READWRITE";
 
 /** The settings that a PUT may change. */
-export interface WantedConfig {
+export interface ConfigUpdate {
   readonly level?: CompatibilityLevel;
   /** Whether schemas are compared and stored in their normalized form. */
   readonly normalize?: boolean;
@@ -40,14 +40,14 @@ export interface Config {
 }
 
 /** The subject, its context, and the global settings, in order of precedence. */
-function placesFor(subject: string): (string | undefined)[] {
+function scopesFor(subject: string): (string | undefined)[] {
   const { context } = splitSubject(subject);
   const ofContext = context === defaultContext ? [] : [joinSubject({ context, subject: "" })];
   return [subject, ...ofContext, undefined];
 }
 
 export function configFor(state: RegistryState, subject?: string): Config {
-  const found = subject === undefined ? [state.config()] : placesFor(subject).map((place) => state.config(place));
+  const found = subject === undefined ? [state.config()] : scopesFor(subject).map((scope) => state.config(scope));
   const inherited = (name: string) =>
     found.map((config) => config?.[name] ?? undefined).find((each) => each !== undefined);
   const normalize = inherited("normalize");
@@ -64,7 +64,7 @@ export function configFor(state: RegistryState, subject?: string): Config {
 export function modeFor(state: RegistryState, subject?: string): Mode {
   // This global mode overrides the modes of all subjects.
   if (state.mode() === "READONLY_OVERRIDE") return "READONLY_OVERRIDE";
-  const found = subject === undefined ? [state.mode()] : placesFor(subject).map((place) => state.mode(place));
+  const found = subject === undefined ? [state.mode()] : scopesFor(subject).map((scope) => state.mode(scope));
   const written = found.find((mode) => mode !== undefined);
   return modes.find((each) => each === written) ?? defaultMode;
 }
@@ -80,31 +80,31 @@ export function requireWritable(state: RegistryState, subject: string): Mode {
 export function setConfig(
   state: RegistryState,
   subject: string | undefined,
-  wanted: WantedConfig,
-): Outcome<JsonObject> {
-  const { level, normalize } = wanted;
+  update: ConfigUpdate,
+): OperationResult<JsonObject> {
+  const { level, normalize } = update;
   const value = {
     ...(subject === undefined ? { compatibilityLevel: defaultLevel } : {}),
     ...state.config(subject),
     ...(level === undefined ? {} : { compatibilityLevel: level }),
     ...(normalize === undefined ? {} : { normalize }),
   };
-  return { records: [putRecord({ keytype: "CONFIG", subject: subject ?? null }, value)], answer: value };
+  return { records: [putRecord({ keytype: "CONFIG", subject: subject ?? null }, value)], result: value };
 }
 
 /** Returns the deleted setting. */
-export function deleteConfig(state: RegistryState, subject: string | undefined): Outcome<JsonObject> {
+export function deleteConfig(state: RegistryState, subject: string | undefined): OperationResult<JsonObject> {
   const set = state.config(subject);
-  if (set === undefined && subject !== undefined) throw noOwnConfig(subject);
+  if (set === undefined && subject !== undefined) throw noSubjectConfigError(subject);
   const records = state.deletionsOf({ keytype: "CONFIG", subject: subject ?? null });
-  return { records, answer: set ?? {} };
+  return { records, result: set ?? {} };
 }
 
 export function setMode(
   state: RegistryState,
   subject: string | undefined,
   { mode, isForced }: { readonly mode: Mode; readonly isForced: boolean },
-): Outcome<Mode> {
+): OperationResult<Mode> {
   if (mode === "IMPORT" && !isForced) {
     const names = subject === undefined ? [...state.subjects] : [subject];
     const used = names.find((name) => state.versionsOf(name).some(({ isDeleted }) => !isDeleted));
@@ -114,20 +114,20 @@ export function setMode(
         `Cannot switch to import mode, because there are already schemas, for example for ${used}. Use force=true to import anyway.`,
       );
   }
-  return { records: [putRecord({ keytype: "MODE", subject: subject ?? null }, { mode })], answer: mode };
+  return { records: [putRecord({ keytype: "MODE", subject: subject ?? null }, { mode })], result: mode };
 }
 
 /** Returns the deleted setting. */
-export function deleteMode(state: RegistryState, subject: string | undefined): Outcome<string> {
+export function deleteMode(state: RegistryState, subject: string | undefined): OperationResult<string> {
   const set = state.mode(subject);
-  if (set === undefined && subject !== undefined) throw noOwnMode(subject);
-  return { records: state.deletionsOf({ keytype: "MODE", subject: subject ?? null }), answer: set ?? defaultMode };
+  if (set === undefined && subject !== undefined) throw noSubjectModeError(subject);
+  return { records: state.deletionsOf({ keytype: "MODE", subject: subject ?? null }), result: set ?? defaultMode };
 }
 
-export function noOwnConfig(subject: string): RegistryError {
+export function noSubjectConfigError(subject: string): RegistryError {
   return new RegistryError(40408, `Subject '${subject}' does not have subject-level compatibility configured`);
 }
 
-export function noOwnMode(subject: string): RegistryError {
+export function noSubjectModeError(subject: string): RegistryError {
   return new RegistryError(40409, `Subject '${subject}' does not have subject-level mode configured`);
 }

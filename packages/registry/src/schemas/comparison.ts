@@ -1,10 +1,10 @@
 /** Shared by all formats when they compare two schemas, whose types may be recursive. */
-import { Effort } from "./effort.ts";
+import { WorkBudget } from "./effort.ts";
 import type { Incompatibility } from "./schema.ts";
 
 export class Comparison<Type> {
   readonly #compared = new Map<Type, Map<Type, readonly Incompatibility[]>>();
-  readonly #effort = new Effort();
+  readonly #effort = new WorkBudget();
 
   /** Counts one step of work that grows with both schemas. Throws InvalidSchema above the limit. */
   step(): void {

@@ -48,7 +48,7 @@ const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|\/\/[^\n]*|\/\*.*?(?:\*\/|$)|[[\]{}]/g
 export function plainJson(text: string): string {
   checkSize(text);
   let depth = 0;
-  return withoutMark(text).replace(tokens, (token) => {
+  return stripBom(text).replace(tokens, (token) => {
     if (token.startsWith("/")) return token.replaceAll(/[^\r\n]/g, " ");
     if (token === "[" || token === "{") depth++;
     else if (token === "]" || token === "}") depth--;
@@ -59,12 +59,12 @@ export function plainJson(text: string): string {
 
 /** Returns the text of a schema file as any registry accepts it. Throws InvalidSchema if it is too large. */
 export function plainText(schemaType: SchemaType, text: string): string {
-  if (schemaType === "PROTOBUF") return withoutMark(text);
+  if (schemaType === "PROTOBUF") return stripBom(text);
   // Many write `long` for the schema "long".
   return schemaType === "AVRO" && /^[a-z]{3,7}$/.test(text) ? JSON.stringify(text) : plainJson(text);
 }
 
 /** Editors of Windows begin a file with a byte-order mark. */
-export function withoutMark(text: string): string {
+export function stripBom(text: string): string {
   return text.replace(/^\ufeff/, "");
 }

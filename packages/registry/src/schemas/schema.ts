@@ -42,5 +42,5 @@ export interface Incompatibility {
   readonly path: string;
   readonly message: string;
   /** The change of the reader that makes it compatible, if there is a common one. */
-  readonly cure?: string;
+  readonly hint?: string;
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { incompatibilities, parseSchema, type SchemaType } from "./index.ts";
 
-interface Verdict {
+interface CompatibilityCase {
   readonly format: SchemaType;
   readonly change: string;
   readonly old: string;
@@ -17,7 +17,7 @@ interface Verdict {
 const verdicts = readFileSync(join(import.meta.dirname, "testdata/verdicts.jsonl"), "utf8")
   .trim()
   .split("\n")
-  .map((line) => JSON.parse(line) as Verdict);
+  .map((line) => JSON.parse(line) as CompatibilityCase);
 
 for (const format of ["AVRO", "JSON", "PROTOBUF"] as const) {
   test(`compatibility results for changes of ${format} schemas match Confluent's registry`, () => {

@@ -1,4 +1,4 @@
-export { incompatible, problemsOf, problemText } from "../operations/check-compatibility.ts";
+export { incompatibleSchemaError, problemsOf, problemText } from "../operations/check-compatibility.ts";
 export { type DeleteOptions, deleteSubject, deleteVersion } from "../operations/delete-schemas.ts";
 export { referrersOf } from "../operations/references.ts";
 export {
@@ -18,11 +18,11 @@ export {
   type Mode,
   modeFor,
   modes,
-  noOwnConfig,
-  noOwnMode,
+  noSubjectConfigError,
+  noSubjectModeError,
   setConfig,
   setMode,
-  type WantedConfig,
+  type ConfigUpdate,
 } from "../operations/settings.ts";
 export type { JsonObject } from "../records/stored-record.ts";
 export { RegistryError } from "../registry-error.ts";
@@ -30,4 +30,4 @@ export type { IdentifiedSchema, SchemaVersion } from "../state/stored-schema.ts"
 export { defaultContext, joinSubject, splitSubject, storedSubject } from "../state/subject-name.ts";
 export { type OpenRegistryOptions, openRegistry } from "./open-registry.ts";
 export { type RegistryAddress, urlOf } from "./primary-election.ts";
-export { OtherPrimary, Registry } from "./registry.ts";
+export { NotPrimaryError, Registry } from "./registry.ts";

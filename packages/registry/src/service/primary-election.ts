@@ -19,7 +19,7 @@ export type Primary = "self" | RegistryAddress | undefined;
 export interface PrimaryElection {
   readonly primary: Primary;
   /** Resolves when a registry is elected, or after the timeout. */
-  elected(patienceMs: number): Promise<void>;
+  elected(timeoutMs: number): Promise<void>;
   leave(): Promise<void>;
 }
 
@@ -77,8 +77,8 @@ export function electPrimary(kafka: Kafka, options: ElectionOptions): PrimaryEle
       // If this process was frozen for a while, it may not know yet that it was replaced.
       return master === "self" && clock.monotonicMs() >= member.heldUntilMs ? undefined : master;
     },
-    async elected(patienceMs: number) {
-      const endMs = clock.monotonicMs() + patienceMs;
+    async elected(timeoutMs: number) {
+      const endMs = clock.monotonicMs() + timeoutMs;
       while (election.primary === undefined && clock.monotonicMs() < endMs)
         await new Promise<void>((resolve) => {
           const timer = clock.setTimer(Math.max(0, endMs - clock.monotonicMs()), resolve);
@@ -107,7 +107,7 @@ function assignmentsFor(members: ReadonlyMap<string, Buffer>, logger: Logger): R
       `Several registries have the same address ${first.url}, so none of them can write. Set a different --endpoint for each.`,
     );
   const chosen = isAmbiguous ? undefined : first;
-  const answer = Buffer.from(
+  const assignment = Buffer.from(
     JSON.stringify({
       version: 1,
       error: isAmbiguous ? sameAddressError : noError,
@@ -115,7 +115,7 @@ function assignmentsFor(members: ReadonlyMap<string, Buffer>, logger: Logger): R
       master_identity: chosen?.identity ?? null,
     }),
   );
-  return new Map(Array.from(members.keys(), (id) => [id, answer]));
+  return new Map(Array.from(members.keys(), (id) => [id, assignment]));
 }
 
 export function urlOf({ scheme, host, port }: RegistryAddress): string {

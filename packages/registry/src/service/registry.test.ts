@@ -7,8 +7,8 @@ import { registerSchema, type SchemaRequest } from "../operations/register-schem
 import { restoreSchemas } from "../operations/restore-schemas.ts";
 import { deleteConfig, setConfig } from "../operations/settings.ts";
 import type { StoredRecord } from "../records/stored-record.ts";
-import { ModelTopic } from "../testing/model-topic.ts";
-import { electedAlone, openTestRegistry } from "../testing/open-test-registry.ts";
+import { FakeSchemasTopic } from "../testing/model-topic.ts";
+import { singleNodeElection, openTestRegistry } from "../testing/open-test-registry.ts";
 import type { Registry } from "./registry.ts";
 
 const normalize = false;
@@ -30,13 +30,13 @@ function deleteAll(registry: Registry, subject: string, isPermanent: boolean): P
   return registry.change(({ state }) => deleteSubject(state, subject, { isPermanent }));
 }
 
-function keysOf(topic: ModelTopic): string[] {
+function keysOf(topic: FakeSchemasTopic): string[] {
   topic.compact();
   return topic.records.map(({ key }) => key);
 }
 
 test("restored schemas keep their ids and settings, and no old id is used again, also after a conflict", async () => {
-  const saved = new ModelTopic();
+  const saved = new FakeSchemasTopic();
   await using lost = await openTestRegistry(saved);
   for (const subject of ["orders", "retired", "removed"]) await register(lost, subject, order(subject));
   await lost.change(({ state }) => setConfig(state, "orders", { level: "FULL" }));
@@ -45,7 +45,7 @@ test("restored schemas keep their ids and settings, and no old id is used again,
   saved.compact();
   const restore = (registry: Registry) => registry.change(({ state }) => restoreSchemas(state, saved.records));
 
-  await using empty = await openTestRegistry(new ModelTopic());
+  await using empty = await openTestRegistry(new FakeSchemasTopic());
   assert.deepEqual([(await restore(empty)).versions, (await restore(empty)).versions], [2, 0]);
   for (const subject of ["orders", "retired"]) {
     assert.deepEqual(empty.parts.state.versionsOf(subject), lost.parts.state.versionsOf(subject));
@@ -53,14 +53,14 @@ test("restored schemas keep their ids and settings, and no old id is used again,
   }
   assert.equal((await register(empty, "users", order("age"))).id, 4);
 
-  await using used = await openTestRegistry(new ModelTopic());
+  await using used = await openTestRegistry(new FakeSchemasTopic());
   await register(used, "users", order("age"));
   assert.match((await restore(used)).conflict ?? "", /^id 1 was version 1 of orders/);
   assert.equal((await register(used, "clicks", order("url"))).id, 4);
 });
 
 test("a _schemas topic written by Karapace is loaded, and its schemas keep their ids", async () => {
-  const topic = new ModelTopic();
+  const topic = new FakeSchemasTopic();
   const lines = readFileSync(new URL("../state/testdata/karapace-topic.jsonl", import.meta.url), "utf8").trim();
   topic.add(lines.split("\n").map((line) => JSON.parse(line) as StoredRecord));
   await using registry = await openTestRegistry(topic);
@@ -82,7 +82,7 @@ test("a _schemas topic written by Karapace is loaded, and its schemas keep their
 });
 
 test("an incompatibility error names reader and writer, and has a hint only if the new schema is the reader", async () => {
-  await using registry = await openTestRegistry(new ModelTopic());
+  await using registry = await openTestRegistry(new FakeSchemasTopic());
   const schema = (...names: readonly string[]): SchemaRequest => {
     const fields = names.map((name) => ({ name, type: "string" }));
     return { schemaType: "AVRO", schema: JSON.stringify({ type: "record", name: "Order", fields }), references: [] };
@@ -98,7 +98,7 @@ test("an incompatibility error names reader and writer, and has a hint only if t
 });
 
 test("a schema id is not reused, even after the schema is deleted and the registry restarts", async () => {
-  const topic = new ModelTopic();
+  const topic = new FakeSchemasTopic();
   {
     await using registry = await openTestRegistry(topic);
     assert.partialDeepStrictEqual(await register(registry, "a", order("a")), { id: 1, version: 1 });
@@ -115,7 +115,7 @@ test("a schema id is not reused, even after the schema is deleted and the regist
 });
 
 test("deleting a schema also deletes records whose JSON key is formatted differently", async () => {
-  const topic = new ModelTopic();
+  const topic = new FakeSchemasTopic();
   const value = JSON.stringify({ subject: "a", version: 1, id: 1, schema: '"string"' });
   const keys = [
     '{"subject": "a", "version": 1, "magic": 1, "keytype": "SCHEMA"}',
@@ -144,7 +144,7 @@ test("deleting a schema also deletes records whose JSON key is formatted differe
 });
 
 test("deleting a subject also deletes its settings", async () => {
-  const topic = new ModelTopic();
+  const topic = new FakeSchemasTopic();
   await using registry = await openTestRegistry(topic);
   await register(registry, "a", order("a"));
   await registry.change(({ state }) => setConfig(state, "a", { level: "FULL" }));
@@ -158,7 +158,7 @@ test("deleting a subject also deletes its settings", async () => {
 });
 
 test("a soft-deleted version can be registered again, and is readable by id until it is permanently deleted", async () => {
-  const topic = new ModelTopic();
+  const topic = new FakeSchemasTopic();
   await using registry = await openTestRegistry(topic);
   const { id } = await register(registry, "a", order("a"));
   const { state } = registry.parts;
@@ -175,7 +175,7 @@ test("a soft-deleted version can be registered again, and is readable by id unti
 });
 
 test("with two registries acting as primary, each id has one schema and no schema is lost", async () => {
-  const topic = new ModelTopic();
+  const topic = new FakeSchemasTopic();
   let seed = 7;
   const draw = (bound: number) => {
     seed = (seed * 48_271) % 2_147_483_647;
@@ -190,8 +190,8 @@ test("with two registries acting as primary, each id has one schema and no schem
   const elected = async () => {
     for (let turns = draw(20); turns > 0; turns--) await new Promise((resolve) => setImmediate(resolve));
   };
-  await using one = await openTestRegistry(topic, { ...electedAlone, elected });
-  await using other = await openTestRegistry(topic, { ...electedAlone, elected });
+  await using one = await openTestRegistry(topic, { ...singleNodeElection, elected });
+  await using other = await openTestRegistry(topic, { ...singleNodeElection, elected });
   const given = new Map<number, string>();
   const registerAgain = async (registry: Registry, subject: string): Promise<void> => {
     for (;;) {
@@ -221,12 +221,12 @@ test("with two registries acting as primary, each id has one schema and no schem
 
 test("a registry that is not the primary returns the primary's address", async () => {
   const primary = { scheme: "http", host: "other", port: 8081 } as const;
-  await using registry = await openTestRegistry(new ModelTopic(), { ...electedAlone, primary });
+  await using registry = await openTestRegistry(new FakeSchemasTopic(), { ...singleNodeElection, primary });
   await assert.rejects(register(registry, "a", order("a")), { name: "OtherPrimary", primary });
 });
 
 test("schemas stored by other registries are parsed only if similar, and a legacy invalid name stays usable", async () => {
-  const topic = new ModelTopic();
+  const topic = new FakeSchemasTopic();
   const textOf = (id: number) => JSON.stringify({ type: "record", name: `shop-db.Table${id}x`, fields: [] }, null, 1);
   for (let id = 1; id <= 100; id++) {
     const version = { subject: `s${id}`, version: 1 };

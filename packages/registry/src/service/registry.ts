@@ -5,14 +5,14 @@
 import { KafkaError } from "@samsa/client";
 import type { Logger } from "@samsa/env";
 import { KnownSchemas } from "../operations/known-schemas.ts";
-import type { Outcome } from "../operations/outcome.ts";
+import type { OperationResult } from "../operations/outcome.ts";
 import type { RegistryParts } from "../operations/register-schema.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { RegistryLog } from "../storage/registry-log.ts";
 import type { PrimaryElection, RegistryAddress } from "./primary-election.ts";
 
 /** Thrown if another registry must execute the change. */
-export class OtherPrimary extends Error {
+export class NotPrimaryError extends Error {
   override readonly name = "OtherPrimary";
   readonly primary: RegistryAddress;
 
@@ -75,13 +75,13 @@ export class Registry {
    * done, and again if another registry has written in between. Rejects with OtherPrimary if this registry may not
    * write.
    */
-  async change<Answer>(decide: (parts: RegistryParts) => Outcome<Answer>): Promise<Answer> {
+  async change<Answer>(decide: (parts: RegistryParts) => OperationResult<Answer>): Promise<Answer> {
     if (this.#waiting >= waitingMax) throw new RegistryError(503, "Too many writes are pending. Retry later.");
     this.#waiting++;
-    const turn = this.#last.then(() => this.#execute(decide));
-    this.#last = turn.catch(() => {});
+    const execution = this.#last.then(() => this.#execute(decide));
+    this.#last = execution.catch(() => {});
     try {
-      return await turn;
+      return await execution;
     } finally {
       this.#waiting--;
     }
@@ -95,15 +95,15 @@ export class Registry {
     await close();
   }
 
-  async #execute<Answer>(decide: (parts: RegistryParts) => Outcome<Answer>): Promise<Answer> {
+  async #execute<Answer>(decide: (parts: RegistryParts) => OperationResult<Answer>): Promise<Answer> {
     const { log } = this.#options;
     for (let tries = 1; ; tries++) {
       await this.#requirePrimary();
       try {
         await log.becomeWriter();
-        const { records, answer } = decide(this.parts);
+        const { records, result } = decide(this.parts);
         if (records.length > 0) await log.write(records);
-        return answer;
+        return result;
       } catch (error) {
         if (!KafkaError.is(error)) throw error;
         if (!isFenced(error) || tries === triesMax) throw refusalOf(error);
@@ -117,7 +117,7 @@ export class Registry {
     const primary = this.#election?.primary;
     if (primary === undefined)
       throw new RegistryError(50004, "No primary registry is elected at the moment. Retry in a few seconds.");
-    if (primary !== "self") throw new OtherPrimary(primary);
+    if (primary !== "self") throw new NotPrimaryError(primary);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Writes the schemas of a lost registry to `_schemas`, whether or not a registry is running. */
 import type { Kafka } from "@samsa/client";
-import { type Restored, restoreSchemas } from "../operations/restore-schemas.ts";
+import { type RestoreResult, restoreSchemas } from "../operations/restore-schemas.ts";
 import type { StoredRecord } from "../records/stored-record.ts";
 import { schemasTopicDefault } from "../state/subject-name.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
@@ -10,15 +10,15 @@ import { kafkaSchemasTopic } from "../storage/schemas-topic.ts";
 const batchBytesMax = 256 * 1024;
 
 /** Fences the primary meanwhile, so that it cannot give out an old id. After an error it may be called again. */
-export async function restoreRegistry(kafka: Kafka, saved: readonly StoredRecord[]): Promise<Restored> {
+export async function restoreRegistry(kafka: Kafka, saved: readonly StoredRecord[]): Promise<RestoreResult> {
   const { clock, logger } = kafka.cluster.world;
   const log = new RegistryLog({ topic: kafkaSchemasTopic(kafka, schemasTopicDefault), clock, logger });
   try {
     await log.open();
     await log.becomeWriter();
-    const { records, answer } = restoreSchemas(log.state, saved);
+    const { records, result } = restoreSchemas(log.state, saved);
     for (const batch of batchesOf(records)) await log.write(batch);
-    return answer;
+    return result;
   } finally {
     await log.close();
   }

@@ -7,7 +7,7 @@ import { keyText, type RecordKey, readKey } from "../records/record-key.ts";
 import { deletionOf, type JsonObject, type StoredRecord } from "../records/stored-record.ts";
 import { guidOf } from "./schema-guid.ts";
 import { readSchemaValue, type SchemaValue } from "./schema-value.ts";
-import { Spellings } from "./spellings.ts";
+import { KeySpellings } from "./spellings.ts";
 import type { IdentifiedSchema, SchemaVersion } from "./stored-schema.ts";
 import { defaultContext, splitSubject, storedSubject } from "./subject-name.ts";
 
@@ -39,7 +39,7 @@ export class RegistryState {
   readonly #contexts = new Map<string, Context>([[defaultContext, newContext()]]);
   readonly #configs = new Map<string, JsonObject>();
   readonly #modes = new Map<string, string>();
-  readonly #spellings = new Spellings();
+  readonly #spellings = new KeySpellings();
   /** Schemas that other registries have written, perhaps with a different text. Removed when they have been parsed. */
   readonly foreignSchemas: Set<IdentifiedSchema> = new Set();
   #schemaCount = 0;
@@ -82,9 +82,9 @@ export class RegistryState {
 
   /** Registers another text with the same meaning, so that the schema is found by it too. */
   alsoKnownAs({ context, id }: IdentifiedSchema, contentId: string): void {
-    const place = this.#context(context);
-    const schema = place.ids.get(id);
-    if (schema !== undefined && find(place, contentId) === undefined) place.contents.set(contentId, schema);
+    const contextState = this.#context(context);
+    const schema = contextState.ids.get(id);
+    if (schema !== undefined && find(contextState, contentId) === undefined) contextState.contents.set(contentId, schema);
   }
 
   /** Returns all schemas with this GUID, which is the same in all contexts. */
@@ -126,13 +126,13 @@ export class RegistryState {
     const key = readKey(written);
     if (key === undefined) return;
     const value = text === null || text === "" ? undefined : (JSON.parse(text) as JsonObject | null);
-    const usual = keyText(key);
+    const canonical = keyText(key);
     if (!value) {
-      this.#spellings.deleted(usual, written);
+      this.#spellings.deleted(canonical, written);
       this.#delete(key);
       return;
     }
-    this.#spellings.stored(usual, written);
+    this.#spellings.stored(canonical, written);
     this.#store(key, value);
   }
 

@@ -3,7 +3,7 @@
  * schema would reappear if only one of them were deleted.
  */
 
-export class Spellings {
+export class KeySpellings {
   /** Canonical spelling → other spellings whose last record is not a deletion. */
   readonly #others = new Map<string, Set<string>>();
   /** Keys that must still be deleted, because only another spelling was deleted. */
@@ -13,24 +13,24 @@ export class Spellings {
     return this.#left;
   }
 
-  stored(usual: string, written: string): void {
+  stored(canonical: string, written: string): void {
     this.#left.delete(written);
-    if (written === usual) return;
-    const others = this.#others.get(usual) ?? new Set();
-    this.#others.set(usual, others.add(written));
+    if (written === canonical) return;
+    const others = this.#others.get(canonical) ?? new Set();
+    this.#others.set(canonical, others.add(written));
   }
 
-  deleted(usual: string, written: string): void {
+  deleted(canonical: string, written: string): void {
     this.#left.delete(written);
-    const others = this.#others.get(usual);
-    this.#others.delete(usual);
+    const others = this.#others.get(canonical);
+    this.#others.delete(canonical);
     for (const other of others ?? []) if (other !== written) this.#left.add(other);
     // There may be a value for the canonical spelling too.
-    if (written !== usual) this.#left.add(usual);
+    if (written !== canonical) this.#left.add(canonical);
   }
 
   /** Returns all spellings to delete, the canonical one first. */
-  of(usual: string): readonly string[] {
-    return [usual, ...(this.#others.get(usual) ?? [])];
+  of(canonical: string): readonly string[] {
+    return [canonical, ...(this.#others.get(canonical) ?? [])];
   }
 }

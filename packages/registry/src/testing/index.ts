@@ -1,3 +1,3 @@
-export { ModelTopic } from "./model-topic.ts";
-export { electedAlone, openTestRegistry } from "./open-test-registry.ts";
-export { SmallRegistry } from "./small-registry.ts";
+export { FakeSchemasTopic } from "./model-topic.ts";
+export { singleNodeElection, openTestRegistry } from "./open-test-registry.ts";
+export { FakeRegistry } from "./small-registry.ts";

@@ -7,7 +7,7 @@ interface ReadRecord extends StoredRecord {
   readonly offset: number;
 }
 
-export class ModelTopic {
+export class FakeSchemasTopic {
   #records: ReadRecord[] = [];
   #end = 0;
   #writer: object | undefined;
@@ -52,10 +52,10 @@ export class ModelTopic {
         topic.#writer = writer;
       },
       async append(records) {
-        const fate = await topic.beforeAppend();
+        const outcome = await topic.beforeAppend();
         if (topic.#writer !== writer) throw new KafkaError("INVALID_PRODUCER_EPOCH", "another one writes");
-        if (fate !== "lost") topic.add(records);
-        if (fate !== "stored") throw new KafkaError("TIMED_OUT", "no answer");
+        if (outcome !== "lost") topic.add(records);
+        if (outcome !== "stored") throw new KafkaError("TIMED_OUT", "no answer");
         return topic.#end;
       },
     };

@@ -4,15 +4,15 @@ import { createSimulation } from "@samsa/env/simulated";
 import type { PrimaryElection } from "../service/primary-election.ts";
 import { Registry } from "../service/registry.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
-import type { ModelTopic } from "./model-topic.ts";
+import type { FakeSchemasTopic } from "./model-topic.ts";
 
-export const electedAlone: PrimaryElection = {
+export const singleNodeElection: PrimaryElection = {
   primary: "self",
   elected: async () => {},
   leave: async () => {},
 };
 
-export async function openTestRegistry(topic: ModelTopic, election = electedAlone): Promise<Registry> {
+export async function openTestRegistry(topic: FakeSchemasTopic, election = singleNodeElection): Promise<Registry> {
   const { clock } = createSimulation({ seed: 1 }).world("registry");
   const log = new RegistryLog({ topic: topic.connect(), clock, logger: silentLogger });
   await log.open();

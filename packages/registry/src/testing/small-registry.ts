@@ -15,20 +15,20 @@ interface Version {
   readonly references?: readonly SchemaReference[];
 }
 
-export interface SmallRequest {
+export interface FakeRegistryRequest {
   readonly method: string;
   readonly path: string;
   readonly headers: ReadonlyMap<string, string>;
   readonly body: string;
 }
 
-type Answer = readonly [status: number, body: unknown];
+type FakeResponse = readonly [status: number, body: unknown];
 
-export class SmallRegistry {
+export class FakeRegistry {
   readonly versions: Version[] = [];
-  readonly requests: SmallRequest[] = [];
+  readonly requests: FakeRegistryRequest[] = [];
   /** If it returns a response, this replaces the registry's own. */
-  intercept: (request: SmallRequest) => Answer | undefined = () => undefined;
+  intercept: (request: FakeRegistryRequest) => FakeResponse | undefined = () => undefined;
   #listener: Listener | undefined;
 
   async listen(world: World, port = 0): Promise<number> {
@@ -62,7 +62,7 @@ export class SmallRegistry {
         const request = requestIn(bytes);
         if (request === undefined) return;
         this.requests.push(request);
-        const [status, body] = this.intercept(request) ?? this.#answer(request);
+        const [status, body] = this.intercept(request) ?? this.#respond(request);
         const text = typeof body === "string" ? body : JSON.stringify(body);
         const head = `HTTP/1.1 ${status} x\r\ncontent-length: ${Buffer.byteLength(text)}\r\n\r\n`;
         peer?.write([Buffer.from(head + text)]);
@@ -71,7 +71,7 @@ export class SmallRegistry {
     };
   }
 
-  #answer({ method, path, body }: SmallRequest): Answer {
+  #respond({ method, path, body }: FakeRegistryRequest): FakeResponse {
     const parts = path.replace(/\?.*/, "").split("/").slice(1).map(decodeURIComponent);
     const [kind, name = "", , which] = parts;
     if (kind === "schemas") {
@@ -98,7 +98,7 @@ function guidOf(id: number): string {
   return `00000000-0000-4000-8000-${String(id).padStart(12, "0")}`;
 }
 
-function requestIn(bytes: Buffer): SmallRequest | undefined {
+function requestIn(bytes: Buffer): FakeRegistryRequest | undefined {
   const end = bytes.indexOf("\r\n\r\n");
   if (end === -1) return undefined;
   const [first = "", ...lines] = bytes.toString("latin1", 0, end).split("\r\n");

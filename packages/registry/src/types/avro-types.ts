@@ -3,7 +3,7 @@ import type { TimeDigits } from "@samsa/values";
 import { type AvroType, type Field, fullName, isNamed, type UnionType } from "../schemas/avro/avro-type.ts";
 import { branchName, defaultValue, isWrapped } from "../schemas/avro/plain-values.ts";
 import { type AnnotatedField, type AnnotatedType, inlineJson, mapOfEntries } from "./annotated-type.ts";
-import { annotated, connectAnnotationsIn, decimalOf, integerIn } from "./connect-annotations.ts";
+import { applyAnnotations, connectAnnotationsIn, decimalOf, integerIn } from "./connect-annotations.ts";
 import { TypeGraph } from "./type-graph.ts";
 
 type Graph = TypeGraph<AvroType>;
@@ -29,7 +29,7 @@ export function typeOfAvro(type: AvroType, graph: Graph = new TypeGraph()): Anno
   return graph.typeOf(type, () => {
     const connect = connectAnnotationsIn(type.properties);
     const recordName = type.kind === "record" && !namelessRecord.test(fullName(type)) ? fullName(type) : undefined;
-    return annotated(logicalTypeOf(type) ?? physicalTypeOf(type, graph), {
+    return applyAnnotations(logicalTypeOf(type) ?? physicalTypeOf(type, graph), {
       ...connect,
       name: connect.name ?? recordName,
       type: connect.type ?? (type.kind === "float" ? "float32" : undefined),

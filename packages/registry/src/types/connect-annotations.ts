@@ -24,7 +24,7 @@ export function integerIn(value: unknown): number | undefined {
 }
 
 /** Returns the type that the annotations make of `base`. */
-export function annotated(base: AnnotatedType, connect: ConnectAnnotations): AnnotatedType {
+export function applyAnnotations(base: AnnotatedType, connect: ConnectAnnotations): AnnotatedType {
   if (Object.values(connect).every((value) => value === undefined)) return base;
   const isNarrow = base.kind === "int32" && (connect.type === "int8" || connect.type === "int16");
   const plain: AnnotatedType = isNarrow ? { kind: connect.type as "int8", encoding: base.encoding } : base;

@@ -1,7 +1,7 @@
 /** The type of a JSON Schema. Keywords that only restrict values are ignored. */
 import { isSchemaObject, type JsonDocuments, type JsonSchemaObject } from "../schemas/json/json-documents.ts";
 import { type AnnotatedField, type AnnotatedType, inlineJson, mapOfEntries } from "./annotated-type.ts";
-import { annotated, connectAnnotationsIn, decimalOf, integerIn } from "./connect-annotations.ts";
+import { applyAnnotations, connectAnnotationsIn, decimalOf, integerIn } from "./connect-annotations.ts";
 import { TypeGraph } from "./type-graph.ts";
 
 const formats: ReadonlyMap<unknown, AnnotatedType> = new Map<string, AnnotatedType>([
@@ -92,7 +92,7 @@ export class JsonTypes {
   #ofNames(schema: JsonSchemaObject, names: readonly string[]): AnnotatedType {
     const connect = connectAnnotationsIn({ ...schema, "connect.name": schema.title });
     const types = names.filter((name) => name !== "null").map((name) => this.#ofName(schema, name));
-    return this.#union(types.map((type) => (type === inlineJson ? type : annotated(type, connect))));
+    return this.#union(types.map((type) => (type === inlineJson ? type : applyAnnotations(type, connect))));
   }
 
   /** Branches must differ in JSON's own types, because a value does not name its branch. */

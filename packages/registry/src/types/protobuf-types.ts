@@ -9,7 +9,7 @@ import {
   inlineJson,
   mapOfEntries,
 } from "./annotated-type.ts";
-import { annotated, connectAnnotationsIn, decimalOf, integerIn } from "./connect-annotations.ts";
+import { applyAnnotations, connectAnnotationsIn, decimalOf, integerIn } from "./connect-annotations.ts";
 import { TypeGraph } from "./type-graph.ts";
 
 type Graph = TypeGraph<Type>;
@@ -59,7 +59,7 @@ export function typeOfMessage(message: Type, graph: Graph = new TypeGraph()): An
     const connect = annotationsOf(metaOf(message, "message_meta"));
     const name = connect.name ?? (namelessMessage.test(message.name) ? undefined : message.fullName.slice(1));
     const fields = graph.limited(message.fieldsArray.map((field) => fieldOf(field.resolve(), graph)));
-    return annotated({ kind: "struct", fields }, { ...connect, name });
+    return applyAnnotations({ kind: "struct", fields }, { ...connect, name });
   });
 }
 
@@ -92,14 +92,14 @@ function singleTypeOf(field: Field, graph: Graph): AnnotatedType {
   const { type, resolvedType } = field;
   const meta = metaOf(field, "field_meta");
   if (resolvedType === null || !("fieldsArray" in resolvedType))
-    return annotated({ kind: resolvedType === null ? (kinds[type] ?? "string") : "string" }, annotationsOf(meta));
+    return applyAnnotations({ kind: resolvedType === null ? (kinds[type] ?? "string") : "string" }, annotationsOf(meta));
   if (resolvedType.fullName === ".confluent.type.Decimal") {
     const scale = integerIn(meta.scale);
     const decimal = decimalOf(integerIn(meta.precision) ?? (scale === undefined ? undefined : defaultPrecision), scale);
     return { ...(decimal ?? { kind: "numeric" }), encoding: "message" };
   }
   const known = wellKnown[resolvedType.fullName];
-  return known === undefined ? typeOfMessage(resolvedType, graph) : annotated(known, annotationsOf(meta));
+  return known === undefined ? typeOfMessage(resolvedType, graph) : applyAnnotations(known, annotationsOf(meta));
 }
 
 const defaultPrecision = 38;

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { convert, decoder, encoder, orThrow, parseExactJson, printType, type Type, type Value } from "@samsa/values";
 import { extremes } from "@samsa/values/testing";
 import type { SchemaSource, SchemaType } from "../schemas/index.ts";
-import { avroDecoder, protobufDecoders, Slab, writingOf } from "../values/index.ts";
+import { avroDecoder, protobufDecoders, Slab, schemaWriterOf } from "../values/index.ts";
 import { type AnnotatedType, omitNulls, schemaText, typeOfSchema } from "./index.ts";
 
 function sourceOf(schemaType: SchemaType, schema: unknown): SchemaSource {
@@ -31,7 +31,7 @@ function firstField(source: SchemaSource): AnnotatedType {
 function roundTrip(source: SchemaSource, value: Value): Value {
   const type = typeOfSchema(source);
   const plain = omitNulls(type)(encoder(type)(value));
-  const bytes = writingOf({ id: 1, guid: undefined, source }).encoder.encode(plain, Buffer.alloc(0), new Slab());
+  const bytes = schemaWriterOf({ id: 1, guid: undefined, source }).encoder.encode(plain, Buffer.alloc(0), new Slab());
   if (source.schemaType === "JSON") return orThrow(decoder(type)(parseExactJson(bytes)));
   const codec =
     source.schemaType === "AVRO" ? avroDecoder(source, undefined) : protobufDecoders(source, undefined)([0]);

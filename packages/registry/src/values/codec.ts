@@ -27,7 +27,7 @@ export function isBytes(value: unknown): value is Uint8Array {
 }
 
 /** Describes an invalid value in an error message. */
-export function described(value: unknown): string {
+export function describeValue(value: unknown): string {
   if (typeof value === "string")
     return `${JSON.stringify(value.slice(0, 60))}${value.isWellFormed() ? "" : ", with half of a surrogate pair"}`;
   if (Number.isInteger(value) && !Number.isSafeInteger(value) && Math.abs(value as number) <= 2 ** 64)

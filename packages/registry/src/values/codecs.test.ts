@@ -5,7 +5,7 @@ import { printJson } from "@samsa/values";
 import { parseSchema, type SchemaSource, type SchemaType } from "../schemas/index.ts";
 import { linearPattern } from "../schemas/json/index.ts";
 import { plainValue } from "../value-text.ts";
-import { avroDecoder, protobufDecoders, Slab, writingOf } from "./index.ts";
+import { avroDecoder, protobufDecoders, Slab, schemaWriterOf } from "./index.ts";
 import { textParser } from "./text-parser.ts";
 
 function sourceOf(schemaType: SchemaType, schema: unknown): SchemaSource {
@@ -22,7 +22,7 @@ const imports = ["timestamp", "duration", "wrappers", "struct"].map(
 const proto = (body: string) => sourceOf("PROTOBUF", `syntax = "proto3"; ${imports.join("")} message M { ${body} }`);
 
 const write = (source: SchemaSource, value: unknown): Buffer =>
-  writingOf({ id: 1, guid: undefined, source }).encoder.encode(value, Buffer.alloc(0), new Slab());
+  schemaWriterOf({ id: 1, guid: undefined, source }).encoder.encode(value, Buffer.alloc(0), new Slab());
 
 /** Returns the value as JSON. */
 function read(source: SchemaSource, bytes: Buffer, reader?: SchemaSource): string {
@@ -225,7 +225,7 @@ test("a JSON Schema that the registry accepts validates values", () => {
 
 test("an Avro value that is larger than a slab is whole, also if its prefix does not fit into the rest of one", () => {
   const source = avro("string");
-  const { encoder, prefix } = writingOf({ id: 1, guid: undefined, source });
+  const { encoder, prefix } = schemaWriterOf({ id: 1, guid: undefined, source });
   const slab = new Slab();
   for (const length of [70_000, 70_000, 10, 200_000, 10]) {
     const value = { a: "x".repeat(length) };

@@ -4,5 +4,5 @@ export { avroDecoder } from "./avro/avro-codec.ts";
 export { protobufDecoders, protobufEncoder } from "./protobuf/protobuf-codec.ts";
 export { registryValue } from "./registry-value.ts";
 export { Slab } from "./slab.ts";
-export { decodeIndexes, schemaPlaceOf } from "./wire-format.ts";
-export { writingOf } from "./writing.ts";
+export { decodeIndexes, readSchemaPrefix } from "./wire-format.ts";
+export { schemaWriterOf } from "./writing.ts";

@@ -15,6 +15,6 @@ export function floatOfJson(json: unknown): unknown {
   return isSpecial || isDouble ? Number(json) : json;
 }
 
-export function mapped(json: PlainObject, convert: (name: string, item: unknown) => unknown): PlainObject {
+export function mapProperties(json: PlainObject, convert: (name: string, item: unknown) => unknown): PlainObject {
   return Object.fromEntries(Object.entries(json).map(([name, item]) => [name, convert(name, item)]));
 }

@@ -6,7 +6,7 @@
 import { createContext, Script } from "node:vm";
 import type { Ajv, Options } from "ajv";
 import formats from "ajv-formats";
-import { createAjv, linearPattern, mistakeOf, readSchema } from "../schemas/json/index.ts";
+import { createAjv, linearPattern, validationMessage, readSchema } from "../schemas/json/index.ts";
 import { isSchemaObject, type JsonSchema, valueKeywords } from "../schemas/json/json-documents.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 
@@ -65,7 +65,7 @@ function compile(source: SchemaSource, options: Options): Validate {
   return (value, length) => {
     stepsLeft = freeSteps + stepsPerCharacter * length;
     const isValid = isBacktracking ? withTimeout(() => validate(value)) : validate(value);
-    return isValid ? undefined : mistakeOf(validate.errors?.[0]);
+    return isValid ? undefined : validationMessage(validate.errors?.[0]);
   };
 }
 

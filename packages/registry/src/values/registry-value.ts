@@ -7,9 +7,9 @@ import type { Decoder, Encoder } from "./codec.ts";
 import { jsonDecoder } from "./json-codec.ts";
 import { type ProtobufReader, protobufDecoders } from "./protobuf/protobuf-codec.ts";
 import { Slab } from "./slab.ts";
-import { decodeIndexes, headerName, prefixBytes, schemaPlaceOf } from "./wire-format.ts";
+import { decodeIndexes, headerName, prefixBytes, readSchemaPrefix } from "./wire-format.ts";
 
-export interface Writing {
+export interface SchemaWriter {
   readonly encoder: Encoder;
   /** The bytes before each value. */
   readonly prefix: Buffer;
@@ -18,14 +18,14 @@ export interface Writing {
 }
 
 /** Creates decoders for the schemas of records. */
-export interface Reading {
+export interface SchemaReaders {
   readonly schemas: SchemaStore;
   /** If undefined, values are returned as they were written. */
   readonly reader: ProtobufReader | undefined;
 }
 
 /** If `writing` is undefined, the type can only deserialize. */
-export function registryValue<T>(reading: Reading, writing: Writing | undefined): ValueType<T> {
+export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter | undefined): ValueType<T> {
   const decoders = new Map<SchemaKey, Readers>();
   const slab = new Slab();
 
@@ -44,7 +44,7 @@ export function registryValue<T>(reading: Reading, writing: Writing | undefined)
   }
 
   function decode(bytes: Buffer, origin: RecordOrigin | undefined): unknown {
-    const { key, rest, data } = schemaPlaceOf(bytes, origin);
+    const { key, rest, data } = readSchemaPrefix(bytes, origin);
     const readers = readersOf(key);
     try {
       if ("decode" in readers) return readers.decode(data ?? rest, 0);
@@ -68,7 +68,7 @@ export function registryValue<T>(reading: Reading, writing: Writing | undefined)
         return decoders.has(id) ? undefined : reading.schemas.load(id);
       }
       try {
-        return reading.schemas.load(schemaPlaceOf(bytes, origin).key);
+        return reading.schemas.load(readSchemaPrefix(bytes, origin).key);
       } catch {
         // `decode` throws the error.
         return undefined;

@@ -23,7 +23,7 @@ export function headerName(part: "key" | "value"): string {
   return `__${part}_schema_id`;
 }
 
-export interface SchemaPlace {
+export interface SchemaPrefix {
   readonly key: SchemaKey;
   /** The rest of the bytes; in Protobuf it starts with the indexes of the message. */
   readonly rest: Buffer;
@@ -32,22 +32,22 @@ export interface SchemaPlace {
 }
 
 /** Throws if the record does not identify a schema. */
-export function schemaPlaceOf(bytes: Buffer, origin: RecordOrigin | undefined): SchemaPlace {
+export function readSchemaPrefix(bytes: Buffer, origin: RecordOrigin | undefined): SchemaPrefix {
   const header = headerOf(origin);
-  const place = placeIn(header ?? bytes);
-  if (place === undefined) throw new Error("the bytes contain neither a schema id nor a GUID at the start");
-  return { ...place, data: header === undefined ? undefined : bytes };
+  const prefix = parsePrefix(header ?? bytes);
+  if (prefix === undefined) throw new Error("the bytes contain neither a schema id nor a GUID at the start");
+  return { ...prefix, data: header === undefined ? undefined : bytes };
 }
 
 export function hasSchema(bytes: Buffer, origin: RecordOrigin | undefined): boolean {
-  return placeIn(headerOf(origin) ?? bytes) !== undefined;
+  return parsePrefix(headerOf(origin) ?? bytes) !== undefined;
 }
 
 function headerOf(origin: RecordOrigin | undefined): Buffer | undefined {
   return origin?.header(headerName(origin.part)) ?? undefined;
 }
 
-function placeIn(bytes: Buffer): { readonly key: SchemaKey; readonly rest: Buffer } | undefined {
+function parsePrefix(bytes: Buffer): { readonly key: SchemaKey; readonly rest: Buffer } | undefined {
   if (bytes[0] === 0 && bytes.length >= prefixBytes)
     return { key: bytes.readUInt32BE(1), rest: bytes.subarray(prefixBytes) };
   if (bytes[0] === 1 && bytes.length >= guidPrefixBytes)

@@ -4,10 +4,10 @@ import { avroEncoder } from "./avro/avro-codec.ts";
 import type { Encoder } from "./codec.ts";
 import { jsonEncoder } from "./json-codec.ts";
 import { protobufEncoder } from "./protobuf/protobuf-codec.ts";
-import type { Writing } from "./registry-value.ts";
+import type { SchemaWriter } from "./registry-value.ts";
 import { encodeIndexes, guidPrefix, idPrefix } from "./wire-format.ts";
 
-export interface WritingOptions {
+export interface SchemaWriterOptions {
   /** If set, records name the schema in a header. */
   readonly guid?: string | undefined;
   /** The name of the Protobuf message; by default the first one. */
@@ -15,7 +15,7 @@ export interface WritingOptions {
 }
 
 /** Throws if the schema has no such message. */
-export function writingOf({ id, source }: StoredSchema, { guid, message }: WritingOptions = {}): Writing {
+export function schemaWriterOf({ id, source }: StoredSchema, { guid, message }: SchemaWriterOptions = {}): SchemaWriter {
   const start = guid === undefined ? idPrefix(id) : guidPrefix(guid);
   let encoder: Encoder;
   let name = start;

@@ -16,7 +16,7 @@ test("samsa console does not expose the credentials of its client configuration 
   const login = 'sasl.jaas.config=x required username="shop" password="secret";';
   writeFileSync(file, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n${login}\n`);
   const call = ["console", "--host", "0.0.0.0", "--port", "0", "--command-config", file];
-  const { code, complaint } = await callCommand({ brokers: "127.0.0.1:1" }, call, allClusterCommands);
+  const { code, stderr } = await callCommand({ brokers: "127.0.0.1:1" }, call, allClusterCommands);
   assert.equal(code, 1);
-  assert.match(complaint, /would have the permissions of the user in .* --sign-in requires users to log in/);
+  assert.match(stderr, /would have the permissions of the user in .* --sign-in requires users to log in/);
 });

@@ -19,14 +19,14 @@ before(async () => {
 function dumpLog(...args: string[]): {
   readonly code: number | null;
   readonly output: string;
-  readonly complaint: string;
+  readonly stderr: string;
 } {
   const env = { ...process.env, npm_lifecycle_event: "test" };
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, "dump-log", ...args], {
     encoding: "utf8",
     env,
   });
-  return { code: status, output: stdout, complaint: stderr };
+  return { code: status, output: stdout, stderr: stderr };
 }
 
 const metadataLog = () => join(directory, globSync("**/__cluster_metadata-0/*.log", { cwd: directory })[0] ?? "");
@@ -49,8 +49,8 @@ test("dump-log exits with code 1 and the reason for missing files, missing optio
     [["--files", metadataLog(), "--max-bytes", "many"], /Expected a number of bytes/],
     [["--files", "a.log", "--verify", directory], /cannot be used with/],
   ] as const) {
-    const { code, complaint } = dumpLog(...args);
-    assert.match(complaint, reason);
+    const { code, stderr } = dumpLog(...args);
+    assert.match(stderr, reason);
     assert.equal(code, 1);
   }
 });

@@ -3,7 +3,7 @@
  * standard error at the end. The exit code is 1 if a file cannot be read; mismatches alone leave it 0.
  */
 import { resolve } from "node:path";
-import { callersPath, StartError } from "@samsa/commands/calling";
+import { resolveFromCallerDirectory, StartError } from "@samsa/commands/calling";
 import { type BufferPool, createBufferPool, createRealWorld, FileSystemError, silentLogger } from "@samsa/env";
 import {
   logSuffix,
@@ -16,7 +16,7 @@ import {
 } from "@samsa/log/inspect";
 import { groupRecords, shareRecords, transactionRecords } from "@samsa/protocol/coordinator-records";
 import { coordinatorContents } from "../dump-log/coordinator-contents.ts";
-import { checkpointSuffix, dumpBatches, type Gaps } from "../dump-log/dump-batches.ts";
+import { checkpointSuffix, dumpBatches, type OffsetGaps } from "../dump-log/dump-batches.ts";
 import {
   dumpOffsetIndex,
   dumpTimeIndex,
@@ -56,10 +56,10 @@ function newPool(): BufferPool {
   return createBufferPool({ bytesMax: poolBytesMax });
 }
 
-interface Complaints {
+interface Findings {
   readonly mismatches: Map<string, IndexMismatches>;
   readonly timeErrors: Map<string, TimeIndexErrors>;
-  readonly gaps: Map<string, Gaps>;
+  readonly gaps: Map<string, OffsetGaps>;
 }
 
 /** `--verify`. Returns the exit code. */
@@ -69,10 +69,10 @@ export async function verifyLogs(paths: readonly string[]): Promise<number> {
   try {
     const found = new Verification();
     for (const path of paths) {
-      const verdict = await verifyPath({ world, pool: newPool() }, resolve(callersPath(path)));
-      if (verdict === undefined) found.wrongFile(path, "found nothing to check");
-      else found.add(verdict.found);
-      if (verdict?.isStopped === false)
+      const report = await verifyPath({ world, pool: newPool() }, resolve(resolveFromCallerDirectory(path)));
+      if (report === undefined) found.wrongFile(path, "found nothing to check");
+      else found.add(report.found);
+      if (report?.isStopped === false)
         writer.line(
           `${path}: the broker is running or was not stopped cleanly; an incomplete batch at the end is only reported as a note`,
         );
@@ -81,7 +81,7 @@ export async function verifyLogs(paths: readonly string[]): Promise<number> {
     return found.problems.length === 0 ? 0 : 1;
   } catch (error) {
     if (!(error instanceof FileSystemError)) throw error;
-    writer.complaint(error.message);
+    writer.stderr(error.message);
     return 1;
   } finally {
     writer.flush();
@@ -109,14 +109,14 @@ export async function dumpLog(options: DumpLogOptions): Promise<number> {
       bytesMax: options.maxBytes === noLimit ? Number.POSITIVE_INFINITY : options.maxBytes,
     },
   };
-  const complaints: Complaints = { mismatches: new Map(), timeErrors: new Map(), gaps: new Map() };
+  const findings: Findings = { mismatches: new Map(), timeErrors: new Map(), gaps: new Map() };
   try {
-    for (const file of options.files.split(",")) await dumpFile(file, tools, complaints, writer);
-    complain(complaints, writer);
+    for (const file of options.files.split(",")) await dumpFile(file, tools, findings, writer);
+    printFindings(findings, writer);
     return 0;
   } catch (error) {
     if (!(error instanceof DumpError || error instanceof FileSystemError)) throw error;
-    writer.complaint(error.message);
+    writer.stderr(error.message);
     return 1;
   } finally {
     writer.flush();
@@ -140,34 +140,34 @@ function refuseUnbuilt(options: DumpLogOptions): void {
     );
 }
 
-async function dumpFile(given: string, tools: DumpTools, complaints: Complaints, writer: LineWriter): Promise<void> {
+async function dumpFile(given: string, tools: DumpTools, findings: Findings, writer: LineWriter): Promise<void> {
   // The path is printed as Java normalizes it.
   const shown = given.replace(/\/+/g, "/").replace(/(.)\/$/, "$1");
   tools.print(`Dumping ${shown}`);
   const name = fileNameOf(shown);
-  const path = callersPath(shown);
+  const path = resolveFromCallerDirectory(shown);
   const absolute = resolve(path);
   const print = (line: string): void => tools.print(line.startsWith(path) ? shown + line.slice(path.length) : line);
   const own = { ...tools, print };
   switch (name.slice(Math.max(0, name.lastIndexOf(".")))) {
     case logSuffix:
     case checkpointSuffix:
-      note(complaints.gaps, absolute, await dumpBatches(path, tools));
+      note(findings.gaps, absolute, await dumpBatches(path, tools));
       break;
     case offsetIndexSuffix:
-      note(complaints.mismatches, absolute, await dumpOffsetIndex(path, own));
+      note(findings.mismatches, absolute, await dumpOffsetIndex(path, own));
       break;
     case timeIndexSuffix:
-      complaints.timeErrors.set(absolute, await dumpTimeIndex(path, own));
+      findings.timeErrors.set(absolute, await dumpTimeIndex(path, own));
       break;
     case snapshotSuffix:
-      if (!(await dumpProducerSnapshot(path, tools))) writer.complaint(`${shown}: the snapshot is corrupt`);
+      if (!(await dumpProducerSnapshot(path, tools))) writer.stderr(`${shown}: the snapshot is corrupt`);
       break;
     case transactionIndexSuffix:
       await dumpTransactionIndex(path, tools);
       break;
     default:
-      writer.complaint(`Ignoring unknown file ${shown}`);
+      writer.stderr(`Ignoring unknown file ${shown}`);
   }
 }
 
@@ -175,34 +175,34 @@ function note(noted: Map<string, Map<number, number>>, path: string, pairs: Map<
   if (pairs.size > 0) noted.set(path, new Map([...(noted.get(path) ?? []), ...pairs]));
 }
 
-function complain({ mismatches, timeErrors, gaps }: Complaints, writer: LineWriter): void {
+function printFindings({ mismatches, timeErrors, gaps }: Findings, writer: LineWriter): void {
   for (const [path, pairs] of mismatches) {
-    writer.complaint(`Mismatches in :${path}`);
+    writer.stderr(`Mismatches in :${path}`);
     for (const [indexed, found] of [...pairs].sort(([left], [right]) => right - left))
-      writer.complaint(`  Index offset: ${indexed}, log offset: ${found}`);
+      writer.stderr(`  Index offset: ${indexed}, log offset: ${found}`);
   }
   printTimestampErrors(timeErrors, writer);
   for (const [path, pairs] of gaps) {
-    writer.complaint(`Non-consecutive offsets in ${path}`);
+    writer.stderr(`Non-consecutive offsets in ${path}`);
     for (const [first, second] of [...pairs].sort(([left], [right]) => left - right))
-      writer.complaint(`  ${first} is followed by ${second}`);
+      writer.stderr(`  ${first} is followed by ${second}`);
   }
 }
 
 function printTimestampErrors(timeErrors: ReadonlyMap<string, TimeIndexErrors>, writer: LineWriter): void {
   for (const [path, { mismatched }] of timeErrors) {
-    if (mismatched.length > 0) writer.complaint(`Found timestamp mismatch in :${path}`);
+    if (mismatched.length > 0) writer.stderr(`Found timestamp mismatch in :${path}`);
     for (const { indexed, found } of mismatched)
-      writer.complaint(`  Index timestamp: ${indexed}, log timestamp: ${found}`);
+      writer.stderr(`  Index timestamp: ${indexed}, log timestamp: ${found}`);
   }
   for (const [path, { outOfOrder }] of timeErrors) {
-    if (outOfOrder.length > 0) writer.complaint(`Found out of order timestamp in :${path}`);
+    if (outOfOrder.length > 0) writer.stderr(`Found out of order timestamp in :${path}`);
     for (const { indexed, previous } of outOfOrder)
-      writer.complaint(`  Index timestamp: ${indexed}, Previously indexed timestamp: ${previous}`);
+      writer.stderr(`  Index timestamp: ${indexed}, Previously indexed timestamp: ${previous}`);
   }
   for (const [path, { notFound }] of timeErrors) {
-    if (notFound.length > 0) writer.complaint(`The following indexed offsets are not found in :${path}`);
+    if (notFound.length > 0) writer.stderr(`The following indexed offsets are not found in :${path}`);
     for (const { indexed, found } of notFound)
-      writer.complaint(`Indexed offset: ${indexed}, found log offset: ${found}`);
+      writer.stderr(`Indexed offset: ${indexed}, found log offset: ${found}`);
   }
 }

@@ -20,8 +20,8 @@ after(async () => {
 
 async function quorum(...args: string[]) {
   const call = { brokers: node.bootstrapServers };
-  const { code, output, complaint } = await callCommand(call, ["quorum", ...args], allClusterCommands);
-  return { code, output: output.toString(), complaint };
+  const { code, output, stderr } = await callCommand(call, ["quorum", ...args], allClusterCommands);
+  return { code, output: output.toString(), stderr };
 }
 
 test("quorum describes the controllers", async () => {
@@ -33,7 +33,7 @@ test("quorum remove-controller fails for a controller that is not a voter", asyn
   assert.deepEqual(await quorum("remove-controller", "7"), {
     code: 1,
     output: "",
-    complaint: "Controller 7 is not a voter; the voters are: 1.",
+    stderr: "Controller 7 is not a voter; the voters are: 1.",
   });
 });
 
@@ -45,6 +45,6 @@ test("quorum add-controller reads the voter's id, endpoints and directory id fro
   const { output } = await quorum("add-controller", file, "--dry-run");
   assert.match(output, /^DRY RUN of adding controller 1 with directory id \S{22} and endpoints: CONTROLLER:\/\/127/);
   writeFileSync(file, settings("elsewhere"));
-  const { complaint } = await quorum("add-controller", file, "--dry-run");
-  assert.match(complaint, /elsewhere has no meta\.properties with a directory\.id/);
+  const { stderr } = await quorum("add-controller", file, "--dry-run");
+  assert.match(stderr, /elsewhere has no meta\.properties with a directory\.id/);
 });

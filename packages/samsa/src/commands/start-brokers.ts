@@ -4,15 +4,15 @@
  */
 
 import { dirname, join, resolve } from "node:path";
-import { commandForm, StartError } from "@samsa/commands/calling";
+import { commandPrefix, StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger } from "@samsa/env";
 import { addressKeys, flagsOf, type ServerRequest, serverTable, tablesLocationKey } from "@samsa/servers";
 import { startNodeProcess } from "@samsa/servers/node-process";
 import { stopOnSignals } from "@samsa/servers/stop-on-signals";
 import { Supervisor } from "@samsa/servers/supervisor";
-import { brokerPort, host } from "../local-cluster/cluster-file.ts";
-import { commonSettingsOf, withoutFile } from "../local-cluster/common-settings.ts";
-import { refuseOwnKeys } from "../local-cluster/node-settings.ts";
+import { brokerPort, localHost } from "../local-cluster/cluster-file.ts";
+import { commonSettingsOf, defaultCommonSettings } from "../local-cluster/common-settings.ts";
+import { rejectPerNodeKeys } from "../local-cluster/node-settings.ts";
 import { openCluster } from "../local-cluster/open-cluster.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
 import type { StartOptions } from "./start.ts";
@@ -39,19 +39,19 @@ export async function runBrokers(
   const all = parseOverrides(options.override ?? []);
   const directory = all.findLast(([key]) => key === "log.dirs" || key === "log.dir")?.[1] ?? directoryFor(file);
   const overrides = all.filter(([key]) => key !== "log.dirs" && key !== "log.dir");
-  refuseOwnKeys(overrides);
+  rejectPerNodeKeys(overrides);
   const world = createRealWorld({ logger });
-  const common = file === undefined ? withoutFile : await commonSettingsOf(file);
-  const wanted = { brokers: options.brokers, port: options.port, overrides, common };
-  const { cluster, nodes, added } = await openCluster(world, directory, wanted);
-  const bootstrap = nodes.map(({ id }) => `${host}:${brokerPort(cluster.port, id)}`).join();
+  const common = file === undefined ? defaultCommonSettings : await commonSettingsOf(file);
+  const requested = { brokers: options.brokers, port: options.port, overrides, common };
+  const { cluster, nodes, added } = await openCluster(world, directory, requested);
+  const bootstrap = nodes.map(({ id }) => `${localHost}:${brokerPort(cluster.port, id)}`).join();
   const files = new Map(nodes.map(({ id, configFile }) => [id, configFile]));
   const given = overrides.flatMap(([key, value]) => ["--override", `${key}=${value}`]);
   const audit = options.auditLevel === undefined ? [] : ["--audit-level", options.auditLevel];
-  const defaultPlace =
+  const defaultLocation =
     file === undefined ? "tables" : request.names.includes("all") ? join(dirname(file), "tables") : undefined;
   const tablesPlace =
-    new Map(overrides).get(tablesLocationKey) ?? (common.settings.has(tablesLocationKey) ? undefined : defaultPlace);
+    new Map(overrides).get(tablesLocationKey) ?? (common.settings.has(tablesLocationKey) ? undefined : defaultLocation);
   const supervisor = new Supervisor({
     clock: world.clock,
     logger,
@@ -71,7 +71,7 @@ export async function runBrokers(
     allReady() {
       logger.info("All nodes are ready", { "bootstrap.servers": bootstrap, data: resolve(directory) });
       if (added.length === 0) return;
-      const command = `${commandForm()} reassign --balance --bootstrap-server ${bootstrap}`;
+      const command = `${commandPrefix()} reassign --balance --bootstrap-server ${bootstrap}`;
       logger.info(`New nodes have no partitions yet (${added.join(", ")}). To move some to them: ${command}`);
     },
   });
@@ -90,9 +90,9 @@ export async function runBrokers(
 /** Only the first node has servers; they cover the whole cluster. Each node writes the tables whose topics it leads. */
 function serverArgs(id: number, request: ServerRequest, tablesPlace: string | undefined): readonly string[] {
   const isTablesFlag = id === firstNode && request.names.includes("tables");
-  const place = tablesPlace === undefined || /^\w+:\/\//.test(tablesPlace) ? tablesPlace : resolve(tablesPlace);
+  const location = tablesPlace === undefined || /^\w+:\/\//.test(tablesPlace) ? tablesPlace : resolve(tablesPlace);
   const tables =
-    place === undefined ? [] : isTablesFlag ? ["--tables", place] : ["--override", `${tablesLocationKey}=${place}`];
+    location === undefined ? [] : isTablesFlag ? ["--tables", location] : ["--override", `${tablesLocationKey}=${location}`];
   if (id === firstNode) return [...tables, ...flagsOf(request)];
   return [...tables, ...serverTable.flatMap((server) => ["--override", `${addressKeys(server).port}=-1`])];
 }

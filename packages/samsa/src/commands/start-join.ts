@@ -2,7 +2,7 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger } from "@samsa/env";
-import { refuseOwnKeys } from "../local-cluster/node-settings.ts";
+import { rejectPerNodeKeys } from "../local-cluster/node-settings.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
 import { joinCluster } from "../start/join-cluster.ts";
 import type { StartOptions } from "./start.ts";
@@ -16,7 +16,7 @@ function directoriesIn(list: string): string[] {
 }
 
 /** Returns the path of the configuration file that the node starts with. */
-export async function fileToJoin(
+export async function prepareJoinConfig(
   file: string | undefined,
   options: StartOptions & { readonly join: string },
   logger: Logger,
@@ -24,7 +24,7 @@ export async function fileToJoin(
   if (file !== undefined || options.fromEnvironment === true)
     throw new StartError("--join creates the node's configuration itself; use --override to change settings.");
   const overrides = parseOverrides(options.override ?? []);
-  refuseOwnKeys(overrides.filter(([key]) => !key.endsWith("listeners")));
+  rejectPerNodeKeys(overrides.filter(([key]) => !key.endsWith("listeners")));
   return joinCluster(createRealWorld({ logger }), {
     bootstrap: options.join,
     commandConfig: options.commandConfig,

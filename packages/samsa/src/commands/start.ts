@@ -5,7 +5,7 @@
 
 import { dirname, resolve } from "node:path";
 import type { Node } from "@samsa/broker";
-import { StartError, speaksForItself } from "@samsa/commands/calling";
+import { StartError, isUserFacingError } from "@samsa/commands/calling";
 import { shownAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
 import { auditLoggerName, type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
@@ -17,9 +17,9 @@ import { openWatchPort } from "@samsa/servers/open-watch-port";
 import { sendReady, stopOnSignals } from "@samsa/servers/stop-on-signals";
 import { growDescriptorTable } from "../process/descriptor-table.ts";
 import { setFlagsForLongRun } from "../process/engine-flags.ts";
-import { keepHeapRoom } from "../process/heap-room.ts";
+import { keepHeapHeadroom } from "../process/heap-room.ts";
 import { nodeConfigOf } from "../settings/node-config.ts";
-import { warningsOfStrangers } from "../settings/open-to-strangers.ts";
+import { openAccessWarnings } from "../settings/open-to-strangers.ts";
 import { auditLevelOf } from "../settings/own-keys.ts";
 import { remoteStorageSettings } from "../settings/remote-storage.ts";
 import { explainFailures } from "../start/start-failure.ts";
@@ -78,7 +78,7 @@ export async function start(file: string | undefined, given: StartOptions): Prom
 }
 
 function logFailure(logger: Logger, error: unknown): void {
-  if (speaksForItself(error)) logger.error(error.message);
+  if (isUserFacingError(error)) logger.error(error.message);
   else logger.error("The node failed to start", { error });
 }
 
@@ -102,7 +102,7 @@ async function runNode(
     javaOptions: process.env.KAFKA_OPTS,
   });
   nameProcess(config);
-  for (const warning of [...warnings, ...warningsOfStrangers(config, requested)]) logger.warn(warning);
+  for (const warning of [...warnings, ...openAccessWarnings(config, requested)]) logger.warn(warning);
   if (prepare.configFile === undefined && !options.fromEnvironment) logDefaults(logger, config);
   logUnexpected(logger);
   const auditLevel = options.auditLevel ?? auditLevelOf(config.layers.fixed) ?? options.logLevel;
@@ -130,7 +130,7 @@ async function runNode(
   if (options.join !== undefined && file !== undefined)
     void finishJoining(world, { ...options, join: options.join, file });
   setFlagsForLongRun();
-  keepHeapRoom();
+  keepHeapHeadroom();
   // The console's port loads the metrics only for the first scrape, which would measure that work alone.
   idleRatioOfProcess();
   void growDescriptorTable();
@@ -175,7 +175,7 @@ async function finishJoining(
     if (options.controller === true) await joinControllers(world, cluster, file);
     await logSingleReplicas(world, cluster);
   } catch (error) {
-    if (!speaksForItself(error)) throw error;
+    if (!isUserFacingError(error)) throw error;
     world.logger.warn(`Joining the cluster at ${join} is incomplete: ${error.message}`);
   }
 }

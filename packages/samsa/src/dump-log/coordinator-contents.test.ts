@@ -32,13 +32,13 @@ test("dump-log prints classic group member metadata as JSON, or as base64 if the
       key: groupKey,
       value: numbered(3, groupMetadataValue, 3, { protocolType, generation: 1, members }),
     });
-  const said = '{"topics":["t"],"userData":null,"ownedPartitions":[]}';
+  const metadata = '{"topics":["t"],"userData":null,"ownedPartitions":[]}';
   const rest =
     '"memberId":"m","groupInstanceId":null,"clientId":"\\"assignment\\":\\"AAA=\\"","clientHost":"","rebalanceTimeout":2,"sessionTimeout":1,';
   const head = '"generation":1,"protocol":"","leader":"","currentStateTimestamp":-1,"members":[{';
   assert.deepEqual(text("consumer"), {
     key: groupKeyText,
-    value: `{"version":"3","data":{"protocolType":"consumer",${head}${rest}"subscription":${said},"assignment":""}]}}`,
+    value: `{"version":"3","data":{"protocolType":"consumer",${head}${rest}"subscription":${metadata},"assignment":""}]}}`,
   });
   const base64 = subscription.toString("base64");
   assert.deepEqual(text("connect"), {

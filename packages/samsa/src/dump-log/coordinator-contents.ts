@@ -38,8 +38,8 @@ export function coordinatorContents(records: CoordinatorRecords): ContentsDecode
 }
 
 /** Kafka's tool prints the error in the place of the key. */
-function instead(complaint: string): ContentsText {
-  return { key: complaint, value: undefined };
+function instead(message: string): ContentsText {
+  return { key: message, value: undefined };
 }
 
 function numberOf(bytes: Buffer, what: string): number {

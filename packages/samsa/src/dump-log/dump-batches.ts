@@ -10,13 +10,13 @@ import { baseOffsetOf, DumpError, type DumpTools, fileNameOf, withFile } from ".
 export const checkpointSuffix = ".checkpoint";
 
 /** Offsets that are not consecutive, first → second, reported at the end of the dump. */
-export type Gaps = Map<number, number>;
+export type OffsetGaps = Map<number, number>;
 
 /** Rejects with `DumpError`, `FileSystemError`. */
-export async function dumpBatches(path: string, tools: DumpTools): Promise<Gaps> {
+export async function dumpBatches(path: string, tools: DumpTools): Promise<OffsetGaps> {
   const { files, pool, options, print } = tools;
   print(titleOf(path));
-  const gaps: Gaps = new Map();
+  const gaps: OffsetGaps = new Map();
   let lastOffset = -1;
   await withFile(files, path, async (file, size) => {
     const to = Math.min(size, options.bytesMax);

@@ -12,7 +12,7 @@ import {
 } from "@samsa/log/inspect";
 import type { Int64 } from "@samsa/protocol";
 import { forEachRecord, readMessageSet, recordBatch } from "@samsa/protocol/records";
-import { baseOffsetOf, DumpError, type DumpTools, inflatedBytesMax, neighbourOf, withFile } from "./dump-options.ts";
+import { baseOffsetOf, DumpError, type DumpTools, inflatedBytesMax, siblingSegmentFile, withFile } from "./dump-options.ts";
 
 /** Offset in the index → offset in the log. */
 export type IndexMismatches = Map<number, number>;
@@ -40,7 +40,7 @@ export async function dumpOffsetIndex(path: string, tools: DumpTools): Promise<I
   const { files, options, print } = tools;
   const baseOffset = baseOffsetOf(path);
   const mismatches: IndexMismatches = new Map();
-  await withFile(files, neighbourOf(path, logSuffix), async (log, logSize) => {
+  await withFile(files, siblingSegmentFile(path, logSuffix), async (log, logSize) => {
     const content = await files.readWhole(path);
     const entries = offsetEntries(content, baseOffset);
     if (entries.length === 0) {
@@ -94,8 +94,8 @@ export async function dumpTimeIndex(path: string, tools: DumpTools): Promise<Tim
   const { files, options, print } = tools;
   const baseOffset = baseOffsetOf(path);
   const errors: TimeIndexErrors = { mismatched: [], outOfOrder: [], notFound: [] };
-  await withFile(files, neighbourOf(path, logSuffix), async (log, logSize) => {
-    const positions = offsetEntries(await files.readWhole(neighbourOf(path, offsetIndexSuffix)), baseOffset);
+  await withFile(files, siblingSegmentFile(path, logSuffix), async (log, logSize) => {
+    const positions = offsetEntries(await files.readWhole(siblingSegmentFile(path, offsetIndexSuffix)), baseOffset);
     const entries = timeEntries(await files.readWhole(path), baseOffset);
     if (options.indexSanityOnly) {
       const { size } = (await files.status(path)) ?? { size: 0 };

@@ -55,7 +55,7 @@ export function fileNameOf(path: string): string {
 }
 
 /** The path of the same segment's file with another suffix. */
-export function neighbourOf(path: string, suffix: string): string {
+export function siblingSegmentFile(path: string, suffix: string): string {
   const name = fileNameOf(path);
   return path.slice(0, path.length - name.length) + (name.split(".")[0] ?? "") + suffix;
 }

@@ -22,7 +22,7 @@ export class LineWriter {
     if (this.#characters >= pieceCharacters) this.flush();
   }
 
-  complaint(text: string): void {
+  stderr(text: string): void {
     this.flush();
     writeWhole(stderr, `${text}\n`);
   }

@@ -17,6 +17,6 @@ export function reportLines(found: Verification): string[] {
 }
 
 function findingText({ file, position, offset, what }: Finding): string {
-  const places = [...(position < 0 ? [] : [`position ${position}`]), ...(offset < 0 ? [] : [`offset ${offset}`])];
-  return `${file}: ${places.length === 0 ? "" : `${places.join(", ")}: `}${what}`;
+  const locations = [...(position < 0 ? [] : [`position ${position}`]), ...(offset < 0 ? [] : [`offset ${offset}`])];
+  return `${file}: ${locations.length === 0 ? "" : `${locations.join(", ")}: `}${what}`;
 }

@@ -25,10 +25,10 @@ export interface ClusterRequest {
   readonly brokers: number;
   readonly port: number | undefined;
   /** The port of a new cluster if none is requested. */
-  readonly usualPort?: number | undefined;
+  readonly fallbackPort?: number | undefined;
 }
 
-export const host = "127.0.0.1";
+export const localHost = "127.0.0.1";
 export const controllerListener = "CONTROLLER";
 const defaultPort = 9092;
 /** The offset of controller ports from client ports, which leaves room for more brokers. */
@@ -39,7 +39,7 @@ const portMax = 65_535;
  * The number of voters with three or more nodes. Smaller clusters have one voter, because a quorum of two cannot lose
  * any.
  */
-const votersWanted = 3;
+const targetVoterCount = 3;
 
 /**
  * Returns the existing cluster, extended to the requested number of nodes, or a new one. Throws `StartError` if the
@@ -50,16 +50,16 @@ export function clusterFor(
   request: ClusterRequest,
   newId: () => string,
 ): LocalCluster {
-  const { brokers, port = found?.port ?? request.usualPort ?? defaultPort } = request;
+  const { brokers, port = found?.port ?? request.fallbackPort ?? defaultPort } = request;
   if (brokers < 1 || brokers > brokersMax) throw new StartError(`--brokers ${brokers}: expected 1 to ${brokersMax}`);
   if (port < 1 || controllerPort(port, brokers) > portMax)
     throw new StartError(`--port ${port}: expected 1 to ${portMax - controllerPorts - brokers + 1}`);
   if (found === undefined) {
-    const ids = Array.from({ length: brokers < votersWanted ? 1 : votersWanted }, (_, index) => index + 1);
+    const ids = Array.from({ length: brokers < targetVoterCount ? 1 : targetVoterCount }, (_, index) => index + 1);
     const voters = ids.map((nodeId) => ({
       nodeId,
       directoryId: newId(),
-      endpoints: [{ name: controllerListener, host, port: controllerPort(port, nodeId) }],
+      endpoints: [{ name: controllerListener, host: localHost, port: controllerPort(port, nodeId) }],
     }));
     return { clusterId: newId(), brokers, port, voters };
   }
@@ -80,9 +80,9 @@ export function controllerPort(firstPort: number, nodeId: number): number {
   return brokerPort(firstPort, nodeId) + controllerPorts;
 }
 
-/** Returns the port of a node's client listener; `place` counts them from 0. */
-export function furtherPort(firstPort: number, nodeId: number, place: number): number {
-  return place === 0 ? brokerPort(firstPort, nodeId) : controllerPort(firstPort, nodeId) + place * controllerPorts;
+/** Returns the port of a node's client listener; `index` counts them from 0. */
+export function listenerPort(firstPort: number, nodeId: number, index: number): number {
+  return index === 0 ? brokerPort(firstPort, nodeId) : controllerPort(firstPort, nodeId) + index * controllerPorts;
 }
 
 /** Returns undefined if there is no cluster yet. */

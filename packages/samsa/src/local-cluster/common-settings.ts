@@ -7,10 +7,10 @@ import { readProperties } from "@samsa/commands/properties";
 import { readListeners } from "@samsa/metadata/configuration";
 import { withJaasFile } from "../settings/jaas-file.ts";
 import { nodeConfigOf } from "../settings/node-config.ts";
-import { checkedWithValues } from "../settings/read-server-properties.ts";
+import { resolveAndValidate } from "../settings/read-server-properties.ts";
 import { withCurrentKeys } from "../settings/renamed-keys.ts";
 import { checkedProperties } from "../settings/server-properties.ts";
-import { controllerListener, host } from "./cluster-file.ts";
+import { controllerListener, localHost } from "./cluster-file.ts";
 
 export interface CommonListener {
   readonly name: string;
@@ -33,7 +33,7 @@ export interface CommonSettings {
 }
 
 /** Keys that differ between nodes, or that locate the other nodes. */
-export const ownKeys: readonly string[] = [
+export const perNodeKeys: readonly string[] = [
   "node.id",
   "broker.id",
   "process.roles",
@@ -46,9 +46,9 @@ export const ownKeys: readonly string[] = [
 ];
 const directoryKeys = ["log.dir", "log.dirs"];
 
-export const withoutFile: CommonSettings = {
+export const defaultCommonSettings: CommonSettings = {
   settings: new Map(),
-  listeners: [{ name: "PLAINTEXT", host }],
+  listeners: [{ name: "PLAINTEXT", host: localHost }],
   controllerListener,
   port: undefined,
   logins: undefined,
@@ -57,14 +57,14 @@ export const withoutFile: CommonSettings = {
 /** Rejects with `StartError`. */
 export async function commonSettingsOf(file: string): Promise<CommonSettings> {
   const written = new Map(withCurrentKeys(readProperties(file)));
-  const { config } = await checkedWithValues(written, (all) =>
+  const { config } = await resolveAndValidate(written, (all) =>
     checkedProperties(withJaasFile(all, process.env.KAFKA_OPTS)),
   );
   const all = readListeners(config);
   const brokers = all.listeners.filter(({ name }) => !all.controllerListenerNames.includes(name));
   const isAdvertised = written.has("advertised.listeners");
   return {
-    settings: new Map([...written].filter(([key]) => ![...ownKeys, ...directoryKeys].includes(key))),
+    settings: new Map([...written].filter(([key]) => ![...perNodeKeys, ...directoryKeys].includes(key))),
     listeners: brokers.map((listener) => ({
       name: listener.name,
       host: listener.host,

@@ -66,7 +66,7 @@ test("a configuration file sets listeners and security for all local nodes, each
   };
   writeFileSync(file, propertiesText(Object.entries(written)));
   const common = await commonSettingsOf(file);
-  const cluster = clusterFor(undefined, { brokers: 3, port: undefined, usualPort: common.port }, newId);
+  const cluster = clusterFor(undefined, { brokers: 3, port: undefined, fallbackPort: common.port }, newId);
   const settings = nodeSettings(cluster, 2, "/data/node-2", common);
   const { config } = checkedProperties(settings);
   assert.deepEqual(config.list("listeners"), ["CLIENTS://:5001", "NODES://127.0.0.1:7001", "VOTES://127.0.0.1:6001"]);
@@ -101,7 +101,7 @@ function start(directory: string, ...options: string[]): Started {
 }
 
 /** Resolves with the first line that contains the text. */
-async function said({ lines, process: child }: Started, text: string): Promise<string> {
+async function waitForLine({ lines, process: child }: Started, text: string): Promise<string> {
   return new Promise((resolve, reject) => {
     lines.on("line", (line) => line.includes(text) && resolve(line));
     child.on("exit", () => reject(new Error(`ended without saying ${text}`)));
@@ -117,14 +117,14 @@ test("start --brokers 3 runs three nodes, restarts a killed one, stops them all,
     first.process.kill("SIGKILL");
     rmSync(directory, { recursive: true, force: true });
   });
-  assert((await said(first, "All nodes are ready")).includes(`bootstrap.servers=${brokers.join()}`));
+  assert((await waitForLine(first, "All nodes are ready")).includes(`bootstrap.servers=${brokers.join()}`));
   await using kafka = new Kafka({ brokers });
   const admin = kafka.admin();
   const [created] = await admin.topics.create([{ name: "orders", partitions: 1 }]);
   assert.equal(created?.replicationFactor, 3);
   const { clusterId } = await admin.cluster.describe();
   const [pid] = await nodePids(directory);
-  const again = said(first, "Samsa is ready");
+  const again = waitForLine(first, "Samsa is ready");
   process.kill(Number(pid), "SIGKILL");
   await again;
   first.process.kill("SIGTERM");
@@ -133,7 +133,7 @@ test("start --brokers 3 runs three nodes, restarts a killed one, stops them all,
   assert.deepEqual(await nodePids(directory), []);
   const second = start(directory, "--brokers", "3");
   context.after(() => second.process.kill("SIGKILL"));
-  await said(second, "All nodes are ready");
+  await waitForLine(second, "All nodes are ready");
   assert.equal((await admin.cluster.describe()).clusterId, clusterId);
   assert((await admin.topics.list()).some(({ name }) => name === "orders"));
   second.process.kill("SIGTERM");
@@ -149,9 +149,9 @@ async function copiesEachPartition(kafka: Kafka): Promise<void> {
   const value = "v".repeat(300_000);
   for (let round = 0; round < 6; round++)
     await Promise.all(partitions.map((partition) => producer.send("kept", { value, partition })));
-  const places = partitions.map((partition) => ({ topic: "kept", partition }));
+  const topicPartitions = partitions.map((partition) => ({ topic: "kept", partition }));
   for (let isCopied = false; !isCopied; await pause(100)) {
-    const found = await kafka.admin().records.offsets(places, "latest-tiered");
+    const found = await kafka.admin().records.offsets(topicPartitions, "latest-tiered");
     isCopied = found.every(({ offset = -1 }) => offset >= 0);
   }
 }
@@ -170,7 +170,7 @@ test("the configuration from security init starts a secured cluster with remote 
     cluster.process.kill("SIGKILL");
     rmSync(directory, { recursive: true, force: true });
   });
-  await said(cluster, "All nodes are ready");
+  await waitForLine(cluster, "All nodes are ready");
   const options = await clientOptionsOf(join(directory, "secure/client.properties"));
   await using kafka = new Kafka({ ...options, brokers: `127.0.0.1:${port + 1}` });
   const admin = kafka.admin();
@@ -198,7 +198,7 @@ test("start --join adds a voter; new topics get two replicas, and old ones after
     single.process.kill("SIGKILL");
     rmSync(directory, { recursive: true, force: true });
   });
-  await said(single, "Samsa is ready");
+  await waitForLine(single, "Samsa is ready");
   await using kafka = new Kafka({ brokers: first });
   const admin = kafka.admin();
   await admin.topics.create([{ name: "orders", partitions: 1 }]);
@@ -207,14 +207,14 @@ test("start --join adds a voter; new topics get two replicas, and old ones after
   assert.deepEqual(await once(taken.process, "exit"), [1, null], "the directory is the other node's");
   const joining = start(directory, ...toJoin, "--override", "log.dirs=second");
   context.after(() => joining.process.kill("SIGKILL"));
-  const advice = await said(joining, "To add replicas");
+  const advice = await waitForLine(joining, "To add replicas");
   assert.match(advice, new RegExp(`reassign --replication-factor 2 --internal --bootstrap-server ${first}$`));
   assert.deepEqual(
     (await admin.cluster.quorum()).voters.map(({ id }) => id),
     [1, 2],
   );
-  const [asked] = await admin.topics.create([{ name: "asked" }]);
-  assert.equal(asked?.replicationFactor, 2);
+  const [requested] = await admin.topics.create([{ name: "asked" }]);
+  assert.equal(requested?.replicationFactor, 2);
   await kafka
     .producer({ transactionalId: "t" })
     .transaction((transaction) => transaction.send("by-itself", { value: "1" }));
@@ -249,12 +249,12 @@ test("start --join warns of default.replication.factor=1, accepts several log di
     single.process.kill("SIGKILL");
     rmSync(directory, { recursive: true, force: true });
   });
-  await said(single, "Samsa is ready");
+  await waitForLine(single, "Samsa is ready");
   const where = ["--join", `127.0.0.1:${port}`, "--port", String(port + 2)];
   const joining = start(directory, ...where, "--override", "log.dirs=second,third");
   context.after(() => joining.process.kill("SIGKILL"));
-  const told = await said(joining, "Node 1 creates new topics with one replica");
-  assert(told.includes("--override default.replication.factor=2 --override offsets.topic.replication.factor=2"));
+  const warning = await waitForLine(joining, "Node 1 creates new topics with one replica");
+  assert(warning.includes("--override default.replication.factor=2 --override offsets.topic.replication.factor=2"));
   assert(
     readFileSync(join(directory, "second/server.properties"), "utf8").includes(`samsa.tables.location=${directory}\n`),
   );

@@ -2,26 +2,26 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { shownAddress } from "@samsa/commands/terminal";
-import { replicasWanted } from "../settings/one-node-defaults.ts";
-import { controllerPort, furtherPort, host, type LocalCluster } from "./cluster-file.ts";
-import { type CommonSettings, ownKeys, withoutFile } from "./common-settings.ts";
+import { targetReplicationFactor } from "../settings/one-node-defaults.ts";
+import { controllerPort, listenerPort, localHost, type LocalCluster } from "./cluster-file.ts";
+import { type CommonSettings, perNodeKeys, defaultCommonSettings } from "./common-settings.ts";
 
 export function nodeSettings(
   cluster: LocalCluster,
   nodeId: number,
   directory: string,
-  common: CommonSettings = withoutFile,
+  common: CommonSettings = defaultCommonSettings,
 ): ReadonlyMap<string, string> {
   const { port, voters, brokers } = cluster;
   const isController = voters.some((voter) => voter.nodeId === nodeId);
-  const address = (listenerHost: string, place: number) =>
-    shownAddress({ host: listenerHost, port: furtherPort(port, nodeId, place) });
-  const listeners = common.listeners.map(({ name, host: own }, place) => `${name}://${address(own, place)}`);
-  const advertised = common.listeners.flatMap(({ name, advertisedHost }, place) =>
-    advertisedHost === undefined ? [] : [`${name}://${address(advertisedHost, place)}`],
+  const address = (listenerHost: string, index: number) =>
+    shownAddress({ host: listenerHost, port: listenerPort(port, nodeId, index) });
+  const listeners = common.listeners.map(({ name, host: own }, index) => `${name}://${address(own, index)}`);
+  const advertised = common.listeners.flatMap(({ name, advertisedHost }, index) =>
+    advertisedHost === undefined ? [] : [`${name}://${address(advertisedHost, index)}`],
   );
-  if (isController) listeners.push(`${common.controllerListener}://${host}:${controllerPort(port, nodeId)}`);
-  const controllers = voters.map((voter) => `${host}:${controllerPort(port, voter.nodeId)}`);
+  if (isController) listeners.push(`${common.controllerListener}://${localHost}:${controllerPort(port, nodeId)}`);
+  const controllers = voters.map((voter) => `${localHost}:${controllerPort(port, voter.nodeId)}`);
   return new Map([
     ...common.settings,
     ["node.id", String(nodeId)],
@@ -39,8 +39,8 @@ export function nodeSettings(
  * Returns settings for as many replicas as there are brokers, up to three. With two or more brokers, one may be down.
  */
 export function replicationSettings(brokers: number): [string, string][] {
-  const factor = String(Math.min(replicasWanted, brokers));
-  const inSync = String(Math.min(replicasWanted - 1, Math.max(1, brokers - 1)));
+  const factor = String(Math.min(targetReplicationFactor, brokers));
+  const inSync = String(Math.min(targetReplicationFactor - 1, Math.max(1, brokers - 1)));
   return [
     ["default.replication.factor", factor],
     ["offsets.topic.replication.factor", factor],
@@ -52,8 +52,8 @@ export function replicationSettings(brokers: number): [string, string][] {
 }
 
 /** Throws `StartError`. */
-export function refuseOwnKeys(overrides: readonly (readonly [key: string, value: string])[]): void {
-  const own = overrides.find(([key]) => ownKeys.includes(key));
+export function rejectPerNodeKeys(overrides: readonly (readonly [key: string, value: string])[]): void {
+  const own = overrides.find(([key]) => perNodeKeys.includes(key));
   if (own === undefined) return;
   const hint = own[0].endsWith("listeners") ? " --port sets the first node's port." : "";
   throw new StartError(`--override ${own[0]}: this setting is different on each node.${hint}`);

@@ -8,7 +8,7 @@ import type { World } from "@samsa/env";
 import { makeLogDirectory } from "@samsa/log";
 import type { MetadataRecord } from "@samsa/metadata";
 import { isFree } from "@samsa/servers/free-ports";
-import { checkedWithValues } from "../settings/read-server-properties.ts";
+import { resolveAndValidate } from "../settings/read-server-properties.ts";
 import { writeProperties } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";
 import { scramUserOf } from "../storage/scram-users.ts";
@@ -17,7 +17,7 @@ import {
   type ClusterRequest,
   clusterFor,
   controllerPort,
-  host,
+  localHost,
   type LocalCluster,
   newUuid,
   readCluster,
@@ -45,7 +45,7 @@ export async function openCluster(
   const found = await readCluster(world, directory);
   if (found === undefined) await refuseSingleNode(world, directory);
   const { common } = request;
-  const cluster = clusterFor(found, { ...request, usualPort: common.port }, () => newUuid(world));
+  const cluster = clusterFor(found, { ...request, fallbackPort: common.port }, () => newUuid(world));
   const voters = cluster.voters.map((voter) => {
     return { ...voter, endpoints: voter.endpoints.map((each) => ({ ...each, name: common.controllerListener })) };
   });
@@ -58,7 +58,7 @@ export async function openCluster(
     const data = `${directory}/node-${id}`;
     const settings = nodeSettings(cluster, id, data, common);
     // An invalid override is reported once here, and not by each node.
-    const { config } = await checkedWithValues(new Map([...settings, ...request.overrides]));
+    const { config } = await resolveAndValidate(new Map([...settings, ...request.overrides]));
     const isFirst = cluster.voters.some((voter) => voter.nodeId === id);
     await formatStorage(
       world,
@@ -88,7 +88,7 @@ export async function openCluster(
 async function refuseUsedPorts({ brokers, port, voters }: LocalCluster): Promise<void> {
   const ports = Array.from({ length: brokers }, (_, index) => brokerPort(port, index + 1));
   for (const each of [...ports, ...voters.map(({ nodeId }) => controllerPort(port, nodeId))])
-    if (!(await isFree(host, each)))
+    if (!(await isFree(localHost, each)))
       throw new StartError(`Port ${each} is in use (another Kafka or Samsa?). Choose another with --port NUMBER.`);
 }
 

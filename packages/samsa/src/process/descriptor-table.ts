@@ -11,16 +11,16 @@ import { promisify } from "node:util";
 import { openFilesLimit } from "./open-files.ts";
 
 /** Enough for hundreds of partitions and connections. */
-const places = 1024;
+const descriptorCount = 1024;
 const openInPool = promisify(fs.open);
 
 /** Never rejects: if the table cannot be grown, the node still works. */
 export async function growDescriptorTable(): Promise<void> {
   // If the limit is low, all descriptors are left to the node. Other platforms have no such table, and no limit is
   // known there.
-  if ((openFilesLimit() ?? 0) <= places) return;
+  if ((openFilesLimit() ?? 0) <= descriptorCount) return;
   // One more than half: this does not fit into a table of half the size.
-  const opening = Array.from({ length: places / 2 + 1 }, () => openInPool("/dev/null", "r"));
+  const opening = Array.from({ length: descriptorCount / 2 + 1 }, () => openInPool("/dev/null", "r"));
   for (const opened of await Promise.allSettled(opening)) {
     if (opened.status === "fulfilled") fs.closeSync(opened.value);
   }

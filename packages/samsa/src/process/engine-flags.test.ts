@@ -10,7 +10,7 @@ import { createInterface } from "node:readline";
 import { type TestContext, test } from "node:test";
 
 /** Calls one function of a module in a new process, and returns what the process writes to standard error. */
-function saidBy(module: string, call: string): string {
+function stderrOf(module: string, call: string): string {
   const name = JSON.stringify(import.meta.resolve(module));
   const program = `import * as module from ${name}; module.${call};`;
   const { status, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8" });
@@ -19,12 +19,12 @@ function saidBy(module: string, call: string): string {
 }
 
 test("V8 accepts all flags that setFlagsForLongRun sets", () => {
-  assert.match(saidBy("node:v8", `setFlagsFromString("--no-such-flag")`), /no-such-flag/, "it would be seen");
-  assert.equal(saidBy("./engine-flags.ts", "setFlagsForLongRun()"), "");
+  assert.match(stderrOf("node:v8", `setFlagsFromString("--no-such-flag")`), /no-such-flag/, "it would be seen");
+  assert.equal(stderrOf("./engine-flags.ts", "setFlagsForLongRun()"), "");
 });
 
 test("V8 accepts the flag that sets heap growth", () => {
-  assert.equal(saidBy("./heap-room.ts", "keepHeapRoom()"), "");
+  assert.equal(stderrOf("./heap-room.ts", "keepHeapRoom()"), "");
 });
 
 /**
@@ -54,17 +54,17 @@ function idleProcess(context: TestContext, before: string) {
   context.after(() => child.kill());
   const lines: string[] = [];
   const output = createInterface(child.stdout).on("line", (line) => lines.push(line));
-  const said = async (line: string): Promise<void> => {
+  const waitForLine = async (line: string): Promise<void> => {
     while (!lines.includes(line)) await once(output, "line");
   };
-  return { lines, said };
+  return { lines, waitForLine };
 }
 
 test("V8 runs no memory-reducing garbage collection in an idle node", { timeout: 60_000 }, async (context) => {
   const name = JSON.stringify(join(import.meta.dirname, "engine-flags.ts"));
   const node = idleProcess(context, `require(${name}).setFlagsForLongRun();`);
-  await node.said("idle");
+  await node.waitForLine("idle");
   // This process becomes idle later than the node: when V8 collects its garbage, it would have collected the node's.
-  await idleProcess(context, "").said("collected");
+  await idleProcess(context, "").waitForLine("collected");
   assert(!node.lines.includes("collected"));
 });

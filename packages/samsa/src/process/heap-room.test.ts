@@ -4,16 +4,16 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { HeapGrowth, roomBytes } from "./heap-room.ts";
+import { HeapGrowth, headroomBytes } from "./heap-room.ts";
 
 const mb = 1024 * 1024;
 
 test("HeapGrowth lets a small heap grow by about the headroom, whatever its live size", () => {
-  for (const living of [8 * mb, 14 * mb, 20 * mb, roomBytes]) {
-    const percent = new HeapGrowth().update(living) ?? 0;
-    const growth = (living * percent) / 100;
-    assert(growth <= roomBytes, `${living} bytes grow by ${growth}`);
-    assert(growth > roomBytes - living / 2, `${living} bytes grow by ${growth}`);
+  for (const liveBytes of [8 * mb, 14 * mb, 20 * mb, headroomBytes]) {
+    const percent = new HeapGrowth().update(liveBytes) ?? 0;
+    const growth = (liveBytes * percent) / 100;
+    assert(growth <= headroomBytes, `${liveBytes} bytes grow by ${growth}`);
+    assert(growth > headroomBytes - liveBytes / 2, `${liveBytes} bytes grow by ${growth}`);
   }
 });
 
@@ -28,8 +28,8 @@ test("HeapGrowth leaves a heap larger than the headroom to V8's defaults", () =>
 test("HeapGrowth restores V8's defaults after the heap has stayed large for 60 samples", () => {
   const growth = new HeapGrowth();
   growth.update(14 * mb);
-  const told = Array.from({ length: 60 }, () => growth.update(50 * mb));
-  assert.deepEqual(told, [...new Array(59).fill(undefined), 0]);
+  const updates = Array.from({ length: 60 }, () => growth.update(50 * mb));
+  assert.deepEqual(updates, [...new Array(59).fill(undefined), 0]);
 });
 
 test("HeapGrowth does not count uncollected garbage as live memory", () => {

@@ -3,34 +3,34 @@
  *
  * By default V8 lets a heap of 14 MB grow by about 8 MB, including external memory (buffers), and marks it again every
  * few seconds. For 12 to 20 ms its helper threads then compete with clients and broker for the cores, and at the end
- * the event loop is blocked for 2 to 6 ms. A heap with more than `roomBytes` of live objects is left to V8's defaults.
+ * the event loop is blocked for 2 to 6 ms. A heap with more than `headroomBytes` of live objects is left to V8's defaults.
  *
  * Only the command line does this: programs that embed `startNode` configure their own process.
  */
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
 /** The number of bytes by which a small heap may grow. V8 adds the young generation to it. */
-export const roomBytes = 32 * 1024 * 1024;
+export const headroomBytes = 32 * 1024 * 1024;
 /** The largest size of the young generation. */
 const youngBytes = 16 * 1024 * 1024;
-const lookEveryMs = 1000;
+const intervalMs = 1000;
 /**
  * The number of samples. The smallest one counts as the size of the live objects, because within a minute there usually
  * was a full collection.
  */
-const looks = 60;
+const sampleCount = 60;
 /** The percentage is rounded down to a multiple of this, so that V8's flag rarely changes. */
 const stepPercent = 25;
 
 /** Adjusts the heap until the process exits; the timer does not keep the process alive. */
-export function keepHeapRoom(): void {
+export function keepHeapHeadroom(): void {
   const growth = new HeapGrowth();
-  const look = (): void => {
+  const sample = (): void => {
     const percent = growth.update(getHeapStatistics().used_heap_size);
     if (percent !== undefined) setFlagsFromString(`--heap-growing-percent=${percent}`);
   };
-  look();
-  setInterval(look, lookEveryMs).unref();
+  sample();
+  setInterval(sample, intervalMs).unref();
 }
 
 /** Calculates by what percentage of its live objects a heap may grow. */
@@ -42,9 +42,9 @@ export class HeapGrowth {
   update(usedBytes: number): number | undefined {
     // The heap is larger than the live objects, their room and the young generation together, so there are more live
     // objects now.
-    if (usedBytes > Math.min(...this.#used) + roomBytes + youngBytes) this.#used = [];
+    if (usedBytes > Math.min(...this.#used) + headroomBytes + youngBytes) this.#used = [];
     this.#used.push(usedBytes);
-    if (this.#used.length > looks) this.#used.shift();
+    if (this.#used.length > sampleCount) this.#used.shift();
     const percent = percentOf(Math.min(...this.#used));
     if (percent === this.#percent) return undefined;
     this.#percent = percent;
@@ -52,7 +52,7 @@ export class HeapGrowth {
   }
 }
 
-function percentOf(livingBytes: number): number {
-  if (livingBytes > roomBytes) return 0;
-  return Math.floor((roomBytes * 100) / livingBytes / stepPercent) * stepPercent;
+function percentOf(liveBytes: number): number {
+  if (liveBytes > headroomBytes) return 0;
+  return Math.floor((headroomBytes * 100) / liveBytes / stepPercent) * stepPercent;
 }

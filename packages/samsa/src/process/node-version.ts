@@ -6,7 +6,7 @@
 const oldestMajor = 24;
 
 /** Returns the error message for an outdated Node; undefined if the version is supported. */
-export function refusalOfNode(version: string = process.versions.node): string | undefined {
+export function nodeVersionError(version: string = process.versions.node): string | undefined {
   const major = Number.parseInt(version, 10);
   return major >= oldestMajor ? undefined : `Samsa requires Node ${oldestMajor} or newer; this is Node ${version}.`;
 }

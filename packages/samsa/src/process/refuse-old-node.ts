@@ -1,7 +1,7 @@
 /**
  * Imported first by the package's entry points: refuses an outdated Node before a missing API causes an obscure error.
  */
-import { refusalOfNode } from "./node-version.ts";
+import { nodeVersionError } from "./node-version.ts";
 
-const refusal = refusalOfNode();
+const refusal = nodeVersionError();
 if (refusal !== undefined) throw new Error(refusal);

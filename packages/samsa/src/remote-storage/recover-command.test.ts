@@ -28,8 +28,8 @@ function startTiered(folder: string, properties: Record<string, string> = {}): R
 }
 
 async function recoverAt(brokers: string, ...args: string[]) {
-  const { code, output, complaint } = await callCommand({ brokers }, ["remote-storage", "recover", ...args]);
-  return { code, complaint, text: output.toString() };
+  const { code, output, stderr } = await callCommand({ brokers }, ["remote-storage", "recover", ...args]);
+  return { code, stderr, text: output.toString() };
 }
 
 /** Stores the schema with id 1, as a registry does. */
@@ -68,19 +68,19 @@ test("remote-storage recover restores schemas with their ids, and recovers no to
   for (const operations of [["DELETE"], ["READ", "WRITE"]]) {
     await allow(...operations);
     const denied = await recoverAt(node.bootstrapServers, "--all");
-    assert.match(denied.complaint, /READ, WRITE and DESCRIBE_CONFIGS for the topic _schemas.*--without-schemas/s);
+    assert.match(denied.stderr, /READ, WRITE and DESCRIBE_CONFIGS for the topic _schemas.*--without-schemas/s);
   }
   await allow("DESCRIBE_CONFIGS");
   const refused = await recoverAt(node.bootstrapServers, "--all");
   assert.equal(refused.code, 1);
-  assert.match(refused.complaint, /id 1 was version 1 of orders-value.* the records of orders would be decoded/);
+  assert.match(refused.stderr, /id 1 was version 1 of orders-value.* the records of orders would be decoded/);
   const alone = await recoverAt(node.bootstrapServers, "clicks", "--without-schemas");
-  assert.match(alone.complaint, /^No schemas were restored for clicks\./);
+  assert.match(alone.stderr, /^No schemas were restored for clicks\./);
 
   await kafka.admin().topics.delete(["_schemas"]);
   const restored = await recoverAt(node.bootstrapServers, "orders");
   assert.match(restored.text, /^orders .* recovered$/m);
-  assert.match(restored.complaint, /^Schema versions restored with their old ids: 1\.\nThese are not recovered/);
+  assert.match(restored.stderr, /^Schema versions restored with their old ids: 1\.\nThese are not recovered/);
   for await (const { key, value } of kafka.consumer({ topics: "_schemas", from: "earliest", value: text })) {
     if (!String(key).includes("SCHEMA")) continue;
     assert.match(value ?? "", /"subject":"orders-value","version":1,"id":1,.*long/);
@@ -101,13 +101,13 @@ test("remote-storage recover lists and recovers topics, and gives the reason for
   try {
     const listed = await recover();
     assert.match(listed.text, /^orders +2 +884 .* recoverable$/m);
-    const { code, text, complaint } = await recover("packed", "nothing");
+    const { code, text, stderr } = await recover("packed", "nothing");
     assert.equal(code, 1);
     assert.match(text, /^packed +1 +\d+ .* recovered$/m);
-    assert.match(complaint, /nothing: .* has no segments of it\./);
-    assert.match(complaint, /packed: its settings are not in remote storage/);
-    assert.match(complaint, /offsets of consumer groups are not in remote storage/);
-    assert.match(complaint, /No schemas were restored for packed.*ACLs, users/s);
+    assert.match(stderr, /nothing: .* has no segments of it\./);
+    assert.match(stderr, /packed: its settings are not in remote storage/);
+    assert.match(stderr, /offsets of consumer groups are not in remote storage/);
+    assert.match(stderr, /No schemas were restored for packed.*ACLs, users/s);
     const all = await recover("--all", "--json");
     assert.equal(all.code, 0);
     const states = JSON.parse(all.text).map(({ topic, state }: Record<string, string>) => `${topic} ${state}`);
@@ -120,7 +120,7 @@ test("remote-storage recover lists and recovers topics, and gives the reason for
 
 test("remote-storage recover fails with an explanation on a cluster without remote storage", async () => {
   await using node = await startNode();
-  const { code, complaint } = await callCommand({ brokers: node.bootstrapServers }, ["remote-storage", "recover"]);
+  const { code, stderr } = await callCommand({ brokers: node.bootstrapServers }, ["remote-storage", "recover"]);
   assert.equal(code, 1);
-  assert.match(complaint, /No broker of this cluster can recover topics/);
+  assert.match(stderr, /No broker of this cluster can recover topics/);
 });

@@ -55,8 +55,8 @@ async function plant(context: TestContext, seed: number): Promise<void> {
     const config = { "connector.class": name, unknown: "" };
     for (const setting of Object.keys((await worker.validate(config)).configuration.definitions)) {
       if (setting === "connector.class") continue;
-      const { configuration, mistakes } = await worker.validate({ ...config, [setting]: "${env:SECRET}" });
-      search.mustNotBeIn(`${setting} of ${name}`, JSON.stringify(describeValidation(configuration, mistakes)));
+      const { configuration, mistakes: errors } = await worker.validate({ ...config, [setting]: "${env:SECRET}" });
+      search.mustNotBeIn(`${setting} of ${name}`, JSON.stringify(describeValidation(configuration, errors)));
     }
   }
 

@@ -208,42 +208,42 @@ test(`no route shows or changes more than the permission of its user allows (SAM
   );
   assert.equal(new Set(routes.map(({ server }) => server)).size, 5);
   const seen = new Set<string>();
-  const faults: string[] = [];
+  const violations: string[] = [];
   for (let round = 0; round < rounds; round++) {
-    const visits = [undefined, ...users].map(async (user) => {
+    const sessions = [undefined, ...users].map(async (user) => {
       const shuffled = requests.map((each) => ({ ...each, rank: random.integer(2 ** 30) }));
       for (const { server, method, url, body, name } of shuffled.toSorted((a, b) => a.rank - b.rank)) {
         if (user !== undefined && changes.some(([request, to]) => request.test(name) && to.test(user))) continue;
         const { status, text } = await send(user, server, method, url, body);
-        if (user === undefined && status !== 401 && !withoutLogin.test(name)) faults.push(`${name}: no login`);
+        if (user === undefined && status !== 401 && !withoutLogin.test(name)) violations.push(`${name}: no login`);
         // The status of HEAD must not show more than that of GET. That of an export only shows that the topic exists.
         const isHeadOnly = method === "HEAD" && status < 400 && (await send(user, server, "GET", url)).status >= 400;
         const mayDescribe = facts.schema?.[1].test(user ?? "") === true;
         if (isHeadOnly && server !== "tables" && !(url.startsWith("/export") && mayDescribe))
-          faults.push(`${name}: ${user} may not GET it`);
+          violations.push(`${name}: ${user} may not GET it`);
         if (method === "HEAD" && url.endsWith(tablePath) && status < 400 !== (user === "TOPIC-READ"))
-          faults.push(`${name}: ${user} gets ${status}`);
-        if (text.includes("The input for")) faults.push(`${name}: the test needs an input for it`);
+          violations.push(`${name}: ${user} gets ${status}`);
+        if (text.includes("The input for")) violations.push(`${name}: the test needs an input for it`);
         for (const fact of search.foundIn(text)) {
           seen.add(fact);
-          if (facts[fact]?.[1].test(user ?? "anonymous") !== true) faults.push(`${name}: ${user} gets the ${fact}`);
+          if (facts[fact]?.[1].test(user ?? "anonymous") !== true) violations.push(`${name}: ${user} gets the ${fact}`);
         }
       }
     });
-    await Promise.all(visits);
+    await Promise.all(sessions);
     for (const user of [undefined, ...users]) {
       const text = await followFeeds(urls.console ?? "", cookies.get(user) ?? "");
       if ((user === undefined) !== (text === undefined))
-        faults.push(`console /live: ${user} is ${text ? "accepted" : "refused"}`);
-      if (text?.includes("cannot be opened")) faults.push("console /live: the test needs an input for a feed");
+        violations.push(`console /live: ${user} is ${text ? "accepted" : "refused"}`);
+      if (text?.includes("cannot be opened")) violations.push("console /live: the test needs an input for a feed");
       if (user === "TOPIC-READ" && !search.foundIn(text ?? "").includes("record"))
-        faults.push("console /live: no record");
+        violations.push("console /live: no record");
       for (const fact of search.foundIn(text ?? ""))
-        if (facts[fact]?.[1].test(user ?? "anonymous") !== true) faults.push(`console /live: ${user} gets the ${fact}`);
+        if (facts[fact]?.[1].test(user ?? "anonymous") !== true) violations.push(`console /live: ${user} gets the ${fact}`);
     }
     assert.deepEqual(await stateNow(), before, "a user has changed something");
   }
-  assert.deepEqual([...new Set(faults)], []);
+  assert.deepEqual([...new Set(violations)], []);
   assert.deepEqual(seen, new Set(["record", "table", "column", "password", "schema"]), "those who may, see the facts");
 
   for (const username of users) {

@@ -30,7 +30,7 @@ export class SecretSearch {
   }
 
   /** Throws if the text contains a secret; the error names it and does not show it. */
-  mustNotBeIn(place: string, text: string): void {
-    assert.deepEqual(this.foundIn(text), [], `${place} contains a secret`);
+  mustNotBeIn(location: string, text: string): void {
+    assert.deepEqual(this.foundIn(text), [], `${location} contains a secret`);
   }
 }

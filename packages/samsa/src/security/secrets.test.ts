@@ -62,7 +62,7 @@ before(async () => {
   search.addKey("the node's key", tls.key);
   writeFileSync(join(directory, "ca.pem"), tls.ca);
   connection = clientFile("admin", `password='${secrets.admin}'`);
-  const { said: token } = await samsa(["tokens", "create", "--json"]);
+  const { output: token } = await samsa(["tokens", "create", "--json"]);
   search.add("a token's secret", Buffer.from((JSON.parse(token) as { hmac: string }).hmac, "base64"));
 });
 
@@ -101,10 +101,10 @@ function clientFile(name: string, password: string): string {
 }
 
 /** Returns everything that the command prints. */
-async function samsa(args: readonly string[], file = connection): Promise<{ code: number; said: string }> {
+async function samsa(args: readonly string[], file = connection): Promise<{ code: number; output: string }> {
   const call = { brokers: node.bootstrapServers };
-  const { code, output, complaint } = await callCommand(call, [...args, "--command-config", file], allClusterCommands);
-  return { code, said: `${output}${complaint}` };
+  const { code, output, stderr } = await callCommand(call, [...args, "--command-config", file], allClusterCommands);
+  return { code, output: `${output}${stderr}` };
 }
 
 const listener = "listener.name.sasl_ssl";
@@ -118,7 +118,7 @@ function plainUsers(password: string): string {
 }
 
 test("describe and list commands print no secrets, as text or as JSON", async () => {
-  const { said: changed } = await samsa([
+  const { output: changed } = await samsa([
     "configs",
     "alter",
     "broker",
@@ -126,7 +126,7 @@ test("describe and list commands print no secrets, as text or as JSON", async ()
     `${listener}.plain.sasl.jaas.config=[${plainUsers(secrets.changed)}]`,
   ]);
   assert.match(changed, /^Updated the configuration/);
-  const asked = [
+  const commands = [
     ["configs", "describe", "broker", "1", "--all"],
     ["configs", "describe", "broker", "", "--all"],
     ["users"],
@@ -136,28 +136,28 @@ test("describe and list commands print no secrets, as text or as JSON", async ()
     ["log-dirs"],
     ["quorum"],
   ];
-  for (const args of asked)
+  for (const args of commands)
     for (const form of [[], ["--json"]]) {
-      const { code, said } = await samsa([...args, ...form]);
-      assert.equal(code, 0, said);
-      search.mustNotBeIn(args.join(" "), said);
+      const { code, output } = await samsa([...args, ...form]);
+      assert.equal(code, 0, output);
+      search.mustNotBeIn(args.join(" "), output);
     }
 });
 
 test("errors for rejected changes do not contain the secret values", async () => {
   const { rejected, unknown } = secrets;
-  for (const [setting, complaint] of [
+  for (const [setting, stderr] of [
     [`${listener}.plain.sasl.jaas.config=[${plainUsers(rejected).replace(";", "")}]`, /;/],
     [`${listener}.plain.sasl.jaas.config=[${rejected}]`, /jaas/],
     [`${listener}.ssl.keystore.key=${rejected}`, /ssl.keystore/],
     [`${listener}.ssl.key.password=${rejected}`, /./],
     [`some.plugin.password=${unknown}`, /./],
   ] as const) {
-    const { said } = await samsa(["configs", "alter", "broker", "1", setting]);
-    assert.match(said, complaint);
-    search.mustNotBeIn(`the answer to ${setting.split("=")[0]}`, said);
+    const { output } = await samsa(["configs", "alter", "broker", "1", setting]);
+    assert.match(output, stderr);
+    search.mustNotBeIn(`the answer to ${setting.split("=")[0]}`, output);
   }
-  search.mustNotBeIn("what holds now", (await samsa(["configs", "describe", "broker", "1", "--all"])).said);
+  search.mustNotBeIn("what holds now", (await samsa(["configs", "describe", "broker", "1", "--all"])).output);
 });
 
 test("neither an authentication error nor an inspected client reveals the password", async () => {
@@ -173,9 +173,9 @@ test("neither an authentication error nor an inspected client reveals the passwo
     search.mustNotBeIn("the client", inspect([kafka, kafka.producer(), kafka.admin()], { depth: 20 }));
   }
   for (const text of [`password=${secrets.guessed}=`, `pass="${secrets.guessed}"`, `password="${secrets.guessed}`]) {
-    const { said } = await samsa(["topics"], clientFile("wrong", text));
-    assert.match(said, /sasl.jaas.config/);
-    search.mustNotBeIn("what the command says", said);
+    const { output } = await samsa(["topics"], clientFile("wrong", text));
+    assert.match(output, /sasl.jaas.config/);
+    search.mustNotBeIn("what the command says", output);
   }
 });
 

@@ -12,9 +12,9 @@ import { clientOptionsOf } from "@samsa/commands/connection";
 import forge from "node-forge";
 import { writeCertificate, writeSecureFiles } from "./secure-files.ts";
 
-const place = mkdtempSync(join(tmpdir(), "samsa-secure-"));
-after(() => rmSync(place, { recursive: true }));
-const [first, second] = [join(place, "first"), join(place, "second")];
+const directory = mkdtempSync(join(tmpdir(), "samsa-secure-"));
+after(() => rmSync(directory, { recursive: true }));
+const [first, second] = [join(directory, "first"), join(directory, "second")];
 const read = (directory: string, file: string) => readFileSync(join(directory, file), "utf8");
 for (const [at, directory] of [first, second].entries())
   await writeSecureFiles({ directory, hosts: [], port: 9092 + 10 * at });
@@ -48,7 +48,7 @@ test("generated certificates have authority key identifiers and key usages (RFC 
 });
 
 test("the admin's client.properties is self-contained and works from any directory", async () => {
-  const elsewhere = join(place, "elsewhere.properties");
+  const elsewhere = join(directory, "elsewhere.properties");
   renameSync(join(first, "client.properties"), elsewhere);
   const { tls } = await clientOptionsOf(elsewhere);
   assert(typeof tls === "object");
@@ -76,5 +76,5 @@ test("security certificate renews a certificate with its old and additional host
   assert(typeof tls === "object" && new X509Certificate(String(tls.cert)).subject === "CN=shop");
   for (const name of ["ca", "../node"])
     await assert.rejects(writeCertificate(first, name, []), /not a valid certificate name/);
-  await assert.rejects(writeCertificate(place, "node", []), /contains no CA: .* security init creates one/);
+  await assert.rejects(writeCertificate(directory, "node", []), /contains no CA: .* security init creates one/);
 });

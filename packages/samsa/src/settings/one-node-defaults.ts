@@ -7,10 +7,10 @@ import { tablesLocationKey } from "@samsa/servers";
 import { replicationFactorMaxKey } from "./own-keys.ts";
 
 /** The number of replicas of each partition, once the cluster has enough brokers. */
-export const replicasWanted = 3;
+export const targetReplicationFactor = 3;
 
 /** New topics get a replica on each broker, up to three. */
-export const growingReplicationSetting: readonly [string, string] = [replicationFactorMaxKey, String(replicasWanted)];
+export const growingReplicationSetting: readonly [string, string] = [replicationFactorMaxKey, String(targetReplicationFactor)];
 
 /** Kafka's defaults require three replicas, which a single node cannot provide. */
 export const oneReplicaSettings: ReadonlyMap<string, string> = new Map([

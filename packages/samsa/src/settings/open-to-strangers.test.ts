@@ -8,21 +8,21 @@ import { readListeners } from "@samsa/metadata/configuration";
 import { isLoopback } from "@samsa/servers/open-listener";
 import { environmentSettings } from "./environment-settings.ts";
 import { oneNodeSettings, oneNodeSettingsAt } from "./one-node-defaults.ts";
-import { warningsOfStrangers } from "./open-to-strangers.ts";
+import { openAccessWarnings } from "./open-to-strangers.ts";
 import { checkedProperties } from "./server-properties.ts";
 
 /** Returns the part of the warning that lists what is open. */
 function openAt(
   settings: Iterable<readonly [string, string]>,
-  wanted?: Parameters<typeof warningsOfStrangers>[1],
+  requested?: Parameters<typeof openAccessWarnings>[1],
 ): string | undefined {
-  const [warning, ...others] = warningsOfStrangers(checkedProperties(new Map(settings)).config, wanted);
+  const [warning, ...others] = openAccessWarnings(checkedProperties(new Map(settings)).config, requested);
   assert.deepEqual(others, []);
   if (warning !== undefined) assert.match(warning, / security init configures a secured node \(docs\//);
   return /reach (.+) without authentication/.exec(warning ?? "")?.[1];
 }
-const openWith = (settings: Record<string, string>, wanted?: Parameters<typeof warningsOfStrangers>[1]) =>
-  openAt([...oneNodeSettings, ...Object.entries(settings)], wanted);
+const openWith = (settings: Record<string, string>, requested?: Parameters<typeof openAccessWarnings>[1]) =>
+  openAt([...oneNodeSettings, ...Object.entries(settings)], requested);
 
 test("by default, the listeners and the sidecar servers bind to loopback", () => {
   for (const settings of [oneNodeSettings, oneNodeSettingsAt(9192)]) {

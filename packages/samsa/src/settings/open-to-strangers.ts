@@ -2,7 +2,7 @@
  * Warns if a node without authentication is reachable from other machines. By default a node listens on loopback only.
  */
 
-import { commandForm } from "@samsa/commands/calling";
+import { commandPrefix } from "@samsa/commands/calling";
 import { type BrokerConfig, readListeners } from "@samsa/metadata/configuration";
 import { exposedServers } from "@samsa/servers";
 import { isLoopback, letsAnybodyIn, strangersMayDoAll } from "@samsa/servers/open-listener";
@@ -11,15 +11,15 @@ import { isLoopback, letsAnybodyIn, strangersMayDoAll } from "@samsa/servers/ope
  * Returns one sentence that lists the open ports and the remedy; none if only this machine has access without a login.
  * `config` must be validated. `requested`: the names of the servers that flags have requested.
  */
-export function warningsOfStrangers(config: BrokerConfig, requested: readonly string[] = []): readonly string[] {
+export function openAccessWarnings(config: BrokerConfig, requested: readonly string[] = []): readonly string[] {
   if (!strangersMayDoAll(config)) return [];
   const unguarded = readListeners(config).listeners.filter((listener) => letsAnybodyIn(config, listener));
   const servers = exposedServers(config, requested);
   const open = [...unguarded, ...servers].filter(({ host }) => !isLoopback(host));
   if (open.length === 0) return [];
-  const places = open.map(({ name, port }) => `${name} (port ${port})`).join(", ");
+  const endpoints = open.map(({ name, port }) => `${name} (port ${port})`).join(", ");
   return [
-    `Other machines can reach ${places} without authentication and have full access. ` +
-      `${commandForm()} security init configures a secured node (docs/security.md)`,
+    `Other machines can reach ${endpoints} without authentication and have full access. ` +
+      `${commandPrefix()} security init configures a secured node (docs/security.md)`,
   ];
 }

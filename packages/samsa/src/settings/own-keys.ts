@@ -49,7 +49,7 @@ export const nodeKeys: readonly SettingKey[] = [
   { key: auditLevelKey, description: "The minimum level of the audit log; by default that of the node's log." },
 ];
 
-export const ownKeyNames: readonly string[] = [
+export const samsaKeyNames: readonly string[] = [
   ...nodeKeys,
   ...commonServerKeys,
   ...serverTable.flatMap(keysOfServer),

@@ -17,15 +17,15 @@ const enabledKey = "remote.log.storage.system.enable";
 const defaultPartitions = 50;
 
 /** The settings for `--remote-storage s3://BUCKET/PREFIX` or `--remote-storage FOLDER`. Throws `StartError`. */
-export function remoteStorageSettings(place: string): ReadonlyMap<string, string> {
+export function remoteStorageSettings(location: string): ReadonlyMap<string, string> {
   const settings = new Map([
     [enabledKey, "true"],
     ["remote.log.storage.manager.class.name", remoteStorageManager],
     // A new replica need not copy what is in the store.
     ["follower.fetch.last.tiered.offset.enable", "true"],
   ]);
-  if (place.trim() === "") throw new StartError("--remote-storage requires a folder or s3://BUCKET/PREFIX.");
-  const { folder, bucket = "", prefix } = located("--remote-storage ", place, { environment: {} });
+  if (location.trim() === "") throw new StartError("--remote-storage requires a folder or s3://BUCKET/PREFIX.");
+  const { folder, bucket = "", prefix } = located("--remote-storage ", location, { environment: {} });
   settings.set("rsm.config.storage.backend.class", folder === undefined ? s3Backend : folderBackend);
   if (folder === undefined) settings.set("rsm.config.storage.s3.bucket.name", bucket);
   else settings.set("rsm.config.storage.root", folder);

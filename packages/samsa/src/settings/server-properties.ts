@@ -18,7 +18,7 @@ import {
   unsupportedFeaturesOf,
 } from "@samsa/metadata/configuration";
 import { checkServerSettings } from "@samsa/servers";
-import { ownKeyNames, replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";
+import { samsaKeyNames, replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";
 import { withCurrentKeys } from "./renamed-keys.ts";
 
 export interface ServerProperties {
@@ -47,12 +47,12 @@ export function checkedProperties(
   const unknown = unknownKeys(settings);
   // A typo in a required key is reported as a missing key, so the misspelled key is added to the message.
   if (error !== undefined)
-    throw new StartError([error, ...unknown.filter(({ hint }) => hint !== "").map(complaint)].join("\n"));
+    throw new StartError([error, ...unknown.filter(({ hint }) => hint !== "").map(stderr)].join("\n"));
   scrubConfigOf(settings);
   sendfileBytesMinOf(settings);
   replicationFactorMaxOf(settings);
   checkServerSettings(config);
-  if (options.unknownKeys === "refused" && unknown.length > 0) throw new StartError(unknown.map(complaint).join("\n"));
+  if (options.unknownKeys === "refused" && unknown.length > 0) throw new StartError(unknown.map(stderr).join("\n"));
   const ignored = unknown.map(({ name, hint }) => `${unknownKey(name)}: ignored${hint}`);
   return { config, warnings: [...ignored, ...unadvisable(config)] };
 }
@@ -77,10 +77,10 @@ interface UnknownKey {
   readonly hint: string;
 }
 
-const complaint = ({ name, hint }: UnknownKey) => `${unknownKey(name)}${hint}`;
+const stderr = ({ name, hint }: UnknownKey) => `${unknownKey(name)}${hint}`;
 
 const keysOfNoTable = [
-  ...ownKeyNames,
+  ...samsaKeyNames,
   ...authorizerKeys,
   ...allowedLocationKeys,
   // A setting of Kafka's clients, which its brokers do not have.
@@ -94,8 +94,8 @@ function unknownKeys(settings: ReadonlyMap<string, string>): UnknownKey[] {
     .filter((name) => !keysOfNoTable.includes(listenerKey(name) ?? name))
     .filter((name) => !plugInPrefixes.some((prefix) => name.startsWith(prefix)))
     .map((name) => {
-      const meant = nearestKey(name, [...known.keys(), ...keysOfNoTable]);
-      return { name, hint: meant === undefined || meant === name ? "" : `; did you mean ${meant}?` };
+      const suggestion = nearestKey(name, [...known.keys(), ...keysOfNoTable]);
+      return { name, hint: suggestion === undefined || suggestion === name ? "" : `; did you mean ${suggestion}?` };
     });
 }
 

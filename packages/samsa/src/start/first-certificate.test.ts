@@ -12,8 +12,8 @@ test("startNode with tls: true accepts clients with its clientOptions and reject
   });
   await using kafka = new Kafka(node.clientOptions);
   assert.equal((await kafka.producer().send("orders", { value: "1" })).offset, 0);
-  await using stranger = new Kafka({ brokers: node.bootstrapServers, tls: true });
-  await assert.rejects(stranger.admin().topics.list(), KafkaError.is);
+  await using anonymousClient = new Kafka({ brokers: node.bootstrapServers, tls: true });
+  await assert.rejects(anonymousClient.admin().topics.list(), KafkaError.is);
 });
 
 test("startNode with users and tls accepts SASL logins over TLS", async () => {

@@ -10,16 +10,16 @@ const timeoutMs = 30_000;
  * Creates the topics, given by name and number of partitions. Topics that already exist in a kept directory are not
  * changed. Throws `StartError`.
  */
-export async function createFirstTopics(node: Node, topics: Readonly<Record<string, number>>): Promise<void> {
-  const wanted = Object.entries(topics).map(([name, numPartitions]) => ({
+export async function createInitialTopics(node: Node, topics: Readonly<Record<string, number>>): Promise<void> {
+  const requested = Object.entries(topics).map(([name, numPartitions]) => ({
     name,
     numPartitions,
     replicationFactor: -1,
     assignments: [],
     configs: [],
   }));
-  if (wanted.length === 0) return;
-  const response = await node.createTopics({ topics: wanted, timeoutMs, validateOnly: false });
+  if (requested.length === 0) return;
+  const response = await node.createTopics({ topics: requested, timeoutMs, validateOnly: false });
   const problems = response.topics.filter(
     ({ errorCode: code }) => code !== errorCode.NONE && code !== errorCode.TOPIC_ALREADY_EXISTS,
   );

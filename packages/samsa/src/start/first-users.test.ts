@@ -23,8 +23,8 @@ test("startNode with users accepts every SASL mechanism and rejects a wrong pass
       const brokers = node.bootstrapServers;
       await using kafka = new Kafka({ brokers, sasl: { mechanism, username, password } });
       assert.equal((await kafka.admin().topics.list()).length, 1);
-      await using stranger = new Kafka({ brokers, sasl: { mechanism, username, password: `${password}!` } });
-      await assert.rejects(stranger.admin().topics.list(), (error) => {
+      await using anonymousClient = new Kafka({ brokers, sasl: { mechanism, username, password: `${password}!` } });
+      await assert.rejects(anonymousClient.admin().topics.list(), (error) => {
         return KafkaError.is(error) && /^authentication with .* failed/.test(error.message);
       });
     }
@@ -44,13 +44,13 @@ test("samsa users adds a user with a password from stdin, who can log in, is lis
       `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${module} required username=admin password='ad"min';\n`,
     );
     const samsa = async (input: string, ...args: readonly string[]) => {
-      const { output, complaint } = await callCommand({ brokers: node.bootstrapServers, input }, [
+      const { output, stderr } = await callCommand({ brokers: node.bootstrapServers, input }, [
         "users",
         ...args,
         "--command-config",
         file,
       ]);
-      return `${output}${complaint}`;
+      return `${output}${stderr}`;
     };
     assert.equal(await samsa("secret\n", "add", "shop"), "shop can log in with SCRAM-SHA-256 and SCRAM-SHA-512.\n");
     const sasl = { mechanism: "SCRAM-SHA-512", username: "shop", password: "secret" } as const;

@@ -2,13 +2,13 @@
 import { randomBytes } from "node:crypto";
 import { StartError } from "@samsa/commands/calling";
 import { formatLoginModule, loginModules } from "@samsa/metadata/configuration";
-import { takesPassword } from "./join-security.ts";
+import { isPasswordMechanism } from "./join-security.ts";
 import type { NodeClientOptions } from "./node-client-options.ts";
 
 type Users = Readonly<Record<string, string>>;
 
 /** The mechanisms that use a password. Tokens are signed by another party. */
-const mechanisms = Object.keys(loginModules).filter(takesPassword);
+const mechanisms = Object.keys(loginModules).filter(isPasswordMechanism);
 /** The user with which the node logs in to its own listeners. */
 const nodeUser = "samsa-node";
 

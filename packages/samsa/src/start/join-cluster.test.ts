@@ -12,7 +12,7 @@ import { propertiesText } from "../settings/write-properties.ts";
 import { joinCluster } from "./join-cluster.ts";
 import { type RunningNode, startNode } from "./start-node.ts";
 
-const place = mkdtempSync(join(tmpdir(), "samsa-join-"));
+const directory = mkdtempSync(join(tmpdir(), "samsa-join-"));
 const password = 'a "secret", \\ that is long';
 let first: RunningNode;
 /** The configuration file of the joining node. */
@@ -25,33 +25,33 @@ before(async () => {
   });
   const { tls } = first.clientOptions;
   assert(typeof tls === "object");
-  writeFileSync(join(place, "node.pem"), `${String(tls.key)}${String(tls.cert)}`);
-  writeFileSync(join(place, "ca.pem"), String(tls.ca));
+  writeFileSync(join(directory, "node.pem"), `${String(tls.key)}${String(tls.cert)}`);
+  writeFileSync(join(directory, "ca.pem"), String(tls.ca));
   own = {
     "security.protocol": "SASL_SSL",
     "sasl.mechanism": "PLAIN",
     "sasl.jaas.config": `x required username="node" password="${password.replace(/["\\]/g, "\\$&")}";`,
     "ssl.truststore.type": "PEM",
-    "ssl.truststore.location": join(place, "ca.pem"),
+    "ssl.truststore.location": join(directory, "ca.pem"),
     "ssl.keystore.type": "PEM",
-    "ssl.keystore.location": join(place, "node.pem"),
+    "ssl.keystore.location": join(directory, "node.pem"),
   };
 });
 after(async () => {
   await first.stop();
-  rmSync(place, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const warnings: string[] = [];
 const logger = { ...silentLogger, warn: (line: string) => void warnings.push(line) };
 
 function joined(name: string, properties: Readonly<Record<string, string>>, overrides: [string, string][] = []) {
-  const commandConfig = join(place, `${name}.properties`);
+  const commandConfig = join(directory, `${name}.properties`);
   writeFileSync(commandConfig, propertiesText(Object.entries(properties)));
   return joinCluster(createRealWorld({ logger }), {
     bootstrap: first.bootstrapServers,
     commandConfig,
-    directories: [join(place, name)],
+    directories: [join(directory, name)],
     isController: false,
     port: undefined,
     overrides,
@@ -85,13 +85,13 @@ test("start --join reports missing security settings before it writes any file",
     /^StartError: .*ssl\.keystore\.location in \S+third\.properties/,
   );
   const { cert, key } = await makeCertificate({ name: "other", days: 1, hosts: ["other.example"] });
-  writeFileSync(join(place, "other.pem"), key + cert);
-  const elsewhere: [string, string][] = [["ssl.keystore.location", join(place, "other.pem")]];
+  writeFileSync(join(directory, "other.pem"), key + cert);
+  const elsewhere: [string, string][] = [["ssl.keystore.location", join(directory, "other.pem")]];
   await assert.rejects(
     joined("third", own, elsewhere),
     /^StartError: The node's certificate is not valid for 127\.0\.0\.1/,
   );
-  assert.throws(() => readFileSync(join(place, "third/server.properties")), { code: "ENOENT" });
+  assert.throws(() => readFileSync(join(directory, "third/server.properties")), { code: "ENOENT" });
 });
 
 test("a node without a location for tables gets a warning only if a topic is a table", async () => {
@@ -103,7 +103,7 @@ test("a node without a location for tables gets a warning only if a topic is a t
   await joined("without-tables", own);
   assert.doesNotMatch(warnings.join(), /--tables/);
   await kafka.admin().topics.create([{ name: "orders", replicationFactor: 1, configs: { "samsa.table.name": "t" } }]);
-  await joined("fourth", own, [["samsa.tables.location", join(place, "tables")]]);
+  await joined("fourth", own, [["samsa.tables.location", join(directory, "tables")]]);
   assert.doesNotMatch(warnings.join(), /--tables/);
   await joined("fifth", own);
   assert.match(warnings.join(), /topic orders.*--tables/);

@@ -5,7 +5,7 @@
  */
 import { resolve } from "node:path";
 import type { Admin } from "@samsa/client";
-import { commandForm, StartError, shellWord } from "@samsa/commands/calling";
+import { commandPrefix, StartError, shellQuote } from "@samsa/commands/calling";
 import { type ClusterOptions, withKafka } from "@samsa/commands/connection";
 import { readProperties } from "@samsa/commands/properties";
 import type { Logger, World } from "@samsa/env";
@@ -15,12 +15,12 @@ import { freePort } from "@samsa/servers/free-ports";
 import { isLoopback } from "@samsa/servers/open-listener";
 import { replicationSettings } from "../local-cluster/node-settings.ts";
 import { growingReplicationSetting } from "../settings/one-node-defaults.ts";
-import { checkedWithValues } from "../settings/read-server-properties.ts";
+import { resolveAndValidate } from "../settings/read-server-properties.ts";
 import { writeProperties } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";
 import { voterOf } from "../storage/voter-of-file.ts";
-import { defaultsToJoin, tablesToJoin } from "./join-defaults.ts";
-import { refuseStrangeCertificate, securityToJoin } from "./join-security.ts";
+import { inheritedDefaults, inheritedTableSettings } from "./join-defaults.ts";
+import { checkCertificateHost, joinSecurityOf } from "./join-security.ts";
 
 export interface JoinRequest {
   /** Bootstrap servers of the cluster. */
@@ -47,7 +47,7 @@ export async function joinCluster(world: World, request: JoinRequest): Promise<s
   const directories = request.directories.map((directory) => resolve(directory));
   const file = `${directories[0]}/server.properties`;
   if ((await world.files.status(file)) !== undefined) {
-    refuseOtherWishes(file, request);
+    rejectChangedOptions(file, request);
     world.logger.info("The node has joined before; its settings are unchanged", { file });
     return file;
   }
@@ -62,8 +62,8 @@ export async function joinCluster(world: World, request: JoinRequest): Promise<s
   );
   // The listeners are registered with the cluster, so these overrides must also apply to later starts.
   for (const [key, value] of request.overrides) if (key.endsWith("listeners")) settings.set(key, value);
-  const { config } = await checkedWithValues(new Map([...settings, ...request.overrides]));
-  await refuseStrangeCertificate(config);
+  const { config } = await resolveAndValidate(new Map([...settings, ...request.overrides]));
+  await checkCertificateHost(config);
   const format = { config, clusterId, voters: undefined, ignoreFormatted: false, features: new Map<string, number>() };
   await formatStorage(world, format, (line) => world.logger.debug(line));
   await writeProperties(file, "Created by samsa start --join.", settings);
@@ -79,7 +79,7 @@ function connectionOf({ bootstrap, commandConfig }: Connection): ClusterOptions 
 }
 
 /** The listeners and roles of a node that has already joined can only be changed in its configuration file. */
-function refuseOtherWishes(file: string, { isController, port }: JoinRequest): void {
+function rejectChangedOptions(file: string, { isController, port }: JoinRequest): void {
   const config = BrokerConfig.ofFile(readProperties(file));
   const listeners = config.list("listeners");
   if (port !== undefined && !listeners.some((listener) => listener.endsWith(`:${port}`)))
@@ -109,12 +109,12 @@ async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) 
   const controllerListener = controllers[0]?.name ?? "CONTROLLER";
   const broker = brokers.find(({ isFenced }) => !isFenced)?.id ?? nodeId;
   const overrides = new Map(request.overrides);
-  const security = await securityToJoin(admin, broker, { file: request.commandConfig, overrides });
+  const security = await joinSecurityOf(admin, broker, { file: request.commandConfig, overrides });
   const isLocal = brokers.every(({ host }) => isLoopback(host));
   const settings = new Map([
     ...security.settings,
-    ...(await defaultsToJoin(admin, broker, overrides)),
-    ...(await tablesToJoin(world, admin, { broker, isLocal, overrides })),
+    ...(await inheritedDefaults(admin, broker, overrides)),
+    ...(await inheritedTableSettings(world, admin, { broker, isLocal, overrides })),
     ["node.id", String(nodeId)],
     ["process.roles", request.isController ? "broker,controller" : "broker"],
     ["listeners", await listenersFor(request, isLocal, { ...security, controllerListener })],
@@ -176,9 +176,9 @@ export async function logSingleReplicas({ logger, random }: World, cluster: Conn
     if (brokers.length < 2) return;
     const single = topics.filter(({ partitions }) => partitions.some(({ replicas }) => replicas.length === 1));
     if (single.length > 0) {
-      const login = cluster.commandConfig === undefined ? "" : ` --command-config ${shellWord(cluster.commandConfig)}`;
+      const login = cluster.commandConfig === undefined ? "" : ` --command-config ${shellQuote(cluster.commandConfig)}`;
       const factor = Math.min(3, brokers.length);
-      const command = `${commandForm()} reassign --replication-factor ${factor} --internal --bootstrap-server ${cluster.bootstrap}${login}`;
+      const command = `${commandPrefix()} reassign --replication-factor ${factor} --internal --bootstrap-server ${cluster.bootstrap}${login}`;
       const some = single.length === 1 ? "One topic has" : `${single.length} topics have`;
       logger.info(`${some} only one replica and would be unavailable without its broker. To add replicas: ${command}`);
     }

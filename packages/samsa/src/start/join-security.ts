@@ -23,7 +23,7 @@ import { isOpenToAll, machineNameFor } from "@samsa/servers/machine-name";
 
 type Settings = ReadonlyMap<string, string>;
 
-export interface SecurityToJoin {
+export interface JoinSecurity {
   /** The listeners for clients and brokers. */
   readonly listeners: readonly string[];
   readonly settings: Settings;
@@ -61,11 +61,11 @@ const superUsersKey = "super.users";
 const beginsWithOne = (key: string, starts: readonly string[]) => starts.some((start) => key.startsWith(start));
 
 /** `file`: the `--command-config` file. Rejects with `StartError`, which names the missing settings. */
-export async function securityToJoin(
+export async function joinSecurityOf(
   admin: Admin,
   broker: number,
   { file, overrides }: { readonly file: string | undefined; readonly overrides: Settings },
-): Promise<SecurityToJoin> {
+): Promise<JoinSecurity> {
   const described = await settingsOf(admin, broker);
   const all = readListeners(BrokerConfig.ofFile(described));
   const listeners = all.listeners.map(({ name }) => name).filter((name) => !all.controllerListenerNames.includes(name));
@@ -127,7 +127,7 @@ function loginsOf(own: Settings, described: Settings, all: BrokerListeners): [st
     const key = "sasl.enabled.mechanisms";
     const used = [...listOf(described.get(`${prefix}.${key}`) ?? described.get(key)), ...between];
     return Object.entries(loginModules)
-      .filter(([mechanism]) => used.includes(mechanism) && takesPassword(mechanism))
+      .filter(([mechanism]) => used.includes(mechanism) && isPasswordMechanism(mechanism))
       .map(([mechanism, name]): [string, string] => {
         const moduleKey = `${prefix}.${mechanism.toLowerCase()}.sasl.jaas.config`;
         if (mechanism !== "PLAIN" && !ofNodes.includes(listener))
@@ -139,7 +139,7 @@ function loginsOf(own: Settings, described: Settings, all: BrokerListeners): [st
   });
 }
 
-export const takesPassword = (mechanism: string): boolean => mechanism === "PLAIN" || mechanism.startsWith("SCRAM-");
+export const isPasswordMechanism = (mechanism: string): boolean => mechanism === "PLAIN" || mechanism.startsWith("SCRAM-");
 
 function passwordIn(own: Settings) {
   const key = "sasl.jaas.config";
@@ -159,7 +159,7 @@ function passwordIn(own: Settings) {
  * Refuses a certificate that does not match the advertised host names, because the other nodes would not connect.
  * `config`: that of the joining node.
  */
-export async function refuseStrangeCertificate(config: BrokerConfig): Promise<void> {
+export async function checkCertificateHost(config: BrokerConfig): Promise<void> {
   const { advertisedBroker } = readListeners(config);
   const encrypted = advertisedBroker.filter(({ securityProtocol }) => securityProtocol.endsWith("SSL"));
   if (encrypted.length === 0 || config.texts.get("ssl.endpoint.identification.algorithm")?.trim() === "") return;

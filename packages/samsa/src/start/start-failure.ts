@@ -38,7 +38,7 @@ async function heldDirectory(world: World, config: BrokerConfig): Promise<LogDir
 }
 
 const noAccess = "the user running Samsa needs read and write access";
-const noPlace = "no directory can be created there";
+const cannotCreate = "no directory can be created there";
 const isFile = "part of the path is a file";
 const full = "the disk is full";
 const remedies: ReadonlyMap<string, string> = new Map([
@@ -47,21 +47,21 @@ const remedies: ReadonlyMap<string, string> = new Map([
   ["EROFS", "its file system is read-only"],
   ["ENOSPC", full],
   ["EDQUOT", full],
-  ["ENOENT", noPlace],
+  ["ENOENT", cannotCreate],
   ["ENOTDIR", isFile],
   ["EEXIST", isFile],
 ]);
 const readings: ReadonlySet<string> = new Set(["status", "list", "read"]);
 
 function directoryFailure(error: FileSystemError, config: BrokerConfig): StartError | undefined {
-  const remedy = remedies.get(error.code);
+  const hint = remedies.get(error.code);
   const directory = directoriesOf(config).find((path) => error.path === path || error.path.startsWith(`${path}/`));
-  if (remedy === undefined || directory === undefined) return undefined;
+  if (hint === undefined || directory === undefined) return undefined;
   const made = error.operation === "makeDirectory" && error.path === directory;
   const verb = made ? "created" : readings.has(error.operation) ? "read" : "written";
   const file = relative(directory, error.path);
   const on = file === "" ? "" : ` on ${file}`;
-  return new StartError(`The log directory ${directory} cannot be ${verb} (${error.code}${on}): ${remedy}`, {
+  return new StartError(`The log directory ${directory} cannot be ${verb} (${error.code}${on}): ${hint}`, {
     cause: error,
   });
 }

@@ -22,7 +22,7 @@ import { connectForFrames } from "@samsa/transport";
 import { type RunningNode, startNode } from "./start-node.ts";
 
 /** Sends one request over a new connection. */
-async function ask<Q, A>(
+async function send<Q, A>(
   node: RunningNode,
   version: number,
   request: MessageCodec<Q>,
@@ -47,8 +47,8 @@ async function ask<Q, A>(
 }
 
 async function topicNames(node: RunningNode): Promise<string[]> {
-  const answer = await ask(node, 12, metadataRequest, metadataResponse, { topics: null });
-  return answer.topics.map(({ name }) => name ?? "");
+  const response = await send(node, 12, metadataRequest, metadataResponse, { topics: null });
+  return response.topics.map(({ name }) => name ?? "");
 }
 
 test("startNode uses free ports and a temporary directory, and releases both when it stops", async () => {
@@ -67,7 +67,7 @@ test("startNode uses free ports and a temporary directory, and releases both whe
 test("nodes from separate startNode calls are independent clusters", async () => {
   await using first = await startNode();
   await using second = await startNode();
-  await ask(first, 7, createTopicsRequest, createTopicsResponse, {
+  await send(first, 7, createTopicsRequest, createTopicsResponse, {
     topics: [{ name: "t", numPartitions: 1, replicationFactor: 1 }],
     timeoutMs: 10_000,
   });
@@ -80,7 +80,7 @@ test("startNode keeps a directory given by the caller and restarts on its data",
   context.after(() => rmSync(directory, { recursive: true }));
   {
     await using node = await startNode({ directory });
-    const { topics } = await ask(node, 7, createTopicsRequest, createTopicsResponse, {
+    const { topics } = await send(node, 7, createTopicsRequest, createTopicsResponse, {
       topics: [{ name: "kept", numPartitions: 2, replicationFactor: -1 }],
       timeoutMs: 10_000,
     });
@@ -94,7 +94,7 @@ test("startNode accepts Kafka's settings as properties, and rejects invalid ones
   await using node = await startNode({
     properties: { "num.partitions": "3", "node.id": "7" },
   });
-  const { topics } = await ask(node, 7, createTopicsRequest, createTopicsResponse, {
+  const { topics } = await send(node, 7, createTopicsRequest, createTopicsResponse, {
     topics: [{ name: "three", numPartitions: -1, replicationFactor: -1 }],
     timeoutMs: 10_000,
   });
@@ -118,7 +118,7 @@ test("startNode listens on the given port and creates the given topics with thei
   }
   await using node = await startNode({ port, topics: { orders: 3, payments: 1 } });
   assert.equal(node.port, port);
-  const { topics } = await ask(node, 12, metadataRequest, metadataResponse, { topics: null });
+  const { topics } = await send(node, 12, metadataRequest, metadataResponse, { topics: null });
   assert.deepEqual(
     topics.map(({ name, partitions }) => [name, partitions.length, partitions.every(({ leaderId }) => leaderId === 1)]),
     [
@@ -138,7 +138,7 @@ test("startNode fails for an invalid topic, and leaves an existing topic unchang
     message: /^Topic not fine: Topic name is invalid/,
   });
   await using node = await startNode({ directory, topics: { fine: 2 } });
-  const { topics } = await ask(node, 12, metadataRequest, metadataResponse, { topics: null });
+  const { topics } = await send(node, 12, metadataRequest, metadataResponse, { topics: null });
   assert.equal(topics[0]?.partitions.length, 1);
 });
 

@@ -17,13 +17,13 @@ import { openWatchPort } from "@samsa/servers/open-watch-port";
 import { functions } from "../generated/calls.ts";
 import { nodeConfigOf } from "../settings/node-config.ts";
 import { oneReplicaSettings } from "../settings/one-node-defaults.ts";
-import { warningsOfStrangers } from "../settings/open-to-strangers.ts";
-import { checkedWithValues } from "../settings/read-server-properties.ts";
+import { openAccessWarnings } from "../settings/open-to-strangers.ts";
+import { resolveAndValidate } from "../settings/read-server-properties.ts";
 import { checkedProperties } from "../settings/server-properties.ts";
 import { prepareDirectories } from "../storage/prepare-directories.ts";
 import { makeTemporaryDirectory } from "../storage/temporary-directory.ts";
-import { encryptedListeners, type FirstCertificate, makeFirstCertificate } from "./first-certificate.ts";
-import { createFirstTopics } from "./first-topics.ts";
+import { encryptedListeners, type InitialCertificate, makeInitialCertificate } from "./first-certificate.ts";
+import { createInitialTopics } from "./first-topics.ts";
 import { addScramUsers, loginOf, settingsForUsers } from "./first-users.ts";
 import type { NodeClientOptions } from "./node-client-options.ts";
 import { explainFailures } from "./start-failure.ts";
@@ -109,7 +109,7 @@ function requestedServers(options: StartNodeOptions): readonly string[] {
 function settingsOf(
   options: StartNodeOptions,
   directory: string,
-  certificate: FirstCertificate | undefined,
+  certificate: InitialCertificate | undefined,
 ): ReadonlyMap<string, string> {
   const { properties = {}, port = 0, consolePort, metricsPort = -1, users } = options;
   const requested = requestedServers(options);
@@ -173,13 +173,13 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
   const temporary = named === undefined ? await makeTemporaryDirectory() : undefined;
   const directory = named ?? temporary?.path ?? "";
   try {
-    const certificate = options.tls === true ? await makeFirstCertificate() : undefined;
-    const wanted = settingsOf(options, directory, certificate);
-    const { config, warnings } = await checkedWithValues(wanted, (settings) =>
+    const certificate = options.tls === true ? await makeInitialCertificate() : undefined;
+    const requested = settingsOf(options, directory, certificate);
+    const { config, warnings } = await resolveAndValidate(requested, (settings) =>
       checkedProperties(settings, { unknownKeys: "refused" }),
     );
-    for (const warning of [...warnings, ...warningsOfStrangers(config)]) logger.warn(warning);
-    const world = worldFor(wanted, logger);
+    for (const warning of [...warnings, ...openAccessWarnings(config)]) logger.warn(warning);
+    const world = worldFor(requested, logger);
     const servers = new NodeServers({
       ...{ world, config, log: undefined },
       requested: requestedServers(options),
@@ -201,7 +201,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       await node.stop();
       throw error;
     };
-    await createFirstTopics(node, topics).catch(orStop);
+    await createInitialTopics(node, topics).catch(orStop);
     const broker = node.listeners.find(({ name }) => name === nodeConfig.interBrokerListenerName);
     const bootstrapServers = broker === undefined ? "" : shownAddress(broker.advertised);
     const clientOptions = { brokers: bootstrapServers, ...certificate?.clientOptions, ...loginOf(options.users) };

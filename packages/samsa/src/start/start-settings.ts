@@ -3,11 +3,11 @@
  * Overrides take precedence over all of them.
  */
 import { existsSync } from "node:fs";
-import { readProperties, withAllowedPlaces } from "@samsa/commands/properties";
+import { readProperties, withAllowedOAuthUrls } from "@samsa/commands/properties";
 import { clusterIdOfEnvironment, type Environment, environmentSettings } from "../settings/environment-settings.ts";
 import { withJaasFile } from "../settings/jaas-file.ts";
 import { oneNodeSettings, oneNodeSettingsAt } from "../settings/one-node-defaults.ts";
-import { checkedWithValues } from "../settings/read-server-properties.ts";
+import { resolveAndValidate } from "../settings/read-server-properties.ts";
 import { withCurrentKeys } from "../settings/renamed-keys.ts";
 import { secretFileSettings } from "../settings/secret-files.ts";
 import { checkedProperties, parseOverrides, type ServerProperties } from "../settings/server-properties.ts";
@@ -37,10 +37,10 @@ export async function startSettings(
   const ofFile = file === undefined ? undefined : new Map(withCurrentKeys(readProperties(file)));
   const ofOneNode = request.port === undefined ? oneNodeSettings : oneNodeSettingsAt(request.port);
   const settings = environment === undefined ? (ofFile ?? ofOneNode) : settingsOfContainer(environment, ofFile);
-  const written = withAllowedPlaces(new Map([...settings, ...parseOverrides(overrides)]), request.javaOptions);
+  const written = withAllowedOAuthUrls(new Map([...settings, ...parseOverrides(overrides)]), request.javaOptions);
   const formatArguments = environment?.STORAGE_FORMAT_ARGS;
   return {
-    ...(await checkedWithValues(written, (all) => checkedProperties(withJaasFile(all, request.javaOptions)))),
+    ...(await resolveAndValidate(written, (all) => checkedProperties(withJaasFile(all, request.javaOptions)))),
     // The volume of a new container is formatted automatically, because nobody can do it before the start.
     prepare: {
       formatEmpty: file === undefined || environment !== undefined,

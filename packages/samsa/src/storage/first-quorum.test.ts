@@ -23,16 +23,16 @@ const configFor = (settings: Record<string, string>) =>
   ).config;
 
 const names: Readonly<Record<string, string[]>> = { "kafka-1": ["127.0.0.1"], "kafka-2": ["203.0.113.77"] };
-const ask = (servers: string, settings: Record<string, string> = {}) =>
+const check = (servers: string, settings: Record<string, string> = {}) =>
   refuseOtherControllers(configFor({ "controller.quorum.bootstrap.servers": servers, ...settings }), (host) =>
     Promise.resolve(names[host] ?? [host]),
   );
 
 test("a controller whose only bootstrap server is itself may start a new quorum", async () => {
-  await ask("localhost:9093", { listeners: "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093" });
-  await ask("kafka-1:9093");
-  await ask(`${hostname()}:9093`);
-  await ask("broker:29093", { "advertised.listeners": "PLAINTEXT://broker:9092,CONTROLLER://broker:29093" });
+  await check("localhost:9093", { listeners: "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093" });
+  await check("kafka-1:9093");
+  await check(`${hostname()}:9093`);
+  await check("broker:29093", { "advertised.listeners": "PLAINTEXT://broker:9092,CONTROLLER://broker:29093" });
 });
 
 test("a controller whose bootstrap servers include other nodes may not start a new quorum", async () => {
@@ -42,7 +42,7 @@ test("a controller whose bootstrap servers include other nodes may not start a n
     ["127.0.0.1:9094", "127.0.0.1:9094"],
     ["unknown:9093", "unknown:9093"],
   ] as const)
-    await assert.rejects(ask(servers), {
+    await assert.rejects(check(servers), {
       name: "StartError",
       message: new RegExp(`contains ${named}, which is not this node.*KAFKA_CONTROLLER_QUORUM_VOTERS`),
     });

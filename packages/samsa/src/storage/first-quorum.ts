@@ -37,11 +37,11 @@ async function isOwn(server: Server, config: BrokerConfig, addressesOf: typeof r
   if (listening.length === 0) return false;
   const isOpen = listening.some(({ host }) => isOpenToAll(host));
   if (isOpen && server.host === hostname()) return true;
-  const wanted = await addressesOf(server.host);
+  const requested = await addressesOf(server.host);
   const ownAddresses = isOpen
     ? Object.values(networkInterfaces()).flatMap((each = []) => each.map(({ address }) => address))
     : (await Promise.all(listening.map(({ host }) => addressesOf(host)))).flat();
-  return wanted.some((address) => ownAddresses.includes(address));
+  return requested.some((address) => ownAddresses.includes(address));
 }
 
 /** Returns an empty list if the name cannot be resolved. */

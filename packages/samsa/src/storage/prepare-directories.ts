@@ -5,7 +5,7 @@
  * directories are formatted.
  */
 import { resolve } from "node:path";
-import { commandForm, StartError, shellWord } from "@samsa/commands/calling";
+import { commandPrefix, StartError, shellQuote } from "@samsa/commands/calling";
 import type { World } from "@samsa/env";
 import { bootstrapCheckpointName, makeLogDirectory, metadataLogDirectoryName, writeMetaProperties } from "@samsa/log";
 import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
@@ -53,7 +53,7 @@ export async function prepareDirectories(world: World, config: BrokerConfig, opt
   refuseUnreadable(metadata);
   if (data.every(({ failure }) => failure !== undefined)) refuseUnreadable(data);
   const notFormatted = (path: string) =>
-    new StartError(howToFormat(path, config, { clusterId, configFile: options.configFile }));
+    new StartError(formatHint(path, config, { clusterId, configFile: options.configFile }));
   if (clusterId === undefined || metadata.some(({ properties }) => properties === undefined))
     throw notFormatted(metadataDirectory);
   for (const { path } of directories) await refuseStrayMetadata(world, path, metadataDirectory);
@@ -150,14 +150,14 @@ async function formatFresh(world: World, config: BrokerConfig, options: PrepareO
 }
 
 /** `clusterId`: that of the other directories, if they are formatted. */
-function howToFormat(
+function formatHint(
   path: string,
   config: BrokerConfig,
   { clusterId, configFile }: { readonly clusterId: string | undefined; readonly configFile: string | undefined },
 ): string {
   const standalone = mayVoteAlone(config) ? " --standalone" : "";
-  const file = shellWord(configFile ?? "server.properties");
-  const samsa = commandForm();
+  const file = shellQuote(configFile ?? "server.properties");
+  const samsa = commandPrefix();
   const format = `${samsa} storage format --config ${file} --cluster-id`;
   if (clusterId !== undefined)
     return (

@@ -1,7 +1,7 @@
 /** Reads from a configuration file how the other voters of the quorum reach this controller. */
 import { StartError } from "@samsa/commands/calling";
-import { readProperties, withProvidedValues } from "@samsa/commands/properties";
-import type { VoterOf } from "@samsa/commands/quorum";
+import { readProperties, resolveConfigProviders } from "@samsa/commands/properties";
+import type { VoterReader } from "@samsa/commands/quorum";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { readMetaProperties } from "@samsa/log";
 import { BrokerConfig } from "@samsa/metadata/configuration";
@@ -9,8 +9,8 @@ import { machineNameFor } from "@samsa/servers/machine-name";
 import { controllerEndpoints, metadataLogDirectory } from "../settings/node-config.ts";
 
 /** Only the required settings are checked, because the file may belong to Apache Kafka. */
-export const voterOf: VoterOf = async (file) => {
-  const config = await withProvidedValues(readProperties(file), BrokerConfig.ofFile);
+export const voterOf: VoterReader = async (file) => {
+  const config = await resolveConfigProviders(readProperties(file), BrokerConfig.ofFile);
   const error = config.firstError();
   if (error !== undefined) throw new StartError(`${file}: ${error}`);
   const id = config.number("node.id");

@@ -1,5 +1,5 @@
 /** `samsa connect worker`: runs connectors beside a Kafka cluster, with Kafka Connect's REST API, until a signal stops it. */
-import { callersPath } from "@samsa/commands/calling";
+import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import type { Command } from "commander";
 import { defineServerCommand } from "../server-setup/server-command.ts";
 import { connectServer } from "./definition.ts";
@@ -8,7 +8,7 @@ export function define(command: Command): void {
   for (const { flags, description, isPath } of connectServer.options ?? [])
     command.option(flags, `${description}; may be repeated`, (value: string, previous: readonly string[] = []) => [
       ...previous,
-      isPath ? callersPath(value) : value,
+      isPath ? resolveFromCallerDirectory(value) : value,
     ]);
   command.option("--endpoint <host:port>", "where clients reach the worker, as the states of connectors name it");
   defineServerCommand(command, connectServer, async (context, options) =>

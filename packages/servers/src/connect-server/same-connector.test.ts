@@ -72,8 +72,8 @@ test("four ways lead to the same connector, and a Java class keeps its defaults 
     },
     async command(name: string) {
       const args = ["connect", "add", name, plugin, `topic=${topic}`, "--url", url];
-      const { code, complaint } = await callCommand({}, args, allClusterCommands);
-      assert.equal(code, 0, complaint);
+      const { code, stderr } = await callCommand({}, args, allClusterCommands);
+      assert.equal(code, 0, stderr);
     },
   });
   for (const [plugin, mode, slot] of [

@@ -106,8 +106,8 @@ test("a file that names no cluster, or none that can be found, is refused", asyn
     ["token", /basic\.auth\.user\.info in .* is not supported/],
   ] as const) {
     const words = ["console", "--port", "0", "--clusters", join(directory.path, file)];
-    const { code, complaint } = await callCommand({}, words, allClusterCommands);
+    const { code, stderr } = await callCommand({}, words, allClusterCommands);
     assert.equal(code, 1);
-    assert.match(complaint, sentence);
+    assert.match(stderr, sentence);
   }
 });

@@ -5,13 +5,13 @@ import { writeFileSync } from "node:fs";
 import type { RequestListener, Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Kafka } from "@samsa/client";
-import { callersPath, StartError } from "@samsa/commands/calling";
+import { resolveFromCallerDirectory, StartError } from "@samsa/commands/calling";
 import {
   addClusterOptions,
   type ClusterOptions,
   clientOptionsOf,
   encryptionOf,
-  wholeNumber,
+  parseWholeNumber,
   withKafka,
 } from "@samsa/commands/connection";
 import { listOf } from "@samsa/commands/properties";
@@ -47,7 +47,7 @@ interface ConsoleOptions extends ClusterOptions {
 
 export function define(command: Command, terminal: Terminal): void {
   command
-    .option("--port <number>", "the port of the console", wholeNumber, consoleServer.defaultPort)
+    .option("--port <number>", "the port of the console", parseWholeNumber, consoleServer.defaultPort)
     .option("--host <address>", "the address to bind to; 0.0.0.0 for all", "127.0.0.1")
     .option("--hosts <list>", "comma-separated additional host names that browsers may use", listOf)
     .option("--read-only", "do not allow changes to the cluster")
@@ -56,7 +56,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option(
       "--https-config <file>",
       "serve HTTPS: a file with ssl.keystore.* settings, like server.properties",
-      (path) => callersPath(path),
+      (path) => resolveFromCallerDirectory(path),
     )
     .option("--registry <url>", "decode keys and values by their schemas in this registry")
     .option("--connect <url>", "list and change the connectors of this Connect worker")
@@ -65,7 +65,7 @@ export function define(command: Command, terminal: Terminal): void {
   command.option(
     "--clusters <file>",
     "serve several clusters: a file with a name and a client.properties for each, such as production=prod.properties",
-    (path) => callersPath(path),
+    (path) => resolveFromCallerDirectory(path),
   );
   addClusterOptions(command);
   command.action(async (options: ConsoleOptions) => {

@@ -7,10 +7,10 @@ import {
   type ListedConnector,
   type PluginSetting,
   pluginPath,
-  reasonsOf,
+  failureReasonsOf,
   serverUrl,
   stateOf,
-  WorkerRefusal,
+  WorkerResponseError,
   waitingMsOf,
   workersOf,
 } from "@samsa/commands/connect-service";
@@ -71,18 +71,18 @@ function workerAt(service: ConnectService, rights: Rights): ConnectWorker {
       permitted("DESCRIBE", async () => {
         const path = "/connectors?expand=status&expand=progress";
         // With a login in the URL the worker does not know the user.
-        const answer = await visibleTo(rights, await service.ask<Record<string, ListedConnector>>("GET", path));
+        const answer = await visibleTo(rights, await service.request<Record<string, ListedConnector>>("GET", path));
         const nowMs = Date.now();
         return Object.values(answer).map((connector) => shownConnector(connector, nowMs));
       }),
     change: (connector, action) =>
       permitted("ALTER", async () => {
         const [method, path] = requests[action];
-        await service.ask(method, `/connectors/${encodeURIComponent(connector)}${path}`);
+        await service.request(method, `/connectors/${encodeURIComponent(connector)}${path}`);
       }),
     plugins: () =>
       permitted("DESCRIBE", async () => {
-        const plugins = await service.ask<readonly ListedPlugin[]>("GET", "/connector-plugins");
+        const plugins = await service.request<readonly ListedPlugin[]>("GET", "/connector-plugins");
         return plugins.map(({ class: name, type }) => ({ name, type }));
       }),
     check: (wanted) =>
@@ -91,17 +91,17 @@ function workerAt(service: ConnectService, rights: Rights): ConnectWorker {
         const config =
           "kept" in wanted ? await editedConfiguration(service, wanted) : { ...given, "connector.class": plugin };
         const named = name === "" ? config : { ...config, name };
-        const { configs } = await service.ask<Validation>("PUT", `${pluginPath(plugin)}/validate`, named);
+        const { configs } = await service.request<Validation>("PUT", `${pluginPath(plugin)}/validate`, named);
         return configs.map(shownSetting);
       }),
     add: ({ connector: name, plugin, settings: given }) =>
       permitted("ALTER", async () => {
-        await service.ask("POST", "/connectors", { name, config: { ...given, "connector.class": plugin } });
+        await service.request("POST", "/connectors", { name, config: { ...given, "connector.class": plugin } });
       }),
     read: (name) => permitted("ALTER", () => readConnector(service, name)),
     edit: (wanted) =>
       permitted("ALTER", async () => {
-        await service.ask("PUT", configPath(wanted.connector), await editedConfiguration(service, wanted));
+        await service.request("PUT", configPath(wanted.connector), await editedConfiguration(service, wanted));
       }),
   };
 }
@@ -111,8 +111,8 @@ function configPath(connector: string): string {
 }
 
 async function readConnector(service: ConnectService, connector: string): Promise<Edited> {
-  const { "connector.class": plugin = "", name: _, ...given } = await service.ask<Config>("GET", configPath(connector));
-  const known = await service.ask<readonly PluginSetting[]>("GET", pluginPath(plugin));
+  const { "connector.class": plugin = "", name: _, ...given } = await service.request<Config>("GET", configPath(connector));
+  const known = await service.request<readonly PluginSetting[]>("GET", pluginPath(plugin));
   const typeOf = new Map(known.map((setting) => [setting.name, setting.type]));
   const isSecret = (setting: string): boolean => {
     const type = typeOf.get(setting);
@@ -128,7 +128,7 @@ async function editedConfiguration(
   service: ConnectService,
   { connector, plugin, settings, kept }: Edited,
 ): Promise<Config> {
-  const before = await service.ask<Config>("GET", configPath(connector));
+  const before = await service.request<Config>("GET", configPath(connector));
   const passwords = Object.entries(before).filter(([setting]) => kept.includes(setting));
   return { ...Object.fromEntries(passwords), ...settings, "connector.class": plugin };
 }
@@ -141,7 +141,7 @@ function shownConnector(connector: ListedConnector, nowMs: number): Shown {
     state: stateOf(connector),
     tasks: status.tasks.length,
     workers: Array.from(workersOf(connector), ([worker, tasks]) => ({ worker, tasks })),
-    reasons: reasonsOf(connector),
+    reasons: failureReasonsOf(connector),
     progress:
       progress === undefined
         ? null
@@ -174,7 +174,7 @@ function shownSetting({ definition, value }: Validation["configs"][number]): Set
 
 /** A missing permission gets the error code by which the page shows the command that grants it. */
 function explained(error: unknown): unknown {
-  const status = error instanceof WorkerRefusal ? error.status : (error as Partial<ConnectError>).statusCode;
+  const status = error instanceof WorkerResponseError ? error.status : (error as Partial<ConnectError>).statusCode;
   if (status === 401)
     return new StartError(
       "The Connect worker requires a login. Write it into the worker's address: https://NAME:PASSWORD@HOST",

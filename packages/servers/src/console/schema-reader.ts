@@ -6,7 +6,7 @@ import { createRealWorld, silentLogger, type TlsOptions } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
 import { textWriter } from "@samsa/registry/text-writer";
-import { schemaPlaceOf } from "@samsa/registry/value-text";
+import { readSchemaPrefix } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { forwardedForHeader } from "../http-security/forwarded-for-header.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
@@ -48,10 +48,10 @@ function schemaReader(options: RegistryOptions): SchemaReader {
   const names = new Map<number | string, string>();
 
   async function findName(bytes: Buffer, origin: RecordOrigin | undefined): Promise<void> {
-    const { key } = schemaPlaceOf(bytes, origin);
+    const { key } = readSchemaPrefix(bytes, origin);
     if (typeof key !== "number") return;
     const path = `/schemas/ids/${key}/versions`;
-    const [first] = (await api.ask("GET", path, { forMs: 0 })) as readonly { subject: string; version: number }[];
+    const [first] = (await api.request("GET", path, { forMs: 0 })) as readonly { subject: string; version: number }[];
     if (first !== undefined) names.set(key, `${first.subject} version ${first.version}`);
   }
 
@@ -74,7 +74,7 @@ function schemaReader(options: RegistryOptions): SchemaReader {
     read(bytes, origin) {
       try {
         const text = printJson(type.decode(bytes, origin));
-        const { key } = schemaPlaceOf(bytes, origin);
+        const { key } = readSchemaPrefix(bytes, origin);
         return { text, schema: names.get(key) ?? `schema ${key}` };
       } catch {
         return undefined;

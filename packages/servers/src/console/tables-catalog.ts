@@ -1,7 +1,7 @@
 /** Lets the console show the tables of topics. */
 import { StartError } from "@samsa/commands/calling";
 import { serverUrl } from "@samsa/commands/connect-service";
-import { NoTablesServer, TablesRefusal, TablesService } from "@samsa/commands/tables-service";
+import { CatalogUnreachableError, CatalogResponseError, TablesService } from "@samsa/commands/tables-service";
 import type { SharedContext, SignedIn, TablesCatalog } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
 import { accessTo } from "../http-security/access-to.ts";
@@ -33,8 +33,8 @@ export function tablesCatalogs(
           ? null
           : service.read(topic).catch((error: unknown) => {
               // A node starts the server with its first table.
-              if (error instanceof NoTablesServer) return null;
-              throw error instanceof TablesRefusal && error.status === 401 ? wantsLogin() : error;
+              if (error instanceof CatalogUnreachableError) return null;
+              throw error instanceof CatalogResponseError && error.status === 401 ? wantsLogin() : error;
             }),
     };
   };

@@ -1,7 +1,7 @@
 /** Logs a person in to the cluster with a name and a password, by any mechanism that the cluster supports. */
 import { Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
 import { forwardedFor as proofOf, type Voucher } from "@samsa/client/connections";
-import { describeServers, tokenIn } from "@samsa/commands/servers";
+import { describeServers, parseTokenUserName } from "@samsa/commands/servers";
 import { silentLogger } from "@samsa/env";
 import { SignInRefused } from "./sign-in-refused.ts";
 
@@ -42,7 +42,7 @@ export function clusterLogin(connection: () => KafkaOptions, voucher?: Voucher):
   const vouchFor = (username: string, address: string) =>
     voucher === undefined || address === "" ? undefined : proofOf(voucher, { username, address });
   return async (credentials, before) => {
-    const token = tokenIn(credentials.name);
+    const token = parseTokenUserName(credentials.name);
     const name = token?.owner ?? credentials.name;
     const { password, address = "", forwardedFor = vouchFor(name, address) } = credentials;
     const login = token === undefined ? { username: name } : { username: token.id, tokenAuth: true };

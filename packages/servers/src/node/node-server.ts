@@ -6,7 +6,7 @@
 import type { Socket } from "node:net";
 import type { Node } from "@samsa/broker";
 import type { ServerDescription, ServerState } from "@samsa/client/connections";
-import { StartError, speaksForItself } from "@samsa/commands/calling";
+import { StartError, isUserFacingError } from "@samsa/commands/calling";
 import type { World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { type Attachment, addressKeys, type ServerAccess } from "../definition/define-server.ts";
@@ -95,7 +95,7 @@ export class NodeServer {
     } catch (error) {
       this.#state = "failed";
       const failure = this.#failureOf(error);
-      if (isRequired || !speaksForItself(failure)) throw failure;
+      if (isRequired || !isUserFacingError(failure)) throw failure;
       // A second node on a machine finds the default ports in use, which is normal.
       this.#environment.world.logger.info(failure.message);
       return;
@@ -258,7 +258,7 @@ export class NodeServer {
   }
 
   #failureOf(error: unknown): unknown {
-    if (!speaksForItself(error)) return error;
+    if (!isUserFacingError(error)) return error;
     const portError = "syscall" in error && "code" in error ? String(error.code) : undefined;
     return this.#explained({ message: error.message, portError });
   }
@@ -274,7 +274,7 @@ export class NodeServer {
 
   #logFailure(error: unknown): void {
     const { logger } = this.#environment.world;
-    if (speaksForItself(error)) logger.warn(error.message);
+    if (isUserFacingError(error)) logger.warn(error.message);
     else logger.warn(`The ${this.#planned.definition.title} could not start`, { error });
   }
 }

@@ -1,5 +1,5 @@
 /** Decides from a node's settings and flags which servers run, and at which addresses. */
-import { StartError, speaksForItself } from "@samsa/commands/calling";
+import { StartError, isUserFacingError } from "@samsa/commands/calling";
 import { listOf } from "@samsa/commands/properties";
 import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
 import { addressKeys, type ServerAddress, type ServerDefinition } from "../definition/define-server.ts";
@@ -92,7 +92,7 @@ export function exposedServers(
       return isOpen ? [{ ...address, name: `the ${definition.title}` }] : [];
     } catch (error) {
       // This server does not start, and says why.
-      if (speaksForItself(error)) return [];
+      if (isUserFacingError(error)) return [];
       throw error;
     }
   });

@@ -1,5 +1,5 @@
 /** The options of `samsa start` for its servers. */
-import { callersPath } from "@samsa/commands/calling";
+import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { type Command, InvalidArgumentError } from "commander";
 import type { StartOption } from "../definition/define-server.ts";
 import { serverTable } from "../server-table.ts";
@@ -46,7 +46,7 @@ function attributeOf({ flags }: StartOption): string {
 }
 
 function parsed({ isPath, isList, key }: StartOption, text: string, previous: string | undefined): string {
-  const value = isPath && !/^\w+:\/\//.test(text) ? callersPath(text) : text;
+  const value = isPath && !/^\w+:\/\//.test(text) ? resolveFromCallerDirectory(text) : text;
   if (!isList) return value;
   if (isPath && value.includes(","))
     throw new InvalidArgumentError(`Expected a path without a comma, because ${key} is a comma-separated list.`);

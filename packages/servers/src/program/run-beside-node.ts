@@ -1,7 +1,7 @@
 /** Runs a server with the setup that its node sends, and reports to the node. */
 
 import { KafkaError, type KafkaOptions } from "@samsa/client";
-import { firstFailure, StartError, speaksForItself } from "@samsa/commands/calling";
+import { firstFailure, StartError, isUserFacingError } from "@samsa/commands/calling";
 import { saslOptionsOf } from "@samsa/commands/logins";
 import { createRealWorld, type Logger } from "@samsa/env";
 import { addressKeys } from "../definition/define-server.ts";
@@ -49,7 +49,7 @@ export async function runBesideNode({ name, log }: ProgramOptions): Promise<void
     process.exit();
   } catch (thrown) {
     const error = firstFailure(thrown);
-    if (!speaksForItself(error)) logger.error("Unexpected error", { error });
+    if (!isUserFacingError(error)) logger.error("Unexpected error", { error });
     process.send?.(failureOf(error), undefined, undefined, () => process.exit(1));
   }
 }

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { ModelTopic, openTestRegistry } from "@samsa/registry/testing";
+import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
 import { createRegistryServer } from "./server.ts";
 import { signInAt } from "./sign-in.ts";
 
@@ -45,7 +45,7 @@ const linesOf = (path: string): string[] =>
     .split("\n");
 
 test("recorded calls get the same status and fields, and store records with the same keys", async (context) => {
-  const topic = new ModelTopic();
+  const topic = new FakeSchemasTopic();
   await using registry = await openTestRegistry(topic);
   const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
   context.after(() => server.close());

@@ -1,6 +1,6 @@
 /** The HTTP API of Confluent's registry in front of a registry. */
 
-import { OtherPrimary, type Registry, RegistryError } from "@samsa/registry/server";
+import { NotPrimaryError, type Registry, RegistryError } from "@samsa/registry/server";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
 import { RegistryCall } from "./call.ts";
@@ -47,7 +47,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     notFound: () => "HTTP 404 Not Found",
   });
   server.addHook("onRequest", async (_, reply) => void reply.header("content-type", registryJson));
-  const passOn = async (request: FastifyRequest, reply: FastifyReply, { primary }: OtherPrimary): Promise<Buffer> => {
+  const passOn = async (request: FastifyRequest, reply: FastifyReply, { primary }: NotPrimaryError): Promise<Buffer> => {
     if (request.headers[forwardedHeader] !== undefined)
       throw new RegistryError(50003, "Registries disagree about who carries out changes. Try again in a few seconds.");
     const tls = certificate && (() => certificate.clientTls);
@@ -68,7 +68,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
           if (method !== "GET") reply.header(offsetHeader, registry.nextOffset);
           return body;
         } catch (error) {
-          if (error instanceof OtherPrimary) return passOn(request, reply, error);
+          if (error instanceof NotPrimaryError) return passOn(request, reply, error);
           throw error;
         }
       },

@@ -1,5 +1,5 @@
 /** The options and the start that the commands of the registry, the Connect worker and the SQL server share. */
-import { addClusterOptions, type ClusterOptions, wholeNumber } from "@samsa/commands/connection";
+import { addClusterOptions, type ClusterOptions, parseWholeNumber } from "@samsa/commands/connection";
 import { listOf } from "@samsa/commands/properties";
 import { createRealWorld } from "@samsa/env";
 import type { Command } from "commander";
@@ -22,7 +22,7 @@ export function defineServerCommand<Options extends ServerCommandOptions>(
   open: (context: ServerContext, options: Options) => Promise<OpenServer>,
 ): void {
   command
-    .option("--port <number>", `the port for clients; ${definition.defaultPort} by default`, wholeNumber)
+    .option("--port <number>", `the port for clients; ${definition.defaultPort} by default`, parseWholeNumber)
     .option("--host <address>", "the address to bind to: 0.0.0.0 for all; 127.0.0.1 by default")
     .option("--hosts <list>", "comma-separated additional host names that clients may use", listOf);
   addLogOptions(command);

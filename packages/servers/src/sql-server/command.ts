@@ -1,7 +1,7 @@
 /**
  * `samsa sql server`: runs SQL statements on a Kafka cluster for clients of ksqlDB's HTTP API, until a signal stops it.
  */
-import { callersPath } from "@samsa/commands/calling";
+import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import type { Command } from "commander";
 import { defineServerCommand, type ServerCommandOptions } from "../server-setup/server-command.ts";
 import { defaultServiceId, type SqlSettings, sqlServer } from "./definition.ts";
@@ -25,7 +25,7 @@ export function define(command: Command): void {
     )
     .option("--registry <url>", "the URL of the schema registry, for the formats AVRO, JSON_SR and PROTOBUF")
     .option("--connect <url>", "the URL of the Connect worker, for CREATE CONNECTOR and SHOW CONNECTORS")
-    .option("--functions <directory>", "a directory with user-defined functions", (path) => callersPath(path));
+    .option("--functions <directory>", "a directory with user-defined functions", (path) => resolveFromCallerDirectory(path));
   defineServerCommand<ServerCommandOptions & SqlServerOptions>(command, sqlServer, async (context, options) =>
     (await import("./open.ts")).open(context, options),
   );

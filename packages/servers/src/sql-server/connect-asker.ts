@@ -2,7 +2,7 @@
  * How a SQL server reaches the Connect worker for statements about connectors: the one of its node, or by `--connect`, or by ksqlDB's
  * `ksql.connect.url` in its file.
  */
-import { ConnectService, serverUrl, WorkerRefusal } from "@samsa/commands/connect-service";
+import { ConnectService, serverUrl, WorkerResponseError } from "@samsa/commands/connect-service";
 import { readProperties } from "@samsa/commands/properties";
 import type { AskConnect } from "@samsa/sql";
 import { allRights, type Rights } from "../connect-server/rights.ts";
@@ -39,11 +39,11 @@ export function connectAsker(
       await rights(method === "GET" ? "DESCRIBE" : "ALTER");
       const service = new ConnectService(address, accessTo(url, sibling?.tls())(user?.credentials));
       try {
-        const response = await service.ask(method, path, body);
+        const response = await service.request(method, path, body);
         // With a login in the URL the worker does not know the user.
         return method === "GET" ? await visibleTo(rights, response) : response;
       } catch (error) {
-        if (!(error instanceof WorkerRefusal) || error.status !== 401) throw error;
+        if (!(error instanceof WorkerResponseError) || error.status !== 401) throw error;
         throw new Error(
           `The Connect worker at ${address} requires a login. ksql.connect.url can have one: http://NAME:PASSWORD@HOST`,
         );

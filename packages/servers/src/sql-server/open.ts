@@ -1,6 +1,6 @@
 /** Opens the SQL server: joins its service, and runs the queries of its statements. */
-import { callersPath } from "@samsa/commands/calling";
-import { ownFunctions } from "@samsa/commands/own-functions";
+import { resolveFromCallerDirectory } from "@samsa/commands/calling";
+import { loadCustomFunctions } from "@samsa/commands/own-functions";
 import { openService } from "@samsa/sql";
 import { listenAt } from "../http-security/api-server.ts";
 import type { OpenServer, ServerContext } from "../server-setup/setup.ts";
@@ -21,8 +21,8 @@ export async function open(context: ServerContext, options: SqlServerOptions): P
   const engine = await openService({
     ...own,
     serviceId,
-    stateDirectory: callersPath(options.stateDirectory),
-    functions: options.functions === undefined ? [] : await ownFunctions(options.functions),
+    stateDirectory: resolveFromCallerDirectory(options.stateDirectory),
+    functions: options.functions === undefined ? [] : await loadCustomFunctions(options.functions),
     askServer: serverAsker({ tls }),
     readRules,
     logger: world.logger,

@@ -1,7 +1,7 @@
 /** `samsa gateway`: lets web pages use a Kafka cluster with the client, until a signal stops it. */
 
-import { callersPath } from "@samsa/commands/calling";
-import { addClusterOptions, type ClusterOptions, wholeNumber } from "@samsa/commands/connection";
+import { resolveFromCallerDirectory } from "@samsa/commands/calling";
+import { addClusterOptions, type ClusterOptions, parseWholeNumber } from "@samsa/commands/connection";
 import { listOf } from "@samsa/commands/properties";
 import { type Command, InvalidArgumentError } from "commander";
 import { addLogOptions, type LogOptions } from "../process/log-options.ts";
@@ -22,7 +22,7 @@ export interface GatewayCommandOptions extends ClusterOptions, LogOptions {
 export function define(command: Command): void {
   const { connectionsMax, messageBytesMax } = usualLimits;
   command
-    .option("--port <number>", "the port for web pages", wholeNumber, webServer.defaultPort)
+    .option("--port <number>", "the port for web pages", parseWholeNumber, webServer.defaultPort)
     .option("--host <address>", "the address to bind to; 0.0.0.0 for all", "127.0.0.1")
     .option(
       "--origins <list>",
@@ -33,7 +33,7 @@ export function define(command: Command): void {
     .option(
       "--https-config <file>",
       "let pages connect with wss://: a file with ssl.keystore.* settings, like server.properties",
-      (path) => callersPath(path),
+      (path) => resolveFromCallerDirectory(path),
     )
     .option("--max-connections <number>", "the most open connections of pages", atLeastOne, connectionsMax)
     .option("--max-message-bytes <number>", "the largest message of a page", atLeastOne, messageBytesMax)
@@ -49,7 +49,7 @@ export function define(command: Command): void {
 }
 
 function atLeastOne(text: string): number {
-  const value = wholeNumber(text);
+  const value = parseWholeNumber(text);
   if (value < 1) throw new InvalidArgumentError("Expected at least 1.");
   return value;
 }

@@ -1,6 +1,6 @@
 /** For tests: writes records as other producers do, with their own schemas and headers. */
 import type { SchemaType } from "@samsa/registry/schemas";
-import { Slab, writingOf } from "@samsa/registry/values";
+import { Slab, schemaWriterOf } from "@samsa/registry/values";
 import { rowJson } from "../values/json-text.ts";
 import { askFinished } from "./finished-rows.ts";
 import type { TestService } from "./test-service.ts";
@@ -17,7 +17,7 @@ export async function serializerOf(
   await registry.register(subject, { schemaType, schema: text, references: [], dependencies: new Map() });
   const stored = await registry.latest(subject);
   if (stored === undefined) throw new Error(`${subject} has no schema`);
-  const { encoder, prefix } = writingOf(stored, { message });
+  const { encoder, prefix } = schemaWriterOf(stored, { message });
   return (plain) => encoder.encode(plain, prefix, new Slab());
 }
 

@@ -12,7 +12,7 @@ import { type TestContext, test } from "node:test";
 import { source } from "@samsa/connect/connector";
 import { openTestWorker, type TestWorker } from "@samsa/connect/testing";
 import { createRealWorld, type ObjectStore, silentLogger } from "@samsa/env";
-import { SmallRegistry } from "@samsa/registry/testing";
+import { FakeRegistry } from "@samsa/registry/testing";
 import { isNested, type PlainObject, parseExactJson, printJson, typesHeaderName } from "@samsa/values";
 import type { Sql } from "postgres";
 import { startNode } from "samsa";
@@ -97,7 +97,7 @@ async function start(context: TestContext): Promise<Services> {
     },
     async *list() {},
   };
-  const registry = new SmallRegistry();
+  const registry = new FakeRegistry();
   const registryUrl = `http://127.0.0.1:${await registry.listen(createRealWorld({ logger: silentLogger }))}`;
   const access = { openObjectStore: async () => store as ObjectStore };
   const opened = await openTestWorker(node.bootstrapServers, { connectors: { extremes: extremeSource }, access });

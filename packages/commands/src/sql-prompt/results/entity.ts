@@ -2,7 +2,7 @@
 import type { ConnectorDescription, Entity, FunctionDescription } from "@samsa/sql/entities";
 import { StartError } from "../../calling/start-error.ts";
 import { describeQuery, describeSource } from "./description.ts";
-import { listIn } from "./lists.ts";
+import { entityAsList } from "./lists.ts";
 import { tableOf } from "./table.ts";
 
 /** Throws `StartError` if the result is a failure. `room`: the width of a line. */
@@ -38,7 +38,7 @@ export function entityText(entity: Entity, room: number): string {
     case "warning_entity":
       return `${entity.message}\n`;
     default: {
-      const list = listIn(entity);
+      const list = entityAsList(entity);
       // ksqlDB's own server has additional result types.
       if (list === undefined) return `${JSON.stringify(entity, undefined, 2)}\n`;
       return list.rows.length === 0 ? `${list.none}\n` : tableOf(list.titles, list.rows, room);
@@ -49,8 +49,8 @@ export function entityText(entity: Entity, room: number): string {
 function describeFunction({ name, type, description, functions }: FunctionDescription): string {
   const forms = functions.map(({ arguments: parameters, returnType, description: details }) => {
     const list = parameters.map((each) => `${each.name} ${each.type}${each.isVariadic ? " …" : ""}`.trim());
-    const said = details === "" || details === description ? "" : `\n    ${details}`;
-    return `\n  ${name}(${list.join(", ")}) → ${returnType}${said}\n`;
+    const detailText = details === "" || details === description ? "" : `\n    ${details}`;
+    return `\n  ${name}(${list.join(", ")}) → ${returnType}${detailText}\n`;
   });
   return `${name} (${type.toLowerCase()})\n${description}\n${forms.join("")}`;
 }

@@ -5,7 +5,7 @@ import { StartError } from "../../calling/start-error.ts";
 import { linesWithoutControls } from "../../terminal/readable.ts";
 import type { Screen } from "../screen.ts";
 import { fieldOf } from "../sql-service.ts";
-import { type Column, gap, layoutOf, TableLayout, usefulWidth } from "./table.ts";
+import { type Column, columnGap, layoutOf, TableLayout, columnWidthMin } from "./table.ts";
 
 /** The maximum width of each type's values. Strings and nested types share the remaining width. */
 const widthsOfTypes: ReadonlyMap<string, number> = new Map([
@@ -17,7 +17,7 @@ const widthsOfTypes: ReadonlyMap<string, number> = new Map([
   ["TIME", 12],
   ["TIMESTAMP", 23],
 ]);
-const figures: ReadonlySet<string> = new Set(["INT", "BIGINT", "DOUBLE", "DECIMAL"]);
+const numericTypes: ReadonlySet<string> = new Set(["INT", "BIGINT", "DOUBLE", "DECIMAL"]);
 /** For output that is not a terminal, which is not truncated. */
 const unboundedWidth = 20;
 /** For a query that ends, this many rows are buffered to determine the widths of the columns. */
@@ -126,15 +126,15 @@ function columnsOf(schema: string): readonly ResultColumn[] {
     title: name.name,
     // The width includes a sign and a decimal point.
     width: dataType.type === "DECIMAL" ? Number(dataType.precision) + 2 : widthsOfTypes.get(dataType.type),
-    isFigure: figures.has(dataType.type),
+    isNumeric: numericTypes.has(dataType.type),
   }));
 }
 
 function layoutByTypes(columns: readonly ResultColumn[], room: number): TableLayout {
   const known = columns.map(({ width }) => width);
-  const taken = known.reduce<number>((sum, width = 0) => sum + width + gap.length, 0);
+  const taken = known.reduce<number>((sum, width = 0) => sum + width + columnGap.length, 0);
   const share = Math.floor((room - taken) / known.filter((width) => width === undefined).length);
-  const ofOthers = room === Number.POSITIVE_INFINITY ? unboundedWidth : Math.max(share, usefulWidth);
+  const ofOthers = room === Number.POSITIVE_INFINITY ? unboundedWidth : Math.max(share, columnWidthMin);
   // Numbers are aligned left here: they are mostly much shorter than the column, and would be far from the previous
   // one.
   const toTheLeft = columns.map(({ title }) => ({ title }));

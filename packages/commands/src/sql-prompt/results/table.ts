@@ -1,16 +1,16 @@
 /** Formats tables that fit into a terminal. If there are too many columns, each row is shown as a list. */
 import { withoutControls } from "../../terminal/readable.ts";
-import { cut, widthOf } from "./text-width.ts";
+import { truncateToWidth, widthOf } from "./text-width.ts";
 
 export interface Column {
   readonly title: string;
   /** Numbers are aligned right. */
-  readonly isFigure?: boolean;
+  readonly isNumeric?: boolean;
 }
 
-export const gap = "  ";
+export const columnGap = "  ";
 /** The minimum width of a truncated column. */
-export const usefulWidth = 8;
+export const columnWidthMin = 8;
 
 export class TableLayout {
   readonly #columns: readonly Column[];
@@ -18,12 +18,12 @@ export class TableLayout {
   /** Undefined if rows are shown as lists. */
   readonly #widths: readonly number[] | undefined;
 
-  /** `wanted`: the width of each column's cells, or its maximum. `room`: the width of a line. */
-  constructor(columns: readonly Column[], wanted: readonly number[], room: number) {
+  /** `preferred`: the width of each column's cells, or its maximum. `room`: the width of a line. */
+  constructor(columns: readonly Column[], preferred: readonly number[], room: number) {
     this.#columns = columns.map((column) => ({ ...column, title: withoutControls(column.title) }));
     this.#room = room;
-    const wholeWidths = this.#columns.map(({ title }, index) => Math.max(widthOf(title), wanted[index] ?? 0));
-    this.#widths = fit(wholeWidths, room - gap.length * (columns.length - 1));
+    const wholeWidths = this.#columns.map(({ title }, index) => Math.max(widthOf(title), preferred[index] ?? 0));
+    this.#widths = fit(wholeWidths, room - columnGap.length * (columns.length - 1));
   }
 
   /** Returns the line of titles; an empty string if rows are shown as lists. */
@@ -39,38 +39,38 @@ export class TableLayout {
   #line(cells: readonly string[]): string {
     const line = cells.map((cell, index) => {
       const width = this.#widths?.[index] ?? 0;
-      const shown = this.#room === Number.POSITIVE_INFINITY ? cell : cut(cell, width);
+      const shown = this.#room === Number.POSITIVE_INFINITY ? cell : truncateToWidth(cell, width);
       const blanks = " ".repeat(Math.max(0, width - widthOf(shown)));
-      return this.#columns[index]?.isFigure === true ? blanks + shown : shown + blanks;
+      return this.#columns[index]?.isNumeric === true ? blanks + shown : shown + blanks;
     });
-    return `${line.join(gap).trimEnd()}\n`;
+    return `${line.join(columnGap).trimEnd()}\n`;
   }
 
   #list(cells: readonly string[]): string {
     const titleWidth = Math.min(Math.max(...this.#columns.map(({ title }) => widthOf(title))), this.#room >> 1);
     const lines = this.#columns.map(({ title }, index) => {
-      const shown = cut(title, titleWidth);
+      const shown = truncateToWidth(title, titleWidth);
       const blanks = " ".repeat(titleWidth - widthOf(shown));
-      return `${shown}${blanks}${gap}${cut(cells[index] ?? "", this.#room - titleWidth - gap.length)}`.trimEnd();
+      return `${shown}${blanks}${columnGap}${truncateToWidth(cells[index] ?? "", this.#room - titleWidth - columnGap.length)}`.trimEnd();
     });
     return `${lines.join("\n")}\n\n`;
   }
 }
 
 /** Reduces the widest columns first. Returns undefined if the columns do not fit even with their minimum widths. */
-function fit(wanted: readonly number[], room: number): readonly number[] | undefined {
+function fit(preferred: readonly number[], room: number): readonly number[] | undefined {
   const widths = new Map<number, number>();
   let left = room;
-  for (const [index, width] of [...wanted.entries()].sort(([, a], [, b]) => a - b)) {
-    const share = Math.floor(left / (wanted.length - widths.size));
-    if (share < Math.min(width, usefulWidth)) return undefined;
+  for (const [index, width] of [...preferred.entries()].sort(([, a], [, b]) => a - b)) {
+    const share = Math.floor(left / (preferred.length - widths.size));
+    if (share < Math.min(width, columnWidthMin)) return undefined;
     widths.set(index, Math.min(width, share));
     left -= Math.min(width, share);
   }
-  return wanted.map((_, index) => widths.get(index) ?? 0);
+  return preferred.map((_, index) => widths.get(index) ?? 0);
 }
 
-const figure = /^-?\d+(\.\d+)?$/;
+const numberPattern = /^-?\d+(\.\d+)?$/;
 
 /** For a known set of rows: each column is as wide as its widest cell. */
 export function layoutOf(columns: readonly Column[], rows: readonly (readonly string[])[], room: number): TableLayout {
@@ -85,7 +85,7 @@ export function layoutOf(columns: readonly Column[], rows: readonly (readonly st
 export function tableOf(titles: readonly string[], rows: readonly (readonly string[])[], room: number): string {
   const columns = titles.map((title, index) => ({
     title,
-    isFigure: rows.every((cells) => figure.test(cells[index] ?? "")),
+    isNumeric: rows.every((cells) => numberPattern.test(cells[index] ?? "")),
   }));
   const layout = layoutOf(columns, rows, room);
   return layout.head() + rows.map((cells) => layout.row(cells)).join("");

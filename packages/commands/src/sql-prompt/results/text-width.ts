@@ -8,7 +8,7 @@ const printableAscii = /^[ -~]*$/;
 /** Hangul, Chinese and Japanese characters with their punctuation, and emoji. */
 const wide =
   /^(?:[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\ua960-\ua97c\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6\u{17000}-\u{18aff}\u{1b000}-\u{1b2ff}\u{20000}-\u{3fffd}]|\p{Emoji_Presentation}|\p{Emoji}\ufe0f)/u;
-const withoutPlace = /^[\p{M}\p{Cf}]+$/u;
+const zeroWidth = /^[\p{M}\p{Cf}]+$/u;
 
 /** A longer text exceeds any line, so its exact width does not matter. */
 const measuredLengthMax = 2000;
@@ -21,12 +21,12 @@ export function widthOf(text: string): number {
 }
 
 function widthOfOne(segment: string): number {
-  if (withoutPlace.test(segment)) return 0;
+  if (zeroWidth.test(segment)) return 0;
   return wide.test(segment) ? 2 : 1;
 }
 
 /** Truncates the text to the width, with `…` at the end. */
-export function cut(text: string, width: number): string {
+export function truncateToWidth(text: string, width: number): string {
   // Shortcut for ASCII, where each character takes one column.
   if (text.length <= width && printableAscii.test(text)) return text;
   let taken = 0;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { SmallRegistry } from "@samsa/registry/testing";
+import { FakeRegistry } from "@samsa/registry/testing";
 import { decoder } from "@samsa/values";
 import type { Data, Schema, SettingDefinitions, Settings } from "../../connector/index.ts";
 import { typesOf } from "../../connector/types.ts";
@@ -10,7 +10,7 @@ import { DeclaredTypesReader, TypesHeaders } from "../../tasks/types-header.ts";
 import { type Converter, Unavailable } from "../converter.ts";
 import { registryConverters } from "./index.ts";
 
-const registry = new SmallRegistry();
+const registry = new FakeRegistry();
 const world = createRealWorld({ logger: silentLogger });
 let port = 0;
 before(async () => {

@@ -3,7 +3,7 @@ import type { RecordOrigin, ValueType } from "@samsa/client";
 import { loggerOf } from "@samsa/client/internals";
 import { registrySettings as optionsOf, RegistryApi, type RegistryOptions } from "@samsa/registry/api";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
-import { decodeIndexes, registryValue, SchemaStore, schemaPlaceOf } from "@samsa/registry/values";
+import { decodeIndexes, registryValue, SchemaStore, readSchemaPrefix } from "@samsa/registry/values";
 import { parseLosslessJson } from "@samsa/values";
 import { cached } from "../../connector/cached.ts";
 import type { Data } from "../../connector/index.ts";
@@ -41,12 +41,12 @@ export class RegistryConverter implements Converter {
   fromBytes(_: string, bytes: Buffer | null, header?: RecordOrigin["header"]): Data | Promise<Data> {
     if (bytes === null) return { value: null };
     const origin = header && { part: this.#part, header };
-    const loading = this.#schemas.load(schemaPlaceOf(bytes, origin).key, patience);
+    const loading = this.#schemas.load(readSchemaPrefix(bytes, origin).key, patience);
     return loading === undefined ? this.#read(bytes, origin) : available(loading).then(() => this.#read(bytes, origin));
   }
 
   #read(bytes: Buffer, origin: RecordOrigin | undefined): Data {
-    const { key, rest, data } = schemaPlaceOf(bytes, origin);
+    const { key, rest, data } = readSchemaPrefix(bytes, origin);
     const { source } = this.#schemas.get(key);
     // The registry's own decoder rounds decimals to doubles.
     const plain = source.schemaType === "JSON" ? parseLosslessJson(data ?? rest) : this.#values.decode(bytes, origin);

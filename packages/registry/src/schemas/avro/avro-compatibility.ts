@@ -40,7 +40,7 @@ export function avroIncompatibilities(reader: AvroType, writer: AvroType): reado
           rule: "MISSING_UNION_BRANCH",
           path,
           message: `no type of the union can read ${nameOf(writer)}`,
-          cure: `keep ${nameOf(writer)} in the union`,
+          hint: `keep ${nameOf(writer)} in the union`,
         },
       ];
     }
@@ -75,7 +75,7 @@ function missingDefault({ name }: Field, path: string): Incompatibility {
     rule: "READER_FIELD_MISSING_DEFAULT_VALUE",
     path,
     message: `the field ${name} has no default in the reader and is missing in the writer`,
-    cure: `add a default to ${name}`,
+    hint: `add a default to ${name}`,
   };
 }
 
@@ -86,7 +86,7 @@ function compareNames(reader: NamedType, writer: NamedType, path: string): reado
       rule: "NAME_MISMATCH",
       path: `${path}/name`,
       message: `the name is ${fullName(writer)} in the writer and ${fullName(reader)} in the reader`,
-      cure: `add the alias ${fullName(writer)} to ${fullName(reader)}`,
+      hint: `add the alias ${fullName(writer)} to ${fullName(reader)}`,
     },
   ];
 }
@@ -100,7 +100,7 @@ function compareSymbols(reader: EnumType, writer: EnumType, path: string): reado
       rule: "MISSING_ENUM_SYMBOLS",
       path: `${path}/symbols`,
       message: `the enum ${reader.name} of the reader has no default and lacks ${missing.join(", ")}`,
-      cure: "keep these symbols, or add a default to the enum",
+      hint: "keep these symbols, or add a default to the enum",
     },
   ];
 }

@@ -101,7 +101,7 @@ test("an Avro incompatibility has a rule, a path and, where possible, a hint", (
       rule: "READER_FIELD_MISSING_DEFAULT_VALUE",
       path: "/fields/1",
       message: "the field city has no default in the reader and is missing in the writer",
-      cure: "add a default to city",
+      hint: "add a default to city",
     },
   ]);
 });

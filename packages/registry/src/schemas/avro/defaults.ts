@@ -1,14 +1,14 @@
 /** Whether a JSON value can be the default of a field. */
-import type { Effort } from "../effort.ts";
+import type { WorkBudget } from "../effort.ts";
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from "../json-text.ts";
 import type { AvroType, Field } from "./avro-type.ts";
 
 /** Throws InvalidSchema if the check exceeds its limits, because a value may match many branches of nested unions. */
-export function defaultFits(type: AvroType, value: JsonValue, effort: Effort): boolean {
+export function defaultFits(type: AvroType, value: JsonValue, effort: WorkBudget): boolean {
   return effort.deeper(() => fits(type, value, effort));
 }
 
-function fits(type: AvroType, value: JsonValue, effort: Effort): boolean {
+function fits(type: AvroType, value: JsonValue, effort: WorkBudget): boolean {
   switch (type.kind) {
     case "null":
       return value === null;

@@ -1,5 +1,5 @@
 /** The JavaScript form of Avro's unions and defaults, on which the codec and the types of schemas agree. */
-import { Effort } from "../effort.ts";
+import { WorkBudget } from "../effort.ts";
 import type { JsonNumber, JsonObject, JsonValue } from "../json-text.ts";
 import { InvalidSchema } from "../schema.ts";
 import { type AvroType, type Field, fullName, isNamed, type UnionType } from "./avro-type.ts";
@@ -35,7 +35,7 @@ export function branchName(type: AvroType): string {
 
 /** Returns a new plain value. Undefined if there is no default, or an invalid one, which older registries stored. */
 export function defaultValue({ type, default: json }: Field): unknown {
-  const effort = new Effort();
+  const effort = new WorkBudget();
   try {
     return json !== undefined && defaultFits(type, json, effort) ? plainValue(type, json, effort) : undefined;
   } catch (error) {
@@ -44,7 +44,7 @@ export function defaultValue({ type, default: json }: Field): unknown {
   }
 }
 
-function plainValue(type: AvroType, json: JsonValue, effort: Effort): unknown {
+function plainValue(type: AvroType, json: JsonValue, effort: WorkBudget): unknown {
   switch (type.kind) {
     case "int":
     case "long": {

@@ -1,5 +1,5 @@
 /** Parses the text of an Avro schema. Error messages contain the position, such as `/fields/2/type`. */
-import { Effort } from "../effort.ts";
+import { WorkBudget } from "../effort.ts";
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue, readJson } from "../json-text.ts";
 import { InvalidSchema, type SchemaSource } from "../schema.ts";
 import {
@@ -44,7 +44,7 @@ interface ReaderOptions {
 class Reader {
   readonly #named: Map<string, NamedType>;
   readonly #options: ReaderOptions;
-  readonly #effort = new Effort();
+  readonly #effort = new WorkBudget();
 
   constructor(named: Map<string, NamedType>, options: ReaderOptions) {
     this.#named = named;
@@ -54,7 +54,7 @@ class Reader {
   read(schema: JsonValue | undefined, namespace: string, path: string): AvroType {
     if (typeof schema === "string") return this.#byName(schema, namespace, path);
     if (Array.isArray(schema)) return this.#union(schema, namespace, path);
-    if (!isJsonObject(schema)) throw mistake(path, `expected a type, not ${describe(schema)}`);
+    if (!isJsonObject(schema)) throw schemaError(path, `expected a type, not ${describe(schema)}`);
     const { type } = schema;
     if (type === "record" || type === "error") return this.#record(schema, namespace, path);
     if (type === "enum") return this.#enum(schema, namespace, path);
@@ -80,7 +80,7 @@ class Reader {
     if (isPrimitive(name)) return { kind: name, properties: {} };
     const inNamespace = name.includes(".") || namespace === "" ? undefined : this.#named.get(`${namespace}.${name}`);
     const found = inNamespace ?? this.#named.get(name);
-    if (found === undefined) throw mistake(path, `the type ${quoted(name)} is not defined`);
+    if (found === undefined) throw schemaError(path, `the type ${quoted(name)} is not defined`);
     return found;
   }
 
@@ -88,9 +88,9 @@ class Reader {
     const types = branches.map((branch, index) => this.read(branch, namespace, `${path}/${index}`));
     const seen = new Set<string>();
     for (const [index, type] of types.entries()) {
-      if (type.kind === "union") throw mistake(`${path}/${index}`, "a union cannot be directly in another union");
+      if (type.kind === "union") throw schemaError(`${path}/${index}`, "a union cannot be directly in another union");
       const name = isNamed(type) ? fullName(type) : type.kind;
-      if (seen.has(name)) throw mistake(`${path}/${index}`, `the union has ${quoted(name)} twice`);
+      if (seen.has(name)) throw schemaError(`${path}/${index}`, `the union has ${quoted(name)} twice`);
       seen.add(name);
     }
     return { kind: "union", branches: types };
@@ -107,12 +107,12 @@ class Reader {
     };
     // Defined before its fields are parsed, because they may refer to it.
     this.#define(record, path);
-    if (!Array.isArray(schema.fields)) throw mistake(path, `the record ${quoted(record.name)} needs a list of fields`);
+    if (!Array.isArray(schema.fields)) throw schemaError(path, `the record ${quoted(record.name)} needs a list of fields`);
     const seen = new Set<string>();
     for (const [index, each] of (schema.fields as readonly JsonValue[]).entries()) {
       const field = this.#field(each, record.namespace, `${path}/fields/${index}`);
       if (seen.has(field.name))
-        throw mistake(`${path}/fields/${index}`, `the field ${quoted(field.name)} exists already`);
+        throw schemaError(`${path}/fields/${index}`, `the field ${quoted(field.name)} exists already`);
       seen.add(field.name);
       fields.push(field);
     }
@@ -120,15 +120,15 @@ class Reader {
   }
 
   #field(schema: JsonValue, namespace: string, path: string): Field {
-    if (!isJsonObject(schema)) throw mistake(path, `expected a field, not ${describe(schema)}`);
+    if (!isJsonObject(schema)) throw schemaError(path, `expected a field, not ${describe(schema)}`);
     const name = textOf(schema.name);
-    if (name === undefined) throw mistake(path, "a field needs a name");
+    if (name === undefined) throw schemaError(path, "a field needs a name");
     this.#checkName(name, `${path}/name`);
-    if (schema.type === undefined) throw mistake(path, `the field ${quoted(name)} needs a type`);
+    if (schema.type === undefined) throw schemaError(path, `the field ${quoted(name)} needs a type`);
     const type = this.read(schema.type, namespace, `${path}/type`);
     const { default: value, order } = schema;
     if (this.#options.isStrict && value !== undefined && !defaultFits(type, value, this.#effort))
-      throw mistake(
+      throw schemaError(
         `${path}/default`,
         `${JSON.stringify(value)} is not a value of the type of the field ${quoted(name)}`,
       );
@@ -145,16 +145,16 @@ class Reader {
 
   #enum(schema: JsonObject, outer: string, path: string): EnumType {
     const symbols = textsOf(schema.symbols, `${path}/symbols`);
-    if (schema.symbols === undefined) throw mistake(path, "an enum needs a list of symbols");
+    if (schema.symbols === undefined) throw schemaError(path, "an enum needs a list of symbols");
     const seen = new Set<string>();
     for (const [index, symbol] of symbols.entries()) {
       this.#checkName(symbol, `${path}/symbols/${index}`);
-      if (seen.has(symbol)) throw mistake(`${path}/symbols/${index}`, `${quoted(symbol)} exists already`);
+      if (seen.has(symbol)) throw schemaError(`${path}/symbols/${index}`, `${quoted(symbol)} exists already`);
       seen.add(symbol);
     }
     const value = textOf(schema.default);
     if (value !== undefined && !symbols.includes(value))
-      throw mistake(`${path}/default`, `${quoted(value)} is not one of the symbols`);
+      throw schemaError(`${path}/default`, `${quoted(value)} is not one of the symbols`);
     const { default: _default, ...properties } = rest(schema, knownToTypes);
     const type: EnumType = { ...this.#names(schema, outer, path), kind: "enum", symbols, default: value, properties };
     this.#define(type, path);
@@ -164,7 +164,7 @@ class Reader {
   #fixed(schema: JsonObject, outer: string, path: string): FixedType {
     const size = isJsonNumber(schema.size) ? Number(schema.size.rawJSON) : Number.NaN;
     if (!Number.isInteger(size) || size < 0 || size > fixedSizeMax)
-      throw mistake(`${path}/size`, "a fixed type needs a size in bytes");
+      throw schemaError(`${path}/size`, "a fixed type needs a size in bytes");
     const type: FixedType = { ...this.#names(schema, outer, path), kind: "fixed", size };
     this.#define(type, path);
     return type;
@@ -172,13 +172,13 @@ class Reader {
 
   #names(schema: JsonObject, outer: string, path: string) {
     const given = textOf(schema.name);
-    if (given === undefined) throw mistake(path, `a type of the kind ${quoted(String(schema.type))} needs a name`);
+    if (given === undefined) throw schemaError(path, `a type of the kind ${quoted(String(schema.type))} needs a name`);
     const dot = given.lastIndexOf(".");
     const name = given.slice(dot + 1);
     const namespace = dot >= 0 ? given.slice(0, dot) : (textOf(schema.namespace) ?? outer);
     this.#checkName(name, `${path}/name`);
     if (this.#options.isStrict && namespace !== "" && !namespace.split(".").every((part) => nameForm.test(part)))
-      throw mistake(`${path}/${dot >= 0 ? "name" : "namespace"}`, `${quoted(namespace)} is not a valid namespace`);
+      throw schemaError(`${path}/${dot >= 0 ? "name" : "namespace"}`, `${quoted(namespace)} is not a valid namespace`);
     const aliases = textsOf(schema.aliases, `${path}/aliases`).map((alias) =>
       alias.includes(".") ? alias : fullName({ name: alias, namespace }),
     );
@@ -193,13 +193,13 @@ class Reader {
   }
 
   #checkName(name: string, path: string): void {
-    if (this.#options.isStrict && !nameForm.test(name)) throw mistake(path, `${quoted(name)} is not a valid name`);
+    if (this.#options.isStrict && !nameForm.test(name)) throw schemaError(path, `${quoted(name)} is not a valid name`);
   }
 
   #define(type: NamedType, path: string): void {
     const name = fullName(type);
-    if (isPrimitive(name)) throw mistake(`${path}/name`, `${quoted(name)} is reserved for an Avro type`);
-    if (this.#named.has(name)) throw mistake(`${path}/name`, `the type ${quoted(name)} exists already`);
+    if (isPrimitive(name)) throw schemaError(`${path}/name`, `${quoted(name)} is reserved for an Avro type`);
+    if (this.#named.has(name)) throw schemaError(`${path}/name`, `the type ${quoted(name)} exists already`);
     this.#named.set(name, type);
   }
 }
@@ -211,7 +211,7 @@ function textOf(value: JsonValue | undefined): string | undefined {
 function textsOf(value: JsonValue | undefined, path: string): readonly string[] {
   if (value === undefined || value === null) return [];
   if (!Array.isArray(value) || !value.every((each) => typeof each === "string"))
-    throw mistake(path, "a list of names is expected");
+    throw schemaError(path, "a list of names is expected");
   return value;
 }
 
@@ -227,6 +227,6 @@ function quoted(name: string): string {
   return JSON.stringify(name.length > 100 ? `${name.slice(0, 100)}…` : name);
 }
 
-function mistake(path: string, message: string): InvalidSchema {
+function schemaError(path: string, message: string): InvalidSchema {
   return new InvalidSchema(path === "" ? message : `${path}: ${message}`);
 }

@@ -1,7 +1,7 @@
 /** Compares the items of arrays: those with fixed positions, and all others. */
 import type { Incompatibility } from "../schema.ts";
 import { isSchema, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
-import type { Comparing } from "./json-rule.ts";
+import type { ComparisonContext } from "./json-rule.ts";
 
 interface Items {
   /** The schemas by position; undefined if all items have the same schema. */
@@ -13,24 +13,24 @@ export function compareItems(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  comparing: Comparing,
+  comparing: ComparisonContext,
 ): readonly Incompatibility[] {
   const read = itemsOf(reader);
   const written = itemsOf(writer);
-  const place = `${path}/items`;
+  const location = `${path}/items`;
   const alike = [read, written].filter(({ first }) => first === undefined);
-  if (alike.length === 1 && alike[0]?.others !== true) return changedForm(place);
+  if (alike.length === 1 && alike[0]?.others !== true) return changedForm(location);
   const length = Math.max(read.first?.length ?? 0, written.first?.length ?? 0);
-  const places = Array.from({ length }, (_, index) =>
+  const perIndex = Array.from({ length }, (_, index) =>
     comparing.compare(
       read.first?.[index] ?? read.others,
       written.first?.[index] ?? written.others,
-      `${place}/${index}`,
+      `${location}/${index}`,
     ),
   );
   return [
-    ...places.flat(),
-    ...comparing.compare(read.others, written.others, place),
+    ...perIndex.flat(),
+    ...comparing.compare(read.others, written.others, location),
     ...compareContains(reader, writer, path, comparing),
   ];
 }
@@ -51,7 +51,7 @@ function compareContains(
   { contains: read }: JsonSchemaObject,
   { contains: written }: JsonSchemaObject,
   path: string,
-  comparing: Comparing,
+  comparing: ComparisonContext,
 ): readonly Incompatibility[] {
   if (!isSchema(read)) return [];
   if (isSchema(written)) return comparing.compare(read, written, `${path}/contains`);

@@ -2,22 +2,22 @@
 import type { Incompatibility } from "../schema.ts";
 import { ruleName } from "./compare-values.ts";
 import { isSchema, isSchemaObject, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
-import type { Comparing } from "./json-rule.ts";
+import type { ComparisonContext } from "./json-rule.ts";
 
 export function compareObjects(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  comparing: Comparing,
+  comparing: ComparisonContext,
 ): readonly Incompatibility[] {
   const read = schemasOf(reader.properties);
   const written = schemasOf(writer.properties);
   const common = [...read].flatMap(([name, schema]) => {
     const before = written.get(name);
-    const place = `${path}/properties/${name}`;
+    const location = `${path}/properties/${name}`;
     return before === undefined
-      ? addedProperty(name, schema, writer, place, comparing)
-      : comparing.compare(schema, before, place);
+      ? addedProperty(name, schema, writer, location, comparing)
+      : comparing.compare(schema, before, location);
   });
   const removed = [...written]
     .filter(([name]) => !read.has(name))
@@ -51,7 +51,7 @@ function additionalOf(schema: JsonSchemaObject): unknown {
 function othersOf(
   schema: JsonSchemaObject,
   name: string,
-  comparing: Comparing,
+  comparing: ComparisonContext,
 ): "anything" | "nothing" | readonly JsonSchema[] {
   const additional = additionalOf(schema);
   const patterns = schemasOf(schema.patternProperties);
@@ -66,7 +66,7 @@ function addedProperty(
   schema: JsonSchema,
   writer: JsonSchemaObject,
   path: string,
-  comparing: Comparing,
+  comparing: ComparisonContext,
 ): readonly Incompatibility[] {
   const before = othersOf(writer, name, comparing);
   if (before === "nothing" || schema === true || Object.keys(schema).length === 0) return [];
@@ -76,7 +76,7 @@ function addedProperty(
       rule: "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL",
       path,
       message: `the writer allows ${name} with any value, because its additionalProperties is not false`,
-      cure:
+      hint:
         "use the compatibility level FORWARD for this subject; with BACKWARD, properties can only be added if " +
         "additionalProperties is false in the earlier versions",
     },
@@ -88,7 +88,7 @@ function removedProperty(
   schema: JsonSchema,
   reader: JsonSchemaObject,
   path: string,
-  comparing: Comparing,
+  comparing: ComparisonContext,
 ): readonly Incompatibility[] {
   const now = othersOf(reader, name, comparing);
   if (now === "anything") return [];
@@ -101,7 +101,7 @@ function removedProperty(
           : "PROPERTY_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
       path,
       message: `the reader does not allow the property ${name}`,
-      cure: `keep ${name}`,
+      hint: `keep ${name}`,
     },
   ];
 }
@@ -119,7 +119,7 @@ function compareRequired(reader: JsonSchemaObject, writer: JsonSchemaObject, pat
       rule: "REQUIRED_ATTRIBUTE_ADDED",
       path: `${path}/required/${name}`,
       message: `${name} is required in the reader and optional in the writer`,
-      cure: `add a default to ${name}, or make it optional`,
+      hint: `add a default to ${name}, or make it optional`,
     }));
 }
 
@@ -131,25 +131,25 @@ function compareAdditional(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  comparing: Comparing,
+  comparing: ComparisonContext,
 ): readonly Incompatibility[] {
   const [read = true, written = true] = [additionalOf(reader), additionalOf(writer)];
-  const place = `${path}/additionalProperties`;
+  const location = `${path}/additionalProperties`;
   if (!isSchema(read) || !isSchema(written) || read === true || written === false) return [];
   if (read === false) {
     const message = "the writer allows additional properties, and the reader does not";
-    return [{ rule: "ADDITIONAL_PROPERTIES_REMOVED", path: place, message }];
+    return [{ rule: "ADDITIONAL_PROPERTIES_REMOVED", path: location, message }];
   }
-  if (written !== true) return comparing.compare(read, written, place);
+  if (written !== true) return comparing.compare(read, written, location);
   const message = "the writer allows additional properties with any value";
-  return [{ rule: "ADDITIONAL_PROPERTIES_NARROWED", path: place, message }];
+  return [{ rule: "ADDITIONAL_PROPERTIES_NARROWED", path: location, message }];
 }
 
 function comparePatternProperties(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  comparing: Comparing,
+  comparing: ComparisonContext,
 ): readonly Incompatibility[] {
   const written = schemasOf(writer.patternProperties);
   return [...schemasOf(reader.patternProperties)].flatMap(([pattern, schema]) => {
@@ -162,7 +162,7 @@ function comparePropertyNames(
   { propertyNames: read }: JsonSchemaObject,
   { propertyNames: written = true }: JsonSchemaObject,
   path: string,
-  comparing: Comparing,
+  comparing: ComparisonContext,
 ): readonly Incompatibility[] {
   return isSchema(read) && isSchema(written) ? comparing.compare(read, written, `${path}/propertyNames`) : [];
 }
@@ -173,16 +173,16 @@ function compareDependencies(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  comparing: Comparing,
+  comparing: ComparisonContext,
 ): readonly Incompatibility[] {
   return dependencyKeywords.flatMap((keyword) => {
     const read = reader[keyword];
     const written = isSchemaObject(writer[keyword]) ? writer[keyword] : {};
     if (!isSchemaObject(read)) return [];
     return Object.entries(read).flatMap(([name, now]) => {
-      const place = `${path}/${keyword}/${name}`;
+      const location = `${path}/${keyword}/${name}`;
       const before = written[name];
-      if (isSchema(now) && isSchema(before)) return comparing.compare(now, before, place);
+      if (isSchema(now) && isSchema(before)) return comparing.compare(now, before, location);
       const needed = new Set(namesOf(before));
       const added = namesOf(now).filter((each) => !needed.has(each));
       if (Array.isArray(now) && added.length === 0) return [];
@@ -190,7 +190,7 @@ function compareDependencies(
       return [
         {
           rule: `${ruleName(kind)}_${before === undefined ? "ADDED" : "EXTENDED"}`,
-          path: place,
+          path: location,
           message: `objects with ${name} have more constraints in the reader than in the writer`,
         },
       ];

@@ -27,12 +27,12 @@ function compareTypes(reader: JsonSchemaObject, writer: JsonSchemaObject, path: 
   const read = typesOf(reader);
   if (read === undefined) return [];
   const written = typesOf(writer);
-  const place = `${path}/type`;
+  const location = `${path}/type`;
   if (written === undefined)
     return [
       {
         rule: "TYPE_NARROWED",
-        path: place,
+        path: location,
         message: `the writer allows any type, and the reader only ${read.join(" or ")}`,
       },
     ];
@@ -41,9 +41,9 @@ function compareTypes(reader: JsonSchemaObject, writer: JsonSchemaObject, path: 
   return [
     {
       rule: missing.length < written.length || missing.includes("number") ? "TYPE_NARROWED" : "TYPE_CHANGED",
-      path: place,
+      path: location,
       message: `the writer allows ${missing.join(" and ")}, and the reader only ${read.join(" or ")}`,
-      cure: `allow ${[...new Set([...read, ...missing])].join(" and ")}`,
+      hint: `allow ${[...new Set([...read, ...missing])].join(" and ")}`,
     },
   ];
 }
@@ -57,12 +57,12 @@ function compareEnums(reader: JsonSchemaObject, writer: JsonSchemaObject, path: 
   const read = valuesOf(reader);
   if (read === undefined) return [];
   const written = valuesOf(writer);
-  const place = `${path}/${reader.enum === undefined ? "const" : "enum"}`;
+  const location = `${path}/${reader.enum === undefined ? "const" : "enum"}`;
   if (written === undefined)
     return [
       {
         rule: "ENUM_ARRAY_NARROWED",
-        path: place,
+        path: location,
         message: "the writer allows values that are not in the reader's list",
       },
     ];
@@ -71,9 +71,9 @@ function compareEnums(reader: JsonSchemaObject, writer: JsonSchemaObject, path: 
   return [
     {
       rule: [...read].every((value) => written.has(value)) ? "ENUM_ARRAY_NARROWED" : "ENUM_ARRAY_CHANGED",
-      path: place,
+      path: location,
       message: `the reader does not allow ${missing.join(", ").slice(0, 200)}`,
-      cure: "keep these values",
+      hint: "keep these values",
     },
   ];
 }
@@ -102,13 +102,13 @@ function compareBounds(
   const written = writer[keyword];
   if (typeof read !== "number") return [];
   const name = ruleName(keyword);
-  const place = `${path}/${keyword}`;
+  const location = `${path}/${keyword}`;
   if (typeof written !== "number")
-    return [{ rule: `${name}_ADDED`, path: place, message: `the writer has no ${keyword}` }];
+    return [{ rule: `${name}_ADDED`, path: location, message: `the writer has no ${keyword}` }];
   const isUpper = upperBounds.includes(keyword);
   if (isUpper ? read >= written : read <= written) return [];
   const message = `${keyword} is ${written} in the writer and ${read} in the reader`;
-  return [{ rule: `${name}_${isUpper ? "DECREASED" : "INCREASED"}`, path: place, message }];
+  return [{ rule: `${name}_${isUpper ? "DECREASED" : "INCREASED"}`, path: location, message }];
 }
 
 /** `maxLength` → `MAX_LENGTH`. */
@@ -122,14 +122,14 @@ function compareMultiples(
   path: string,
 ): readonly Incompatibility[] {
   if (typeof read !== "number") return [];
-  const place = `${path}/multipleOf`;
+  const location = `${path}/multipleOf`;
   if (typeof written !== "number")
-    return [{ rule: "MULTIPLE_OF_ADDED", path: place, message: "the writer has no multipleOf" }];
+    return [{ rule: "MULTIPLE_OF_ADDED", path: location, message: "the writer has no multipleOf" }];
   if (isMultiple(written, read)) return [];
   return [
     {
       rule: isMultiple(read, written) ? "MULTIPLE_OF_EXPANDED" : "MULTIPLE_OF_CHANGED",
-      path: place,
+      path: location,
       message: `multipleOf is ${written} in the writer and ${read} in the reader`,
     },
   ];

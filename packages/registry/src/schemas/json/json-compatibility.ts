@@ -12,11 +12,11 @@ import { compareItems } from "./compare-items.ts";
 import { compareObjects } from "./compare-objects.ts";
 import { compareValues } from "./compare-values.ts";
 import { isSchema, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
-import type { Comparing, Rule } from "./json-rule.ts";
+import type { ComparisonContext, CompatibilityRule } from "./json-rule.ts";
 import type { ParsedJsonSchema } from "./json-schema.ts";
 import { NamePatterns } from "./name-patterns.ts";
 
-const rules: readonly Rule[] = [compareValues, compareObjects, compareItems, compareNot, compareConditions];
+const rules: readonly CompatibilityRule[] = [compareValues, compareObjects, compareItems, compareNot, compareConditions];
 
 /** Throws InvalidSchema if the comparison exceeds its limits. */
 export function jsonIncompatibilities(
@@ -25,7 +25,7 @@ export function jsonIncompatibilities(
 ): readonly Incompatibility[] {
   const comparison = new Comparison<JsonSchema>();
   const patterns = new NamePatterns();
-  const comparing: Comparing = {
+  const comparing: ComparisonContext = {
     compare,
     matches(pattern, name) {
       comparison.step();
@@ -56,7 +56,7 @@ export function jsonIncompatibilities(
     return isEachRead ? [] : found;
   }
 
-  function ruled(rule: Rule, reader: JsonSchemaObject, writer: JsonSchemaObject, path: string) {
+  function ruled(rule: CompatibilityRule, reader: JsonSchemaObject, writer: JsonSchemaObject, path: string) {
     comparison.step();
     return rule(reader, writer, path, comparing);
   }
@@ -69,27 +69,27 @@ export function jsonIncompatibilities(
   ): readonly Incompatibility[] {
     const read = choiceOf([reader]);
     if (read === undefined) return [];
-    const place = `${path}/${read.keyword}`;
+    const location = `${path}/${read.keyword}`;
     const isRead = (schema: JsonSchema) =>
-      read.branches.some((branch, index) => compare(branch, schema, `${place}/${index}`).length === 0);
+      read.branches.some((branch, index) => compare(branch, schema, `${location}/${index}`).length === 0);
     if (written === undefined) {
       if (isRead(writer)) return [];
       return [
         {
           rule: "COMBINED_TYPE_CHANGED",
-          path: place,
+          path: location,
           message: "no alternative of the reader allows all values of the writer",
         },
       ];
     }
     if (written.keyword === "anyOf" && read.keyword === "oneOf") {
       const message = "oneOf refuses values that match several alternatives of the writer's anyOf";
-      return [{ rule: "COMBINED_TYPE_CHANGED", path: place, message, cure: "keep anyOf" }];
+      return [{ rule: "COMBINED_TYPE_CHANGED", path: location, message, hint: "keep anyOf" }];
     }
     const missing = written.branches.findIndex((branch) => !isRead(branch));
     if (missing === -1) return [];
     const message = `no alternative of the reader allows all values of ${written.keyword}/${missing} of the writer`;
-    return [{ rule: "SUM_TYPE_NARROWED", path: place, message }];
+    return [{ rule: "SUM_TYPE_NARROWED", path: location, message }];
   }
 
   return compare(readerSchema.root, writerSchema.root, "#");
@@ -133,7 +133,7 @@ function compareNot(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
-  { compare }: Comparing,
+  { compare }: ComparisonContext,
 ): readonly Incompatibility[] {
   if (!isSchema(reader.not)) return [];
   // What is excluded now must have been excluded before.

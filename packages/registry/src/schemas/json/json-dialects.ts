@@ -57,11 +57,11 @@ export function checkJsonSchema(schema: JsonSchema): void {
   } catch (error) {
     throw new InvalidSchema((error as Error).message);
   }
-  if (isValid !== true) throw new InvalidSchema(mistakeOf(checker.errors?.[0]));
+  if (isValid !== true) throw new InvalidSchema(validationMessage(checker.errors?.[0]));
 }
 
 /** The message with the position. */
-export function mistakeOf(error: ErrorObject | undefined): string {
+export function validationMessage(error: ErrorObject | undefined): string {
   if (error === undefined) return "it is not valid";
   const { allowedValues } = error.params as { readonly allowedValues?: readonly unknown[] };
   const more = allowedValues === undefined ? "" : ` (${allowedValues.join(", ")})`;
@@ -71,7 +71,7 @@ export function mistakeOf(error: ErrorObject | undefined): string {
 const metaSchema = /^https?:\/\/json-schema\.org\/(draft-0[3467]\/|draft\/(?:2019-09|2020-12)\/)?schema#?$/;
 
 /** Converts keywords of draft-04 to their later form, and `$schema` to the spelling that the validator knows. */
-export function modernized(schema: unknown): unknown {
+export function upgradeDraft04(schema: unknown): unknown {
   if (!isSchemaObject(schema)) return schema;
   const { $schema: uri, ...rest } = schema;
   if (/json-schema\.org\/draft-0[34]\//.test(String(uri))) return fromDraft04(rest);

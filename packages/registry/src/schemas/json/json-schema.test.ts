@@ -81,7 +81,7 @@ test("adding a property is incompatible unless the old JSON Schema is closed, an
     parse({ type: "object", properties: { a: {} } }),
   );
   assert.equal(found?.rule, "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL");
-  assert.match(found?.cure ?? "", /additionalProperties is false in the earlier versions/);
+  assert.match(found?.hint ?? "", /additionalProperties is false in the earlier versions/);
 });
 
 test("inline, $ref and allOf constraints of a JSON Schema are combined for the compatibility check", () => {

@@ -1,7 +1,7 @@
 /** JSON Schema as a format of the registry. */
 import { isJsonObject, type JsonValue, plainJson, readJson } from "../json-text.ts";
 import { InvalidSchema, type ParsedSchema, type SchemaSource } from "../schema.ts";
-import { checkJsonSchema, modernized } from "./json-dialects.ts";
+import { checkJsonSchema, upgradeDraft04 } from "./json-dialects.ts";
 import { isSchema, JsonDocuments, type JsonSchema } from "./json-documents.ts";
 
 export interface ParsedJsonSchema extends ParsedSchema {
@@ -28,7 +28,7 @@ export function parseJsonSchema({ schema, dependencies }: SchemaSource): ParsedJ
 /** Throws InvalidSchema. */
 export function readSchema(text: string): JsonSchema {
   readJson(text);
-  const schema = modernized(JSON.parse(plainJson(text)));
+  const schema = upgradeDraft04(JSON.parse(plainJson(text)));
   if (!isSchema(schema)) throw new InvalidSchema("a JSON Schema is an object, true or false");
   return schema;
 }

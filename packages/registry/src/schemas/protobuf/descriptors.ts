@@ -226,8 +226,8 @@ function fieldText(
     return `map<${key}, ${value}> ${end}`;
   }
   const isInOneof = Object.hasOwn(field, "oneofIndex") && field.proto3Optional !== true;
-  const isSaid = label !== "LABEL_OPTIONAL" || field.proto3Optional === true || (syntax === "proto2" && !isInOneof);
-  const rule = isSaid ? `${label.replace("LABEL_", "").toLowerCase()} ` : "";
+  const isExplicit = label !== "LABEL_OPTIONAL" || field.proto3Optional === true || (syntax === "proto2" && !isInOneof);
+  const rule = isExplicit ? `${label.replace("LABEL_", "").toLowerCase()} ` : "";
   const declared = message.nestedType?.find((each) => each.name === lastPart(typeName));
   if (label === "LABEL_REPEATED" && declared?.options?.mapEntry === true) return `repeated ${declared.name} ${end}`;
   if (field.type !== "TYPE_GROUP") return `${rule}${typeText(field)} ${end}`;

@@ -2,7 +2,7 @@
 import protobuf from "protobufjs";
 import type { ProtobufSchema } from "./protobuf-schema.ts";
 
-export function nestedIn(type: protobuf.Type): readonly protobuf.Type[] {
+export function nestedMessages(type: protobuf.Type): readonly protobuf.Type[] {
   return type.nestedArray.filter((each) => each instanceof protobuf.Type);
 }
 
@@ -13,7 +13,7 @@ export function messageAt({ messages }: ProtobufSchema, indexes: readonly number
   for (const index of indexes) {
     found = among[index];
     if (found === undefined) throw new Error(`the schema has no message with the indexes ${indexes.join(", ")}`);
-    among = nestedIn(found);
+    among = nestedMessages(found);
   }
   return found as protobuf.Type;
 }

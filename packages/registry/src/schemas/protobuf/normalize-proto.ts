@@ -6,7 +6,7 @@ import protobuf from "protobufjs";
 import { isMapEntry } from "./map-entries.ts";
 import { keywordOf, type Statement } from "./proto-statements.ts";
 
-export function normalized(
+export function normalizeProto(
   statements: readonly Statement[],
   root: protobuf.Root,
   packageName: string,

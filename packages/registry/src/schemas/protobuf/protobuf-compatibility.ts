@@ -6,7 +6,7 @@ import protobuf from "protobufjs";
 import { Comparison } from "../comparison.ts";
 import type { Incompatibility } from "../schema.ts";
 import { isMapEntry } from "./map-entries.ts";
-import { nestedIn } from "./messages.ts";
+import { nestedMessages } from "./messages.ts";
 import type { ProtobufSchema } from "./protobuf-schema.ts";
 
 /** Groups of types with a compatible encoding. Types outside of them are compatible with no other. */
@@ -34,10 +34,10 @@ export function protobufIncompatibilities(
     const byName = new Map(readers.map((message) => [message.name, message]));
     return writers.flatMap((writer) => {
       const reader = byName.get(writer.name);
-      const place = `${path}/${writer.name}`;
-      if (reader !== undefined) return compareMessage(reader, writer, place);
+      const location = `${path}/${writer.name}`;
+      if (reader !== undefined) return compareMessage(reader, writer, location);
       const message = `the reader has no message ${writer.name}`;
-      return [{ rule: "MESSAGE_REMOVED", path: place, message, cure: `keep ${writer.name}` }];
+      return [{ rule: "MESSAGE_REMOVED", path: location, message, hint: `keep ${writer.name}` }];
     });
   }
 
@@ -92,7 +92,7 @@ export function protobufIncompatibilities(
 function comparePackages(reader: string, writer: string): readonly Incompatibility[] {
   if (reader === writer) return [];
   const message = `the package is "${writer}" in the writer and "${reader}" in the reader`;
-  return [{ rule: "PACKAGE_CHANGED", path: "#", message, cure: "keep the package" }];
+  return [{ rule: "PACKAGE_CHANGED", path: "#", message, hint: "keep the package" }];
 }
 
 /** The name without the package, because a message may move between files. */
@@ -102,7 +102,7 @@ function localName({ name, parent }: protobuf.Type): string {
 
 /** Entry types of maps are compared through their fields. */
 function messagesIn(type: protobuf.Type): readonly protobuf.Type[] {
-  return nestedIn(type).filter((each) => !isMapEntry(each));
+  return nestedMessages(type).filter((each) => !isMapEntry(each));
 }
 
 /** A map has the same encoding as a list of its entries. Undefined for other fields. */
@@ -131,7 +131,7 @@ function compareTypes(reader: string, writer: string, path: string): readonly In
       rule: "FIELD_SCALAR_KIND_CHANGED",
       path,
       message: `${reader} cannot read ${writer}`,
-      cure: others.length === 0 ? `keep ${writer}` : `keep ${writer}, or use ${others.join(" or ")}`,
+      hint: others.length === 0 ? `keep ${writer}` : `keep ${writer}, or use ${others.join(" or ")}`,
     },
   ];
 }
@@ -147,7 +147,7 @@ function removedField(type: protobuf.Type, field: protobuf.Field, path: string):
         rule: "REQUIRED_FIELD_REMOVED",
         path,
         message: `the reader has no field ${field.name}, which is required in the writer`,
-        cure: `keep ${field.name}`,
+        hint: `keep ${field.name}`,
       },
     ];
   const oneof = oneofOf(field);
@@ -158,7 +158,7 @@ function removedField(type: protobuf.Type, field: protobuf.Field, path: string):
   });
   if (oneof === undefined || isDissolved === true) return [];
   const message = `the reader has no field ${field.name} in the oneof ${oneof.name}`;
-  return [{ rule: "ONEOF_FIELD_REMOVED", path, message, cure: `keep ${field.name}` }];
+  return [{ rule: "ONEOF_FIELD_REMOVED", path, message, hint: `keep ${field.name}` }];
 }
 
 function addedFields(reader: protobuf.Type, writer: protobuf.Type, path: string): readonly Incompatibility[] {
@@ -168,7 +168,7 @@ function addedFields(reader: protobuf.Type, writer: protobuf.Type, path: string)
       rule: "REQUIRED_FIELD_ADDED",
       path: `${path}/${field.id}`,
       message: `the field ${field.name} is required in the reader and missing in the writer`,
-      cure: "make it optional",
+      hint: "make it optional",
     }));
 }
 

@@ -1,12 +1,12 @@
 /** Protobuf as a format of the registry. */
 import protobuf from "protobufjs";
-import { checkSize, withoutMark } from "../json-text.ts";
+import { checkSize, stripBom } from "../json-text.ts";
 import { InvalidSchema, type ParsedSchema, type SchemaSource } from "../schema.ts";
 import { serializedDescriptor, textOfDescriptor } from "./descriptors.ts";
 import { addKnownImport } from "./known-imports.ts";
 import { withMaps } from "./map-entries.ts";
 import { checkMessageSizes } from "./message-sizes.ts";
-import { normalized } from "./normalize-proto.ts";
+import { normalizeProto } from "./normalize-proto.ts";
 import { keywordOf, printStatements, readStatements, type Statement } from "./proto-statements.ts";
 
 export interface ProtobufSchema extends ParsedSchema {
@@ -45,7 +45,7 @@ export function parseProtobuf(
     messages,
     packageName,
     canonicalText: printStatements(statements),
-    normalizedText: () => printStatements(normalized(statements, file.root, packageName)),
+    normalizedText: () => printStatements(normalizeProto(statements, file.root, packageName)),
     textAs: (format) => (format === "serialized" ? serializedDescriptor(file, statements) : undefined),
   };
 }
@@ -77,10 +77,10 @@ function checkNumbers(message: protobuf.Type): void {
 /** Some clients send the compiled schema, a FileDescriptorProto, in base64. */
 function textOf(schema: string): string {
   checkSize(schema);
-  return /^[A-Za-z0-9+/]+={0,2}$/.test(schema) ? textOfDescriptor(Buffer.from(schema, "base64")) : withoutMark(schema);
+  return /^[A-Za-z0-9+/]+={0,2}$/.test(schema) ? textOfDescriptor(Buffer.from(schema, "base64")) : stripBom(schema);
 }
 
-function readFile(root: protobuf.Root, text: string, imported: Set<string>, place: string): protobuf.IParserResult {
+function readFile(root: protobuf.Root, text: string, imported: Set<string>, prefix: string): protobuf.IParserResult {
   try {
     const file = protobuf.parse(text, root);
     const needed = [...(file.imports ?? []), ...(file.weakImports ?? [])];
@@ -93,7 +93,7 @@ function readFile(root: protobuf.Root, text: string, imported: Set<string>, plac
     }
     return file;
   } catch (error) {
-    throw new InvalidSchema(`${place}${(error as Error).message}`);
+    throw new InvalidSchema(`${prefix}${(error as Error).message}`);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Writes Avro schemas, with the annotations that Confluent's AvroConverter writes and reads. */
 import { type AnnotatedField, type AnnotatedStruct, type AnnotatedType, entryOf } from "../annotated-type.ts";
-import { DeclaredNames, fieldName, plainFullName, splitName, type TextOptions, unsupported } from "./names.ts";
+import { DeclaredNames, fieldName, plainFullName, splitName, type TextOptions, unsupportedTypeError } from "./names.ts";
 
 const defaultNames = {
   connect: "io.confluent.connect.avro.ConnectDefault",
@@ -75,7 +75,7 @@ class AvroWriter {
         return ["long", { logicalType: `timestamp-${units[type.digits]}` }];
     }
     const primitive = primitives[type.kind];
-    if (primitive === undefined) throw unsupported("AVRO", type);
+    if (primitive === undefined) throw unsupportedTypeError("AVRO", type);
     return [primitive];
   }
 

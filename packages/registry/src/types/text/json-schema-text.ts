@@ -1,6 +1,6 @@
 /** Writes JSON Schemas, with the annotations that Confluent's JsonSchemaConverter writes and reads. */
 import { type AnnotatedStruct, type AnnotatedType, entryOf } from "../annotated-type.ts";
-import { type TextOptions, unsupported } from "./names.ts";
+import { type TextOptions, unsupportedTypeError } from "./names.ts";
 
 /** JSON's type, and Connect's if JSON has fewer. */
 const types: Readonly<Record<string, readonly [string, string?]>> = {
@@ -64,7 +64,7 @@ function bareSchemaOf(type: AnnotatedType, options: TextOptions): Readonly<Recor
   }
   const [name, connectType] = types[type.kind] ?? [];
   // Connect's times have milliseconds.
-  if (name === undefined || ("digits" in type && type.digits !== 3)) throw unsupported("JSON Schema", type);
+  if (name === undefined || ("digits" in type && type.digits !== 3)) throw unsupportedTypeError("JSON Schema", type);
   return { type: type.kind === "decimal" && type.encoding === "bytes" ? "string" : name, "connect.type": connectType };
 }
 

@@ -49,6 +49,6 @@ export class DeclaredNames {
   }
 }
 
-export function unsupported(format: string, { kind }: AnnotatedType): Error {
+export function unsupportedTypeError(format: string, { kind }: AnnotatedType): Error {
   return new Error(`${format} has no type for ${kind}.`);
 }

@@ -2,7 +2,7 @@
 import { parseAvro } from "../../schemas/avro/index.ts";
 import { incompatibilities } from "../../schemas/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
-import { type Decoder, described, type Encoder, isBytes } from "../codec.ts";
+import { type Decoder, describeValue, type Encoder, isBytes } from "../codec.ts";
 import { libraryType } from "./library-types.ts";
 import { valueResolver } from "./resolved-values.ts";
 import { valuePreparer } from "./written-values.ts";
@@ -44,7 +44,7 @@ export function avroDecoder(writer: SchemaSource, reader: SchemaSource | undefin
 /** A schema that is only `bytes` is written without the length, like by other clients. */
 const rawBytes: Encoder & Decoder = {
   encode(value, prefix) {
-    if (!isBytes(value)) throw new Error(`the value is ${described(value)}; the schema has bytes there`);
+    if (!isBytes(value)) throw new Error(`the value is ${describeValue(value)}; the schema has bytes there`);
     return Buffer.concat([prefix, value]);
   },
   decode: (bytes, start) => bytes.subarray(start),

@@ -5,7 +5,7 @@
 import { isPlainObject, type PlainObject } from "@samsa/values";
 import { type AvroType, isNamed, type RecordType, type UnionType } from "../../schemas/avro/avro-type.ts";
 import { branchName, isWrapped, plainKinds } from "../../schemas/avro/plain-values.ts";
-import { bytesOfJson, floatOfJson, mapped } from "../json-forms.ts";
+import { bytesOfJson, floatOfJson, mapProperties } from "../json-forms.ts";
 import { plainKindOf } from "./written-values.ts";
 
 /** Throws for unknown fields and invalid base64. The encoder refuses all other mismatches. */
@@ -23,7 +23,7 @@ export function avroOfJson(type: AvroType, json: unknown, path = ""): unknown {
     case "array":
       return Array.isArray(json) ? json.map((item, index) => avroOfJson(type.items, item, `${path}${index}.`)) : json;
     case "map":
-      return isPlainObject(json) ? mapped(json, (key, item) => avroOfJson(type.values, item, `${path}${key}.`)) : json;
+      return isPlainObject(json) ? mapProperties(json, (key, item) => avroOfJson(type.values, item, `${path}${key}.`)) : json;
     case "record":
       return isPlainObject(json) ? ofRecord(type, json, path) : json;
     default:
@@ -33,7 +33,7 @@ export function avroOfJson(type: AvroType, json: unknown, path = ""): unknown {
 
 function ofRecord({ fields }: RecordType, json: PlainObject, path: string): unknown {
   const types = new Map(fields.map((field) => [field.name, field.type]));
-  return mapped(json, (name, item) => {
+  return mapProperties(json, (name, item) => {
     const type = types.get(name);
     if (type === undefined) throw new Error(`the schema has no field ${path}${name}`);
     return avroOfJson(type, item, `${path}${name}.`);

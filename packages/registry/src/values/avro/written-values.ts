@@ -2,7 +2,7 @@
 import { setField } from "@samsa/values";
 import type { AvroType, Field, Primitive, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
 import { branchName, defaultValue, isWrapped, type PlainKind, plainKinds } from "../../schemas/avro/plain-values.ts";
-import { described, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "../codec.ts";
+import { describeValue, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "../codec.ts";
 import { libraryBranchName, libraryName } from "./library-types.ts";
 
 type Prepare = (value: unknown) => unknown;
@@ -16,7 +16,7 @@ export function valuePreparer(type: AvroType): Prepare {
     } catch (error) {
       if (!(error instanceof Mismatch)) throw error;
       const position = error.path.length === 0 ? "the value" : error.path.toReversed().join(".");
-      throw new Error(`${position} is ${described(error.value)}; the schema has ${nameOf(error.type)} there`);
+      throw new Error(`${position} is ${describeValue(error.value)}; the schema has ${nameOf(error.type)} there`);
     }
   };
 }

@@ -1,9 +1,9 @@
 /** Values of Protobuf schemas. Each record contains the indexes of its message in the file. */
 import protobuf from "protobufjs";
-import { messageAt, messageNamed, nestedIn, type ProtobufSchema, parseProtobuf } from "../../schemas/protobuf/index.ts";
+import { messageAt, messageNamed, nestedMessages, type ProtobufSchema, parseProtobuf } from "../../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
 import type { Decoder, Encoder } from "../codec.ts";
-import { messageOf, objectOf } from "./protobuf-fields.ts";
+import { toProtobufMessage, fromProtobufMessage } from "./protobuf-fields.ts";
 
 export interface ProtobufEncoder extends Encoder {
   /** The message's indexes in its file. */
@@ -17,7 +17,7 @@ export function protobufEncoder(source: SchemaSource, messageName: string | unde
   return {
     indexes: indexesOf(type, schema),
     encode(value, prefix, slab) {
-      const data = type.encode(messageOf(type, value, "") as { [name: string]: unknown }).finish();
+      const data = type.encode(toProtobufMessage(type, value, "") as { [name: string]: unknown }).finish();
       const length = prefix.length + data.length;
       return slab.write((bytes, at) => {
         const missing = at + length - bytes.length;
@@ -54,7 +54,7 @@ export function protobufDecoders(
     return {
       decode(bytes, start) {
         fieldsLeft = fieldsMax;
-        return objectOf(as, as.decode(bytes.subarray(start)));
+        return fromProtobufMessage(as, as.decode(bytes.subarray(start)));
       },
     };
   };
@@ -84,5 +84,5 @@ function countFields(message: protobuf.Type): void {
 function indexesOf(type: protobuf.Type, { messages }: ProtobufSchema): readonly number[] {
   const { parent } = type;
   if (!(parent instanceof protobuf.Type)) return [messages.indexOf(type)];
-  return [...indexesOf(parent, { messages } as ProtobufSchema), nestedIn(parent).indexOf(type)];
+  return [...indexesOf(parent, { messages } as ProtobufSchema), nestedMessages(parent).indexOf(type)];
 }

@@ -4,7 +4,7 @@
  */
 import protobuf from "protobufjs";
 import { isMapEntry } from "../../schemas/protobuf/index.ts";
-import { described, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "../codec.ts";
+import { describeValue, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "../codec.ts";
 
 /** The library's representation of a 64-bit integer. */
 interface Halves {
@@ -19,7 +19,7 @@ interface FieldShape {
   readonly field: protobuf.Field;
   readonly name: string;
   readonly read: (value: Values) => unknown;
-  readonly toMessage: (value: unknown, place: string) => unknown;
+  readonly toMessage: (value: unknown, path: string) => unknown;
   readonly fromMessage: (value: never) => unknown;
   /** The value of a missing field; undefined if the property is omitted. */
   readonly missing: () => unknown;
@@ -39,8 +39,8 @@ function shapesOf(type: protobuf.Type): readonly FieldShape[] {
 }
 
 /** Throws if the value does not match the type. The message contains the position. */
-export function messageOf(type: protobuf.Type, value: unknown, place: string): Values {
-  if (!isRecord(value)) throw wrong(place, value, type.name);
+export function toProtobufMessage(type: protobuf.Type, value: unknown, path: string): Values {
+  if (!isRecord(value)) throw wrong(path, value, type.name);
   const message: { [name: string]: unknown } = {};
   let known = 0;
   for (const { field, name, read, toMessage } of shapesOf(type)) {
@@ -50,35 +50,35 @@ export function messageOf(type: protobuf.Type, value: unknown, place: string): V
       continue;
     }
     known++;
-    const at = `${place}${name}`;
+    const at = `${path}${name}`;
     if (field.repeated) message[name] = listOf(field, each, at).map((item, index) => toMessage(item, `${at}.${index}`));
     else if (field.map) message[name] = mapOf(field, each, at, toMessage);
     else message[name] = toMessage(each, at);
   }
-  if (known < Object.keys(value).length) return messageOf(type, withOwnNames(type, value, place), place);
-  checkPresence(type, message, place);
+  if (known < Object.keys(value).length) return toProtobufMessage(type, withOwnNames(type, value, path), path);
+  checkPresence(type, message, path);
   return message;
 }
 
-function checkPresence(type: protobuf.Type, message: Values, place: string): void {
+function checkPresence(type: protobuf.Type, message: Values, path: string): void {
   for (const { required, name } of type.fieldsArray)
     if (required && !Object.hasOwn(message, name))
-      throw new Error(`${place}${name} is missing, and the schema requires it`);
+      throw new Error(`${path}${name} is missing, and the schema requires it`);
   for (const { name, oneof } of type.oneofsArray) {
     const [first, second] = oneof.length > 1 ? oneof.filter((each) => Object.hasOwn(message, each)) : [];
     if (second !== undefined)
-      throw new Error(`${place}${first} and ${second} are both set; the oneof ${name} keeps one`);
+      throw new Error(`${path}${first} and ${second} are both set; the oneof ${name} keeps one`);
   }
 }
 
-function mapOf(field: protobuf.Field, value: unknown, place: string, toMessage: FieldShape["toMessage"]): Values {
+function mapOf(field: protobuf.Field, value: unknown, path: string, toMessage: FieldShape["toMessage"]): Values {
   const entries = entriesOf(value);
-  if (entries === undefined) throw wrong(place, value, "a map");
+  if (entries === undefined) throw wrong(path, value, "a map");
   const { keyType } = field as unknown as protobuf.MapField;
   return Object.fromEntries(
     Array.from(entries, ([key, item]) => {
-      if (!isKey(keyType, key)) throw wrong(`a key of ${place}`, key, keyType);
-      return [String(key), toMessage(item, `${place}.${key}`)];
+      if (!isKey(keyType, key)) throw wrong(`a key of ${path}`, key, keyType);
+      return [String(key), toMessage(item, `${path}.${key}`)];
     }),
   );
 }
@@ -100,18 +100,18 @@ export function fieldNamed(type: protobuf.Type, name: string): protobuf.Field | 
 }
 
 /** In JSON, fields may also have the names of the schema: `unit_price` in place of `unitPrice`. */
-function withOwnNames(type: protobuf.Type, given: Values, place: string): Values {
+function withOwnNames(type: protobuf.Type, given: Values, path: string): Values {
   return Object.fromEntries(
     Object.entries(given).map(([name, each]) => {
       const own = fieldNamed(type, name)?.name;
       if (own === undefined || (own !== name && Object.hasOwn(given, own)))
-        throw new Error(`the schema has no field ${place}${name}`);
+        throw new Error(`the schema has no field ${path}${name}`);
       return [own, each];
     }),
   );
 }
 
-export function objectOf(type: protobuf.Type, message: protobuf.Message | Values): Values {
+export function fromProtobufMessage(type: protobuf.Type, message: protobuf.Message | Values): Values {
   const value: { [name: string]: unknown } = {};
   for (const { field, name, fromMessage, missing } of shapesOf(type)) {
     if (!Object.hasOwn(message, name)) {
@@ -138,10 +138,10 @@ function keyOf(field: protobuf.Field, key: string): string {
   return longFromKey(key, /^(u|fixed)/.test(keyType)).toString();
 }
 
-function listOf(field: protobuf.Field, value: unknown, place: string): readonly unknown[] {
+function listOf(field: protobuf.Field, value: unknown, path: string): readonly unknown[] {
   if (Array.isArray(value)) return Array.from(value);
   const entries = isMapEntry(field.resolvedType) ? entriesOf(value) : undefined;
-  if (entries === undefined) throw wrong(place, value, "a list");
+  if (entries === undefined) throw wrong(path, value, "a list");
   return Array.from(entries, ([key, item]) => ({ key, value: item }));
 }
 
@@ -151,15 +151,15 @@ function conversionOf(field: protobuf.Field): Pick<FieldShape, "toMessage" | "fr
   const { type, resolvedType } = field.resolve();
   if (resolvedType instanceof protobuf.Type)
     return {
-      toMessage: (value, place) => messageOf(resolvedType, value, `${place}.`),
-      fromMessage: (value: protobuf.Message) => objectOf(resolvedType, value ?? {}),
+      toMessage: (value, path) => toProtobufMessage(resolvedType, value, `${path}.`),
+      fromMessage: (value: protobuf.Message) => fromProtobufMessage(resolvedType, value ?? {}),
     };
   if (resolvedType instanceof protobuf.Enum) return enumConversion(resolvedType);
   if (/64$/.test(type)) return { toMessage: halvesOf(/^(u|fixed)/.test(type)), fromMessage: numberOf };
   if (type === "bytes")
     return {
-      toMessage: (value, place) => {
-        if (!isBytes(value)) throw wrong(place, value, "bytes");
+      toMessage: (value, path) => {
+        if (!isBytes(value)) throw wrong(path, value, "bytes");
         return value;
       },
       // A map entry without its value has an empty array.
@@ -167,8 +167,8 @@ function conversionOf(field: protobuf.Field): Pick<FieldShape, "toMessage" | "fr
     };
   const isValid = checkOf(type);
   return {
-    toMessage: (value, place) => {
-      if (!isValid(value)) throw wrong(place, value, type);
+    toMessage: (value, path) => {
+      if (!isValid(value)) throw wrong(path, value, type);
       return value;
     },
     fromMessage: same,
@@ -187,20 +187,20 @@ function checkOf(type: string): (value: unknown) => boolean {
 /** An unknown enum value remains a number, because a newer schema may define it. */
 function enumConversion({ name, values, valuesById }: protobuf.Enum): Pick<FieldShape, "toMessage" | "fromMessage"> {
   return {
-    toMessage: (value, place) => {
+    toMessage: (value, path) => {
       const number = typeof value === "string" && Object.hasOwn(values, value) ? values[value] : value;
-      if (typeof number !== "number" || number !== (number | 0)) throw wrong(place, value, `a value of ${name}`);
+      if (typeof number !== "number" || number !== (number | 0)) throw wrong(path, value, `a value of ${name}`);
       return number;
     },
     fromMessage: (value: number) => valuesById[value] ?? value,
   };
 }
 
-function halvesOf(unsigned: boolean): (value: unknown, place: string) => unknown {
+function halvesOf(unsigned: boolean): (value: unknown, path: string) => unknown {
   const [min, max] = unsigned ? [0n, 2n ** 64n] : [-(2n ** 63n), 2n ** 63n];
-  return (value, place) => {
+  return (value, path) => {
     if (Number.isSafeInteger(value) && (!unsigned || Number(value) >= 0)) return value;
-    if (typeof value !== "bigint" || value < min || value >= max) throw wrong(place, value, "a 64-bit number");
+    if (typeof value !== "bigint" || value < min || value >= max) throw wrong(path, value, "a 64-bit number");
     return { low: Number(BigInt.asIntN(32, value)), high: Number(BigInt.asIntN(32, value >> 32n)), unsigned };
   };
 }
@@ -224,8 +224,8 @@ function missingOf(field: protobuf.Field): () => unknown {
   return () => value;
 }
 
-function wrong(place: string, value: unknown, expected: string): Error {
+function wrong(path: string, value: unknown, expected: string): Error {
   return new Error(
-    `${place.replace(/\.$/, "") || "the value"} is ${described(value)}; the schema has ${expected} there`,
+    `${path.replace(/\.$/, "") || "the value"} is ${describeValue(value)}; the schema has ${expected} there`,
   );
 }

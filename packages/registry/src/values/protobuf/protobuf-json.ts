@@ -5,7 +5,7 @@
 import { divide, isPlainObject, type PlainObject, parseTimestamp } from "@samsa/values";
 import protobuf from "protobufjs";
 import { isMapEntry } from "../../schemas/protobuf/index.ts";
-import { bytesOfJson, floatOfJson, mapped } from "../json-forms.ts";
+import { bytesOfJson, floatOfJson, mapProperties } from "../json-forms.ts";
 import { fieldNamed } from "./protobuf-fields.ts";
 
 /** Throws for invalid base64. The encoder refuses all other mismatches. */
@@ -15,7 +15,7 @@ export function protobufOfJson(type: protobuf.Type, json: unknown): unknown {
   if (standard !== undefined) return standard;
   const message = /^[A-Z]\w+Value$/.test(name) && name !== "ListValue" && !isPlainObject(json) ? { value: json } : json;
   if (!isPlainObject(message)) return message;
-  return mapped(message, (property, item) => {
+  return mapProperties(message, (property, item) => {
     const field = fieldNamed(type, property)?.resolve();
     return field === undefined ? item : ofField(field, item);
   });
@@ -25,7 +25,7 @@ function ofField(field: protobuf.Field, json: unknown): unknown {
   const single = (item: unknown) => ofSingle(field, item);
   if (field.repeated && isMapEntry(field.resolvedType) && isPlainObject(json))
     return Object.entries(json).map(([key, value]) => single({ key, value }));
-  if (field.map) return isPlainObject(json) ? mapped(json, (_, item) => single(item)) : json;
+  if (field.map) return isPlainObject(json) ? mapProperties(json, (_, item) => single(item)) : json;
   return field.repeated ? (Array.isArray(json) ? json.map(single) : json) : single(json);
 }
 
@@ -73,7 +73,7 @@ function isValue(json: unknown): boolean {
   return isPlainObject(json) && /^(null|number|string|bool|struct|list)(Value|_value)$/.test(Object.keys(json).join());
 }
 
-const structOf = (json: PlainObject): unknown => ({ fields: mapped(json, (_, item) => anyValueOf(item)) });
+const structOf = (json: PlainObject): unknown => ({ fields: mapProperties(json, (_, item) => anyValueOf(item)) });
 
 function anyValueOf(json: unknown): unknown {
   if (json === null) return { nullValue: "NULL_VALUE" };

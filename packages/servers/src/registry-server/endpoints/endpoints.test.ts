@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { Registry } from "@samsa/registry";
-import { ModelTopic, openTestRegistry } from "@samsa/registry/testing";
+import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
 import { createRegistryServer } from "../server.ts";
 import { signInAt } from "../sign-in.ts";
 
 async function start(context: TestContext) {
-  const registry = await openTestRegistry(new ModelTopic());
+  const registry = await openTestRegistry(new FakeSchemasTopic());
   const server = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
   context.after(async () => {
     await server.close();

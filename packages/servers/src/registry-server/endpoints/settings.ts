@@ -8,13 +8,13 @@ import {
   type JsonObject,
   modeFor,
   modes,
-  noOwnConfig,
-  noOwnMode,
+  noSubjectConfigError,
+  noSubjectModeError,
   RegistryError,
   requireSubject,
   setConfig,
   setMode,
-  type WantedConfig,
+  type ConfigUpdate,
 } from "@samsa/registry/server";
 import type { RegistryCall } from "../call.ts";
 import type { Serve } from "../routes.ts";
@@ -25,7 +25,7 @@ export const serveSettings: Serve = (route) => {
       const subject = await settingsOf(call, "DESCRIBE");
       const { state } = call.parts;
       if (subject !== undefined && state.config(subject) === undefined && !call.flag("defaultToGlobal"))
-        throw noOwnConfig(subject);
+        throw noSubjectConfigError(subject);
       return configFor(state, subject).all;
     });
     route("PUT", path, async (call) => {
@@ -47,7 +47,7 @@ export const serveSettings: Serve = (route) => {
       const subject = await settingsOf(call, "DESCRIBE");
       const { state } = call.parts;
       if (subject !== undefined && state.mode(subject) === undefined && !call.flag("defaultToGlobal"))
-        throw noOwnMode(subject);
+        throw noSubjectModeError(subject);
       return { mode: modeFor(state, subject) };
     });
     route("PUT", path, async (call) => {
@@ -76,7 +76,7 @@ async function settingsOf(call: RegistryCall, right: "DESCRIBE" | "WRITE"): Prom
 }
 
 /** Refuses settings that only Confluent's registry supports, so that nobody relies on them. */
-function wantedConfig(body: JsonObject): WantedConfig {
+function wantedConfig(body: JsonObject): ConfigUpdate {
   const { compatibility, normalize, ...others } = body;
   const [other] = Object.entries(others).find(([, value]) => value !== null) ?? [];
   if (other !== undefined)

@@ -9,7 +9,7 @@ import { after, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { Registry } from "@samsa/registry";
-import { ModelTopic, openTestRegistry } from "@samsa/registry/testing";
+import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
 import { openService, type Session, type SqlService } from "@samsa/sql";
 import { startNode } from "samsa";
 import { createRegistryServer } from "../../registry-server/server.ts";
@@ -28,7 +28,7 @@ const node = await startNode({
   },
 });
 const directory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
-const registry = await openTestRegistry(new ModelTopic());
+const registry = await openTestRegistry(new FakeSchemasTopic());
 const registryServer = createRegistryServer({ registry, signIn: signInAt(undefined, "_schemas") });
 const url = await registryServer.listen({ host: "127.0.0.1", port: 0 });
 const service = await openService({

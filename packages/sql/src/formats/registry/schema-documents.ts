@@ -2,7 +2,7 @@
 import type { RecordOrigin } from "@samsa/client";
 import type { SchemaType } from "@samsa/registry/schemas";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
-import { avroDecoder, decodeIndexes, protobufDecoders, type StoredSchema, schemaPlaceOf } from "@samsa/registry/values";
+import { avroDecoder, decodeIndexes, protobufDecoders, type StoredSchema, readSchemaPrefix } from "@samsa/registry/values";
 import { parseExactJson } from "@samsa/values";
 import type { Document } from "../documents.ts";
 import type { RegistryFormatName } from "../row-format.ts";
@@ -41,7 +41,7 @@ export function readingOf(stored: StoredSchema, indexes?: readonly number[]): Re
 
 /** Throws if the schema is not loaded, or if the bytes are invalid. */
 export function schemaDocument(registry: SchemaRegistry, bytes: Buffer, origin: RecordOrigin | undefined): Document {
-  const { key, rest, data } = schemaPlaceOf(bytes, origin);
+  const { key, rest, data } = readSchemaPrefix(bytes, origin);
   const stored = registry.get(key);
   const { schemaType } = stored.source;
   const message = schemaType === "PROTOBUF" ? decodeIndexes(rest) : undefined;
@@ -56,7 +56,7 @@ export async function guessedDocument(
   origin: RecordOrigin | undefined,
 ): Promise<(Document & { readonly format: RegistryFormatName }) | undefined> {
   try {
-    const { key } = schemaPlaceOf(bytes, origin);
+    const { key } = readSchemaPrefix(bytes, origin);
     // Small numbers of the format KAFKA begin like this.
     if (key === 0) return undefined;
     const format = formatOfSchema(await registry.fetch(key));

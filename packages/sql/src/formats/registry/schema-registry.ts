@@ -89,7 +89,7 @@ export class RemoteRegistry implements SchemaRegistry {
 
   async #request(method: "GET" | "POST" | "DELETE", path: string, body?: object): Promise<unknown> {
     const { api } = this.#connected();
-    return api.ask(method, path, { forMs: api.timeoutMs }, body);
+    return api.request(method, path, { forMs: api.timeoutMs }, body);
   }
 
   #connected(): { readonly api: RegistryApi; readonly store: SchemaStore } {

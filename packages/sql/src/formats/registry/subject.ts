@@ -4,7 +4,7 @@
  */
 import type { RecordOrigin } from "@samsa/client";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
-import { Slab, type StoredSchema, schemaPlaceOf, writingOf } from "@samsa/registry/values";
+import { Slab, type StoredSchema, readSchemaPrefix, schemaWriterOf } from "@samsa/registry/values";
 import type { Row } from "../../values/sql-value.ts";
 import { type Document, declaredWith, documentReader, oncePerType } from "../documents.ts";
 import { jsonFormat } from "../json.ts";
@@ -59,7 +59,7 @@ export class Subject {
     const stored = await this.required();
     try {
       const write = typedWriter(this.typeOf(stored), columns, isWrapped);
-      const { encoder, prefix } = writingOf(stored, { message: this.#settings.fullName });
+      const { encoder, prefix } = schemaWriterOf(stored, { message: this.#settings.fullName });
       const slab = new Slab();
       this.#write = (row: Row, from, report) =>
         !isWrapped && (row[from] ?? null) === null ? null : encoder.encode(write(row, from, report), prefix, slab);
@@ -72,7 +72,7 @@ export class Subject {
   /** Returns undefined if the bytes can be read now; otherwise they can be read after the promise. */
   prepare(bytes: Buffer, origin: RecordOrigin | undefined): Promise<unknown> | undefined {
     try {
-      return this.registry.load(schemaPlaceOf(bytes, origin).key);
+      return this.registry.load(readSchemaPrefix(bytes, origin).key);
     } catch {
       // The reader reports the reason.
       return undefined;
@@ -113,7 +113,7 @@ export class Subject {
       }
     };
     return (bytes, row, from, origin) => {
-      const { key, rest, data } = schemaPlaceOf(bytes, origin);
+      const { key, rest, data } = readSchemaPrefix(bytes, origin);
       formatFor(typeOf(key)).decode(data ?? rest, row, from);
     };
   }
