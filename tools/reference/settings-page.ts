@@ -1,7 +1,7 @@
 /** The reference of Samsa's own settings: those of a node, of its servers and of topics. */
 import { samsaTopicKeys } from "../../packages/metadata/src/configuration/keys/samsa-topic-keys.ts";
-import { nodeKeys } from "../../packages/samsa/src/settings/own-keys.ts";
 import { renamedKeys } from "../../packages/samsa/src/settings/renamed-keys.ts";
+import { nodeKeys } from "../../packages/samsa/src/settings/samsa-keys.ts";
 import { commonServerKeys, keysOfServer, type SettingKey, serverTable } from "../../packages/servers/src/index.ts";
 import { code, description, page, table } from "./markdown.ts";
 

@@ -345,10 +345,7 @@ test("transactions, log directories, cluster and features are described", async 
   for (const name of ["--config", "--command-config"])
     assert.match((await samsa("cluster", "cluster-id", name, file)).output, /^Cluster ID: \S{22}\n$/);
   writeFileSync(file, "security.protocol=SASL_SSL\nsasl.mechanism=GSSAPI\n");
-  assert.match(
-    (await samsa("cluster", "--command-config", file)).stderr,
-    /^sasl\.mechanism=GSSAPI is not supported;/,
-  );
+  assert.match((await samsa("cluster", "--command-config", file)).stderr, /^sasl\.mechanism=GSSAPI is not supported;/);
   assert.match((await samsa("features")).output, /^metadata\.version +7 +33 +30$/m);
 });
 

@@ -6,7 +6,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { Builder, run } from "@samsa/streams";
 import { type RunningNode, startNode } from "samsa";
 import { Registry } from "./index.ts";
-import { FakeRegistry } from "./testing/small-registry.ts";
+import { FakeRegistry } from "./testing/fake-registry.ts";
 
 interface Order {
   readonly id: number;

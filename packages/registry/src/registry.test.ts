@@ -4,7 +4,7 @@ import { type TestContext, test } from "node:test";
 import { KafkaError, nullable, type ValueType } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { Registry, RegistryError, type RegistryOptions } from "./index.ts";
-import { FakeRegistry } from "./testing/small-registry.ts";
+import { FakeRegistry } from "./testing/fake-registry.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 
@@ -205,7 +205,10 @@ test("bytes that cannot be decoded by a schema are rejected with the reason", as
   await assert.rejects(read(any, Buffer.alloc(0)), /neither a schema id nor a GUID/);
   await assert.rejects(read(any, Buffer.from("000000006300", "hex")), /the schema 99 is not in the registry/);
   await assert.rejects(read(type, Buffer.from("0000000001", "hex")), /its schema is 1: the Avro data is truncated/);
-  await assert.rejects(read(any, Buffer.from("00000000010e0e", "hex")), /its schema is 1: 1 unexpected bytes follow the Avro data/);
+  await assert.rejects(
+    read(any, Buffer.from("00000000010e0e", "hex")),
+    /its schema is 1: 1 unexpected bytes follow the Avro data/,
+  );
   const json = await registry.json("clicks", {});
   await assert.rejects(
     read(type, json.encode({})),

@@ -16,7 +16,7 @@ import { plainText } from "./schemas/json-text.ts";
 import type { SchemaReference, SchemaType } from "./schemas/schema.ts";
 import { splitSubject } from "./state/subject-name.ts";
 import { registryValue } from "./values/registry-value.ts";
-import { schemaWriterOf } from "./values/writing.ts";
+import { schemaWriterOf } from "./values/schema-writer.ts";
 
 export interface SchemaOptions {
   /** The schemas of other subjects that this one uses. */
@@ -119,7 +119,10 @@ export class Registry {
     if (guid !== undefined) return guid;
     const retry = { forMs: this.#api.timeoutMs };
     const response = (await this.#api.request("GET", schemas.pathOf(id), retry)) as { readonly guid?: string };
-    if (response.guid === undefined) throw new Error("this registry does not support schema GUIDs, which are required to identify a schema in a header");
+    if (response.guid === undefined)
+      throw new Error(
+        "this registry does not support schema GUIDs, which are required to identify a schema in a header",
+      );
     return response.guid;
   }
 

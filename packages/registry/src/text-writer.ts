@@ -4,9 +4,9 @@ import { RegistryApi } from "./client/registry-api.ts";
 import { RegistryError } from "./client/registry-error.ts";
 import { type RegistryOptions, registrySettings } from "./client/registry-options.ts";
 import { SchemaStore, type StoredSchema } from "./client/schema-store.ts";
+import { schemaWriterOf } from "./values/schema-writer.ts";
 import { Slab } from "./values/slab.ts";
 import { textParser } from "./values/text-parser.ts";
-import { schemaWriterOf } from "./values/writing.ts";
 
 /** Throws if the text is not JSON or does not match the schema. */
 export type TextWriter = (text: string) => Buffer;

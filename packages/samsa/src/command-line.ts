@@ -4,7 +4,7 @@
  */
 
 import { addClusterCommands } from "@samsa/commands";
-import { resolveFromCallerDirectory, firstFailure, isUserFacingError } from "@samsa/commands/calling";
+import { firstFailure, isUserFacingError, resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { linesWithoutControls, processTerminal } from "@samsa/commands/terminal";
 import { logLevels } from "@samsa/servers/log-lines";
 import { addLogOptions } from "@samsa/servers/log-options";
@@ -211,7 +211,7 @@ function addStorage(program: Command): void {
     .description("show the dependencies of a feature level")
     .requiredOption("-f, --feature <name=level>", "may be repeated", collect)
     .action(async ({ feature }) => {
-      (await import("@samsa/commands/features-known")).showNeeds(processTerminal, feature);
+      (await import("@samsa/commands/features-known")).showFeatureDependencies(processTerminal, feature);
     });
   storage
     .command("format")

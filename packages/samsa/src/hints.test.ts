@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import type { Command } from "commander";
 import { commandLine } from "./command-line.ts";
-import { samsaKeyNames } from "./settings/own-keys.ts";
+import { samsaKeyNames } from "./settings/samsa-keys.ts";
 
 const packages = join(import.meta.dirname, "../..");
 const program = await commandLine(() => true);
@@ -34,7 +34,7 @@ function commandAt(words: readonly string[]): Command {
 /** An option belongs to a command that the message names before it, or else to the one that prints it. */
 function refusedIn(message: string, commands: readonly string[]): string[] {
   const options = [...message.matchAll(/(?<![\w-])--[a-z][a-z-]+/g)].flatMap(({ 0: option, index }) => {
-    const named = [...message.slice(0, index).matchAll(/(?:samsa |commandForm\(\)\} )([a-z]+(?: [a-z]+)?)/g)].at(
+    const named = [...message.slice(0, index).matchAll(/(?:samsa |commandPrefix\(\)\} )([a-z]+(?: [a-z]+)?)/g)].at(
       -1,
     )?.[1];
     return (named === undefined ? commands : [named])

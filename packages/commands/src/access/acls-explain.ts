@@ -9,8 +9,8 @@ import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 import { type OutputOptions, print } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { operationOf, principalOf, type Resource, type ResourceType } from "./acl-options.ts";
 import { aclTable } from "./acls-table.ts";
-import { operationOf, principalOf, type Resource, type ResourceType } from "./acls-wanted.ts";
 
 export async function explainAcls(
   terminal: Terminal,

@@ -1,6 +1,6 @@
 /** Formats ACLs as a table. */
 import { table } from "../terminal/table.ts";
-import type { Acl } from "./acls-wanted.ts";
+import type { Acl } from "./acl-options.ts";
 
 export function aclTable(acls: readonly Acl[]): string {
   const key = ({ resourceType, resourceName, principal }: Acl) => `${resourceType} ${resourceName} ${principal}`;

@@ -25,10 +25,7 @@ async function acls(...args: string[]) {
 async function assertOutput(line: string, ...parts: readonly (string | RegExp)[]) {
   const { output, stderr } = await acls(...line.split(" "));
   for (const part of parts)
-    assert(
-      typeof part === "string" ? (output + stderr).includes(part) : part.test(output + stderr),
-      output + stderr,
-    );
+    assert(typeof part === "string" ? (output + stderr).includes(part) : part.test(output + stderr), output + stderr);
 }
 
 async function rules(...args: string[]): Promise<string[]> {
@@ -90,7 +87,10 @@ test("acls explain shows the deciding ACL: DENY overrides ALLOW, and ACLs for si
     "explain User:shop WRITE topic:orders --host ::ffff:10.0.0.9",
     "From 10.0.0.9 User:shop is not allowed to",
   );
-  await assertOutput("explain User:shop READ topic:orders", "User:shop is not allowed to READ TOPIC orders: no ACL allows it.");
+  await assertOutput(
+    "explain User:shop READ topic:orders",
+    "User:shop is not allowed to READ TOPIC orders: no ACL allows it.",
+  );
   await assertOutput("explain User:shop CREATE topic:new", "User:shop is not allowed to CREATE TOPIC new");
   await acls("add", "--allow", "User:shop", "--operation", "Create", "--cluster");
   await assertOutput(

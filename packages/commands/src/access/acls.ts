@@ -4,8 +4,8 @@ import { type Command, Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addActions, parseAction } from "../cluster-command/actions.ts";
 import {
-  addOutputOptions,
   addClusterOptions,
+  addOutputOptions,
   type ClusterOptions,
   collectRepeatedOption,
   withAdmin,
@@ -13,9 +13,9 @@ import {
 import { promptForConfirmation } from "../terminal/confirm.ts";
 import { print, successfulOutcomes } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { type Acl, type AclOptions, aclBindingsOf, principalOf, resourcesOf } from "./acl-options.ts";
 import { explainAcls } from "./acls-explain.ts";
 import { aclTable } from "./acls-table.ts";
-import { type Acl, principalOf, type AclOptions, resourcesOf, aclBindingsOf } from "./acls-wanted.ts";
 
 interface AclsOptions extends ClusterOptions, AclOptions {
   readonly resourcePatternType?: "literal" | "prefixed" | "any" | "match";
@@ -34,15 +34,27 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--cluster", "the cluster resource")
     .option("--transactional-id <id>", "a transactional id", collectRepeatedOption)
     .option("--delegation-token <id>", "a delegation token", collectRepeatedOption)
-    .option("--user-principal <user>", "a user whose delegation tokens may be created or described", collectRepeatedOption)
+    .option(
+      "--user-principal <user>",
+      "a user whose delegation tokens may be created or described",
+      collectRepeatedOption,
+    )
     .addOption(
       new Option(
         "--resource-pattern-type <type>",
         "add: an exact name or a prefix; list, remove: only ACLs of this type, any type, or all that match the name",
       ).choices(["literal", "prefixed", "any", "match"]),
     )
-    .option("--allow, --allow-principal <user>", "add, remove: a principal to allow, such as User:shop", collectRepeatedOption)
-    .option("--deny, --deny-principal <user>", "add, remove: a principal to deny, which overrides every allow", collectRepeatedOption)
+    .option(
+      "--allow, --allow-principal <user>",
+      "add, remove: a principal to allow, such as User:shop",
+      collectRepeatedOption,
+    )
+    .option(
+      "--deny, --deny-principal <user>",
+      "add, remove: a principal to deny, which overrides every allow",
+      collectRepeatedOption,
+    )
     .option("--allow-host <address>", "add, remove: allow only from this address", collectRepeatedOption)
     .option("--deny-host <address>", "add, remove: deny only from this address", collectRepeatedOption)
     .option("--operation <name>", "add, remove: Read, Write, Describe …; all by default", collectRepeatedOption)

@@ -4,8 +4,8 @@ import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
 import {
-  addOutputOptions,
   addClusterOptions,
+  addOutputOptions,
   type ClusterOptions,
   collectRepeatedOption,
   parseWholeNumber,
@@ -15,7 +15,7 @@ import { print } from "../terminal/output.ts";
 import { readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { principalOf } from "./acls-wanted.ts";
+import { principalOf } from "./acl-options.ts";
 
 interface TokensOptions extends ClusterOptions {
   readonly ownerPrincipal?: readonly string[];

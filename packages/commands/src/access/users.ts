@@ -6,8 +6,8 @@ import type { Admin } from "@samsa/client";
 import { type Command, Option } from "commander";
 import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
 import {
-  addOutputOptions,
   addClusterOptions,
+  addOutputOptions,
   type ClusterOptions,
   parseWholeNumber,
   withAdmin,

@@ -1,3 +1,3 @@
-export { resolveFromCallerDirectory, commandPrefix, shellQuote } from "./invocation.ts";
+export { commandPrefix, resolveFromCallerDirectory, shellQuote } from "./invocation.ts";
 export { nearestKey } from "./nearest-key.ts";
-export { firstFailure, StartError, isUserFacingError } from "./start-error.ts";
+export { firstFailure, isUserFacingError, StartError } from "./start-error.ts";

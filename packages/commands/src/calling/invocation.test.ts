@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { resolveFromCallerDirectory, commandPrefix, shellQuote } from "./invocation.ts";
+import { commandPrefix, resolveFromCallerDirectory, shellQuote } from "./invocation.ts";
 
 const byHand = { env: {}, argv: ["/opt/node", "/opt/a b/main.ts", "start"] };
 const byNpm = { ...byHand, env: { npm_package_name: "samsa", npm_lifecycle_event: "start", INIT_CWD: "/home/me" } };
@@ -24,7 +24,11 @@ test("relative paths are resolved from the directory in which npm was called", (
   assert.equal(resolveFromCallerDirectory("/etc/x.properties", byNpm), "/etc/x.properties");
   assert.equal(resolveFromCallerDirectory("conf/x.properties", byHand), "conf/x.properties");
   const ofProject = { ...byNpm, env: { ...byNpm.env, npm_package_name: "shop" } };
-  assert.equal(resolveFromCallerDirectory("conf/x.properties", ofProject), "conf/x.properties", "a project's own `npm start`");
+  assert.equal(
+    resolveFromCallerDirectory("conf/x.properties", ofProject),
+    "conf/x.properties",
+    "a project's own `npm start`",
+  );
   const elsewhere = { ...byHand, env: { npm_lifecycle_event: "test", INIT_CWD: "/home/me" } };
   assert.equal(resolveFromCallerDirectory("x.properties", elsewhere), "x.properties");
 });

@@ -1,9 +1,9 @@
 /** `--command-config`: reads the settings of Kafka's Java clients that concern the connection to the brokers. */
 import type { KafkaOptions } from "@samsa/client";
-import { createRealWorld, silentLogger, messageOf } from "@samsa/env";
+import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import { parseJaasConfig, type TokenSource, tokenSource } from "@samsa/metadata/configuration";
 import { StartError } from "../calling/start-error.ts";
-import { saslOptionsOf } from "../logins/own-token.ts";
+import { saslOptionsOf } from "../logins/oauth-token.ts";
 import { javaProperty } from "../properties/java-options.ts";
 import { resolveConfigProviders } from "../properties/provided-values.ts";
 import { readProperties } from "../properties/read-properties.ts";

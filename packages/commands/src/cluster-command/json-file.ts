@@ -1,6 +1,7 @@
 /** Reads the JSON files of Kafka's tools, such as `{"partitions": [{"topic": …, "partition": …}]}`. */
-import { messageOf } from "@samsa/env";
+
 import { readFileSync } from "node:fs";
+import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
 

@@ -66,7 +66,9 @@ export function matchingPartitions(topics: readonly Topic[], patterns: string): 
 }
 
 /** Formats partitions as `orders:0,1;paid:2`. */
-export function formatAssignment(partitions: readonly { readonly topic: string; readonly partition: number }[]): string {
+export function formatAssignment(
+  partitions: readonly { readonly topic: string; readonly partition: number }[],
+): string {
   const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
   const texts = Array.from(byTopic, ([topic, all]) => `${topic}:${all.map(({ partition }) => partition).join(",")}`);
   return texts.length === 0 ? "-" : texts.join(";");

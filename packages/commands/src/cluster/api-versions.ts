@@ -8,7 +8,7 @@ import { apis } from "@samsa/protocol";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import type { Command } from "commander";
-import { addOutputOptions, addClusterOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
+import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { print } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 

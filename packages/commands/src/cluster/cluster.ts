@@ -3,8 +3,8 @@ import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addActions, parseAction } from "../cluster-command/actions.ts";
 import {
-  addOutputOptions,
   addClusterOptions,
+  addOutputOptions,
   type ClusterOptions,
   parseWholeNumber,
   withAdmin,

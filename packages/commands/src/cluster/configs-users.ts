@@ -68,7 +68,9 @@ export async function alterQuotaEntity(
 ): Promise<void> {
   const unnamed = quotaEntities.find(({ name }) => name === undefined);
   if (unnamed !== undefined) throw new StartError(`Missing name of the ${unnamed.type}.`);
-  const entity: Entity = Object.fromEntries(quotaEntities.map(({ type, name }) => [fields[type], name === "" ? null : name]));
+  const entity: Entity = Object.fromEntries(
+    quotaEntities.map(({ type, name }) => [fields[type], name === "" ? null : name]),
+  );
   const passwords = [...set].filter(([key]) => isMechanism(key));
   const logins = remove.filter(isMechanism);
   const rates = [...set].filter(([key]) => !isMechanism(key));

@@ -5,7 +5,7 @@ import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
-import { addOutputOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { configLines } from "../kafka-output/cluster.ts";
 import { readProperties } from "../properties/read-properties.ts";
 import { print, successfulOutcomes } from "../terminal/output.ts";
@@ -58,7 +58,9 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--ip-defaults", "the default of all IP addresses")
     .option("--all", "describe: include default values")
     .option("--add-config <list>", "alter: key=value,key=[a,b]")
-    .option("--add-config-file <file>", "alter: a file with the settings to change", (path) => resolveFromCallerDirectory(path))
+    .option("--add-config-file <file>", "alter: a file with the settings to change", (path) =>
+      resolveFromCallerDirectory(path),
+    )
     .option("--delete-config <list>", "alter: comma-separated keys to reset to their defaults");
   const entities = entitiesInOrder(command);
   addClusterOptions(command);

@@ -44,7 +44,11 @@ export function showRelease(terminal: Terminal, release: string = newestRelease,
   );
 }
 
-export function showFeatureDependencies(terminal: Terminal, features: readonly string[], options: OutputOptions = {}): void {
+export function showFeatureDependencies(
+  terminal: Terminal,
+  features: readonly string[],
+  options: OutputOptions = {},
+): void {
   if (features.length === 0) throw new StartError("Missing feature: --feature NAME=LEVEL.");
   const all = features
     .map(parseFeatureLevel)

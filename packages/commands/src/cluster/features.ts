@@ -3,8 +3,8 @@ import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addActions, parseAction } from "../cluster-command/actions.ts";
 import {
-  addOutputOptions,
   addClusterOptions,
+  addOutputOptions,
   type ClusterOptions,
   collectRepeatedOption,
   parseWholeNumber,
@@ -14,7 +14,13 @@ import { featureLines } from "../kafka-output/cluster.ts";
 import { print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { checkFeatureName, parseFeatureLevel, releaseLevels, showFeatureDependencies, showRelease } from "./features-known.ts";
+import {
+  checkFeatureName,
+  parseFeatureLevel,
+  releaseLevels,
+  showFeatureDependencies,
+  showRelease,
+} from "./features-known.ts";
 
 interface FeaturesOptions extends ClusterOptions {
   readonly feature?: readonly string[];

@@ -7,8 +7,8 @@ import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { addActions, parseAction } from "../cluster-command/actions.ts";
 import {
-  addOutputOptions,
   addClusterOptions,
+  addOutputOptions,
   type ClusterOptions,
   parseWholeNumber,
   withAdmin,

@@ -19,7 +19,11 @@ interface HangingOptions extends OutputOptions {
 
 const minuteMs = 60_000;
 
-export async function findHangingTransactions(terminal: Terminal, admin: Admin, options: HangingOptions): Promise<void> {
+export async function findHangingTransactions(
+  terminal: Terminal,
+  admin: Admin,
+  options: HangingOptions,
+): Promise<void> {
   const described = await admin.transactions.producers(await candidates(admin, options));
   const found = successfulOutcomes(terminal, described);
   const latestMs = Date.now() - options.maxTransactionTimeout * minuteMs;

@@ -4,8 +4,8 @@ import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
 import {
-  addOutputOptions,
   addClusterOptions,
+  addOutputOptions,
   type ClusterOptions,
   parseWholeNumber,
   withAdmin,

@@ -1,7 +1,7 @@
 /** A client for the REST API of Connect workers, Samsa's or Kafka's. */
 import { commandPrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { sendServerRequest, type ServerAccess, serverUrl } from "../sql-prompt/ask-server.ts";
+import { type ServerAccess, sendServerRequest, serverUrl } from "../sql-prompt/server-request.ts";
 
 export interface TaskStatus {
   readonly id: number;
@@ -68,7 +68,8 @@ export class ConnectService {
   /** Throws `StartError` if the address is invalid. */
   constructor(address: string, access: ServerAccess = {}) {
     const url = serverUrl(address);
-    if (url === null) throw new StartError(`${address} is not a valid Connect worker URL; expected one such as http://localhost:8083.`);
+    if (url === null)
+      throw new StartError(`${address} is not a valid Connect worker URL; expected one such as http://localhost:8083.`);
     this.#url = url;
     this.#access = access;
   }
@@ -82,7 +83,7 @@ export class ConnectService {
    * Rejects with `WorkerResponseError`, or with `StartError` if the worker cannot be reached. Returns undefined for a
    * response without a body.
    */
-  async request<Answer>(method: string, path: string, body?: unknown): Promise<Answer> {
+  async request<ResponseBody>(method: string, path: string, body?: unknown): Promise<ResponseBody> {
     const request = { method, responseMsMax, ...(body === undefined ? {} : { body: JSON.stringify(body) }) };
     const response = await sendServerRequest(new URL(path, this.#url), this.#access, request).catch(
       (error: NodeJS.ErrnoException) => {
@@ -95,7 +96,7 @@ export class ConnectService {
     );
     const { status, body: responseBody } = response;
     const json: unknown = jsonIn(responseBody);
-    if (status < 300) return json as Answer;
+    if (status < 300) return json as ResponseBody;
     const { message = responseBody.slice(0, 1000) } = (json ?? {}) as { readonly message?: string };
     const hint = status === 401 ? " Use --user NAME to log in." : "";
     // Kafka Connect's message refers to an endpoint that lists the same errors.

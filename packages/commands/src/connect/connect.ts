@@ -1,8 +1,8 @@
 /** `samsa connect`: what connectors do, and how to add, stop and remove them, at a worker of Samsa or Kafka. */
 
-import { messageOf } from "@samsa/env";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "@samsa/env";
 import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -94,10 +94,9 @@ export function define(command: Command, terminal: Terminal): void {
       const path = `${pathOf(name)}/offsets`;
       if (reset === true) await service.request("DELETE", path);
       if (set !== undefined) await service.request("PATCH", path, { offsets: jsonIn(set, "--set") });
-      const { offsets } = await service.request<{ readonly offsets: readonly { partition: unknown; offset: unknown }[] }>(
-        "GET",
-        path,
-      );
+      const { offsets } = await service.request<{
+        readonly offsets: readonly { partition: unknown; offset: unknown }[];
+      }>("GET", path);
       print(terminal, options, offsets, () =>
         table(offsets, {
           PARTITION: ({ partition }) => JSON.stringify(partition),

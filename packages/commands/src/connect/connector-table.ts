@@ -19,7 +19,9 @@ export function connectorTable(connectors: readonly ListedConnector[], nowMs: nu
     ...(isKnown ? progressColumns(nowMs) : {}),
     ...(hasSeveralWorkers ? { "TASKS AT": workersInWords } : {}),
   });
-  const reasons = connectors.flatMap((each) => failureReasonsOf(each).map((reason) => `\n${each.status.name}: ${reason}\n`));
+  const reasons = connectors.flatMap((each) =>
+    failureReasonsOf(each).map((reason) => `\n${each.status.name}: ${reason}\n`),
+  );
   return shown + reasons.join("");
 }
 

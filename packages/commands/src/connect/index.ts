@@ -1,6 +1,6 @@
 /** Connect workers, for other programs than the command line. */
 
-export { type ServerAccess, serverUrl } from "../sql-prompt/ask-server.ts";
+export { type ServerAccess, serverUrl } from "../sql-prompt/server-request.ts";
 export {
   type Config,
   ConnectService,

@@ -93,8 +93,12 @@ async function withWaits(
   admin: Admin,
   groups: readonly Counted[],
 ): Promise<(GroupLag & { readonly waitingMs: number | null })[]> {
-  const partitions = new Map(groups.flatMap(({ behind }) => behind.map((partition) => [partitionKey(partition), partition])));
-  const waits = new Map((await admin.groups.waitingMs([...partitions.values()])).map((wait) => [partitionKey(wait), wait]));
+  const partitions = new Map(
+    groups.flatMap(({ behind }) => behind.map((partition) => [partitionKey(partition), partition])),
+  );
+  const waits = new Map(
+    (await admin.groups.waitingMs([...partitions.values()])).map((wait) => [partitionKey(wait), wait]),
+  );
   return groups.map(({ group, behind }) => {
     if (group.lag === null || group.type === "share") return { ...group, waitingMs: null };
     const ofGroup = behind.map((partition) => waits.get(partitionKey(partition)));

@@ -73,7 +73,9 @@ export async function resetOffsets(
     await refuseActive(admin, group);
     const offsets = await offsetsToSet(terminal, admin, group, options);
     const done =
-      options.execute === true ? successfulOutcomes(terminal, await admin.groups.alterOffsets(group, offsets)) : offsets;
+      options.execute === true
+        ? successfulOutcomes(terminal, await admin.groups.alterOffsets(group, offsets))
+        : offsets;
     const isDone = ({ topic, partition }: TopicPartition) =>
       done.some((each) => each.topic === topic && each.partition === partition);
     rows.push(...offsets.filter(isDone).map((each) => ({ group, ...each })));
@@ -126,7 +128,10 @@ async function offsetsToSet(
     throw new StartError("Missing --topic or --all-topics.");
   const partitions =
     "offsets" in goal || options.allTopics === true ? undefined : await partitionsOf(admin, options.topic ?? []);
-  const planned = successfulOutcomes(terminal, await admin.groups.planOffsets(group, goal, partitions && { partitions }));
+  const planned = successfulOutcomes(
+    terminal,
+    await admin.groups.planOffsets(group, goal, partitions && { partitions }),
+  );
   return planned.map(({ topic, partition, offset, requestedOffset, startOffset, endOffset }) => {
     if (offset !== requestedOffset)
       terminal.writeMessage(

@@ -1,14 +1,15 @@
 /** `samsa groups`: kafka-consumer-groups.sh with its options and columns. */
-import { messageOf } from "@samsa/env";
+
 import type { Admin } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import type { Command } from "commander";
 import { RE2JS } from "re2js";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction, singleGroup, requiredArgument } from "../cluster-command/actions.ts";
+import { addActions, parseAction, requiredArgument, singleGroup } from "../cluster-command/actions.ts";
 import {
-  addOutputOptions,
   addClusterOptions,
+  addOutputOptions,
   type ClusterOptions,
   collectRepeatedOption,
   parseWholeNumber,

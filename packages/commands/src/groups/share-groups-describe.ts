@@ -1,7 +1,14 @@
 /** `samsa share-groups`: shows the lag of all share groups, or the partitions, members or state of some. */
 import type { Admin, KafkaError, TopicPartition } from "@samsa/client";
 import { formatAssignment } from "../cluster-command/partition-names.ts";
-import { type MissingResult, type OutputOptions, print, printErrors, successfulOutcomes, resultOrKafkaError } from "../terminal/output.ts";
+import {
+  type MissingResult,
+  type OutputOptions,
+  print,
+  printErrors,
+  resultOrKafkaError,
+  successfulOutcomes,
+} from "../terminal/output.ts";
 import { table, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 

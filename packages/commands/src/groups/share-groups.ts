@@ -3,10 +3,10 @@ import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { nearestKey } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction, singleGroup, requiredArgument } from "../cluster-command/actions.ts";
+import { addActions, parseAction, requiredArgument, singleGroup } from "../cluster-command/actions.ts";
 import {
-  addOutputOptions,
   addClusterOptions,
+  addOutputOptions,
   type ClusterOptions,
   collectRepeatedOption,
   parseWholeNumber,
@@ -16,7 +16,7 @@ import { type MissingResult, print, printErrors, successfulOutcomes } from "../t
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type ResetOptions, resetOffsets } from "./groups-reset.ts";
-import { describeShareGroups, showShareGroupsOverview, type ShareGroupViews } from "./share-groups-describe.ts";
+import { describeShareGroups, type ShareGroupViews, showShareGroupsOverview } from "./share-groups-describe.ts";
 
 interface ShareGroupsOptions extends ClusterOptions, ShareGroupViews, ResetOptions {
   readonly group?: readonly string[];

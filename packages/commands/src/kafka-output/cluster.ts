@@ -1,7 +1,7 @@
 /** The output formats of kafka-metadata-quorum.sh, kafka-features.sh, kafka-transactions.sh and kafka-configs.sh. */
 import type { Admin } from "@samsa/client";
 import { metadataFeature, metadataVersionName } from "@samsa/metadata/releases";
-import { joinLines, formatTabSeparated } from "./kafka-lines.ts";
+import { formatTabSeparated, joinLines } from "./kafka-lines.ts";
 
 type Quorum = Awaited<ReturnType<Admin["cluster"]["quorum"]>>;
 type Replica = Quorum["voters"][number];

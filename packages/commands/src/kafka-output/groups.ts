@@ -85,7 +85,10 @@ export function groupMembers(group: Pick<State, "groupId" | "state">, members: r
     clientId,
     partitions.length,
   ]);
-  return withState(group, formatColumns(widths, [["GROUP", "CONSUMER-ID", "HOST", "CLIENT-ID", "#PARTITIONS"], ...rows]));
+  return withState(
+    group,
+    formatColumns(widths, [["GROUP", "CONSUMER-ID", "HOST", "CLIENT-ID", "#PARTITIONS"], ...rows]),
+  );
 }
 
 export function groupState(group: State): string {

@@ -1,2 +1,2 @@
-export { sendWebRequest } from "./ask-web.ts";
-export { saslOptionsOf } from "./own-token.ts";
+export { saslOptionsOf } from "./oauth-token.ts";
+export { sendWebRequest } from "./web-request.ts";

@@ -2,9 +2,10 @@
  * Apache Kafka's built-in config providers: environment variables, .properties files, and directories with one file per
  * value.
  */
-import { messageOf } from "@samsa/env";
+
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, isAbsolute, join, relative } from "node:path";
+import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 import { textOfFile } from "./file-text.ts";
 import { parseProperties } from "./read-properties.ts";

@@ -1,6 +1,7 @@
 /** Reads Java .properties files, the format of broker and client configurations. */
-import { messageOf } from "@samsa/env";
+
 import { readFileSync } from "node:fs";
+import { messageOf } from "@samsa/env";
 import { parseLines } from "dot-properties";
 import { StartError } from "../calling/start-error.ts";
 import { textOfFile } from "./file-text.ts";

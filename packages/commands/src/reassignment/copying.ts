@@ -4,7 +4,7 @@ import type { Admin } from "@samsa/client";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { partitionName, replicaSizes, sizeOf, sizeOnBroker } from "./sizes.ts";
-import { type PartitionChange, newReplicas } from "./throttle.ts";
+import { newReplicas, type PartitionChange } from "./throttle.ts";
 
 const intervalMs = 500;
 const barWidth = 30;
@@ -23,7 +23,9 @@ export async function watchReassignment(
   const names = new Set(changes.map(({ after }) => partitionName(after)));
   try {
     while (!interrupt.signal.aborted) {
-      const inProgress = new Set((await admin.partitions.reassignments()).map(partitionName).filter((name) => names.has(name)));
+      const inProgress = new Set(
+        (await admin.partitions.reassignments()).map(partitionName).filter((name) => names.has(name)),
+      );
       if (isShown) terminal.write(`\r${await progressOf(admin, changes, inProgress)}${clearToLineEnd}`);
       if (inProgress.size === 0) return true;
       await sleep(intervalMs, undefined, { signal: interrupt.signal }).catch(() => {});
@@ -35,7 +37,11 @@ export async function watchReassignment(
   }
 }
 
-async function progressOf(admin: Admin, changes: readonly PartitionChange[], inProgress: ReadonlySet<string>): Promise<string> {
+async function progressOf(
+  admin: Admin,
+  changes: readonly PartitionChange[],
+  inProgress: ReadonlySet<string>,
+): Promise<string> {
   const sizes = await replicaSizes(admin);
   let bytes = 0;
   let copiedBytes = 0;

@@ -22,10 +22,10 @@ export async function pendingReplicaMoves(
 ): Promise<(ReplicaDirectory & { readonly isMoving: boolean })[]> {
   if (replicas.length === 0) return [];
   const found = await admin.logDirs.describe([...new Set(replicas.map(({ broker }) => broker))]);
-  return replicas.flatMap((place) => {
-    const directories = found.find(({ broker }) => broker === place.broker)?.directories ?? [];
-    const { replicas = [] } = directories.find(({ path }) => path === place.path) ?? {};
-    const replica = replicas.find((each) => partitionName(each) === partitionName(place));
-    return replica?.isFuture === false ? [] : [{ ...place, isMoving: replica !== undefined }];
+  return replicas.flatMap((target) => {
+    const directories = found.find(({ broker }) => broker === target.broker)?.directories ?? [];
+    const { replicas = [] } = directories.find(({ path }) => path === target.path) ?? {};
+    const replica = replicas.find((each) => partitionName(each) === partitionName(target));
+    return replica?.isFuture === false ? [] : [{ ...target, isMoving: replica !== undefined }];
   });
 }

@@ -4,7 +4,7 @@ import { StartError } from "../calling/start-error.ts";
 import { readJsonList } from "../cluster-command/json-file.ts";
 import type { PartitionReplicas } from "./placement.ts";
 
-type ReplicaPlace = Parameters<Admin["logDirs"]["move"]>[0][number];
+type ReplicaDirectory = Parameters<Admin["logDirs"]["move"]>[0][number];
 
 interface Written extends PartitionReplicas {
   readonly log_dirs?: readonly string[];
@@ -15,18 +15,23 @@ const anyDirectory = "any";
 export interface Reassignment {
   readonly partitions: readonly PartitionReplicas[];
   /** Replicas with a specific log directory. */
-  readonly directories: readonly ReplicaPlace[];
+  readonly directories: readonly ReplicaDirectory[];
 }
 
 /** Throws `StartError`. */
 export function readReassignment(file: string): Reassignment {
-  const written = readJsonList(file, { list: "partitions", isItem: isWritten, fields: "topic, partition and replicas" });
+  const written = readJsonList(file, {
+    list: "partitions",
+    isItem: isWritten,
+    fields: "topic, partition and replicas",
+  });
   const seen = new Set<string>();
   for (const { topic, partition, replicas, log_dirs: directories } of written) {
     const name = `${topic}-${partition}`;
     if (seen.has(name)) throw new StartError(`${file} lists ${name} twice.`);
     seen.add(name);
-    if (new Set(replicas).size < replicas.length) throw new StartError(`${file}: the replicas of ${name} contain a broker twice.`);
+    if (new Set(replicas).size < replicas.length)
+      throw new StartError(`${file}: the replicas of ${name} contain a broker twice.`);
     if (directories !== undefined && directories.length !== replicas.length)
       throw new StartError(`${file}: ${name} has ${directories.length} log_dirs, but ${replicas.length} replicas.`);
   }

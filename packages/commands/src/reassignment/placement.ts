@@ -5,7 +5,7 @@
  * least as many replicas of the partition as its current one.
  */
 import type { TopicPartition } from "@samsa/client";
-import { PartitionsByBroker } from "./holdings.ts";
+import { PartitionsByBroker } from "./partitions-by-broker.ts";
 
 export interface PartitionReplicas extends TopicPartition {
   /** Broker ids; the first one is the preferred leader. */

@@ -6,8 +6,14 @@
  * via a third broker if racks prevent the direct way, until no possible move reduces a difference of two or more.
  * Finally the leaders are balanced in the same way, which copies no data.
  */
-import { PartitionsByBroker } from "./holdings.ts";
-import { type BrokerWithRack, type PartitionReplicas, type PartitionAssignment, Placement, type ReplicaMove } from "./placement.ts";
+import { PartitionsByBroker } from "./partitions-by-broker.ts";
+import {
+  type BrokerWithRack,
+  type PartitionAssignment,
+  type PartitionReplicas,
+  Placement,
+  type ReplicaMove,
+} from "./placement.ts";
 
 export interface PlanOptions {
   /** The allowed brokers; of several equally good ones the first is chosen. */

@@ -4,14 +4,18 @@ import { readableSize } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import type { PartitionReplicas } from "./placement.ts";
+import { partitionsOf } from "./requested-changes.ts";
 import { partitionName, replicaSizes, sizeOf } from "./sizes.ts";
-import { type PartitionChange, newReplicas } from "./throttle.ts";
-import { partitionsOf } from "./wanted.ts";
+import { newReplicas, type PartitionChange } from "./throttle.ts";
 
 /** More rows would push the totals off the screen. */
 const rowsMax = 40;
 
-export async function showChanges(terminal: Terminal, admin: Admin, changes: readonly PartitionChange[]): Promise<void> {
+export async function showChanges(
+  terminal: Terminal,
+  admin: Admin,
+  changes: readonly PartitionChange[],
+): Promise<void> {
   const sizes = await replicaSizes(admin);
   const rows = changes.map(({ before, after }) => ({ before, after, copies: newReplicas(before, after) }));
   const partitions = table(rows.slice(0, rowsMax), {

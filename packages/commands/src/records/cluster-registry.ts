@@ -6,7 +6,7 @@ import { type Kafka, KafkaError, type RecordOrigin, type ValueType } from "@sams
 import type { RegistryOptions } from "@samsa/registry/api";
 import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";
 import type { LoginOptions } from "../servers/access.ts";
-import { ServerNotFoundError, registryOptionsOf, serverKinds, serverOfCluster } from "../servers/find-server.ts";
+import { registryOptionsOf, ServerNotFoundError, serverKinds, serverOfCluster } from "../servers/find-server.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { warningsTo } from "../terminal/warnings.ts";
 import { type ReadValue, registryValueType } from "./registry-values.ts";

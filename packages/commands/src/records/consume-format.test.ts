@@ -56,7 +56,8 @@ test("an explicit value type overrides detection, and bytes of the wrong length 
 });
 
 test("on a terminal, consume distinguishes null, empty and malformed text, and neutralizes control characters", () => {
-  const onTerminal = (value: string | Buffer | null) => Buffer.from(printed(value, undefined, true), "latin1").toString();
+  const onTerminal = (value: string | Buffer | null) =>
+    Buffer.from(printed(value, undefined, true), "latin1").toString();
   assert.deepEqual([null, "null", "", '""'].map(onTerminal), ["null", '"null"', '""', '"\\"\\""']);
   assert.equal(onTerminal(Buffer.from("caf\xe9 \x1b[31m", "latin1")), "caf\\xe9 \\u001b[31m");
   assert.equal(onTerminal("ж\u009b31m"), "ж\\u009b31m");

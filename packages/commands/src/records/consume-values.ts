@@ -1,9 +1,10 @@
 /**
  * Decodes numbers in keys, values and headers: of a given type, or guessed if the bytes can hardly be anything else.
  */
-import { messageOf } from "@samsa/env";
+
 import { isUtf8 } from "node:buffer";
 import { bigint64, float32, float64, int16, int32 } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 
 /** `text` and `bytes` are for data that would wrongly be recognized as a number. */

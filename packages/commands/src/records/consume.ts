@@ -21,7 +21,7 @@ import { warningsTo } from "../terminal/warnings.ts";
 import { ClusterRegistry, type RegistryOption, registryAndTopic } from "./cluster-registry.ts";
 import { formatterKeys, jsonFormatter, type RecordFormatter, recordFormatter } from "./consume-format.ts";
 import { typeOfClass, type ValueType, valueTypes } from "./consume-values.ts";
-import { type ReadValue, registryIn, splitProperties, registryValueType } from "./registry-values.ts";
+import { type ReadValue, registryIn, registryValueType, splitProperties } from "./registry-values.ts";
 
 interface ConsumeOptions extends ClusterOptions {
   readonly topic?: string;

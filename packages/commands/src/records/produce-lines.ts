@@ -2,8 +2,9 @@
  * Converts lines to records, with the properties of Kafka's line reader. Lines are decoded as Latin-1, so that bytes
  * that are not UTF-8 are sent unchanged.
  */
-import { messageOf } from "@samsa/env";
+
 import type { RecordToSend } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 import type { TextWriters } from "./registry-values.ts";
 

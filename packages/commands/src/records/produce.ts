@@ -56,8 +56,14 @@ export function define(command: Command, terminal: Terminal): void {
   command
     .argument("[topic]", "the topic to write to")
     .option("--topic <name>", "same as the argument")
-    .option("--reader-property <key=value>", `the input format: ${readerKeys.join(", ")}; may be repeated`, collectRepeatedOption)
-    .addOption(new Option("--property <key=value>", "same as --reader-property").argParser(collectRepeatedOption).hideHelp())
+    .option(
+      "--reader-property <key=value>",
+      `the input format: ${readerKeys.join(", ")}; may be repeated`,
+      collectRepeatedOption,
+    )
+    .addOption(
+      new Option("--property <key=value>", "same as --reader-property").argParser(collectRepeatedOption).hideHelp(),
+    )
     .option("--reader-config <file>", "a file with reader properties", (path) => resolveFromCallerDirectory(path))
     .option(
       "--registry [url]",

@@ -113,7 +113,9 @@ test("with a registry beside the node, pipes keep their bytes unless --registry 
   assert.equal((await produce('{"id": 3}\n', "--registry", "orders")).code, 0);
   assert.match((await produce("{}\n", "other", "--registry")).stderr, /no schema other-value/);
   const consume = async (isOutputTty: boolean, ...args: readonly string[]) =>
-    String((await callCommand({ brokers, isOutputTty }, ["consume", ...args, "--from-beginning", "--until-end"])).output);
+    String(
+      (await callCommand({ brokers, isOutputTty }, ["consume", ...args, "--from-beginning", "--until-end"])).output,
+    );
   assert.equal(await consume(false, "orders"), '{"id": 1}\ntext\n\0\0\0\0\x01\x04\n\0\0\0\0\x01\x06\n');
   const decoded = '{"id": 1}\ntext\n{"id":2}\n{"id":3}\n';
   assert.equal(await consume(false, "orders", "--registry"), decoded);

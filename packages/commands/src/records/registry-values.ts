@@ -3,7 +3,7 @@
  * consumers and producers: `schema.registry.url`, `basic.auth.user.info` and so on.
  */
 import type { RecordOrigin, ValueType } from "@samsa/client";
-import { type Logger, type TlsOptions, messageOf } from "@samsa/env";
+import { type Logger, messageOf, type TlsOptions } from "@samsa/env";
 import type { RegistryOptions } from "@samsa/registry/api";
 import type { TextWriter } from "@samsa/registry/text-writer";
 import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";

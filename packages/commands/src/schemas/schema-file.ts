@@ -1,7 +1,8 @@
 /** Reads a schema from a file, which may have Windows line endings or a byte-order mark. */
-import { messageOf } from "@samsa/env";
+
 import { readFileSync } from "node:fs";
 import { extname } from "node:path";
+import { messageOf } from "@samsa/env";
 import { plainText } from "@samsa/registry/api";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";

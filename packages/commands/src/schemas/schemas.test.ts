@@ -1,10 +1,11 @@
 /** `samsa schemas` with a registry, and with files as editors of all systems write them. */
-import { messageOf } from "@samsa/env";
+
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { messageOf } from "@samsa/env";
 import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
 import { createRegistryServer, signInAt } from "@samsa/servers/registry";
 import { Command } from "commander";
@@ -60,10 +61,7 @@ test("schemas are registered from files, checked, shown and deleted", async (con
   assert.equal((await samsa("register", "orders-value", needy)).output, "orders-value version 2, id 2\n");
   assert.equal((await samsa("level", "orders-value", "default")).output, "BACKWARD\n");
   assert.match((await samsa("level", "orders-value", "backwards")).stderr, /expected one of: NONE, BACKWARD,/);
-  assert.match(
-    (await samsa("level", "FUL")).stderr,
-    /neither a subject nor a compatibility level; did you mean FULL/,
-  );
+  assert.match((await samsa("level", "FUL")).stderr, /neither a subject nor a compatibility level; did you mean FULL/);
   const customer = file("customer.proto", 'syntax = "proto3";\r\nmessage Customer { int64 id = 1; }\r\n');
   assert.equal((await samsa("register", "customer", customer)).output, "customer version 1, id 3\n");
   const sale = file("sale.proto", 'syntax = "proto3"; import "customer.proto"; message Sale { Customer who = 1; }');

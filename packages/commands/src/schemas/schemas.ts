@@ -1,6 +1,6 @@
 /** `samsa schemas`: the schemas in a registry, Samsa's or any other with Confluent's API. */
 
-import { createRealWorld, silentLogger, messageOf } from "@samsa/env";
+import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import { RegistryApi, RegistryError, registrySettings } from "@samsa/registry/api";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { nearestKey } from "../calling/nearest-key.ts";
@@ -104,7 +104,7 @@ interface ActionContext {
 }
 
 /** Rejects with `StartError` if the registry refuses. */
-type RegistryRequester = <Answer>(method: Method, path: string, body?: object) => Promise<Answer>;
+type RegistryRequester = <ResponseBody>(method: Method, path: string, body?: object) => Promise<ResponseBody>;
 type Method = "GET" | "POST" | "PUT" | "DELETE";
 
 function registryAt(found: FoundServer, options: SchemasOptions): RegistryRequester {
@@ -119,8 +119,8 @@ function registryAt(found: FoundServer, options: SchemasOptions): RegistryReques
     const api = new RegistryApi(createRealWorld({ logger: silentLogger }), silentLogger, settings);
     // A user sees the first failure at once, and can retry.
     const retry = { forMs: 0, requestMs: options.timeout };
-    return <Answer>(method: Method, path: string, body?: object) =>
-      api.request(method, path, retry, body).catch(failed) as Promise<Answer>;
+    return <ResponseBody>(method: Method, path: string, body?: object) =>
+      api.request(method, path, retry, body).catch(failed) as Promise<ResponseBody>;
   } catch (error) {
     return failed(error);
   }
@@ -180,7 +180,9 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
     if (similar !== undefined && !(await registry<readonly string[]>("GET", "/subjects")).includes(subject))
       throw new StartError(`${subject} is neither a subject nor a compatibility level; did you mean ${similar}?`);
     if (requested !== undefined && !isLevel(requested))
-      throw new StartError(`${requested} is not a compatibility level; expected one of: ${levels.join(", ")}, ${noLevel}`);
+      throw new StartError(
+        `${requested} is not a compatibility level; expected one of: ${levels.join(", ")}, ${noLevel}`,
+      );
     if (requested === noLevel) await registry("DELETE", path);
     else if (requested !== undefined) await registry("PUT", path, { compatibility: requested });
     const { compatibilityLevel } = await registry<{ readonly compatibilityLevel: string }>(

@@ -2,8 +2,9 @@
  * The credentials and trusted certificates for a server with an HTTP API. The password can be given without exposing it to other users
  * of the machine.
  */
-import { messageOf } from "@samsa/env";
+
 import { readFileSync } from "node:fs";
+import { messageOf } from "@samsa/env";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { clientOptionsOf } from "../cluster-command/client-properties.ts";
@@ -25,7 +26,11 @@ export interface LoginOptions {
 }
 
 /** `variable`: where the password may be. Throws `StartError` if there is a user name without a password. */
-export async function loginFromOptions(options: LoginOptions, terminal: Terminal, variable: string): Promise<ServerLogin> {
+export async function loginFromOptions(
+  options: LoginOptions,
+  terminal: Terminal,
+  variable: string,
+): Promise<ServerLogin> {
   // Removes the password from the process list.
   if (options.password !== undefined) process.title = "samsa sql";
   const { sasl, tls } =

@@ -16,7 +16,7 @@ import { commandPrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { openKafka } from "../cluster-command/connection.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { loginFromOptions, type LoginOptions, type ServerLogin } from "./access.ts";
+import { type LoginOptions, loginFromOptions, type ServerLogin } from "./access.ts";
 import { type ClusterBroker, type ClusterServer, describeBrokers } from "./cluster-servers.ts";
 import { createTokenLogin } from "./token-login.ts";
 

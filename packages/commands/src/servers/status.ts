@@ -1,6 +1,6 @@
 /** `samsa status`: the brokers of a cluster and their sidecar servers, with addresses and states. */
 import type { Command } from "commander";
-import { addOutputOptions, addClusterOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
+import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
 import { print } from "../terminal/output.ts";
 import { shownAddress } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";

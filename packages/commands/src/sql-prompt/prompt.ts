@@ -2,7 +2,7 @@
 import { inspect } from "node:util";
 import { firstFailure, isUserFacingError } from "../calling/start-error.ts";
 import type { Keyboard } from "../terminal/terminal.ts";
-import { completionsOf, type CompletionNames, fetchCompletionNames } from "./completion.ts";
+import { type CompletionNames, completionsOf, fetchCompletionNames } from "./completion.ts";
 import { History, historyFile } from "./history.ts";
 import { LineEditor } from "./line-editor.ts";
 import type { Screen } from "./screen.ts";

@@ -7,7 +7,7 @@ import type { Entity } from "@samsa/sql/entities";
 import { parseStatements } from "@samsa/sql/statements";
 import { withVariables } from "@samsa/sql/variables";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
-import { StartError, isUserFacingError } from "../calling/start-error.ts";
+import { isUserFacingError, StartError } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
 import { entityText } from "./results/entity.ts";
 import { showRows } from "./results/rows.ts";

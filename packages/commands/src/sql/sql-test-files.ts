@@ -6,7 +6,7 @@ import { functionsWith, readTestFile, runTest, SqlError, type TestOutcome } from
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { textOfFile } from "../properties/file-text.ts";
-import { loadCustomFunctions } from "./own-functions.ts";
+import { loadCustomFunctions } from "./custom-functions.ts";
 
 export interface FileOutcome extends TestOutcome {
   readonly file: string;

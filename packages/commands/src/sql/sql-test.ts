@@ -12,7 +12,9 @@ interface SqlTestOptions {
 export function define(command: Command, terminal: Terminal): void {
   command
     .argument("<path...>", "test files, or directories of them")
-    .option("--functions <directory>", "a directory with user-defined functions", (path) => resolveFromCallerDirectory(path))
+    .option("--functions <directory>", "a directory with user-defined functions", (path) =>
+      resolveFromCallerDirectory(path),
+    )
     .option("--json", "print one JSON value per test");
   command.action(async (paths: readonly string[]) => {
     // `samsa sql` also has the option --json, and commander assigns it there.

@@ -27,7 +27,11 @@ export function define(command: Command, terminal: Terminal): void {
     .argument("[address]", "the address of the SQL server; by default that of the cluster")
     .option("-e, --execute <statements>", "run these statements and exit")
     .addOption(new Option("-f, --file <script>", "run the statements in a file and exit").conflicts("execute"))
-    .option("-d, --define <name=value>", "a variable to substitute in statements; may be repeated", collectRepeatedOption)
+    .option(
+      "-d, --define <name=value>",
+      "a variable to substitute in statements; may be repeated",
+      collectRepeatedOption,
+    )
     .addOption(new Option("-p, --password <password>", "the password, as in ksqlDB's CLI").hideHelp())
     .option("--json", "print one JSON value per line");
   defineTest(command.command("test").description("run ksqlDB's test files, without a broker"), terminal);

@@ -1,6 +1,6 @@
 /** A client for the server of a node's tables, which has Iceberg's catalog and the state of the tables. */
 import { StartError } from "../calling/start-error.ts";
-import { sendServerRequest, type ServerAccess, serverUrl } from "../sql-prompt/ask-server.ts";
+import { type ServerAccess, sendServerRequest, serverUrl } from "../sql-prompt/server-request.ts";
 
 /** As the server describes a table. */
 export interface TableState {
@@ -53,7 +53,8 @@ export class TablesService {
   /** Throws `StartError` if the address is invalid. */
   constructor(address: string, access: ServerAccess = {}) {
     const url = serverUrl(address);
-    if (url === null) throw new StartError(`${address} is not a valid catalog URL; expected one such as ${defaultTablesUrl}.`);
+    if (url === null)
+      throw new StartError(`${address} is not a valid catalog URL; expected one such as ${defaultTablesUrl}.`);
     this.#url = url;
     this.#access = access;
   }
@@ -85,7 +86,9 @@ export class TablesService {
     const request = { method, responseMsMax };
     const { status, body } = await sendServerRequest(new URL(path, this.#url), this.#access, request).catch(
       (error: NodeJS.ErrnoException) => {
-        throw new CatalogUnreachableError(`No catalog of tables responds at ${this.address}: ${error.message || error.code}.`);
+        throw new CatalogUnreachableError(
+          `No catalog of tables responds at ${this.address}: ${error.message || error.code}.`,
+        );
       },
     );
     if (status === 200) return JSON.parse(body) as Answer;

@@ -29,7 +29,8 @@ export function define(command: Command, terminal: Terminal): void {
     async (names: readonly string[], options: TablesOptions) => {
       await using found = await findCatalog(options, terminal).catch((error: unknown) => {
         // A node starts the server with its first table.
-        if (error instanceof ServerNotFoundError && (error.reason === "idle" || error.reason === "none")) return undefined;
+        if (error instanceof ServerNotFoundError && (error.reason === "idle" || error.reason === "none"))
+          return undefined;
         throw error;
       });
       const service = found && new TablesService(found.url, found.access);

@@ -17,7 +17,8 @@ export function table<Row>(rows: readonly Row[], columns: Columns<Row>): string 
   const all = Object.entries(columns).map(([title, cellOf]) => {
     const cells = rows.map((row) => withoutControls(String(cellOf(row))));
     const isNumeric =
-      cells.some((cell) => numberPattern.test(cell)) && cells.every((cell) => placeholders.has(cell) || numberPattern.test(cell));
+      cells.some((cell) => numberPattern.test(cell)) &&
+      cells.every((cell) => placeholders.has(cell) || numberPattern.test(cell));
     const width = Math.max(title.length, ...cells.map((cell) => cell.length));
     return [title, ...cells].map((cell) => (isNumeric ? cell.padStart(width) : cell.padEnd(width)));
   });

@@ -1,10 +1,11 @@
 /** Runs `samsa sql` inside a test, in a pipe or on a terminal, with a fake SQL server whose responses are given. */
-import { messageOf } from "@samsa/env";
+
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { PassThrough } from "node:stream";
 import { json } from "node:stream/consumers";
+import { messageOf } from "@samsa/env";
 import { Command } from "commander";
 import { define } from "../sql/sql.ts";
 import type { Terminal } from "../terminal/terminal.ts";

@@ -3,7 +3,7 @@ import type { TopicPartition } from "@samsa/client";
 import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addOutputOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { readJsonList } from "../cluster-command/json-file.ts";
 import { print, successfulOutcomes } from "../terminal/output.ts";
 import { table } from "../terminal/table.ts";

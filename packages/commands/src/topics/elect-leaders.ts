@@ -6,7 +6,7 @@ import type { Admin, TopicPartition } from "@samsa/client";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addOutputOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { readJsonList } from "../cluster-command/json-file.ts";
 import { numbersOf, partitionsOf } from "../cluster-command/partition-names.ts";
 import { print, successfulOutcomes } from "../terminal/output.ts";

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addActions, parseAction } from "../cluster-command/actions.ts";
-import { addOutputOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { numbersOf } from "../cluster-command/partition-names.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
 import { logDirectoryLines } from "../kafka-output/topics.ts";
@@ -49,7 +49,8 @@ export function define(command: Command, terminal: Terminal): void {
             directories,
           ),
         );
-      if (action === undefined && requested === undefined) return showDirectories(terminal, directories, failed, options);
+      if (action === undefined && requested === undefined)
+        return showDirectories(terminal, directories, failed, options);
       const replicas = directories.flatMap(({ broker, path, replicas: all }) =>
         all.map((replica) => ({ broker, path, ...replica })),
       );

@@ -4,7 +4,7 @@
 import type { Admin, TopicPartition } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addOutputOptions, addClusterOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { matchingPartitions, partitionNumbers } from "../cluster-command/partition-names.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
 import { offsetLines } from "../kafka-output/topics.ts";

@@ -8,8 +8,8 @@ import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addActions, parseAction } from "../cluster-command/actions.ts";
 import {
-  addOutputOptions,
   addClusterOptions,
+  addOutputOptions,
   type ClusterOptions,
   parseWholeNumber,
   withAdmin,
@@ -17,10 +17,15 @@ import {
 import { watchReassignment } from "../reassignment/copying.ts";
 import { directoriesOfReplicas, pendingReplicaMoves, type ReplicaDirectory } from "../reassignment/directories.ts";
 import { readReassignment, reassignmentJson } from "../reassignment/kafka-json.ts";
+import {
+  hasTargetAssignment,
+  partitionsOf,
+  requestedChanges,
+  type TargetOptions,
+} from "../reassignment/requested-changes.ts";
 import { showChanges } from "../reassignment/show-changes.ts";
 import { partitionName } from "../reassignment/sizes.ts";
 import { type PartitionChange, removeThrottles, setMoveThrottles, setThrottles } from "../reassignment/throttle.ts";
-import { hasTargetAssignment, partitionsOf, type TargetOptions, requestedChanges } from "../reassignment/wanted.ts";
 import { byPartition } from "../terminal/by-partition.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
 import { print, successfulOutcomes } from "../terminal/output.ts";
@@ -147,8 +152,12 @@ async function execute(run: Run): Promise<void> {
   const { begun } = changes.length === 0 ? { begun: [] } : await begin(run, changes);
   const moved = await moveBetweenDirectories(run, directories);
   const sentences = [
-    ...(begun.length === 0 ? [] : [`Successfully started partition reassignments for ${begun.map(partitionName).join()}\n`]),
-    ...moved.map((each) => `Successfully started moving ${partitionName(each)} on broker ${each.broker} to ${each.path}\n`),
+    ...(begun.length === 0
+      ? []
+      : [`Successfully started partition reassignments for ${begun.map(partitionName).join()}\n`]),
+    ...moved.map(
+      (each) => `Successfully started moving ${partitionName(each)} on broker ${each.broker} to ${each.path}\n`,
+    ),
   ];
   print(terminal, options, [...begun, ...moved], () => sentences.join(""));
   if ((options.throttle ?? options.replicaAlterLogDirsThrottle) !== undefined) terminal.writeMessage(throttlesStay);
@@ -162,7 +171,9 @@ async function reassign(run: Run): Promise<void> {
   const changes = requested.filter(({ before }) => !withoutLeader.has(partitionName(before)));
   for (const { before } of requested)
     if (withoutLeader.has(partitionName(before)))
-      terminal.writeError(`${partitionName(before)} has no leader, so it cannot be copied from ${before.replicas.join()}.`);
+      terminal.writeError(
+        `${partitionName(before)} has no leader, so it cannot be copied from ${before.replicas.join()}.`,
+      );
   if (requested.length + directories.length === 0) terminal.writeMessage(nothingToDo);
   if (options.json === true) terminal.write(`${reassignmentJson(changes.map(({ after }) => after))}\n`);
   else if (changes.length > 0) await showChanges(terminal, admin, changes);
@@ -255,7 +266,11 @@ async function verify({ terminal, admin, options }: Run): Promise<void> {
     const present = now.get(partitionName({ topic, partition })) ?? [];
     const isComplete = !elsewhere.some((each) => partitionName(each) === partitionName({ topic, partition }));
     const isDone = present.join() === replicas.join() && isComplete;
-    const state = inProgress.includes(partitionName({ topic, partition })) ? "under way" : isDone ? "done" : "elsewhere";
+    const state = inProgress.includes(partitionName({ topic, partition }))
+      ? "under way"
+      : isDone
+        ? "done"
+        : "elsewhere";
     return { topic, partition, replicas: present, wanted: replicas, state };
   });
   print(terminal, options, rows, () =>
@@ -268,7 +283,9 @@ async function verify({ terminal, admin, options }: Run): Promise<void> {
     }),
   );
   for (const replica of elsewhere.filter(({ isMoving }) => !isMoving))
-    terminal.writeMessage(`${partitionName(replica)} on broker ${replica.broker} is not being moved to ${replica.path}.`);
+    terminal.writeMessage(
+      `${partitionName(replica)} on broker ${replica.broker} is not being moved to ${replica.path}.`,
+    );
   if (inProgress.length > 0)
     return terminal.writeMessage(`${counted(inProgress.length, "partition")} still being reassigned.`);
   if (requested.length === 0) terminal.writeMessage(noneInProgress);

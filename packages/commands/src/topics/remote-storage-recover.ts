@@ -14,7 +14,7 @@ import { print } from "../terminal/output.ts";
 import { readableSize, readableTime } from "../terminal/readable.ts";
 import { table } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { isSchemasDenied, schemaRestoreError, recoverSchemas } from "./recover-schemas.ts";
+import { isSchemasDenied, recoverSchemas, schemaRestoreError } from "./recover-schemas.ts";
 
 export interface RecoverOptions extends ClusterOptions {
   readonly all?: true;

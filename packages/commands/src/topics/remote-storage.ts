@@ -2,7 +2,7 @@
 import type { Admin, Kafka, KafkaError, TopicPartition } from "@samsa/client";
 import { Argument, type Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addOutputOptions, addClusterOptions, withAdmin } from "../cluster-command/connection.ts";
+import { addClusterOptions, addOutputOptions, withAdmin } from "../cluster-command/connection.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
 import { print, printErrors, successfulOutcomes } from "../terminal/output.ts";
 import { table, unknownCell } from "../terminal/table.ts";

@@ -1,8 +1,8 @@
 /** `samsa topics create NAME --table`: waits until the topic's table exists, or reports why it cannot. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { messageOf } from "@samsa/env";
 import type { Admin, KafkaError } from "@samsa/client";
+import { messageOf } from "@samsa/env";
 import { parseColumns } from "@samsa/values";
 import { type Command, Option } from "commander";
 import { commandPrefix } from "../calling/invocation.ts";

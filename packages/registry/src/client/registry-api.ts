@@ -3,7 +3,7 @@
  * connections, overload, and servers that are about to elect a leader.
  */
 import { tlsReason } from "@samsa/client/internals";
-import { Backoff, type HttpResponse, type Logger, type World, messageOf, sleep } from "@samsa/env";
+import { Backoff, type HttpResponse, type Logger, messageOf, sleep, type World } from "@samsa/env";
 import { RegistryError } from "./registry-error.ts";
 import type { RegistrySettings } from "./registry-options.ts";
 
@@ -115,8 +115,14 @@ export class RegistryApi {
       readonly message?: unknown;
     };
     if (typeof message !== "string")
-      throw new RegistryError(status, `${url.href} is not a schema registry, or a proxy responded instead (status ${status})`);
-    throw new RegistryError(typeof code === "number" ? code : status, `the schema registry rejected the request: ${message}`);
+      throw new RegistryError(
+        status,
+        `${url.href} is not a schema registry, or a proxy responded instead (status ${status})`,
+      );
+    throw new RegistryError(
+      typeof code === "number" ? code : status,
+      `the schema registry rejected the request: ${message}`,
+    );
   }
 
   /** Logs only the first failure until the registry responds again. */

@@ -81,7 +81,8 @@ export function registrySettings(options: RegistryOptions, logger: Logger): Regi
       if (username !== undefined) return `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
       const token = typeof options.token === "function" ? await options.token() : options.token;
       if (token === undefined) return undefined;
-      if (!/^[\x21-\x7e]+$/.test(token)) throw badOption("the token contains characters that are invalid in an HTTP header");
+      if (!/^[\x21-\x7e]+$/.test(token))
+        throw badOption("the token contains characters that are invalid in an HTTP header");
       return `Bearer ${token}`;
     },
     headers: options.headers ?? {},

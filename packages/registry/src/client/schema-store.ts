@@ -2,10 +2,10 @@
  * The schemas that were fetched from the registry. Each is fetched only once, because the schema of an id never
  * changes.
  */
-import { type Clock, BoundedMap } from "@samsa/env";
+import { BoundedMap, type Clock } from "@samsa/env";
 import type { SchemaReference, SchemaSource, SchemaType } from "../schemas/schema.ts";
 import { defaultContext, joinSubject, splitSubject } from "../state/subject-name.ts";
-import type { RetryOptions, RegistryApi } from "./registry-api.ts";
+import type { RegistryApi, RetryOptions } from "./registry-api.ts";
 import { RegistryError } from "./registry-error.ts";
 
 /** Its number, or its GUID as text. */
@@ -39,7 +39,9 @@ export class SchemaStore {
   readonly #clock: Clock;
   readonly #context: string;
   readonly #schemas = new Map<SchemaKey, StoredSchema>();
-  readonly #missing = new BoundedMap<SchemaKey, { readonly error: RegistryError; readonly untilMs: number }>(missingMax);
+  readonly #missing = new BoundedMap<SchemaKey, { readonly error: RegistryError; readonly untilMs: number }>(
+    missingMax,
+  );
   readonly #inFlight = new Map<SchemaKey, Promise<void>>();
 
   /** Each context has its own ids, and so needs its own store. */

@@ -7,7 +7,7 @@ import { RegistryError } from "../registry-error.ts";
 import type { RegistryState } from "../state/registry-state.ts";
 import { schemaValueText } from "../state/schema-value.ts";
 import type { SchemaVersion } from "../state/stored-schema.ts";
-import type { OperationResult } from "./outcome.ts";
+import type { OperationResult } from "./operation-result.ts";
 import { referrersOf } from "./references.ts";
 import { requireWritable } from "./settings.ts";
 

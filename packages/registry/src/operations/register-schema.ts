@@ -9,7 +9,7 @@ import type { IdentifiedSchema, SchemaContent, SchemaVersion } from "../state/st
 import { splitSubject } from "../state/subject-name.ts";
 import { incompatibleSchemaError, problemsOf } from "./check-compatibility.ts";
 import type { KnownSchemas } from "./known-schemas.ts";
-import type { OperationResult } from "./outcome.ts";
+import type { OperationResult } from "./operation-result.ts";
 import { resolveReferences } from "./references.ts";
 import { configFor, requireWritable } from "./settings.ts";
 

@@ -6,7 +6,7 @@ import { guidOf } from "../state/schema-guid.ts";
 import { schemaValueText } from "../state/schema-value.ts";
 import type { SchemaVersion } from "../state/stored-schema.ts";
 import { storedSubject } from "../state/subject-name.ts";
-import type { OperationResult } from "./outcome.ts";
+import type { OperationResult } from "./operation-result.ts";
 
 export interface RestoreResult {
   /** The number of versions that were added. */

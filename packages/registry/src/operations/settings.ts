@@ -6,7 +6,7 @@ import { type JsonObject, putRecord } from "../records/stored-record.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { RegistryState } from "../state/registry-state.ts";
 import { defaultContext, joinSubject, splitSubject } from "../state/subject-name.ts";
-import type { OperationResult } from "./outcome.ts";
+import type { OperationResult } from "./operation-result.ts";
 
 export const compatibilityLevels = [
   "NONE",

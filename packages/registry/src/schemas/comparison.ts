@@ -1,6 +1,7 @@
 /** Shared by all formats when they compare two schemas, whose types may be recursive. */
-import { WorkBudget } from "./effort.ts";
+
 import type { Incompatibility } from "./schema.ts";
+import { WorkBudget } from "./work-budget.ts";
 
 export class Comparison<Type> {
   readonly #compared = new Map<Type, Map<Type, readonly Incompatibility[]>>();

@@ -11,6 +11,7 @@ export {
 } from "../operations/register-schema.ts";
 export {
   type CompatibilityLevel,
+  type ConfigUpdate,
   compatibilityLevels,
   configFor,
   deleteConfig,
@@ -22,7 +23,6 @@ export {
   noSubjectModeError,
   setConfig,
   setMode,
-  type ConfigUpdate,
 } from "../operations/settings.ts";
 export type { JsonObject } from "../records/stored-record.ts";
 export { RegistryError } from "../registry-error.ts";

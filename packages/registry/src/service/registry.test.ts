@@ -7,8 +7,8 @@ import { registerSchema, type SchemaRequest } from "../operations/register-schem
 import { restoreSchemas } from "../operations/restore-schemas.ts";
 import { deleteConfig, setConfig } from "../operations/settings.ts";
 import type { StoredRecord } from "../records/stored-record.ts";
-import { FakeSchemasTopic } from "../testing/model-topic.ts";
-import { singleNodeElection, openTestRegistry } from "../testing/open-test-registry.ts";
+import { FakeSchemasTopic } from "../testing/fake-schemas-topic.ts";
+import { openTestRegistry, singleNodeElection } from "../testing/open-test-registry.ts";
 import type { Registry } from "./registry.ts";
 
 const normalize = false;
@@ -222,7 +222,7 @@ test("with two registries acting as primary, each id has one schema and no schem
 test("a registry that is not the primary returns the primary's address", async () => {
   const primary = { scheme: "http", host: "other", port: 8081 } as const;
   await using registry = await openTestRegistry(new FakeSchemasTopic(), { ...singleNodeElection, primary });
-  await assert.rejects(register(registry, "a", order("a")), { name: "OtherPrimary", primary });
+  await assert.rejects(register(registry, "a", order("a")), { name: "NotPrimaryError", primary });
 });
 
 test("schemas stored by other registries are parsed only if similar, and a legacy invalid name stays usable", async () => {

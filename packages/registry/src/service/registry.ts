@@ -5,7 +5,7 @@
 import { KafkaError } from "@samsa/client";
 import type { Logger } from "@samsa/env";
 import { KnownSchemas } from "../operations/known-schemas.ts";
-import type { OperationResult } from "../operations/outcome.ts";
+import type { OperationResult } from "../operations/operation-result.ts";
 import type { RegistryParts } from "../operations/register-schema.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { RegistryLog } from "../storage/registry-log.ts";
@@ -13,7 +13,7 @@ import type { PrimaryElection, RegistryAddress } from "./primary-election.ts";
 
 /** Thrown if another registry must execute the change. */
 export class NotPrimaryError extends Error {
-  override readonly name = "OtherPrimary";
+  override readonly name = "NotPrimaryError";
   readonly primary: RegistryAddress;
 
   constructor(primary: RegistryAddress) {
@@ -72,10 +72,10 @@ export class Registry {
 
   /**
    * Executes a change, and resolves when its records are replayed. `decide` is called when all earlier changes are
-   * done, and again if another registry has written in between. Rejects with OtherPrimary if this registry may not
+   * done, and again if another registry has written in between. Rejects with NotPrimaryError if this registry may not
    * write.
    */
-  async change<Answer>(decide: (parts: RegistryParts) => OperationResult<Answer>): Promise<Answer> {
+  async change<Result>(decide: (parts: RegistryParts) => OperationResult<Result>): Promise<Result> {
     if (this.#waiting >= waitingMax) throw new RegistryError(503, "Too many writes are pending. Retry later.");
     this.#waiting++;
     const execution = this.#last.then(() => this.#execute(decide));
@@ -95,7 +95,7 @@ export class Registry {
     await close();
   }
 
-  async #execute<Answer>(decide: (parts: RegistryParts) => OperationResult<Answer>): Promise<Answer> {
+  async #execute<Result>(decide: (parts: RegistryParts) => OperationResult<Result>): Promise<Result> {
     const { log } = this.#options;
     for (let tries = 1; ; tries++) {
       await this.#requirePrimary();

@@ -5,9 +5,9 @@
  */
 import { keyText, type RecordKey, readKey } from "../records/record-key.ts";
 import { deletionOf, type JsonObject, type StoredRecord } from "../records/stored-record.ts";
+import { KeySpellings } from "./key-spellings.ts";
 import { guidOf } from "./schema-guid.ts";
 import { readSchemaValue, type SchemaValue } from "./schema-value.ts";
-import { KeySpellings } from "./spellings.ts";
 import type { IdentifiedSchema, SchemaVersion } from "./stored-schema.ts";
 import { defaultContext, splitSubject, storedSubject } from "./subject-name.ts";
 
@@ -84,7 +84,8 @@ export class RegistryState {
   alsoKnownAs({ context, id }: IdentifiedSchema, contentId: string): void {
     const contextState = this.#context(context);
     const schema = contextState.ids.get(id);
-    if (schema !== undefined && find(contextState, contentId) === undefined) contextState.contents.set(contentId, schema);
+    if (schema !== undefined && find(contextState, contentId) === undefined)
+      contextState.contents.set(contentId, schema);
   }
 
   /** Returns all schemas with this GUID, which is the same in all contexts. */

@@ -40,7 +40,10 @@ export class RegistryLog {
       errorFor: (reason) =>
         reason === "closed"
           ? new RegistryError(503, "The registry is stopping.")
-          : new RegistryError(50003, "Too many requests are waiting for this registry to catch up with the schemas topic."),
+          : new RegistryError(
+              50003,
+              "Too many requests are waiting for this registry to catch up with the schemas topic.",
+            ),
     });
   }
 

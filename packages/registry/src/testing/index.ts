@@ -1,3 +1,3 @@
-export { FakeSchemasTopic } from "./model-topic.ts";
-export { singleNodeElection, openTestRegistry } from "./open-test-registry.ts";
-export { FakeRegistry } from "./small-registry.ts";
+export { FakeRegistry } from "./fake-registry.ts";
+export { FakeSchemasTopic } from "./fake-schemas-topic.ts";
+export { openTestRegistry, singleNodeElection } from "./open-test-registry.ts";

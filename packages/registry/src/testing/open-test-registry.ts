@@ -4,7 +4,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import type { PrimaryElection } from "../service/primary-election.ts";
 import { Registry } from "../service/registry.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
-import type { FakeSchemasTopic } from "./model-topic.ts";
+import type { FakeSchemasTopic } from "./fake-schemas-topic.ts";
 
 export const singleNodeElection: PrimaryElection = {
   primary: "self",

@@ -22,7 +22,9 @@ function changeOf(type: AnnotatedType): Change | undefined {
   const change = changeOf(type.values);
   if (change === undefined) return undefined;
   return (plain) =>
-    isPlainObject(plain) ? Object.fromEntries(Object.entries(plain).map(([key, value]) => [key, change(value)])) : plain;
+    isPlainObject(plain)
+      ? Object.fromEntries(Object.entries(plain).map(([key, value]) => [key, change(value)]))
+      : plain;
 }
 
 function ofItems(change: Change | undefined): Change | undefined {

@@ -92,7 +92,10 @@ function singleTypeOf(field: Field, graph: Graph): AnnotatedType {
   const { type, resolvedType } = field;
   const meta = metaOf(field, "field_meta");
   if (resolvedType === null || !("fieldsArray" in resolvedType))
-    return applyAnnotations({ kind: resolvedType === null ? (kinds[type] ?? "string") : "string" }, annotationsOf(meta));
+    return applyAnnotations(
+      { kind: resolvedType === null ? (kinds[type] ?? "string") : "string" },
+      annotationsOf(meta),
+    );
   if (resolvedType.fullName === ".confluent.type.Decimal") {
     const scale = integerIn(meta.scale);
     const decimal = decimalOf(integerIn(meta.precision) ?? (scale === undefined ? undefined : defaultPrecision), scale);

@@ -3,6 +3,6 @@ export { SchemaStore, type StoredSchema } from "../client/schema-store.ts";
 export { avroDecoder } from "./avro/avro-codec.ts";
 export { protobufDecoders, protobufEncoder } from "./protobuf/protobuf-codec.ts";
 export { registryValue } from "./registry-value.ts";
+export { schemaWriterOf } from "./schema-writer.ts";
 export { Slab } from "./slab.ts";
 export { decodeIndexes, readSchemaPrefix } from "./wire-format.ts";
-export { schemaWriterOf } from "./writing.ts";

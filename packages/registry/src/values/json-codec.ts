@@ -56,7 +56,8 @@ function textOf(value: unknown): { readonly text: string; readonly isPlain: bool
 }
 
 function jsonNumber(number: number, name: string): unknown {
-  if (!Number.isFinite(number)) throw new Error(`${name || "the value"} is ${number}, which cannot be represented in JSON`);
+  if (!Number.isFinite(number))
+    throw new Error(`${name || "the value"} is ${number}, which cannot be represented in JSON`);
   if (Object.is(number, -0)) return exactNumber("-0");
   // JavaScript pads such a number with zeros, and other parsers would take them for its digits.
   const isPadded = Math.abs(number) > Number.MAX_SAFE_INTEGER && Math.abs(number) < 1e21;

@@ -6,7 +6,7 @@
 import { createContext, Script } from "node:vm";
 import type { Ajv, Options } from "ajv";
 import formats from "ajv-formats";
-import { createAjv, linearPattern, validationMessage, readSchema } from "../schemas/json/index.ts";
+import { createAjv, linearPattern, readSchema, validationMessage } from "../schemas/json/index.ts";
 import { isSchemaObject, type JsonSchema, valueKeywords } from "../schemas/json/json-documents.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 

@@ -57,7 +57,8 @@ export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter |
 
   return {
     encode(value) {
-      if (writing === undefined) throw new Error("this type can only deserialize; use a type such as registry.avro(…) to serialize");
+      if (writing === undefined)
+        throw new Error("this type can only deserialize; use a type such as registry.avro(…) to serialize");
       return writing.encoder.encode(value, writing.prefix, slab);
     },
     // Replaces an existing header, which is that of a forwarded record.

@@ -202,7 +202,6 @@ function printTimestampErrors(timeErrors: ReadonlyMap<string, TimeIndexErrors>, 
   }
   for (const [path, { notFound }] of timeErrors) {
     if (notFound.length > 0) writer.stderr(`The following indexed offsets are not found in :${path}`);
-    for (const { indexed, found } of notFound)
-      writer.stderr(`Indexed offset: ${indexed}, found log offset: ${found}`);
+    for (const { indexed, found } of notFound) writer.stderr(`Indexed offset: ${indexed}, found log offset: ${found}`);
   }
 }

@@ -92,7 +92,11 @@ function serverArgs(id: number, request: ServerRequest, tablesPlace: string | un
   const isTablesFlag = id === firstNode && request.names.includes("tables");
   const location = tablesPlace === undefined || /^\w+:\/\//.test(tablesPlace) ? tablesPlace : resolve(tablesPlace);
   const tables =
-    location === undefined ? [] : isTablesFlag ? ["--tables", location] : ["--override", `${tablesLocationKey}=${location}`];
+    location === undefined
+      ? []
+      : isTablesFlag
+        ? ["--tables", location]
+        : ["--override", `${tablesLocationKey}=${location}`];
   if (id === firstNode) return [...tables, ...flagsOf(request)];
   return [...tables, ...serverTable.flatMap((server) => ["--override", `${addressKeys(server).port}=-1`])];
 }

@@ -5,7 +5,7 @@
 
 import { dirname, resolve } from "node:path";
 import type { Node } from "@samsa/broker";
-import { StartError, isUserFacingError } from "@samsa/commands/calling";
+import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { shownAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
 import { auditLoggerName, type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
@@ -17,11 +17,11 @@ import { openWatchPort } from "@samsa/servers/open-watch-port";
 import { sendReady, stopOnSignals } from "@samsa/servers/stop-on-signals";
 import { growDescriptorTable } from "../process/descriptor-table.ts";
 import { setFlagsForLongRun } from "../process/engine-flags.ts";
-import { keepHeapHeadroom } from "../process/heap-room.ts";
+import { keepHeapHeadroom } from "../process/heap-headroom.ts";
 import { nodeConfigOf } from "../settings/node-config.ts";
-import { openAccessWarnings } from "../settings/open-to-strangers.ts";
-import { auditLevelOf } from "../settings/own-keys.ts";
+import { openAccessWarnings } from "../settings/open-access.ts";
 import { remoteStorageSettings } from "../settings/remote-storage.ts";
+import { auditLevelOf } from "../settings/samsa-keys.ts";
 import { explainFailures } from "../start/start-failure.ts";
 import { startSettings } from "../start/start-settings.ts";
 import { type PrepareOptions, prepareDirectories } from "../storage/prepare-directories.ts";
@@ -68,8 +68,8 @@ export async function start(file: string | undefined, given: StartOptions): Prom
       return await runBrokers(file, { ...options, brokers }, request, logger);
     }
     if (join === undefined) return await runNode(file, options, run);
-    const { fileToJoin } = await import("./start-join.ts");
-    return await runNode(await fileToJoin(file, { ...options, join }, logger), options, run);
+    const { prepareJoinConfig } = await import("./start-join.ts");
+    return await runNode(await prepareJoinConfig(file, { ...options, join }, logger), options, run);
   } catch (error) {
     // Programs that parse the JSON log read nothing else. For users, the message on standard error is enough.
     if (given.logFormat === "json") logFailure(logger, error);

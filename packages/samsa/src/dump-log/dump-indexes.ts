@@ -12,7 +12,14 @@ import {
 } from "@samsa/log/inspect";
 import type { Int64 } from "@samsa/protocol";
 import { forEachRecord, readMessageSet, recordBatch } from "@samsa/protocol/records";
-import { baseOffsetOf, DumpError, type DumpTools, inflatedBytesMax, siblingSegmentFile, withFile } from "./dump-options.ts";
+import {
+  baseOffsetOf,
+  DumpError,
+  type DumpTools,
+  inflatedBytesMax,
+  siblingSegmentFile,
+  withFile,
+} from "./dump-options.ts";
 
 /** Offset in the index → offset in the log. */
 export type IndexMismatches = Map<number, number>;

@@ -3,8 +3,8 @@
 import { StartError } from "@samsa/commands/calling";
 import { shownAddress } from "@samsa/commands/terminal";
 import { targetReplicationFactor } from "../settings/one-node-defaults.ts";
-import { controllerPort, listenerPort, localHost, type LocalCluster } from "./cluster-file.ts";
-import { type CommonSettings, perNodeKeys, defaultCommonSettings } from "./common-settings.ts";
+import { controllerPort, type LocalCluster, listenerPort, localHost } from "./cluster-file.ts";
+import { type CommonSettings, defaultCommonSettings, perNodeKeys } from "./common-settings.ts";
 
 export function nodeSettings(
   cluster: LocalCluster,

@@ -24,7 +24,7 @@ test("V8 accepts all flags that setFlagsForLongRun sets", () => {
 });
 
 test("V8 accepts the flag that sets heap growth", () => {
-  assert.equal(stderrOf("./heap-room.ts", "keepHeapRoom()"), "");
+  assert.equal(stderrOf("./heap-headroom.ts", "keepHeapHeadroom()"), "");
 });
 
 /**

@@ -239,7 +239,8 @@ test(`no route shows or changes more than the permission of its user allows (SAM
       if (user === "TOPIC-READ" && !search.foundIn(text ?? "").includes("record"))
         violations.push("console /live: no record");
       for (const fact of search.foundIn(text ?? ""))
-        if (facts[fact]?.[1].test(user ?? "anonymous") !== true) violations.push(`console /live: ${user} gets the ${fact}`);
+        if (facts[fact]?.[1].test(user ?? "anonymous") !== true)
+          violations.push(`console /live: ${user} gets the ${fact}`);
     }
     assert.deepEqual(await stateNow(), before, "a user has changed something");
   }

@@ -2,10 +2,11 @@
  * Reads a JAAS file, as named in KAFKA_OPTS (`-Djava.security.auth.login.config=FILE`). For each listener, or for all,
  * it provides what `listener.name.<listener>.<mechanism>.sasl.jaas.config` sets for one; that setting takes precedence.
  */
-import { messageOf } from "@samsa/env";
+
 import { readFileSync } from "node:fs";
 import { StartError } from "@samsa/commands/calling";
 import { javaProperty, textOfFile } from "@samsa/commands/properties";
+import { messageOf } from "@samsa/env";
 import {
   BrokerConfig,
   formatLoginModule,

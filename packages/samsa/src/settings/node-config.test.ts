@@ -34,7 +34,7 @@ test("an explicit replication factor does not grow with the cluster", () => {
   assert.deepEqual([topics.defaultReplicationFactor, topics.defaultReplicationFactorMax], [2, 2]);
 });
 
-test("each of Kafka's values for \"no limit\" becomes Infinity in the node configuration", () => {
+test('each of Kafka\'s values for "no limit" becomes Infinity in the node configuration', () => {
   const config = nodeConfigWith({ "connections.max.idle.ms": "-1", "metadata.max.retention.bytes": "-1" });
   assert.equal(config.network.connectionsIdleMsMax, Number.POSITIVE_INFINITY);
   assert.equal(config.network.queuedRequestBytesMax, Number.POSITIVE_INFINITY);

@@ -21,8 +21,8 @@ import { tablesLocationKey } from "@samsa/servers";
 import { isOpenToAll } from "@samsa/servers/machine-name";
 import { readTokenKeys } from "../logins/token-keys.ts";
 import { openFilesMax } from "../process/open-files.ts";
-import { replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";
 import { remoteStorageOf } from "./remote-storage.ts";
+import { replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./samsa-keys.ts";
 
 /**
  * `config` must be validated (`checkedProperties`). `machineName`: advertised for listeners that are bound to all

@@ -4,13 +4,16 @@
  */
 
 import { tablesLocationKey } from "@samsa/servers";
-import { replicationFactorMaxKey } from "./own-keys.ts";
+import { replicationFactorMaxKey } from "./samsa-keys.ts";
 
 /** The number of replicas of each partition, once the cluster has enough brokers. */
 export const targetReplicationFactor = 3;
 
 /** New topics get a replica on each broker, up to three. */
-export const growingReplicationSetting: readonly [string, string] = [replicationFactorMaxKey, String(targetReplicationFactor)];
+export const growingReplicationSetting: readonly [string, string] = [
+  replicationFactorMaxKey,
+  String(targetReplicationFactor),
+];
 
 /** Kafka's defaults require three replicas, which a single node cannot provide. */
 export const oneReplicaSettings: ReadonlyMap<string, string> = new Map([

@@ -1,5 +1,5 @@
 /** Reads a configuration file, applies overrides and validates the result. */
-import { readProperties, withAllowedOAuthUrls, resolveConfigProviders } from "@samsa/commands/properties";
+import { readProperties, resolveConfigProviders, withAllowedOAuthUrls } from "@samsa/commands/properties";
 import { withCurrentKeys } from "./renamed-keys.ts";
 import { checkedProperties, parseOverrides, type ServerProperties } from "./server-properties.ts";
 

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { RemoteStorageConfig } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
-import { type ObjectStore, ObjectStoreError, type World, messageOf } from "@samsa/env";
+import { messageOf, type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { type BrokerConfig, remoteStorageManager } from "@samsa/metadata/configuration";
 import { locateStore, type S3Settings, type StoreLocation } from "@samsa/stores";
 import { segmentDecryption } from "../remote-storage/segment-decryption.ts";
@@ -77,7 +77,9 @@ function openerOf(
     throw new StartError(
       `${enabledKey}=true requires rsm.config.storage.backend.class: ${known} are supported. --remote-storage sets it.`,
     );
-  throw new StartError(`rsm.config.storage.backend.class=${backend} is not supported; the supported classes are ${known}.`);
+  throw new StartError(
+    `rsm.config.storage.backend.class=${backend} is not supported; the supported classes are ${known}.`,
+  );
 }
 
 /** `subject` begins the message of the `StartError`. */

@@ -2,10 +2,11 @@
  * The keystores and truststores of a container: in the images of Apache Kafka and Confluent, variables name files in
  * /etc/kafka/secrets. Passwords are in separate files.
  */
-import { messageOf } from "@samsa/env";
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { StartError } from "@samsa/commands/calling";
+import { messageOf } from "@samsa/env";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -33,9 +34,7 @@ export function secretFileSettings(environment: Environment, directory = "/etc/k
       const content = readFileSync(path, "utf8");
       return [[key, isPath ? path : content.replace(/\n+$/, "")]];
     } catch (error) {
-      throw new StartError(
-        `${variable}: ${path} cannot be read: ${messageOf(error)}`,
-      );
+      throw new StartError(`${variable}: ${path} cannot be read: ${messageOf(error)}`);
     }
   });
 }

@@ -18,8 +18,8 @@ import {
   unsupportedFeaturesOf,
 } from "@samsa/metadata/configuration";
 import { checkServerSettings } from "@samsa/servers";
-import { samsaKeyNames, replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./own-keys.ts";
 import { withCurrentKeys } from "./renamed-keys.ts";
+import { replicationFactorMaxOf, samsaKeyNames, scrubConfigOf, sendfileBytesMinOf } from "./samsa-keys.ts";
 
 export interface ServerProperties {
   readonly config: BrokerConfig;

@@ -8,7 +8,7 @@ import { isIP } from "node:net";
 import type { Admin } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
 import { listOf, readProperties } from "@samsa/commands/properties";
-import { createRealWorld, silentLogger, messageOf } from "@samsa/env";
+import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import {
   BrokerConfig,
   type BrokerListeners,
@@ -139,7 +139,8 @@ function loginsOf(own: Settings, described: Settings, all: BrokerListeners): [st
   });
 }
 
-export const isPasswordMechanism = (mechanism: string): boolean => mechanism === "PLAIN" || mechanism.startsWith("SCRAM-");
+export const isPasswordMechanism = (mechanism: string): boolean =>
+  mechanism === "PLAIN" || mechanism.startsWith("SCRAM-");
 
 function passwordIn(own: Settings) {
   const key = "sasl.jaas.config";

@@ -17,14 +17,14 @@ import { openWatchPort } from "@samsa/servers/open-watch-port";
 import { functions } from "../generated/calls.ts";
 import { nodeConfigOf } from "../settings/node-config.ts";
 import { oneReplicaSettings } from "../settings/one-node-defaults.ts";
-import { openAccessWarnings } from "../settings/open-to-strangers.ts";
+import { openAccessWarnings } from "../settings/open-access.ts";
 import { resolveAndValidate } from "../settings/read-server-properties.ts";
 import { checkedProperties } from "../settings/server-properties.ts";
 import { prepareDirectories } from "../storage/prepare-directories.ts";
 import { makeTemporaryDirectory } from "../storage/temporary-directory.ts";
-import { encryptedListeners, type InitialCertificate, makeInitialCertificate } from "./first-certificate.ts";
-import { createInitialTopics } from "./first-topics.ts";
-import { addScramUsers, loginOf, settingsForUsers } from "./first-users.ts";
+import { encryptedListeners, type InitialCertificate, makeInitialCertificate } from "./initial-certificate.ts";
+import { createInitialTopics } from "./initial-topics.ts";
+import { addScramUsers, loginOf, settingsForUsers } from "./initial-users.ts";
 import type { NodeClientOptions } from "./node-client-options.ts";
 import { explainFailures } from "./start-failure.ts";
 

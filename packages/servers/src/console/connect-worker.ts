@@ -4,10 +4,10 @@ import { StartError } from "@samsa/commands/calling";
 import {
   type Config,
   ConnectService,
+  failureReasonsOf,
   type ListedConnector,
   type PluginSetting,
   pluginPath,
-  failureReasonsOf,
   serverUrl,
   stateOf,
   WorkerResponseError,
@@ -111,7 +111,11 @@ function configPath(connector: string): string {
 }
 
 async function readConnector(service: ConnectService, connector: string): Promise<Edited> {
-  const { "connector.class": plugin = "", name: _, ...given } = await service.request<Config>("GET", configPath(connector));
+  const {
+    "connector.class": plugin = "",
+    name: _,
+    ...given
+  } = await service.request<Config>("GET", configPath(connector));
   const known = await service.request<readonly PluginSetting[]>("GET", pluginPath(plugin));
   const typeOf = new Map(known.map((setting) => [setting.name, setting.type]));
   const isSecret = (setting: string): boolean => {

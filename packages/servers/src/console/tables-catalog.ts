@@ -1,7 +1,7 @@
 /** Lets the console show the tables of topics. */
 import { StartError } from "@samsa/commands/calling";
 import { serverUrl } from "@samsa/commands/connect-service";
-import { CatalogUnreachableError, CatalogResponseError, TablesService } from "@samsa/commands/tables-service";
+import { CatalogResponseError, CatalogUnreachableError, TablesService } from "@samsa/commands/tables-service";
 import type { SharedContext, SignedIn, TablesCatalog } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
 import { accessTo } from "../http-security/access-to.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
-import { makeFirstCertificate } from "samsa/first-certificate";
+import { makeInitialCertificate } from "samsa/initial-certificate";
 import { type ForwardOptions, forwardRequest } from "./forward-request.ts";
 import { httpsServer } from "./https-server.ts";
 import { certificateTexts, ServerCertificate } from "./server-certificate.ts";
@@ -33,7 +33,7 @@ async function serve(context: TestContext, make: (answer: RequestListener) => Se
 }
 
 test("login, address and path reach a server with a trusted certificate, and no other", async (context) => {
-  const { tls } = (await makeFirstCertificate()).clientOptions;
+  const { tls } = (await makeInitialCertificate()).clientOptions;
   assert(tls !== undefined);
   const certificate = new ServerCertificate(certificateTexts(tls));
   const { asked, port } = await serve(context, (answer) => httpsServer(certificate, answer));

@@ -1,5 +1,5 @@
 /** Decides from a node's settings and flags which servers run, and at which addresses. */
-import { StartError, isUserFacingError } from "@samsa/commands/calling";
+import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { listOf } from "@samsa/commands/properties";
 import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
 import { addressKeys, type ServerAddress, type ServerDefinition } from "../definition/define-server.ts";

@@ -1,7 +1,7 @@
 /** Runs a server with the setup that its node sends, and reports to the node. */
 
 import { KafkaError, type KafkaOptions } from "@samsa/client";
-import { firstFailure, StartError, isUserFacingError } from "@samsa/commands/calling";
+import { firstFailure, isUserFacingError, StartError } from "@samsa/commands/calling";
 import { saslOptionsOf } from "@samsa/commands/logins";
 import { createRealWorld, type Logger } from "@samsa/env";
 import { addressKeys } from "../definition/define-server.ts";

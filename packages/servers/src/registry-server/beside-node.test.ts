@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
-import { settingsForUsers } from "samsa/first-users";
+import { settingsForUsers } from "samsa/initial-users";
 import { freePort } from "../process/free-ports.ts";
 
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");

@@ -47,7 +47,11 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     notFound: () => "HTTP 404 Not Found",
   });
   server.addHook("onRequest", async (_, reply) => void reply.header("content-type", registryJson));
-  const passOn = async (request: FastifyRequest, reply: FastifyReply, { primary }: NotPrimaryError): Promise<Buffer> => {
+  const passOn = async (
+    request: FastifyRequest,
+    reply: FastifyReply,
+    { primary }: NotPrimaryError,
+  ): Promise<Buffer> => {
     if (request.headers[forwardedHeader] !== undefined)
       throw new RegistryError(50003, "Registries disagree about who carries out changes. Try again in a few seconds.");
     const tls = certificate && (() => certificate.clientTls);

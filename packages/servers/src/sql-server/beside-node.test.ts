@@ -11,8 +11,8 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
 import { Kafka } from "@samsa/client";
-import { makeFirstCertificate } from "samsa/first-certificate";
-import { settingsForUsers } from "samsa/first-users";
+import { makeInitialCertificate } from "samsa/initial-certificate";
+import { settingsForUsers } from "samsa/initial-users";
 
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");
 const settings = ["samsa.console.port=-1", "samsa.sql.port=0"];
@@ -101,7 +101,7 @@ test("where users log in at the node, they sign in at its SQL server, and have t
 });
 
 test("other machines sign in by HTTPS, with the node's certificate", async (context) => {
-  const { settings: certificate, clientOptions } = await makeFirstCertificate();
+  const { settings: certificate, clientOptions } = await makeInitialCertificate();
   const secured = settingsForUsers({ anna: "secret" }, { port: 0, isEncrypted: true });
   const overrides = [...certificate, ...secured, ["samsa.sql.host", "0.0.0.0"]].map((each) => each.join("="));
   await withServer(context, [...overrides, ...settings], async (address) => {

@@ -25,7 +25,9 @@ export function define(command: Command): void {
     )
     .option("--registry <url>", "the URL of the schema registry, for the formats AVRO, JSON_SR and PROTOBUF")
     .option("--connect <url>", "the URL of the Connect worker, for CREATE CONNECTOR and SHOW CONNECTORS")
-    .option("--functions <directory>", "a directory with user-defined functions", (path) => resolveFromCallerDirectory(path));
+    .option("--functions <directory>", "a directory with user-defined functions", (path) =>
+      resolveFromCallerDirectory(path),
+    );
   defineServerCommand<ServerCommandOptions & SqlServerOptions>(command, sqlServer, async (context, options) =>
     (await import("./open.ts")).open(context, options),
   );

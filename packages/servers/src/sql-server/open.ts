@@ -1,6 +1,6 @@
 /** Opens the SQL server: joins its service, and runs the queries of its statements. */
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
-import { loadCustomFunctions } from "@samsa/commands/own-functions";
+import { loadCustomFunctions } from "@samsa/commands/custom-functions";
 import { openService } from "@samsa/sql";
 import { listenAt } from "../http-security/api-server.ts";
 import type { OpenServer, ServerContext } from "../server-setup/setup.ts";

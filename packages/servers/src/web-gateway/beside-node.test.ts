@@ -13,7 +13,7 @@ import { encodeRequestFrame } from "@samsa/protocol";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { saslAuthenticateRequest } from "@samsa/protocol/messages/sasl-authenticate-request";
 import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-request";
-import { settingsForUsers } from "samsa/first-users";
+import { settingsForUsers } from "samsa/initial-users";
 import { WebSocket } from "ws";
 
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");

@@ -91,7 +91,10 @@ test("a reassignment gives a topic three replicas and a leader on each broker, a
   assert(partitions.every(({ inSyncReplicas }) => inSyncReplicas.length === 3));
   assert.deepEqual(await json("configs describe topic orders"), []);
   assert.deepEqual(await json("configs describe broker 1"), []);
-  assert.match(await refused("reassign --topics orders --replication-factor 4"), /^Cannot assign 4 replicas: 3 brokers/);
+  assert.match(
+    await refused("reassign --topics orders --replication-factor 4"),
+    /^Cannot assign 4 replicas: 3 brokers/,
+  );
 });
 
 test("Kafka's reassignment tool executes Samsa's plan, and Samsa executes a plan in Kafka's format", async () => {

@@ -7,7 +7,10 @@ import { drawTopology } from "./topology.ts";
 
 test("East Asian characters and emoji are two columns wide, and combining accents have no width", () => {
   assert.deepEqual(["Oslo", "東京", "Sa\u0303o", "🚲", "한국"].map(widthOf), [4, 4, 3, 2, 4]);
-  assert.deepEqual([truncateToWidth("東京都", 5), truncateToWidth("東京都", 6), truncateToWidth("abcdef", 4)], ["東京…", "東京都", "abc…"]);
+  assert.deepEqual(
+    [truncateToWidth("東京都", 5), truncateToWidth("東京都", 6), truncateToWidth("abcdef", 4)],
+    ["東京…", "東京都", "abc…"],
+  );
 });
 
 test("a result table fits the terminal width by truncating the widest columns first", () => {

@@ -5,7 +5,7 @@ import { StartError } from "../../calling/start-error.ts";
 import { linesWithoutControls } from "../../terminal/readable.ts";
 import type { Screen } from "../screen.ts";
 import { fieldOf } from "../sql-service.ts";
-import { type Column, columnGap, layoutOf, TableLayout, columnWidthMin } from "./table.ts";
+import { type Column, columnGap, columnWidthMin, layoutOf, TableLayout } from "./table.ts";
 
 /** The maximum width of each type's values. Strings and nested types share the remaining width. */
 const widthsOfTypes: ReadonlyMap<string, number> = new Map([

@@ -3,7 +3,7 @@ import type { RecordOrigin, ValueType } from "@samsa/client";
 import { loggerOf } from "@samsa/client/internals";
 import { registrySettings as optionsOf, RegistryApi, type RegistryOptions } from "@samsa/registry/api";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
-import { decodeIndexes, registryValue, SchemaStore, readSchemaPrefix } from "@samsa/registry/values";
+import { decodeIndexes, readSchemaPrefix, registryValue, SchemaStore } from "@samsa/registry/values";
 import { parseLosslessJson } from "@samsa/values";
 import { cached } from "../../connector/cached.ts";
 import type { Data } from "../../connector/index.ts";

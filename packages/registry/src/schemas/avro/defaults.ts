@@ -1,6 +1,7 @@
 /** Whether a JSON value can be the default of a field. */
-import type { WorkBudget } from "../effort.ts";
+
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from "../json-text.ts";
+import type { WorkBudget } from "../work-budget.ts";
 import type { AvroType, Field } from "./avro-type.ts";
 
 /** Throws InvalidSchema if the check exceeds its limits, because a value may match many branches of nested unions. */

@@ -1,7 +1,8 @@
 /** The JavaScript form of Avro's unions and defaults, on which the codec and the types of schemas agree. */
-import { WorkBudget } from "../effort.ts";
+
 import type { JsonNumber, JsonObject, JsonValue } from "../json-text.ts";
 import { InvalidSchema } from "../schema.ts";
+import { WorkBudget } from "../work-budget.ts";
 import { type AvroType, type Field, fullName, isNamed, type UnionType } from "./avro-type.ts";
 import { defaultFits, fieldDefault } from "./defaults.ts";
 

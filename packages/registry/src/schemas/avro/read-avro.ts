@@ -1,7 +1,8 @@
 /** Parses the text of an Avro schema. Error messages contain the position, such as `/fields/2/type`. */
-import { WorkBudget } from "../effort.ts";
+
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue, readJson } from "../json-text.ts";
 import { InvalidSchema, type SchemaSource } from "../schema.ts";
+import { WorkBudget } from "../work-budget.ts";
 import {
   type AvroType,
   type EnumType,
@@ -107,7 +108,8 @@ class Reader {
     };
     // Defined before its fields are parsed, because they may refer to it.
     this.#define(record, path);
-    if (!Array.isArray(schema.fields)) throw schemaError(path, `the record ${quoted(record.name)} needs a list of fields`);
+    if (!Array.isArray(schema.fields))
+      throw schemaError(path, `the record ${quoted(record.name)} needs a list of fields`);
     const seen = new Set<string>();
     for (const [index, each] of (schema.fields as readonly JsonValue[]).entries()) {
       const field = this.#field(each, record.namespace, `${path}/fields/${index}`);

@@ -16,7 +16,13 @@ import type { ComparisonContext, CompatibilityRule } from "./json-rule.ts";
 import type { ParsedJsonSchema } from "./json-schema.ts";
 import { NamePatterns } from "./name-patterns.ts";
 
-const rules: readonly CompatibilityRule[] = [compareValues, compareObjects, compareItems, compareNot, compareConditions];
+const rules: readonly CompatibilityRule[] = [
+  compareValues,
+  compareObjects,
+  compareItems,
+  compareNot,
+  compareConditions,
+];
 
 /** Throws InvalidSchema if the comparison exceeds its limits. */
 export function jsonIncompatibilities(

@@ -23,7 +23,9 @@ export function avroOfJson(type: AvroType, json: unknown, path = ""): unknown {
     case "array":
       return Array.isArray(json) ? json.map((item, index) => avroOfJson(type.items, item, `${path}${index}.`)) : json;
     case "map":
-      return isPlainObject(json) ? mapProperties(json, (key, item) => avroOfJson(type.values, item, `${path}${key}.`)) : json;
+      return isPlainObject(json)
+        ? mapProperties(json, (key, item) => avroOfJson(type.values, item, `${path}${key}.`))
+        : json;
     case "record":
       return isPlainObject(json) ? ofRecord(type, json, path) : json;
     default:

@@ -1,9 +1,15 @@
 /** Values of Protobuf schemas. Each record contains the indexes of its message in the file. */
 import protobuf from "protobufjs";
-import { messageAt, messageNamed, nestedMessages, type ProtobufSchema, parseProtobuf } from "../../schemas/protobuf/index.ts";
+import {
+  messageAt,
+  messageNamed,
+  nestedMessages,
+  type ProtobufSchema,
+  parseProtobuf,
+} from "../../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
 import type { Decoder, Encoder } from "../codec.ts";
-import { toProtobufMessage, fromProtobufMessage } from "./protobuf-fields.ts";
+import { fromProtobufMessage, toProtobufMessage } from "./protobuf-fields.ts";
 
 export interface ProtobufEncoder extends Encoder {
   /** The message's indexes in its file. */

@@ -1,6 +1,7 @@
 /** `/config` and `/mode`: the compatibility level and the mode, global or of a subject. */
 import {
   type CompatibilityLevel,
+  type ConfigUpdate,
   compatibilityLevels,
   configFor,
   deleteConfig,
@@ -14,7 +15,6 @@ import {
   requireSubject,
   setConfig,
   setMode,
-  type ConfigUpdate,
 } from "@samsa/registry/server";
 import type { RegistryCall } from "../call.ts";
 import type { Serve } from "../routes.ts";

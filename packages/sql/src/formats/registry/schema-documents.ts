@@ -2,7 +2,13 @@
 import type { RecordOrigin } from "@samsa/client";
 import type { SchemaType } from "@samsa/registry/schemas";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
-import { avroDecoder, decodeIndexes, protobufDecoders, type StoredSchema, readSchemaPrefix } from "@samsa/registry/values";
+import {
+  avroDecoder,
+  decodeIndexes,
+  protobufDecoders,
+  readSchemaPrefix,
+  type StoredSchema,
+} from "@samsa/registry/values";
 import { parseExactJson } from "@samsa/values";
 import type { Document } from "../documents.ts";
 import type { RegistryFormatName } from "../row-format.ts";

@@ -4,7 +4,7 @@
  */
 import type { RecordOrigin } from "@samsa/client";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
-import { Slab, type StoredSchema, readSchemaPrefix, schemaWriterOf } from "@samsa/registry/values";
+import { readSchemaPrefix, Slab, type StoredSchema, schemaWriterOf } from "@samsa/registry/values";
 import type { Row } from "../../values/sql-value.ts";
 import { type Document, declaredWith, documentReader, oncePerType } from "../documents.ts";
 import { jsonFormat } from "../json.ts";

@@ -2,10 +2,11 @@
  * Loads user-defined functions: each file of a directory is a module, which exports the results of `scalar`, `aggregate`
  * and similar functions.
  */
-import { messageOf } from "@samsa/env";
+
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { messageOf } from "@samsa/env";
 import { isSqlFunction, type SqlFunction } from "@samsa/sql";
 import { StartError } from "../calling/start-error.ts";
 

@@ -15,7 +15,10 @@ export interface SchemaWriterOptions {
 }
 
 /** Throws if the schema has no such message. */
-export function schemaWriterOf({ id, source }: StoredSchema, { guid, message }: SchemaWriterOptions = {}): SchemaWriter {
+export function schemaWriterOf(
+  { id, source }: StoredSchema,
+  { guid, message }: SchemaWriterOptions = {},
+): SchemaWriter {
   const start = guid === undefined ? idPrefix(id) : guidPrefix(guid);
   let encoder: Encoder;
   let name = start;

@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import type { KafkaOptions } from "@samsa/client";
 import type { NodeLogin, TokenServer, TokenSource, UnsignedToken } from "@samsa/metadata/configuration";
-import { sendWebRequest } from "./ask-web.ts";
+import { sendWebRequest } from "./web-request.ts";
 
 type SaslOptions = Exclude<KafkaOptions["sasl"], undefined>;
 

@@ -1,5 +1,5 @@
 /** Sends HTTP requests for OAuth tokens and for the keys that verify them. */
-import { createRealWorld, type FileSystem, silentLogger, type TlsOptions, messageOf } from "@samsa/env";
+import { createRealWorld, type FileSystem, messageOf, silentLogger, type TlsOptions } from "@samsa/env";
 
 /** Far more than such responses need, which have some thousand bytes. */
 const responseBytesMax = 1024 * 1024;

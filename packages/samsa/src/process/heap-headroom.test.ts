@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { HeapGrowth, headroomBytes } from "./heap-room.ts";
+import { HeapGrowth, headroomBytes } from "./heap-headroom.ts";
 
 const mb = 1024 * 1024;
 

@@ -32,7 +32,11 @@ export class PartitionsByBroker {
    * Returns a partition that can be moved between the brokers, of the topic whose surplus at `from` is largest, so that
    * topics are spread evenly.
    */
-  oneToGive(from: number, to: number, may: (partition: PartitionAssignment) => boolean): PartitionAssignment | undefined {
+  oneToGive(
+    from: number,
+    to: number,
+    may: (partition: PartitionAssignment) => boolean,
+  ): PartitionAssignment | undefined {
     let found: PartitionAssignment | undefined;
     let most = Number.NEGATIVE_INFINITY;
     for (const [topic, partitions] of this.#topics.get(from) ?? []) {

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { startSettings } from "../start/start-settings.ts";
 import { nodeConfigOf } from "./node-config.ts";
 import { oneNodeSettings } from "./one-node-defaults.ts";
-import { auditLevelOf } from "./own-keys.ts";
+import { auditLevelOf } from "./samsa-keys.ts";
 import { checkedProperties } from "./server-properties.ts";
 import { writeProperties } from "./write-properties.ts";
 

@@ -8,7 +8,7 @@ import { readListeners } from "@samsa/metadata/configuration";
 import { isLoopback } from "@samsa/servers/open-listener";
 import { environmentSettings } from "./environment-settings.ts";
 import { oneNodeSettings, oneNodeSettingsAt } from "./one-node-defaults.ts";
-import { openAccessWarnings } from "./open-to-strangers.ts";
+import { openAccessWarnings } from "./open-access.ts";
 import { checkedProperties } from "./server-properties.ts";
 
 /** Returns the part of the warning that lists what is open. */

@@ -49,7 +49,11 @@ export async function requestedChanges(admin: Admin, options: TargetOptions): Pr
   if (options.reassignmentJsonFile !== undefined) {
     const plan = checkedFile(options.reassignmentJsonFile, all, brokers);
     const planned = new Set(plan.map(partitionName));
-    return { before: all.filter((each) => planned.has(partitionName(each))), changes: changesOf(all, plan), withoutLeader };
+    return {
+      before: all.filter((each) => planned.has(partitionName(each))),
+      changes: changesOf(all, plan),
+      withoutLeader,
+    };
   }
   const chosen = chosenTopics(topics, options).flatMap(partitionsOf);
   const allowed = allowedBrokers(brokers, options);
@@ -89,7 +93,8 @@ function checkedFile(
   const known = new Set(all.map(partitionName));
   const { partitions: plan } = readReassignment(file);
   for (const partition of plan) {
-    if (!known.has(partitionName(partition))) throw new StartError(`${file}: partition ${partitionName(partition)} does not exist.`);
+    if (!known.has(partitionName(partition)))
+      throw new StartError(`${file}: partition ${partitionName(partition)} does not exist.`);
     checkBrokers(partition.replicas, brokers);
   }
   return plan;
