@@ -31,7 +31,7 @@ export interface CatalogAnswer {
 
 const namespace = "kafka";
 const tablesPath = "/v1/{prefix}/namespaces/{namespace}/tables";
-/** Engines ask only for these. */
+/** Engines request only these. */
 const endpoints = [
   "GET /v1/{prefix}/namespaces",
   "GET /v1/{prefix}/namespaces/{namespace}",
@@ -48,7 +48,7 @@ const endpoints = [
 const datedBackMs = 10_000;
 /** Iceberg's own libraries read the current snapshot, whatever its time is. So they get the true times. */
 const readsCurrentSnapshot = /^(?:Apache |Py)Iceberg/;
-/** Samsa's own properties say which records the table has. */
+/** Samsa's own properties record which records the table has. */
 const ownProperties = "samsa.";
 
 export class Catalog {
@@ -134,7 +134,7 @@ function checkUpdates(metadata: TableMetadata, updates: readonly Update[], nowMs
     for (const { fields } of changed.schemas.slice(metadata.schemas.length)) nestedFieldCount(fields);
   } catch (error) {
     if (error instanceof LakeError) throw error;
-    throw new LakeError("refused", "One of the updates is not complete.", { cause: error });
+    throw new LakeError("refused", "One of the table updates is incomplete.", { cause: error });
   }
   const hasSchema = changed.schemas.some((schema) => schema["schema-id"] === changed["current-schema-id"]);
   const hasSnapshot = currentSnapshot(changed) !== undefined || changed.snapshots.length === 0;
@@ -153,14 +153,14 @@ function parsed(body: string): CommitBody {
   try {
     value = parseJson(body);
   } catch (error) {
-    throw new LakeError("refused", "The body is no JSON.", { cause: error });
+    throw new LakeError("refused", "The request body is not valid JSON.", { cause: error });
   }
   const { requirements, updates } = (value ?? {}) as CommitBody;
   const areLists = [requirements, updates].every(
     (list) => list === undefined || (Array.isArray(list) && list.every(isObject)),
   );
   if (isObject(value) && areLists) return value as CommitBody;
-  throw new LakeError("refused", "The body needs lists of requirements and updates.");
+  throw new LakeError("refused", "The request body must have the arrays requirements and updates.");
 }
 
 function isObject(value: unknown): boolean {
@@ -175,13 +175,13 @@ function refuseOwnProperties(update: Update): void {
         ? update.removals
         : [];
   const own = names.find((name) => name.startsWith(ownProperties));
-  if (own !== undefined) throw new LakeError("refused", `Only Samsa changes the property ${own}.`);
+  if (own !== undefined) throw new LakeError("refused", `The property ${own} is read-only: only Samsa can change it.`);
 }
 
 function readOnly(): LakeError {
   return new LakeError(
     "refused",
-    "Tables are made from topics: samsa topics create NAME --table. This catalog creates, renames and drops none.",
+    "This catalog does not create, rename or drop tables. Create a table from a topic: samsa topics create NAME --table.",
   );
 }
 

@@ -20,12 +20,12 @@ test("a snapshot with an old sequence number or id is a conflict", () => {
     assert.throws(() => applyUpdates(metadata, [update], 3), { problem: "conflict" });
 });
 
-test("a snapshot that is added and removed in one commit needs DELETE, because it sets the sequence number", () => {
+test("adding and removing a snapshot in one commit needs DELETE permission, because it sets the sequence number", () => {
   const after = applyUpdates(metadata, [add(9, 99), { action: "remove-snapshots", "snapshot-ids": [9] }], 3);
   assert.equal(mayRemoveRows(metadata, after), true);
 });
 
-test("the last column id includes the columns of a new schema", () => {
+test("last-column-id includes the columns of a newly added schema", () => {
   const schema = {
     type: "struct",
     "schema-id": 1,

@@ -20,7 +20,7 @@ async function rowsAfterChange(
 const unfit = (v: unknown) => ({ kafka_unfit: JSON.stringify({ v }) });
 const list = (items: string) => ({ type: "array", items });
 
-test("text in a column of an earlier type fits only if the cell has the same text", async () => {
+test("after a field becomes a string, a value fits the old column only if it converts back to the same string", async () => {
   assert.deepEqual(await rowsAfterChange(["int", 1], ["string", "7", "007"]), [{ v: 7 }, unfit("007")]);
   assert.deepEqual(await rowsAfterChange(["double", 1], ["string", "1.1", "1.10"]), [{ v: 1.1 }, unfit("1.10")]);
   assert.deepEqual(await rowsAfterChange(["boolean", true], ["string", "TRUE"]), [unfit("TRUE")]);
@@ -30,7 +30,7 @@ test("text in a column of an earlier type fits only if the cell has the same tex
   assert.deepEqual(await rowsAfterChange(["string", "1"], ["string", "007"], "v int"), [{ v: 7 }]);
 });
 
-test("a change between bytes and string does not pass through base64", async () => {
+test("a field that changes between bytes and string is not converted through base64", async () => {
   const bytes = Buffer.from("abcd");
   assert.deepEqual(await rowsAfterChange(["bytes", bytes], ["string", "abcd"]), [unfit("abcd")]);
   assert.deepEqual(await rowsAfterChange([list("bytes"), [bytes]], [list("string"), ["abcd"]]), [unfit(["abcd"])]);
@@ -38,7 +38,7 @@ test("a change between bytes and string does not pass through base64", async () 
   assert.deepEqual(await rowsAfterChange(["bytes", bytes], ["bytes", bytes], "v string"), [{ v: "YWJjZA==" }]);
 });
 
-test("a column of text keeps the base64 of JSON when a header says that it is bytes", async () => {
+test("a string column keeps the base64 of a JSON field that the header declares as bytes", async () => {
   const table = new MemoryTable();
   const headers = { "samsa.types": JSON.stringify({ topic: memoryTopic, value: "struct<v bytes>" }) };
   await table.send('{"v":"AAAA"}');
@@ -46,7 +46,7 @@ test("a column of text keeps the base64 of JSON when a header says that it is by
   assert.deepEqual(await table.rows(), [{ v: "AAAA" }, { v: "AAAB" }]);
 });
 
-test("a time in text keeps its microseconds, and its original is in kafka_unfit if it has more digits", async () => {
+test("a time string keeps its microseconds, and is also in kafka_unfit if it has more digits", async () => {
   const [micros, nanos] = ["1970-01-01T00:00:00.123456000Z", "1970-01-01T00:00:00.123456789Z"];
   const rowsOf = async (type: string, ...values: readonly unknown[]) => {
     const table = new MemoryTable({ listedColumns: `v ${type}` });

@@ -49,7 +49,7 @@ test("a value that its column cannot store is in kafka_unfit", () => {
   }
 });
 
-test("a burst of generated keys leaves room for later fields", () => {
+test("a record with many generated field names does not use up the column limit", () => {
   const burst = Array.from({ length: 2 * columnsMax }, (_, n) => ofJson(`{"n":1,"user${n}":1}`));
   assert.equal(grownColumns(firstColumns, burst).columns.length, firstColumns.columns.length + 1);
 });

@@ -30,7 +30,7 @@ function valuesIn(
   return cells[columns.findIndex((column) => column.name === name)];
 }
 
-test("the first records decide about the types; fractions among them make a column of fractions", () => {
+test("column types are inferred from the first records, and a fraction among integers makes the column a double", () => {
   const { rows } = written([
     '{"city":"Oslo","cents":1,"paid":true,"rate":1}',
     '{"rate":0.5,"items":[{"a":1}],"x":null}',
@@ -48,7 +48,7 @@ test("the first records decide about the types; fractions among them make a colu
   assert.equal(rows.unfitCount, 0);
 });
 
-test("what does not fit stands in kafka_unfit", () => {
+test("a value that does not match its column's type is stored in kafka_unfit", () => {
   const before = written(['{"cents":1}']).grown;
   const values = ['{"cents":"many","city":"Oslo"}', "not json", "[1]", null, Buffer.from([0xff, 0]), '{"cents":0.5}'];
   const { rows } = written(values, before);
@@ -64,13 +64,13 @@ test("what does not fit stands in kafka_unfit", () => {
   assert.equal(rows.unfitCount, 5);
 });
 
-test("large numbers keep their digits", () => {
+test("large numbers keep all their digits in a table", () => {
   const { rows } = written(['{"id":9007199254740993,"huge":123456789012345678901234567890}']);
   assert.deepEqual(valuesIn(rows, "id"), [9007199254740993n]);
   assert.deepEqual(valuesIn(rows, "kafka_unfit"), ['{"huge":123456789012345678901234567890}']);
 });
 
-test("no number is rounded, and objects and lists are text as they are written", () => {
+test("numbers are never rounded, and JSON objects and arrays are stored as their original text", () => {
   const nested = '{ "a": 1.50, "b": [1e400, 1234567890123456.78], "a": "\\u00f8" }';
   const { rows } = written([`{"x":1234567890123456.78,"y":${nested}}`, '{"x":1e400}', '{"x":0.10000000000000001}']);
   assert.deepEqual(valuesIn(rows, "x"), [null, null, 0.1]);
@@ -78,7 +78,7 @@ test("no number is rounded, and objects and lists are text as they are written",
   assert.deepEqual(valuesIn(rows, "kafka_unfit"), ['{"x":1234567890123456.78}', '{"x":1e400}', null]);
 });
 
-test("names that clash, names of Samsa's columns and too many names are no columns", () => {
+test("fields with conflicting or reserved names, or beyond the column limit, get no column", () => {
   const { rows } = written(['{"city":"Oslo","City":"Bergen","kafka_offset":7,"":1,"__proto__":2}']);
   assert.deepEqual(valuesIn(rows, "city"), ["Oslo"]);
   assert.deepEqual(valuesIn(rows, "kafka_offset"), [0]);
@@ -92,7 +92,7 @@ test("names that clash, names of Samsa's columns and too many names are no colum
   assert.equal(Object.keys(JSON.parse(String(valuesIn(wide, "kafka_unfit")?.[0]))).length, columnsMax + 6);
 });
 
-test("a value that is nested deeper than JSON can be written is kept as text", () => {
+test("a value that is nested too deeply to serialize is kept as text", () => {
   const depth = 100_000;
   const value = `{"a":${"[".repeat(depth)}${"]".repeat(depth)}}`;
   const { rows } = written([value, '{"b":1}']);
@@ -100,7 +100,7 @@ test("a value that is nested deeper than JSON can be written is kept as text", (
   assert.deepEqual(valuesIn(rows, "b"), [null, 1]);
 });
 
-test("a record can be put together again from its row", () => {
+test("a record can be reconstructed from its table row", () => {
   const name = fc.oneof(fc.constantFrom("a", "A", "b", "kafka_key", "__proto__"), fc.string({ maxLength: 3 }));
   const record = fc.dictionary(name, fc.jsonValue({ maxDepth: 2 }), { maxKeys: 5 });
   fc.assert(

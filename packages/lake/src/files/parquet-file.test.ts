@@ -34,7 +34,7 @@ function written(of: readonly Column[], values: readonly (readonly Cell[])[]) {
   return file.finish();
 }
 
-test("a data file has all types, with field ids", async () => {
+test("a Parquet data file stores all column types, with field ids", async () => {
   const { bytes } = written(columns, cells);
   const file = bytes.buffer.slice(bytes.byteOffset, bytes.byteOffset + bytes.length) as ArrayBuffer;
   assert.deepEqual(
@@ -58,7 +58,7 @@ test("a data file has all types, with field ids", async () => {
   );
 });
 
-test("a data file can be read back, also with renamed, new and wider columns", () => {
+test("a Parquet data file is read back, also with renamed, added and widened columns", () => {
   const { bytes } = written(columns, cells);
   assert.deepEqual(readParquet(bytes, columns), cells);
   const changed: Column[] = [
@@ -76,7 +76,7 @@ test("a data file can be read back, also with renamed, new and wider columns", (
   assert.deepEqual(readParquet(written([large], decimals).bytes, [large]), decimals);
 });
 
-test("a large file is read in parts, and a part has its limit of rows", () => {
+test("a large Parquet file is read in batches with a limited number of rows", () => {
   const column = { id: 1, name: "id", required: false, type: "string" } as const;
   const ids = Array.from({ length: 130_000 }, (_, row) => (row % 500 === 7 ? null : `Tromsø ${row}`));
   const file = new ParquetFile([column]);
@@ -89,7 +89,7 @@ test("a large file is read in parts, and a part has its limit of rows", () => {
   assert.deepEqual(readParquet(bytes, [column]), [ids]);
 });
 
-test("a manifest returns its entries, with snapshot ids of 63 bits", async () => {
+test("an Iceberg manifest round-trips its entries, with 63-bit snapshot ids", async () => {
   const entry = {
     ...{ status: 1, snapshot_id: 2n ** 62n + 1n, sequence_number: 3, file_sequence_number: null },
     data_file: {
@@ -105,7 +105,7 @@ test("a manifest returns its entries, with snapshot ids of 63 bits", async () =>
   assert.equal(long?.readBigInt64LE(), 2n ** 62n);
 });
 
-test("text has bounds in the order of UTF-8, unless it is long", () => {
+test("a string column has bounds in UTF-8 order, unless its values are long", () => {
   const column = { id: 1, name: "a", required: false, type: "string" } as const;
   // In UTF-16 the order of these two is the opposite.
   assert.equal(written([column], [["😀", "\uffff"]]).metrics.upper_bounds[0]?.value.toString(), "😀");
@@ -115,7 +115,7 @@ test("text has bounds in the order of UTF-8, unless it is long", () => {
 
 const columnOf = (type: string) => new ColumnGrowth([], 0).column("c", parseType(type));
 
-test("nested values with nulls and empty lists at each level are read back", () => {
+test("nested Parquet values with nulls and empty lists at each level round-trip", () => {
   const text =
     "struct<a list<struct<b list<float32>,c uuid>>,d map<string,map<int64,boolean>>,e timestamp,f decimal(30,2)>";
   const column = columnOf(text);
@@ -127,7 +127,7 @@ test("nested values with nulls and empty lists at each level are read back", () 
   );
 });
 
-test("nested values of another writer, with a dictionary, are found by their ids", () => {
+test("dictionary-encoded nested columns from another Parquet writer are read by field id", () => {
   const column = columnOf("list<struct<dropped string,kept string>>");
   const data = [[{ dropped: "x", kept: "\ufeffa" }, null], [], null, ...Array(50).fill([{ dropped: null, kept: "b" }])];
   const bytes = parquetWriteBuffer({ schema: parquetSchema([column]).elements, columnData: [{ name: "c", data }] });
@@ -145,7 +145,7 @@ test("nested values of another writer, with a dictionary, are found by their ids
   assert.deepEqual(values.slice(0, 4), [[[null, "\ufeffa"], null], [], null, [[null, "b"]]]);
 });
 
-test("a row group of large rows that compress well is read in parts of limited size", () => {
+test("a row group of large, highly compressed rows is read in batches of limited size", () => {
   const column = columnOf("string");
   const data = Array.from({ length: 20 }, (_, row) => String(row).padEnd(2 ** 20));
   const compressors = { ZSTD: (part: Uint8Array) => zstdCompressSync(part) };

@@ -1,8 +1,8 @@
 /**
- * Where the row of each key is, in a table with only the latest row of each key.
+ * The location of each key's row, in a table with only the latest row of each key.
  *
- * Invariant: the index is made from nothing but the table. It follows each new snapshot by reading the files that it does
- * not know, whoever wrote them. So it is also right after conflicts, lost answers and changes by other engines.
+ * Invariant: the index is built from the table alone. It follows each new snapshot by reading the files that it does
+ * not know, whoever wrote them. So it stays correct after conflicts, lost responses and changes by other engines.
  */
 import { recordColumns } from "../columns/column.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
@@ -39,13 +39,13 @@ interface IndexedFile {
 
 const names: readonly string[] = ["kafka_partition", "kafka_timestamp", "kafka_key", "kafka_unfit"];
 const columns = recordColumns.filter(({ name }) => names.includes(name));
-/** A place is one number: that of the file, times this, plus the position. */
+/** A location is one number: that of the file, times this, plus the position. */
 const rowsPerFileMax = 2 ** 27;
 
 export class KeyIndex {
   readonly #table: Pick<TableVersions, "warehouse">;
   readonly #keysMax: () => number;
-  /** Also has places whose rows are deleted. */
+  /** Also has locations whose rows are deleted. */
   readonly #places = new Map<string, number>();
   readonly #files = new Map<string, IndexedFile>();
   readonly #numbered = new Map<number, IndexedFile>();

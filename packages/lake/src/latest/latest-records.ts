@@ -53,7 +53,7 @@ interface RecordPlace {
   readonly timestampMs: number;
 }
 
-/** A key moves to another partition when the topic gets more of them. There only the time tells. */
+/** A key moves to another partition when partitions are added. Across partitions, only timestamps give an order. */
 function isNewer(record: RecordPlace, before: RecordPlace): boolean {
   return record.partition === before.partition || record.timestampMs >= before.timestampMs;
 }

@@ -93,7 +93,7 @@ function expectedOf(records: readonly Sent[]): Record<string, unknown> {
   return Object.fromEntries(expected);
 }
 
-test("each key has its latest row, whatever fails while two writers write and merge", async () => {
+test("a latest-row table has each key's latest row despite failures of two concurrent writers and merges", async () => {
   const seen = { conflicts: 0, faults: 0, merged: 0 };
   for (let seed = 1; seed <= 2; seed++) {
     const store = new MemoryStore();
@@ -139,7 +139,7 @@ test("each key has its latest row, whatever fails while two writers write and me
   assert(seen.conflicts > 5 && seen.faults > 10 && seen.merged > 30, JSON.stringify(seen));
 });
 
-test("rows that are replaced while their files are merged stay replaced", async () => {
+test("rows that are replaced during a file merge do not reappear", async () => {
   const store = new MemoryStore();
   await openTable(store);
   const writer = openWriter(store, 1);
@@ -159,7 +159,7 @@ test("rows that are replaced while their files are merged stay replaced", async 
   assert.deepEqual(await stateOf(store), expectedOf(more));
 });
 
-test("an index that could not read a file does not need it any more when it is merged", async () => {
+test("the key index recovers from a failed file read after that file is merged away", async () => {
   const store = new MemoryStore();
   await openTable(store);
   const writer = openWriter(store, 1);
@@ -178,7 +178,7 @@ test("an index that could not read a file does not need it any more when it is m
   assert.equal(index.size, 16);
 });
 
-test("when all keys are deleted, merging leaves no file", async () => {
+test("merging a table whose keys are all deleted leaves no files", async () => {
   const store = new MemoryStore();
   await openTable(store);
   const writer = openWriter(store, 1);
@@ -191,7 +191,7 @@ test("when all keys are deleted, merging leaves no file", async () => {
   assert.equal(metadata && currentSnapshot(metadata)?.summary["total-delete-files"], "0");
 });
 
-test("a key that has moved to another partition has the row with the later time; records without a key all stay", async () => {
+test("a key that moves to another partition keeps the row with the later timestamp, and keyless records are all kept", async () => {
   const store = new MemoryStore();
   await openTable(store);
   const writer = openWriter(store, 1);
@@ -214,7 +214,7 @@ test("a key that has moved to another partition has the row with the later time;
   assert.equal((await rowsOf(store.warehouse, "customers")).length, 3);
 });
 
-test("more keys than the limit are refused with a way out, until keys are deleted", async () => {
+test("a latest-row table above the key limit fails with a hint until keys are deleted", async () => {
   const store = new MemoryStore();
   await openTable(store);
   const writer = openWriter(store, 1, 3);

@@ -1,4 +1,4 @@
-/** Reads the answers of another catalog, and what it says about a failure. */
+/** Reads the responses of an external catalog, and their error messages. */
 import type { HttpResponse } from "@samsa/env";
 import { parseJson } from "@samsa/values";
 
@@ -13,7 +13,7 @@ export function jsonIn({ body }: HttpResponse): unknown {
   }
 }
 
-/** Returns the message of Iceberg's protocol; undefined if the answer is not from a catalog. */
+/** Returns the error message of Iceberg's protocol; undefined if the response is not from a catalog. */
 export function messageIn(answer: HttpResponse): string | undefined {
   const { error } = (jsonIn(answer) ?? {}) as { readonly error?: { readonly message?: unknown } };
   return typeof error?.message === "string" ? shortened(error.message) : undefined;

@@ -50,7 +50,7 @@ export class CatalogClient {
   }
 
   /**
-   * Resolves to the answer's JSON. Rejects with `LakeError` if the catalog refuses the request, and with
+   * Resolves to the response's JSON. Rejects with `LakeError` if the catalog refuses the request, and with
    * `ObjectStoreError` if it is unknown whether the request has had an effect.
    */
   async ask(method: "GET" | "POST", path: string, body?: object): Promise<unknown> {
@@ -85,7 +85,7 @@ export class CatalogClient {
       const headers = {
         accept: "application/json",
         "content-type": "application/json",
-        // Asks for keys of the object store.
+        // Requests credentials for the object store.
         "x-iceberg-access-delegation": "vended-credentials",
         ...(authorization === undefined ? {} : { authorization }),
       };
@@ -96,7 +96,7 @@ export class CatalogClient {
     }
   }
 
-  /** `setting`: has the address, which is probably wrong as long as nobody has ever answered. */
+  /** `setting`: has the address, which is probably wrong until a first response arrives. */
   async #send(request: HttpRequest, setting: string): Promise<HttpResponse> {
     try {
       const answer = await this.#options.ask(request);
@@ -109,7 +109,7 @@ export class CatalogClient {
         readonly code?: string;
       };
       const reason = (protocol === "https:" ? tlsReason(code, host) : undefined) ?? (message || code);
-      const failure = `${origin} does not answer: ${reason}`;
+      const failure = `${origin} does not respond: ${reason}`;
       if (this.#hasAnswered) throw new ObjectStoreError("unavailable", failure, { cause: error });
       throw new LakeError("refused", `${setting}: ${failure}`, { cause: error });
     }
@@ -132,7 +132,7 @@ export class CatalogClient {
   }
 
   #says(answer: HttpResponse): string {
-    return `the catalog at ${this.#base} says: ${wordsOf(answer)}`;
+    return `the catalog at ${this.#base} responded: ${wordsOf(answer)}`;
   }
 
   #noCatalog({ status }: HttpResponse): LakeError {

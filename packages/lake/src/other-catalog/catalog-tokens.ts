@@ -28,7 +28,7 @@ export const requestLimits: Pick<HttpRequest, "timeoutMs" | "responseBytesMax"> 
   timeoutMs: 30_000,
   responseBytesMax: 16 * 1024 * 1024,
 };
-/** If the server does not say how long a token is valid. */
+/** The token's lifetime if the server does not specify one. */
 const usualSeconds = 3600;
 
 export class CatalogTokens {
@@ -74,7 +74,7 @@ export class CatalogTokens {
       readonly expires_in?: unknown;
     };
     if (answer.status >= 300 || typeof token !== "string")
-      throw new LakeError("refused", `${name} gets no token from ${url.href}: ${wordsOf(answer)}`);
+      throw new LakeError("refused", `The token request to ${url.href} with ${name} failed: ${wordsOf(answer)}`);
     const validSeconds = typeof seconds === "number" && seconds > 0 ? seconds : usualSeconds;
     // Renewed a little earlier, so that it is still valid when the request arrives.
     return { token, secret, untilMs: clock.monotonicMs() + validSeconds * 900 };

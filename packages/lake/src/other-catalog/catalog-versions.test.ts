@@ -77,7 +77,7 @@ async function loaded(versions: CatalogVersions): Promise<TableVersion> {
   return version;
 }
 
-test("each record is one row, whatever fails", async () => {
+test("with an external catalog, each record becomes exactly one row despite injected failures", async () => {
   const lake = new Lake();
   const seen = { conflicts: 0, faults: 0 };
   const fault = () => {
@@ -113,7 +113,7 @@ test("each record is one row, whatever fails", async () => {
   assert([...lake.store.objects.keys()].every((key) => /^orders-1\/(data|metadata)\//.test(key)));
 });
 
-test("old files that nobody needs are deleted, and none of the catalog", async () => {
+test("cleanup deletes unreferenced old files, but not the files of the external catalog", async () => {
   const lake = new Lake();
   const versions = lake.versions();
   while (await writeSome(lake, versions, 0));
@@ -127,7 +127,7 @@ test("old files that nobody needs are deleted, and none of the catalog", async (
   assert.equal((await rowsIn(versions.warehouse, metadata)).length, recordsMax);
 });
 
-test("a column that another engine adds meanwhile is a conflict", async () => {
+test("a column that another engine adds concurrently causes a commit conflict", async () => {
   const lake = new Lake();
   const versions = lake.versions();
   const version = await versions.create(empty);
@@ -146,7 +146,7 @@ test("a column that another engine adds meanwhile is a conflict", async () => {
   await assert.rejects(add("ours"), { problem: "conflict" });
 });
 
-test("a table begins again without rows and offsets", async () => {
+test("a table in an external catalog can be reset to no rows and no offsets", async () => {
   const lake = new Lake();
   const versions = lake.versions();
   while (await writeSome(lake, versions, 0));
@@ -160,7 +160,7 @@ test("a table begins again without rows and offsets", async () => {
   assert.equal((await rowsIn(versions.warehouse, (await loaded(versions)).metadata)).length, recordsMax);
 });
 
-test("a token that the catalog does not accept any more is renewed", async () => {
+test("an OAuth token that the catalog rejects is renewed", async () => {
   const lake = new Lake();
   const versions = lake.versions();
   await versions.create(empty);
@@ -170,10 +170,10 @@ test("a token that the catalog does not accept any more is renewed", async () =>
   assert((await lake.versions({ login: "token-101" }).load()) !== undefined, "a token instead of a client");
 });
 
-test("wrong settings are refused by their names, with the words of the catalog", async () => {
+test("an invalid catalog setting is reported by name, with the catalog's error message", async () => {
   const lake = new Lake();
   const refusals = [
-    [{ url: "http://nowhere/api" }, /^samsa\.tables\.place: http:\/\/nowhere does not answer: getaddrinfo ENOTFOUND$/],
+    [{ url: "http://nowhere/api" }, /^samsa\.tables\.place: http:\/\/nowhere does not respond: getaddrinfo ENOTFOUND$/],
     [
       { url: "http://catalog/wrong", login: "token-0" },
       /^samsa\.tables\.place: there is no Iceberg catalog at .* \(HTTP 404\)$/,
@@ -183,7 +183,7 @@ test("wrong settings are refused by their names, with the words of the catalog",
     [{ warehouse: undefined }, /^samsa\.tables\.catalog\.warehouse is not set: .* says: HTTP 404 No warehouse$/],
     [
       { login: "samsa:wrong" },
-      /^LOGIN gets no token from http:\/\/catalog\/api\/v1\/oauth\/tokens: HTTP 401 invalid_client$/,
+      /^The token request to http:\/\/catalog\/api\/v1\/oauth\/tokens with LOGIN failed: HTTP 401 invalid_client$/,
     ],
     [{ login: "wrong" }, /^LOGIN is wrong: .* says: HTTP 401 Not authorized$/],
     [{ login: "two words" }, /^LOGIN must be a token, or CLIENT_ID:CLIENT_SECRET$/],

@@ -12,9 +12,9 @@ import type { Requirement, Update } from "../table/updates.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 import type { CatalogClient } from "./catalog-client.ts";
 
-/** What the catalog says about the object store, such as `s3.endpoint` and keys that expire. */
+/** The catalog's configuration for the object store, such as `s3.endpoint` and temporary credentials. */
 export type StoreConfig = Readonly<Record<string, string>>;
-/** Opens a folder that has the location. `config` returns the newest. Throws if there is no access to such a place. */
+/** Opens a folder that has the location. `config` returns the newest. Throws if the location is not accessible. */
 export type OpenFiles = (location: string, config: () => StoreConfig) => Warehouse;
 
 export interface CatalogVersionsOptions {
@@ -148,13 +148,13 @@ export class CatalogVersions implements TableVersions {
     const loaded = (answer ?? {}) as LoadedTable;
     const { metadata, config } = loaded;
     if (typeof metadata?.location !== "string" || !Array.isArray(metadata.schemas))
-      throw new LakeError("refused", `The catalog at ${this.#options.catalog.address} has answered without a table.`);
+      throw new LakeError("refused", `The response of the catalog at ${this.#options.catalog.address} contains no table.`);
     const location = plainLocation(metadata.location);
     const whole = { ...withoutRows, ...metadata, location } as TableMetadata;
     const [credentials] = (loaded["storage-credentials"] ?? [])
       .filter(({ prefix }) => location.startsWith(prefix))
       .toSorted((a, b) => b.prefix.length - a.prefix.length);
-    // The answer to a commit has neither.
+    // The response to a commit has neither.
     if (config !== undefined || credentials !== undefined) this.#config = { ...config, ...credentials?.config };
     this.#last = {
       number: whole["last-sequence-number"],

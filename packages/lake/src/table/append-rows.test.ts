@@ -1,4 +1,4 @@
-/** Several writers of one table, with requests that fail and answers that are lost: each record is one row. */
+/** Several writers of one table, with failed requests and lost responses: each record is one row. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
@@ -46,7 +46,7 @@ function worldOf(seed: number) {
   return createSimulation({ seed }).world("writer");
 }
 
-test("each record is one row, whatever fails", async () => {
+test("each record becomes exactly one row despite failed requests and lost responses", async () => {
   const seen = { conflicts: 0, faults: 0 };
   for (let seed = 1; seed <= 5; seed++) {
     const store = new MemoryStore();
@@ -80,7 +80,7 @@ test("each record is one row, whatever fails", async () => {
   assert(seen.conflicts > 5 && seen.faults > 50, JSON.stringify(seen));
 });
 
-test("a hint that is behind, missing or wrong does not hide the last commit", async () => {
+test("a stale, missing or wrong version hint does not hide the latest commit", async () => {
   const store = new MemoryStore();
   const { random } = worldOf(1);
   await newTable(store);
@@ -100,7 +100,7 @@ test("a hint that is behind, missing or wrong does not hide the last commit", as
   assert.equal((await new StoredVersions(store.warehouse, "orders").load())?.number, last);
 });
 
-test("a table whose files were deleted is gone, also for who has seen it", async () => {
+test("a table whose files were deleted no longer exists, even for a reader that has loaded it", async () => {
   const store = new MemoryStore();
   const { random } = worldOf(1);
   await newTable(store);

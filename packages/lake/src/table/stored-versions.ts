@@ -102,7 +102,7 @@ export class StoredVersions implements TableVersions {
     const isOwn =
       (await this.warehouse.writeNew(url, bytes)) ||
       bytes.equals((await this.warehouse.readIfThere(url)) ?? Buffer.of());
-    if (!isOwn) throw new LakeError("conflict", `Somebody else has changed the table: ${url} exists.`);
+    if (!isOwn) throw new LakeError("conflict", `Another writer has changed the table: ${url} already exists.`);
     const version = { number, url, metadata };
     this.#last = version;
     await this.#writeHint(number);

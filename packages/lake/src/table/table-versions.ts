@@ -21,9 +21,9 @@ export interface TableChange {
 export interface TableVersions {
   /** The newest version that was seen. */
   readonly last: TableVersion | undefined;
-  /** Where the table is or will be; for a catalog that chooses the place, its own address until the table exists. */
+  /** Where the table is or will be; for a catalog that chooses the location, its own address until the table exists. */
   readonly location: string;
-  /** The files of the table. Throws if a catalog chooses their place and no version was loaded. */
+  /** The files of the table. Throws if a catalog chooses their location and no version was loaded. */
   readonly warehouse: Warehouse;
   /** Rejects if tables cannot be created here. */
   check(): Promise<void>;

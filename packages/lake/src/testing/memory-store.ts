@@ -1,4 +1,6 @@
-/** An object store in memory whose requests can fail: before they take effect, or afterwards, when the answer is lost. */
+/**
+ * An object store in memory whose requests can fail: before they take effect, or afterwards, when the response is lost.
+ */
 import { type ObjectContent, type ObjectStore, ObjectStoreError, type StoredObject } from "@samsa/env";
 import { Warehouse } from "../table/warehouse.ts";
 

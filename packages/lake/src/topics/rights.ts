@@ -1,6 +1,6 @@
 /** Who may read and change tables. */
 
-/** What the user who asks may do with topics. A table has the permissions of its topic. */
+/** The requesting user's permissions for topics. A table has the permissions of its topic. */
 export interface CatalogRights {
   /** Returns those that the user may read. */
   readable(topics: readonly string[]): Promise<ReadonlySet<string>>;

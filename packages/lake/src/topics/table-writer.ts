@@ -101,7 +101,7 @@ export class TableWriter {
         owner?.topic === topic ? `a deleted topic of the same name` : owner ? `the topic ${owner.topic}` : "no topic";
       throw new LakeError(
         "refused",
-        `The table ${name} is there already and belongs to ${whose}. --replace-table replaces it, and --table-name NAME takes another name.`,
+        `The table ${name} already exists and belongs to ${whose}. --replace-table replaces it, and --table-name NAME sets another name.`,
       );
     }
     if (metadata.location !== this.versions.location)

@@ -173,7 +173,7 @@ export class Tables {
    */
   async rebuild(topic: string, { upgrade = false } = {}): Promise<TableState> {
     const kept = this.#kept.get(topic);
-    if (kept === undefined) throw new LakeError("missing", `The topic ${topic} is no table.`);
+    if (kept === undefined) throw new LakeError("missing", `The topic ${topic} is not stored as a table.`);
     const owner = await kept.writer.owner();
     const isOfAnother = [...this.#kept.values()].some(
       (other) => other !== kept && other.table.name === kept.table.name && other.table.topicId === owner?.topicId,
@@ -181,7 +181,7 @@ export class Tables {
     if (isOfAnother)
       throw new LakeError(
         "refused",
-        `The table ${kept.table.name} belongs to the topic ${owner?.topic}, which is there.`,
+        `The table ${kept.table.name} belongs to the topic ${owner?.topic}, which still exists.`,
       );
     await kept.writer.replace({ upgrade });
     kept.problem = undefined;
@@ -249,7 +249,7 @@ export class Tables {
   async #tidyUp({ table: { name }, writer }: Kept): Promise<void> {
     await writer.upkeep.runIfDue().catch((error: unknown) => {
       if (!this.#isClosed)
-        this.#logger.warn(`The files of the table ${name} could not be tidied up: ${problemOf(error).message}`);
+        this.#logger.warn(`Maintenance of the table ${name} failed: ${problemOf(error).message}`);
     });
   }
 

@@ -71,7 +71,7 @@ async function openTable() {
   };
 }
 
-test("small files become one, with the rows that are added meanwhile", async () => {
+test("small data files are merged into one, and concurrently appended rows are kept", async () => {
   const { append, merge, files, warehouse, versions } = await openTable();
   for (let n = 0; n < 15; n++) {
     if (n === 3) assert.equal(await merge(), 0);
@@ -96,7 +96,7 @@ test("small files become one, with the rows that are added meanwhile", async () 
   assert.equal(metadata?.snapshots.at(-1)?.summary["total-data-files"], "2");
 });
 
-test("columns of types that only other engines write stop neither commits nor merges, and keep their values", async () => {
+test("columns with types that only other engines write keep their values through commits and merges", async () => {
   const { append, merge, files, warehouse, versions } = await openTable();
   await append({ n: 0 });
   const version = await versions.load();
@@ -127,7 +127,7 @@ test("columns of types that only other engines write stop neither commits nor me
   assert.deepEqual([ofSpark].filter(isRewritable(version.metadata)), [ofSpark]);
 });
 
-test("a file is merged when the smaller ones together are as large", () => {
+test("a data file is merged when the smaller files together reach its size", () => {
   const entry = (bytes: number, rows = 1) =>
     ({ data_file: { file_size_in_bytes: bytes, record_count: rows } }) as ManifestEntry;
   const small = Array.from({ length: 16 }, () => entry(1000));
@@ -139,7 +139,7 @@ test("a file is merged when the smaller ones together are as large", () => {
   assert.equal(filesToMerge(Array.from({ length: 16 }, () => entry(12_000_000))).length, 5);
 });
 
-test("a large file is written again when most of its rows are deleted, unless it is too large to be read", () => {
+test("a large data file is rewritten when most of its rows are deleted, unless it is too large to read", () => {
   const entry = (path: string, bytes: number) =>
     ({ data_file: { file_path: path, file_size_in_bytes: bytes, record_count: 4 } }) as ManifestEntry;
   const small = Array.from({ length: 16 }, (_, index) => entry(`small${index}`, 1000));
@@ -177,7 +177,7 @@ test("a large file is written again when most of its rows are deleted, unless it
   );
 });
 
-test("snapshots expire, first those between the last hundred and the end of a minute or an hour", () => {
+test("snapshot expiry keeps the last 100 snapshots, and thins out older ones to one per minute or hour", () => {
   const nowMs = startMs;
   const snapshot = (id: number, ageMs: number) => ({ "snapshot-id": id, "timestamp-ms": nowMs - ageMs }) as Snapshot;
   // One in each second of two hours, the newest last.
@@ -193,7 +193,7 @@ test("snapshots expire, first those between the last hundred and the end of a mi
   assert.deepEqual(expiredSnapshots({ ...metadata, snapshots: kept }, nowMs), []);
 });
 
-test("files are deleted when no snapshot needs them, and never young ones", async () => {
+test("orphan removal deletes files that no snapshot references, but never recent files", async () => {
   const { append, merge, store, warehouse, versions } = await openTable();
   for (let n = 0; n < 64; n++) {
     await append({ n });

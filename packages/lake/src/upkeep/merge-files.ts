@@ -176,7 +176,7 @@ async function replaceFiles(
   return true;
 }
 
-/** Rows that were deleted while their files were merged are deleted at their new places. */
+/** Rows that were deleted while their files were merged are deleted at their new positions. */
 function neededDeletes(
   deleted: DeletedRows,
   remaining: ReadonlySet<string>,

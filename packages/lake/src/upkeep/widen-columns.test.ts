@@ -9,7 +9,7 @@ const typed = (type: string, json: string) => ({
   headers: { "samsa.types": JSON.stringify({ topic: memoryTopic, value: `struct<c ${type}>` }) },
 });
 
-test("a field with the name of one of Samsa's columns does not change that column", async () => {
+test("a field named like a reserved kafka_ column does not change that column", async () => {
   const table = new MemoryTable();
   await table.send('{"price":1}');
   await table.send('{"price":0.5,"kafka_offset":0.5}');
@@ -58,7 +58,7 @@ const changes = [
 ] as const;
 
 for (const [from, first, to, second, column, how, cells] of changes)
-  test(`a column of ${from} with ${first} takes ${to} as ${column}, ${how}`, async () => {
+  test(`a ${from} column with ${first} is widened to ${column} for ${to} values, ${how}`, async () => {
     const table = new MemoryTable();
     await table.send(typed(from, first));
     await table.send(typed(to, second));

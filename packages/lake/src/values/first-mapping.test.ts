@@ -23,7 +23,7 @@ function withSchemas(table: MemoryTable): MemoryTable {
   return table;
 }
 
-test("the same records get the same rows in the released table, after a merge, and in a rebuilt one", async () => {
+test("a table of the first release maps records to the same rows, also after a merge and a rebuild", async () => {
   const table = withSchemas(new MemoryTable());
   for (const [key, bytes] of Object.entries(released.objects))
     table.store.objects.set(key, Buffer.from(bytes, "base64"));
@@ -43,7 +43,7 @@ test("text of nested JSON keeps the numbers that JavaScript would round", async 
   assert.deepEqual(await table.rows(), [{ a: "[1.5,1234567890123456.78,1e400]" }]);
 });
 
-test("an unchanged value inside the text of an envelope's row is taken from the previous row", async () => {
+test("an unchanged-value placeholder in an envelope stored as text is filled from the previous row", async () => {
   const table = new MemoryTable({ mapping: 1, isLatest: true });
   const change = (n: number, text: string) => ({
     key: "k",

@@ -50,7 +50,7 @@ export function keyFields(key: Buffer, header: RecordTypes, value: SchemaValue |
       value?.json ?? bytes,
       declared.map(({ name }) => name),
     );
-  if (fields === undefined) throw new Error("the key is no object");
+  if (fields === undefined) throw new Error("the key is not an object");
   for (const [index, name] of (header.window === undefined ? [] : windowNames[header.window]).entries())
     fields.set(name, key.readBigInt64BE(bytes.length + index * boundBytes));
   return fields;
@@ -98,6 +98,6 @@ function serialized(bytes: Buffer, { kind }: Type): unknown {
   if (kind === "float64" && bytes.length === 8) return bytes.readDoubleBE();
   if ((kind === "int64" || kind.startsWith("timestamp")) && bytes.length === 8) return bytes.readBigInt64BE();
   const text = kind === "string" ? textOrBytes(bytes) : undefined;
-  if (typeof text !== "string") throw new Error(`the key is no ${kind}`);
+  if (typeof text !== "string") throw new Error(`the key is not of the type ${kind}`);
   return text;
 }

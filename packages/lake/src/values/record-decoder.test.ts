@@ -17,7 +17,7 @@ function change(op: string, row: { readonly id: number; readonly [name: string]:
 }
 const truncation = { headers, value: '{"before":null,"after":null,"source":{},"op":"t"}' };
 
-test("a table with the latest rows has the columns of an envelope's row, its deletions and its unchanged values", async () => {
+test("a latest-row table unwraps Debezium's envelope, applies deletions and fills in unchanged values", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(...[1, 2, 3].map((id) => change("r", { id, price: "12.30", placed, notes: [`n${id}`] })));
   await table.send(
@@ -40,7 +40,7 @@ test("a table with the latest rows has the columns of an envelope's row, its del
   ]);
 });
 
-test("a table with a row for each record has before and after as structs, where a misfit takes only its field", async () => {
+test("an append table stores before and after as structs, and a mismatched value affects only its field", async () => {
   const table = new MemoryTable();
   await table.send(change("u", { id: 1, price: "NaN", placed, notes: [unchanged] }), change("d", { id: 1 }));
   await table.send({ key: '{"id":1}', value: null, headers: typesHeader({ key: "struct<id int64>" }) });
@@ -90,7 +90,7 @@ test("a header that was copied from another topic is ignored, and is not in kafk
   assert.deepEqual([await table.columns(), await table.rows("kafka_headers")], [{ day: "long" }, [{ day: 1 }]]);
 });
 
-test("the keys of SQL's results are columns, in each format and with their windows", async () => {
+test("keys of SQL query results become table columns, in each key format and with their windows", async () => {
   const long = (number: number) => Buffer.from(number.toString(16).padStart(16, "0"), "hex");
   const avroKey = { type: "record", name: "Key", fields: [{ name: "K", type: "long" }] };
   const keys: readonly [object, (table: MemoryTable) => Buffer | string, object][] = [
@@ -136,7 +136,7 @@ test("a truncate record deletes the earlier rows, also those without a key and t
   assert.match(notesOf(await table.metadata()).join(), /truncated at the timestamp 4000/);
 });
 
-test("an update or a deletion without a key is reported", async () => {
+test("a CDC update or deletion without a key is reported", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(...["c", "u", "d"].map((op) => ({ ...change(op, { id: 1 }), key: null })));
   const rows = await table.rows();
@@ -147,7 +147,7 @@ test("an update or a deletion without a key is reported", async () => {
   assert.match(notesOf(await table.metadata()).join(), /^2 updates or deletions have no key/);
 });
 
-test("a key that was deleted after it moved to another partition stays deleted when the table is filled", async () => {
+test("a key that was deleted after it moved to another partition stays deleted during a backfill", async () => {
   const table = new MemoryTable({ isLatest: true, recordsMax: 2 });
   const at = (partition: number, timestamp: number, key: string, json: string | null) => ({
     partition,
@@ -170,13 +170,13 @@ test("a column named op with the value d does not hide a row's newest large valu
   assert.deepEqual(await table.rows(), [{ id: 1, op: "d", big: "new" }]);
 });
 
-test("a record with a key, op t and a source that names no table is a row, and truncates nothing", async () => {
+test("a record with op t whose source names no table is an ordinary row, not a truncate record", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send({ key: "1", value: '{"n":1}' }, { key: "2", value: '{"op":"t","source":{"app":"x"}}' });
   assert.deepEqual(await table.rows(), [{ n: 1 }, { op: "t", source: '{"app":"x"}' }]);
 });
 
-test("a table with the latest rows warns if the source's key gets another form, until a truncate record", async () => {
+test("a latest-row table warns if the source's key format changes, until the next truncate record", async () => {
   const keyed = (key: string | Buffer | null, type?: string): SentRecord => ({
     ...change("r", { id: 1 }),
     ...{ key, headers: type === undefined ? {} : typesHeader({ envelope: "debezium", key: `struct<${type}>`, value }) },

@@ -18,7 +18,7 @@ const avroRecord = (name: string, fields: Readonly<Record<string, unknown>>) => 
 const misfits = { header: ["c_numeric", "c_timestamp3"], AVRO: ["c_timestamp3"], PROTOBUF: [], JSON: [] };
 
 for (const format of formats)
-  test(`the extremes of each type in ${format} are equal in their cells or in kafka_unfit, also after a merge`, async () => {
+  test(`extreme values of each type in ${format} are preserved in their column or in kafka_unfit, also after a merge`, async () => {
     const table = new MemoryTable();
     const records = await extremeRecords(format, memoryTopic, async (source) => table.schemas.push(source));
     for (const part of Map.groupBy(records, (_, index) => Math.floor((4 * index) / records.length)).values())
@@ -35,7 +35,7 @@ for (const format of formats)
     assert.deepEqual([...unfit], misfits[format]);
   });
 
-test("Avro's types are Iceberg's, and a new version of the schema adds columns and nested fields", async () => {
+test("Avro types map to Iceberg types, and a new schema version adds columns and nested fields", async () => {
   const table = new MemoryTable();
   const price = { type: "bytes", logicalType: "decimal", precision: 9, scale: 2 };
   const fields = { id: "int", line: avroRecord("Line", { price }), either: ["null", "long", "string"] };
@@ -55,7 +55,7 @@ test("Avro's types are Iceberg's, and a new version of the schema adds columns a
   ]);
 });
 
-test("JSON Schema determines the types before values do, and other properties have JSON's own", async () => {
+test("a JSON Schema determines the column types, and undeclared properties are inferred from their values", async () => {
   const table = new MemoryTable();
   const properties = {
     rate: { type: "number" },
@@ -69,7 +69,7 @@ test("JSON Schema determines the types before values do, and other properties ha
   assert.deepEqual(await table.rows(), [row]);
 });
 
-test("Protobuf's messages are structs, and the table names the columns whose nanoseconds are cut", async () => {
+test("Protobuf messages map to structs, and the table reports columns whose nanoseconds are truncated", async () => {
   const table = new MemoryTable();
   const encode = table.encoder(
     "PROTOBUF",
@@ -89,7 +89,7 @@ test("Protobuf's messages are structs, and the table names the columns whose nan
   assert.deepEqual(notesOf(await table.metadata()), ["Times are cut from nanoseconds to microseconds in: at."]);
 });
 
-test("a value whose schema is missing, or that does not match it, is a row with the reason", async () => {
+test("a value whose schema is missing or does not match becomes a row with the error", async () => {
   const table = new MemoryTable();
   const valid = table.encoder("AVRO", avroRecord("A", { a: "int" }))({ a: 1 });
   const values = [valid, Buffer.concat([valid, Buffer.of(1)]), Buffer.from([0, 0, 0, 9, 9, 1]), '{"a":2}'];
@@ -103,14 +103,14 @@ test("a value whose schema is missing, or that does not match it, is a row with 
   assert.match(String(rows[2]?.kafka_unfit), /the schema 2313 is not in the registry/);
 });
 
-test("a recursive type is JSON text from its repetition on", async () => {
+test("a recursive type is stored as JSON text from the first recursion on", async () => {
   const table = new MemoryTable();
   const encode = table.encoder("AVRO", avroRecord("Node", { n: "int", next: ["null", "Node"] }));
   await table.send({ value: encode({ n: 1, next: { n: 2, next: { n: 3, next: null } } }) });
   assert.deepEqual(await table.rows(), [{ n: 1, next: '{"n":2,"next":{"n":3,"next":null}}' }]);
 });
 
-test("shared types that double at each level get a limited number of nested fields", async () => {
+test("a schema whose shared types double at each level gets a limited number of nested fields", async () => {
   const table = new MemoryTable();
   const messages = Array.from({ length: 40 }, (_, n) => `message M${n} { M${n + 1} a = 1; M${n + 1} b = 2; }`);
   const encode = table.encoder("PROTOBUF", `syntax = "proto3"; ${messages.join(" ")} message M40 { int32 n = 1; }`);
@@ -121,7 +121,7 @@ test("shared types that double at each level get a limited number of nested fiel
   assert.deepEqual(others, {});
 });
 
-test("of 10,000 fields, those without a column are in kafka_unfit, and a struct of them is JSON text", async () => {
+test("with 10,000 fields, those beyond the column limit are in kafka_unfit, and such a struct is JSON text", async () => {
   const table = new MemoryTable();
   const names = Array.from({ length: 10_000 }, (_, n) => `f${n}`);
   const wide = avroRecord("Wide", Object.fromEntries(names.map((name) => [name, "int"])));

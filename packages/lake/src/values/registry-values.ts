@@ -3,7 +3,7 @@ import { typeOfSchema } from "@samsa/registry/types";
 import { avroDecoder, decodeIndexes, protobufDecoders, type SchemaStore } from "@samsa/registry/values";
 import type { SchemaValue, ValueReader } from "./value-reader.ts";
 
-/** After this time the table falls behind, and says why. */
+/** After this time the table falls behind, and reports why. */
 const timeout = { forMs: 20_000 };
 const readersMax = 1000;
 

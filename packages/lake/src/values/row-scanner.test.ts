@@ -42,7 +42,7 @@ const record: fc.Arbitrary<SentRecord> = fc.record({
   headers: fc.constantFrom({}, {}, { trace: "1" }, { "samsa.types": '{"topic":"orders","value":"struct<day date>"}' }),
 });
 
-test("scanned and decoded records have the same rows and columns", async () => {
+test("the row scanner's fast path gives the same rows and columns as the record decoder", async () => {
   const seen = { scanned: 0, all: 0 };
   const options = fc.constantFrom(
     {},
@@ -68,7 +68,7 @@ test("scanned and decoded records have the same rows and columns", async () => {
   assert(seen.scanned > seen.all / 5 && seen.scanned < seen.all * 0.8, JSON.stringify(seen));
 });
 
-test("--columns gives JSON fields their types, and what they do not describe is in kafka_unfit", async () => {
+test("--columns sets the types of JSON fields, and values that do not match are in kafka_unfit", async () => {
   const listedColumns = "placed timestamptz, seen timestamptz(3), price decimal(10,2), address struct<city string>";
   const table = new MemoryTable({ listedColumns });
   await table.send(

@@ -78,7 +78,7 @@ const connectKinds = new Map<unknown, Type>([
   ["double", { kind: "float64" }],
 ]);
 
-/** The type of the schema that Connect's JsonConverter writes beside each payload. */
+/** The type of the schema that Connect's JsonConverter writes with each payload. */
 export function typeOfConnectSchema(schema: unknown): Type {
   if (!isPlainObject(schema)) return anyJson;
   const named = typeOfConnectName(String(schema.name), schema.parameters as Record<string, string> | undefined);

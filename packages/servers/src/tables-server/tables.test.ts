@@ -128,7 +128,7 @@ test("other engines change tables, but not which records they have", () =>
       ask("POST", orders, { requirements: [requirement], updates: [{ action: "set-properties", updates }] });
     assert.equal((await set({ owner: "mia" })).body.metadata.properties.owner, "mia");
     assert.equal((await set({ owner: "eve" }, { ...uuid, uuid: "other" })).status, 409);
-    assert.match((await set({ "samsa.offset.0": "0" })).body.error.message, /Only Samsa changes the property/);
+    assert.match((await set({ "samsa.offset.0": "0" })).body.error.message, /is read-only: only Samsa can change it/);
     const unknown = { requirements: [uuid], updates: [{ action: "add-spec" }] };
     assert.match((await ask("POST", orders, unknown)).body.error.message, /does not support the update add-spec/);
     const updates = [{ action: "set-current-schema", "schema-id": 99 }];
@@ -140,7 +140,7 @@ test("other engines change tables, but not which records they have", () =>
     const schema = { type: "struct", fields: [{ id: 9, name: "tags", type: { type: "list" } }] };
     const incomplete = [{ action: "add-schema", schema, "last-column-id": 9 }];
     assert.match((await ask("POST", orders, { updates: incomplete })).body.error.message, /not complete/);
-    assert.match((await ask("DELETE", orders)).body.error.message, /Tables are made from topics/);
+    assert.match((await ask("DELETE", orders)).body.error.message, /Create a table from a topic/);
   }));
 
 test("a table that belongs to another topic is refused until it is replaced", () =>
@@ -159,7 +159,7 @@ test("a table that belongs to another topic is refused until it is replaced", ()
     assert.equal((await other())?.isRefused, true);
     assert.match(
       (await ask("POST", "/samsa/topics/other/rebuild")).body.error.message,
-      /belongs to the topic orders, which is there/,
+      /belongs to the topic orders, which still exists/,
     );
     assert.equal((await ask("GET", orders)).body.metadata.properties["samsa.topic"], "orders");
     assert.equal((await ask("POST", "/samsa/topics/orders/rebuild")).status, 200);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultFormats, faultOfSetting, hasEffect } from "./settings.ts";
 
-test("scripts may set what ksqlDB knows, also where it has no effect here", () => {
+test("SET accepts the settings of ksqlDB, including those that have no effect", () => {
   for (const [name, value, isHeeded] of [
     ["ksql.variable.substitution.enable", "true", true],
     ["ksql.streams.auto.offset.reset", "earliest", true],
@@ -19,7 +19,7 @@ test("scripts may set what ksqlDB knows, also where it has no effect here", () =
   assert.match(faultOfSetting("auto.ofset.reset", "earliest") ?? "", /Did you mean auto.offset.reset/);
 });
 
-test("wrapping has ksqlDB's name, and that of the first release", () => {
+test("the setting for wrapping single values is accepted under its ksqlDB name and its earlier name", () => {
   for (const name of ["ksql.persistence.wrap.single.values", "ksql.persistence.wrap.single.value"])
     assert.equal(defaultFormats(new Map([[name, "false"]])).isWrapped, false);
 });

@@ -133,7 +133,7 @@ function isOfType(value: SqlValue, type: SqlType): boolean {
   }
 }
 
-test("an expression is refused, or gives values of its type", () => {
+test("a random expression either fails to compile or evaluates to values of its declared type", () => {
   const rows = [columns.map(({ value }) => value), columns.map(() => null)];
   let compiled = 0;
   const context = {

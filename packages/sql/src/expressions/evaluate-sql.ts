@@ -34,7 +34,7 @@ export function evaluateTyped(expression: string): Evaluated {
   const text = `SELECT ${expression} FROM nothing;`;
   const [statement] = parseStatements(text);
   const item = statement?.type === "select" ? statement.items[0] : undefined;
-  if (item?.type !== "value") throw new Error(`'${expression}' is no expression.`);
+  if (item?.type !== "value") throw new Error(`'${expression}' is not an expression.`);
   const failures: string[] = [];
   const context = {
     functions,

@@ -19,7 +19,7 @@ function isLike(text: string, pattern: string): boolean {
   return compileLike(node, literal(varchar, text), literal(varchar, pattern)).evaluate([]) === true;
 }
 
-test("LIKE finds what a regular expression finds", () => {
+test("LIKE matches the same strings as the equivalent regular expression", () => {
   const texts = fc.string({ unit: fc.constantFrom("a", "b", "😀", "\n"), maxLength: 10 });
   const patterns = fc.string({ unit: fc.constantFrom("a", "b", "😀", "%", "_"), maxLength: 8 });
   const property = fc.property(texts, patterns, (text, pattern) => {
@@ -29,7 +29,7 @@ test("LIKE finds what a regular expression finds", () => {
   fc.assert(property, { seed: Number(process.env.SAMSA_SEED ?? 39), numRuns: 3_000 });
 });
 
-test("a pattern of many parts that all but fit takes no long time", () => {
+test("LIKE does not backtrack exponentially on a pattern with many wildcards that almost matches", () => {
   const text = "a".repeat(50_000);
   assert.equal(isLike(text, `${"%a".repeat(40)}%b`), false);
   assert.equal(isLike(text, `${"%a_a".repeat(40)}%b%`), false);

@@ -12,7 +12,7 @@ import { evaluateTyped } from "./evaluate-sql.ts";
 const directory = join(import.meta.dirname, "testdata");
 
 for (const name of readdirSync(directory)) {
-  test(`transcript ${name.replace(".txt", "").replaceAll("-", " ")}`, () => {
+  test(`expressions give the results and errors recorded in testdata/${name}`, () => {
     const path = join(directory, name);
     const recorded = readFileSync(path, "utf8");
     const given = recorded.split("\n").filter((line) => !line.startsWith("  "));

@@ -23,7 +23,7 @@ import type { Guard } from "./typed/typed-readers.ts";
 /** The column that gets the operation of Debezium's envelope. */
 export const operationColumn = "__OP";
 
-/** What a record says besides its row. */
+/** The metadata of a record, in addition to its row. */
 export interface RecordNotes {
   operation: Operation | undefined;
   /** The indexes of the value columns that have Debezium's placeholder. They are NULL in the row. */

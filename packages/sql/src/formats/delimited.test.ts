@@ -19,7 +19,7 @@ function delimited(columns: string, delimiter?: string) {
   };
 }
 
-test("lines are read", () => {
+test("DELIMITED parses lines into column values", () => {
   const cases: [columns: string, line: string, row: Row][] = [
     ["a INT, b STRING, c DOUBLE", "1,x y,1.5", [1, "x y", 1.5]],
     ["a INT, b STRING", ",", [null, null]],
@@ -32,7 +32,7 @@ test("lines are read", () => {
   for (const [columns, line, row] of cases) assert.deepStrictEqual(delimited(columns).read(line), row, line);
 });
 
-test("quotes stand where ksqlDB has them", () => {
+test("DELIMITED quotes the same values as ksqlDB", () => {
   const { write } = delimited("a STRING, b STRING");
   const cases: [first: string | null, second: string | null, line: string][] = [
     ["x", "y z", "x,y z"],
@@ -49,7 +49,7 @@ test("quotes stand where ksqlDB has them", () => {
   assert.equal(delimited("a INT").write(null), null);
 });
 
-test("every line that is written is read again", () => {
+test("DELIMITED round-trips random rows", () => {
   const text = fc.string({ unit: fc.constantFrom("a", "é", '"', ",", ";", "\t", " ", "\n", "\r", "#"), minLength: 1 });
   const delimiter = fc.constantFrom(",", ";", "TAB", "SPACE", "a", "#");
   fc.assert(
@@ -61,7 +61,7 @@ test("every line that is written is read again", () => {
   );
 });
 
-test("wrong lines and delimiters are errors", () => {
+test("DELIMITED rejects malformed lines and invalid delimiters", () => {
   const { read } = delimited("a INT, b STRING");
   assert.throws(() => read("1"), {
     message: "The line has 1 values, but there are 2 columns.",

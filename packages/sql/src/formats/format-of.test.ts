@@ -6,13 +6,13 @@ import { columnsOf } from "./columns-of.ts";
 import { formatOf, readFormatName } from "./format-of.ts";
 import type { FormatSettings } from "./row-format.ts";
 
-test("names are read whatever their case", () => {
+test("format names are case-insensitive", () => {
   assert.equal(readFormatName("Delimited"), "DELIMITED");
   assert.equal(readFormatName("avro"), "AVRO");
   assert.throws(() => readFormatName("JSNO"), { message: "Unknown format JSNO. Did you mean JSON?" });
 });
 
-test("columns that a format does not take are refused", () => {
+test("a format rejects columns that it does not support", () => {
   const cases: [settings: FormatSettings, part: "key" | "value", columns: string, message: RegExp][] = [
     [{ name: "JSON" }, "key", "k ARRAY<MAP<STRING, INT>>", /`K` is ARRAY<MAP<STRING, INTEGER>>\. Keys cannot/],
     [
@@ -37,7 +37,7 @@ test("columns that a format does not take are refused", () => {
     assert.throws(() => formatOf(settings, columnsOf(columns), part), { message });
 });
 
-test("KAFKA has the bytes of Kafka's serializers", () => {
+test("the KAFKA format writes the same bytes as Kafka's serializers", () => {
   const cases: [column: string, value: SqlValue, hex: string][] = [
     ["a INT", -2, "fffffffe"],
     ["a BIGINT", 5, "0000000000000005"],

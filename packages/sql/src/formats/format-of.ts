@@ -41,7 +41,7 @@ export function formatOf(
       return protobufNosrFormat(columns, wraps, settings.nullable);
     default:
       if (settings.schemas !== undefined) return settings.schemas.format(columns, wraps, options);
-      throw new Error(`The format ${settings.name} needs a schema registry, and there is none here.`);
+      throw new Error(`The format ${settings.name} needs a schema registry, but none is configured.`);
   }
 }
 

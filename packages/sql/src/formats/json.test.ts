@@ -16,7 +16,7 @@ function write(columns: string, row: Row): string | Uint8Array | null {
   return formatOf({ name: "JSON" }, columnsOf(columns), "value").encode(row, 0);
 }
 
-test("JSON is read into the types of the columns", () => {
+test("the JSON format converts fields to the column types", () => {
   const cases: [columns: string, json: string, row: Row][] = [
     ["id INT, name STRING", '{"name":"x","other":[1],"id":5}', [5, "x"]],
     ["id INT, name STRING", "null", [null, null]],
@@ -56,7 +56,7 @@ test("JSON is read into the types of the columns", () => {
   for (const [columns, json, row] of cases) assert.deepStrictEqual(read(columns, json), row, json);
 });
 
-test("a single column may stand alone", () => {
+test("the JSON format supports a single unwrapped column", () => {
   assert.deepEqual(read("id INT", "5", false), [5]);
   assert.deepEqual(read("s STRUCT<a INT>", '{"a":5}', false), [[5]]);
   assert.deepEqual(read("id INT", "null", false), [null]);
@@ -66,7 +66,7 @@ test("a single column may stand alone", () => {
   assert.equal(formatOf({ name: "JSON" }, columnsOf("a INT, b INT"), "key").encode([1, null], 0), '{"A":1,"B":null}');
 });
 
-test("what has the wrong type is an error with column and type", () => {
+test("a JSON field of the wrong type is an error that names the column and its type", () => {
   const cases: [columns: string, json: string, message: string][] = [
     ["id INT", '{"id":"x"}', '`ID` is INTEGER, but the JSON has "x".'],
     ["b BOOLEAN", '{"b":"true"}', '`B` is BOOLEAN, but the JSON has "true".'],
@@ -84,7 +84,7 @@ test("what has the wrong type is an error with column and type", () => {
   assert.throws(() => read("id INT", '{"id":'), SyntaxError);
 });
 
-test("columns are written as ksqlDB writes them", () => {
+test("the JSON format serializes columns as ksqlDB does", () => {
   const cases: [columns: string, value: SqlValue, json: string][] = [
     ["v BIGINT", 9007199254740993n, "9007199254740993"],
     ["v DECIMAL(4, 2)", 110n, "1.10"],

@@ -40,7 +40,7 @@ const row = fc
   )
   .map(([fields, comma, end]) => `{${fields.join(comma)}${end}`);
 
-test("common rows are read as all others are", () => {
+test("the JSON fast path returns the same rows as the general parser", () => {
   let plain = 0;
   fc.assert(
     fc.property(row, (json) => {
@@ -57,7 +57,7 @@ test("common rows are read as all others are", () => {
   assert(plain > 1000, `${plain} rows were common ones`);
 });
 
-test("a usual row takes the quick way", () => {
+test("a typical JSON row is parsed by the fast path", () => {
   const json = '{"s":"x","I":-5,"b":1766293650000,"d":0.30000000000000004,"m":1.1,"f":true,"t":5,"other":"x"}';
   const values: SqlValue[] = [];
   assert(readPlain(Buffer.from(json), values, 0));

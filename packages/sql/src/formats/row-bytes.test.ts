@@ -8,7 +8,7 @@ import { rowBytes } from "./row-bytes.ts";
 
 const encode = (row: Row) => Buffer.from(rowBytes.encode(row));
 
-test("every row comes back, and equal rows have equal bytes", () => {
+test("the binary row encoding round-trips, and equal rows have equal bytes", () => {
   fc.assert(
     fc.property(anyRow, (row) => {
       const bytes = encode(row);
@@ -19,7 +19,7 @@ test("every row comes back, and equal rows have equal bytes", () => {
   );
 });
 
-test("the bytes of version 1 are these for ever", () => {
+test("version 1 of the binary row encoding has fixed bytes", () => {
   const rows: [SqlValue, string][] = [
     [null, "00"],
     [false, "01"],
@@ -51,7 +51,7 @@ test("the bytes of version 1 are these for ever", () => {
   }
 });
 
-test("rows that were written before stay as they are", () => {
+test("the binary row encoding stays compatible with previously stored rows", () => {
   const written = Array.from({ length: 5000 }, (_, index) =>
     rowBytes.encode([index, `row ${index}`, "x".repeat(index % 100)]),
   );
@@ -59,7 +59,7 @@ test("rows that were written before stay as they are", () => {
     assert.deepEqual(rowBytes.decode(Buffer.from(bytes)), [index, `row ${index}`, "x".repeat(index % 100)]);
 });
 
-test("damaged bytes give an Error", () => {
+test("decoding a corrupt binary row throws an Error", () => {
   let refused = 0;
   fc.assert(
     fc.property(anyRow, fc.nat(), fc.nat(255), (row, place, byte) => {

@@ -11,7 +11,7 @@ function check(table: Readonly<Record<string, string>>): void {
   assert.deepEqual(Object.fromEntries(Object.keys(table).map((expression) => [expression, shown(expression)])), table);
 }
 
-test("numbers keep their type where a sign or digits are taken away", () => {
+test("numeric functions that remove the sign or digits keep the type of their argument", () => {
   check({
     "ABS(-5)": "INTEGER: 5",
     "ABS(-2147483648)": "INTEGER: -2147483648",
@@ -31,7 +31,7 @@ test("numbers keep their type where a sign or digits are taken away", () => {
   });
 });
 
-test("a half is rounded up, towards the greater number", () => {
+test("ROUND rounds halves towards positive infinity", () => {
   check({
     "ROUND(2.5)": "DECIMAL(1, 0): 3",
     "ROUND(-2.5)": "DECIMAL(1, 0): -2",
@@ -54,7 +54,7 @@ test("a half is rounded up, towards the greater number", () => {
   });
 });
 
-test("powers, angles and distances", () => {
+test("power, trigonometric and distance functions return the expected values", () => {
   check({
     "SQRT(2)": "DOUBLE: 1.4142135623730951",
     "CBRT(-27)": "DOUBLE: -3.0",
@@ -80,7 +80,7 @@ test("powers, angles and distances", () => {
   });
 });
 
-test("the greatest, the least, and one of several", () => {
+test("GREATEST, LEAST and the functions that select one argument return the expected values", () => {
   check({
     "GREATEST(1, NULL, 2.5)": "DECIMAL(11, 1): 2.5",
     "LEAST(9007199254740993, 9007199254740992)": "BIGINT: 9007199254740992",
@@ -101,7 +101,7 @@ test("the greatest, the least, and one of several", () => {
   });
 });
 
-test("arrays", () => {
+test("array functions return the expected values", () => {
   check({
     "ARRAY_LENGTH(ARRAY[1, NULL])": "INTEGER: 2",
     "ARRAY_CONTAINS(ARRAY[1, 2], 2.0)": "BOOLEAN: true",
@@ -135,7 +135,7 @@ test("arrays", () => {
   });
 });
 
-test("maps", () => {
+test("map functions return the expected values", () => {
   check({
     "AS_MAP(ARRAY['a', 'b'], ARRAY[1, 2, 3])": "MAP<STRING, INTEGER>: {a=1, b=2}",
     "MAP_KEYS(MAP('b' := 1, 'a' := 2))": "ARRAY<STRING>: [b, a]",

@@ -36,7 +36,7 @@ function errorOf(text: string): SqlError | undefined {
   }
 }
 
-test("any tree is printed as SQL that reads as the same tree and prints as the same text", () => {
+test("a random syntax tree round-trips through printing and parsing", () => {
   const property = fc.property(anyStatement, (tree) => {
     const printed = printStatement(tree);
     const read = parseOne(printed);
@@ -46,7 +46,7 @@ test("any tree is printed as SQL that reads as the same tree and prints as the s
   fc.assert(property, { seed, numRuns: 2_000 });
 });
 
-test("a damaged statement is read, or refused with a place in its text", () => {
+test("a corrupted statement either parses or fails with a position in its text", () => {
   const pieces = fc.constantFrom(
     "",
     "'",
@@ -83,7 +83,7 @@ test("a damaged statement is read, or refused with a place in its text", () => {
   fc.assert(property, { seed, numRuns: 2_000 });
 });
 
-test("each node knows its place in the text", () => {
+test("each syntax tree node has its position in the statement text", () => {
   const text = "SELECT (a + b) * c FROM t; DROP STREAM t;";
   const [select, drop] = parseStatements(text);
   assert(select?.type === "select" && drop !== undefined);
@@ -100,7 +100,7 @@ test("each node knows its place in the text", () => {
   ]);
 });
 
-test("what is as long and as deep as may be is read and printed, and one more is refused", () => {
+test("statements at the length and depth limits are parsed and printed, and those beyond are rejected", () => {
   const chain = (operators: number) => `SELECT a${" + a".repeat(operators)} FROM t`;
   // The first operator of an expression does not count as chained.
   assert.equal(printStatement(parseOne(chain(chainedOperatorsMax + 1))).length, chain(chainedOperatorsMax + 1).length);
@@ -119,7 +119,7 @@ test("what is as long and as deep as may be is read and printed, and one more is
 });
 
 /** Any lookahead or backtracking for each token would take minutes here. */
-test("long texts of brackets, quotes and comments are read in linear time", () => {
+test("long inputs of brackets, quotes and comments are parsed in linear time", () => {
   for (const piece of ["(", "((a,", "''", "--\n", "/**/", "/*", "a.", "NOT ", "- ", "(a, "]) {
     errorOf(`SELECT ${piece.repeat(64 * 1024)}`);
     errorOf(`SELECT a FROM t GROUP BY ${piece.repeat(64 * 1024)}`);

@@ -69,7 +69,7 @@ function printInfix({ operator, left, right }: Infix): string {
   return `${printExpression(left, power)} ${operator} ${printExpression(right, power + 1)}`;
 }
 
-/** Prints a test with NOT in its usual place. */
+/** Prints a predicate with NOT in its standard position. */
 function printTest(test: Test, not: "NOT " | ""): string {
   const value = printExpression(test.value, comparisonPower);
   switch (test.type) {

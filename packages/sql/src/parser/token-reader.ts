@@ -104,7 +104,7 @@ export class TokenReader {
     return kind === "quoted name" || (kind === "word" && !reservedWords.has(value));
   }
 
-  /** `keywords` are valid at this place too; an error later may suggest that the name is a misspelt one of them. */
+  /** `keywords` are valid at this position too; an error later may suggest that the name is a misspelt one of them. */
   readName(what?: string, keywords?: ReadonlySet<string>): Name {
     if (!this.isName(what)) this.fail();
     const token = this.next;

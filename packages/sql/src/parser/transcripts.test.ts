@@ -14,7 +14,7 @@ import { SqlError } from "./sql-error.ts";
 const directory = join(import.meta.dirname, "testdata");
 
 for (const name of readdirSync(directory)) {
-  test(`transcript ${name.replace(".txt", "").replaceAll("-", " ")}`, () => {
+  test(`the parser gives the syntax trees and errors recorded in testdata/${name}`, () => {
     const path = join(directory, name);
     const recorded = readFileSync(path, "utf8");
     const actual = transcriptOf(recorded);

@@ -29,7 +29,7 @@ export interface TopicUse {
 export type JudgeAuthor = (author: Author, use: TopicUse) => string | undefined;
 
 /**
- * Reads the cluster's ACLs. Authors are checked against these, since they are not connected to ask the brokers
- * themselves.
+ * Reads the cluster's ACLs. Authors are checked against these, since they have no connection on which the brokers could
+ * authorize them.
  */
 export type ReadRules = (kafka: Kafka) => Promise<JudgeAuthor>;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { planText } from "../testing/damaged-statements.ts";
 
-test("a window that no row or no total could be in is refused with its place", () => {
+test("a window with an invalid size, advance or retention is rejected with its position", () => {
   const refused = (window: string, reason: RegExp) =>
     assert.throws(() => planText(`SELECT id, COUNT(*) FROM orders WINDOW ${window} GROUP BY id EMIT CHANGES;`), reason);
   refused("TUMBLING (SIZE 0 SECONDS)", /column 55: .*at least one millisecond/);

@@ -10,7 +10,7 @@ function written(pieces: TemplateStringsArray, ...values: Parameter[]): string {
   return statementsOf(pieces, values).statements.map(printStatement).join("; ");
 }
 
-test("each kind of value has its literal", () => {
+test("the SQL template converts each type of parameter to a literal", () => {
   assert.equal(written`SELECT a FROM b WHERE c = ${"it's"}`, "SELECT A FROM B WHERE C = 'it''s'");
   assert.equal(
     written`SELECT a FROM b WHERE c = ${9007199254740993n} OR d = ${-1.5}`,
@@ -22,7 +22,7 @@ test("each kind of value has its literal", () => {
   assert.equal(written`SELECT ${new Date(0)} FROM b`, "SELECT '1970-01-01T00:00:00.000Z' FROM B");
 });
 
-test("a text is one literal, whatever it holds", () => {
+test("a string parameter of the SQL template is always one literal, so it cannot inject SQL", () => {
   fc.assert(
     fc.property(fc.string({ unit: "binary" }), (value) => {
       const [statement] = parseStatements(written`SELECT a FROM b WHERE c = ${value}`);
@@ -33,7 +33,7 @@ test("a text is one literal, whatever it holds", () => {
   );
 });
 
-test("a value in quotes, in a comment or without a literal is refused", () => {
+test("the SQL template rejects a parameter in quotes, in a comment or of an unsupported type", () => {
   assert.throws(() => written`SELECT a FROM b WHERE c = '${"x"}'`, /column 28: a value must not be inside quotes/);
   assert.throws(() => written`SELECT a FROM b -- ${"x\n; DROP STREAM b"}`, /a value cannot be inside a comment/);
   assert.throws(

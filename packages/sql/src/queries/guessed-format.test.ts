@@ -28,7 +28,7 @@ function guessed(part: "key" | "value", ...records: readonly (Buffer | string)[]
   return [format.name, ...all.map((record) => format.read(record))];
 }
 
-test("each format is known by its bytes", () => {
+test("PRINT detects the format of a record from its bytes", () => {
   assert.deepEqual(guessed("value", '{"a":\n1.10}', "[]"), ["JSON or KAFKA_STRING", '{"a": 1.10}', "[]"]);
   assert.deepEqual(guessed("value", "a,b", "\u001b[31mred"), ["KAFKA_STRING", "a,b", "\u001b[31mred"]);
   assert.deepEqual(guessed("key", int(18), int(-1)), ["KAFKA_INT", "18", "-1"]);
@@ -38,7 +38,7 @@ test("each format is known by its bytes", () => {
   assert.deepEqual(guessed("value", Buffer.from([255, 254, 1])), ["KAFKA_BYTES", "//4B"]);
 });
 
-test("keys may have windows", () => {
+test("PRINT detects windowed keys", () => {
   const ofTime = encoded(timeWindowed(bytes, 1).encode(window) as Uint8Array);
   const ofSession = encoded(sessionWindowed(bytes).encode(window) as Uint8Array);
   assert.deepEqual(guessed("key", ofTime), [
@@ -48,7 +48,7 @@ test("keys may have windows", () => {
   assert.deepEqual(guessed("key", ofSession), ["SESSION(KAFKA_STRING)", `[Oslo 1@${window.startMs}/${window.endMs}]`]);
 });
 
-test("records that have nothing in common are each shown as what they are", () => {
+test("PRINT detects the format of each record separately if the records have different formats", () => {
   assert.deepEqual(guessed("value", "text", int(7), ""), ["MIXED", "text", "7", ""]);
   assert.deepEqual(guessed("value", Buffer.from([255]), "{}"), ["MIXED", "/w==", "{}"]);
   assert.match(new GuessedFormat("key").name, /^unknown/);

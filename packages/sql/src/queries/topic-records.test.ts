@@ -29,7 +29,7 @@ function kafkaWith(partitions: readonly { readonly end: number; readonly fetched
   } as unknown as Kafka;
 }
 
-test("records that came after the beginning are left out, and hold nobody up", async () => {
+test("a bounded read skips records that were produced after it started, and does not wait for them", async () => {
   const kafka = kafkaWith([
     { end: 0, fetched: 3 },
     { end: 2, fetched: 4 },

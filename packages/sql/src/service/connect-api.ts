@@ -17,7 +17,7 @@ export class ConnectApi {
   /** Throws a Refusal if the server has no worker. */
   constructor(statement: Node, ask: AskConnect | undefined) {
     if (ask === undefined)
-      throw new Refusal(statement, "This server has no Connect worker: its setting ksql.connect.url names one.");
+      throw new Refusal(statement, "This server has no Connect worker. Set ksql.connect.url.");
     this.#ask = ask;
   }
 
@@ -58,8 +58,8 @@ function pathOf(name: string): string {
   return `/connectors/${encodeURIComponent(name)}`;
 }
 
-/** What to say if there is no such connector. Names without quotes are in capital letters, as everywhere in SQL. */
+/** The error message for a missing connector. Names without quotes are in upper case, as everywhere in SQL. */
 export function noConnector(name: string, names: readonly string[]): string {
   const meant = names.find((each) => each.toLowerCase() === name.toLowerCase());
-  return `There is no connector ${name}.${meant === undefined ? "" : ` Quotes keep small letters: \`${meant}\`.`}`;
+  return `There is no connector ${name}.${meant === undefined ? "" : ` Quote the name to keep its lower case: \`${meant}\`.`}`;
 }

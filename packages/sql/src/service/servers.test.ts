@@ -25,7 +25,7 @@ async function left(): Promise<string[]> {
   return names.filter((name) => name.includes("query_"));
 }
 
-test("two servers share streams, queries and their ends", async () => {
+test("two SQL servers share streams, queries and query terminations", async () => {
   const first = await open("first");
   const second = await open("second");
   const create =
@@ -55,7 +55,7 @@ test("two servers share streams, queries and their ends", async () => {
   await Promise.all([first, back].map((service) => service[Symbol.asyncDispose]()));
 });
 
-test("a query that could never run is refused, and is not in the log", async () => {
+test("a query that cannot run is rejected and not written to the statement log", async () => {
   await using service = await open("refusing");
   const sources = [1, 2].map(
     (count) =>

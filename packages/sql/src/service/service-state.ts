@@ -92,7 +92,7 @@ export class ServiceState {
     this.#follow();
     const { logger } = this.#options;
     this.#ended.removeLeftovers(this.#endedBefore).catch((error: unknown) => {
-      logger.warn("Could not search for remains of terminated queries", { error });
+      logger.warn("Could not search for leftover groups and topics of terminated queries", { error });
     });
   }
 

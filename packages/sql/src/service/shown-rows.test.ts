@@ -34,7 +34,7 @@ async function makeAnew(topic: string): Promise<void> {
   await topics.create([{ name: topic, partitions: 1, replicationFactor: 1 }]);
 }
 
-test("a SELECT goes on with a topic that was deleted and made again", async () => {
+test("a SELECT continues after its topic is deleted and recreated", async () => {
   const create = "CREATE STREAM s (id INT KEY, v INT) WITH (KAFKA_TOPIC='s', PARTITIONS=1, VALUE_FORMAT='JSON');";
   await service.execute(`${create} INSERT INTO s VALUES (1, 1);`, session);
   const pushed = await service.query("SELECT * FROM s EMIT CHANGES;", session, {
@@ -52,7 +52,7 @@ test("a SELECT goes on with a topic that was deleted and made again", async () =
   await rows.return?.();
 });
 
-test("all rows are counted without GROUP BY, also where they have no key", async () => {
+test("COUNT without GROUP BY counts all rows, including those without a key", async () => {
   await service.execute(
     `CREATE STREAM keyless (v INT) WITH (KAFKA_TOPIC='keyless', PARTITIONS=1, VALUE_FORMAT='JSON');
      INSERT INTO keyless VALUES (5); INSERT INTO keyless VALUES (6);`,
@@ -63,7 +63,7 @@ test("all rows are counted without GROUP BY, also where they have no key", async
   assert.deepEqual(await changes("SELECT COUNT(*), SUM(v) FROM keyless EMIT CHANGES LIMIT 2;"), counted);
 });
 
-test("a deleted row of a table comes with its key, and with its window", async () => {
+test("a query returns a table's tombstone with its key and window", async () => {
   await service.execute(
     `CREATE TABLE t (id INT PRIMARY KEY, v INT) WITH (KAFKA_TOPIC='t', PARTITIONS=1, VALUE_FORMAT='JSON');
      CREATE STREAM sums (id INT KEY, v INT) WITH (KAFKA_TOPIC='sums', PARTITIONS=1, VALUE_FORMAT='JSON');

@@ -34,7 +34,7 @@ const service: readonly Entity[] = [
   },
 ];
 
-test("queries end first, then streams and tables go", async () => {
+test("terminating the cluster stops the queries before it drops streams and tables", async () => {
   const texts: string[] = [];
   const engine = {
     async execute(text: string) {

@@ -5,7 +5,7 @@ import { textLengthMax } from "../parser/limits.ts";
 import { SqlError } from "../parser/sql-error.ts";
 import { withVariables } from "./variables.ts";
 
-test("a text that its variables would make too long is refused before it is made", () => {
+test("a statement that would exceed the length limit is rejected before its variables are substituted", () => {
   const variables = new Map([["A", "a".repeat(textLengthMax / 4)]]);
   // biome-ignore lint/suspicious/noTemplateCurlyInString: that is how variables are written
   const [variable, text] = ["${a}", "${a}${b}"];

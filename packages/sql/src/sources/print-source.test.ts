@@ -38,7 +38,7 @@ for (const [what, text] of [
     "CREATE STREAM s (b INT) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON'); ALTER STREAM s ADD COLUMN c STRUCT<d DATE>;",
   ],
 ] as const)
-  test(`a source comes back whole: ${what}`, () => {
+  test(`a stream or table round-trips through its CREATE statement: ${what}`, () => {
     const source = made(text);
     assert.deepEqual(made(`${printSource(source)};`), source);
   });

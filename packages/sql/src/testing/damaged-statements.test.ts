@@ -14,11 +14,11 @@ const count = Number(process.env.SAMSA_DAMAGED ?? 2_000);
 /** CPU time for one text. Most need less than a millisecond. */
 const answerMsMax = 1_000;
 
-test("the statements are right before they are damaged", () => {
+test("the seed statements of the fuzzer are valid", () => {
   for (const text of goodStatements) planText(text);
 });
 
-test(`${count} damaged texts are planned, or refused with their place`, (context) => {
+test(`${count} fuzzed statements are either planned or rejected with a position`, (context) => {
   const { random } = createSimulation({ seed }).world("damages");
   let refused = 0;
   for (let number = 0; number < count; number++) {
@@ -39,7 +39,7 @@ test(`${count} damaged texts are planned, or refused with their place`, (context
   assert(refused < count, "some are still right");
 });
 
-test("thousands of columns are found at once", () => {
+test("a statement with thousands of columns is planned quickly", () => {
   const names = Array.from({ length: 5_000 }, (_, number) => `c${number}`);
   const stream = `CREATE STREAM wide (${names.join(" INT, ")} INT) WITH (KAFKA_TOPIC='wide', FORMAT='JSON');`;
   const before = process.cpuUsage();

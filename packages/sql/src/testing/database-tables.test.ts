@@ -64,7 +64,7 @@ test("a table over Debezium's envelope gets the key, the types and the deletions
   await assert.rejects(executeText(service, "INSERT INTO orders (id) VALUES (5);"), /read-only/);
 });
 
-test("a value that does not fit is NULL and reported, and the rest of its change is applied", async (context) => {
+test("a CDC value that does not fit its column is NULL and reported, and the rest of the change is applied", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
   await executeText(service, createTable);
@@ -86,7 +86,7 @@ test("a value that does not fit is NULL and reported, and the rest of its change
   );
 });
 
-test("a sum over a database's table has 38 digits, a plain key and its own types header", async (context) => {
+test("SUM over a CDC table has 38 digits, a plain key and its own samsa.types header", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "1.00"));
   await executeText(
@@ -133,7 +133,7 @@ test("stored queries and those with samsa.types.header=false write no types head
     );
 });
 
-test("a stream over the envelope has each change with __op", async (context) => {
+test("a stream over Debezium's envelope has a row with __op for each change", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
   change(service, "d", 1, null);
@@ -203,7 +203,7 @@ test("a renamed column and a new column of the primary key are reported, and a d
   );
 });
 
-test("a join with a database's table repartitions it, because the connector's keys have other bytes", async (context) => {
+test("a join with a CDC table repartitions it, because the connector serializes keys differently", async (context) => {
   const service = open(context);
   change(service, "c", 1, order(1, "9.00"));
   await executeText(
@@ -220,7 +220,7 @@ test("a join with a database's table repartitions it, because the connector's ke
   assert.match(queryGraph(query, target, () => {}).builder.describe(), /TOTABLE-\d+-repartition/);
 });
 
-test("units and encodings come from the header, also for listed columns, and finer keys stay distinct", async (context) => {
+test("the samsa.types header sets units and encodings, also of declared columns, and precise keys stay distinct", async (context) => {
   const service = open(context);
   const at = "at timestamp(6) as debezium";
   const header = {
@@ -250,7 +250,7 @@ test("units and encodings come from the header, also for listed columns, and fin
   ]);
 });
 
-test("Debezium's own JSON with schema and payload, and older records with source.columns, have their types", async (context) => {
+test("column types are inferred from Debezium's JSON with schema and payload, and from source.columns", async (context) => {
   const service = open(context);
   const struct = (field: string | undefined, ...fields: object[]) => ({ type: "struct", field, fields });
   const id = { type: "int32", field: "id" };
@@ -274,7 +274,7 @@ test("Debezium's own JSON with schema and payload, and older records with source
   assert.match(definition(service, "OLDER"), /\(ID BIGINT PRIMARY KEY, PRICE DECIMAL\(10, 2\), DAY DATE\)/);
 });
 
-test("an envelope in Avro is unwrapped by default, and stays with VALUE_FORMAT = 'AVRO'", async (context) => {
+test("a Debezium envelope in Avro is unwrapped by default, but not with VALUE_FORMAT = 'AVRO'", async (context) => {
   const service = open(context);
   const row = avroRecord({ id: "long", price: "string", note: "string" }, "Value");
   const envelope = avroRecord({ before: ["null", row], after: ["null", "Value"], source: "string", op: "string" });
@@ -298,7 +298,7 @@ test("an envelope in Avro is unwrapped by default, and stays with VALUE_FORMAT =
   assert.deepEqual(await rowTexts(service, "SELECT op, after->price FROM kept;"), ['["u",9.00]', '["u",12.30]']);
 });
 
-test("plain JSON gets only its own types, and a topic without records is refused", async (context) => {
+test("schemaless JSON is inferred with JSON's types only, and inference from an empty topic is rejected", async (context) => {
   const service = open(context);
   await assert.rejects(
     executeText(service, createTable),

@@ -16,7 +16,7 @@ function written(service: TestService, topic: string): string[] {
   return service.records(topic).map(({ key, value }) => `${key && Buffer.from(key)} ${value && Buffer.from(value)}`);
 }
 
-test("a query of the first release keeps the keys as they came, also when it is replaced", async () => {
+test("a query stored by the first release keeps the original key bytes, also after CREATE OR REPLACE", async () => {
   const service = openTestService();
   service.version = 1;
   runText(service, create);
@@ -31,7 +31,7 @@ test("a query of the first release keeps the keys as they came, also when it is 
   await service.close();
 });
 
-test("a new query knows a key in any spelling", async () => {
+test("a new query treats different serializations of a key as the same key", async () => {
   const service = openTestService();
   runText(service, create);
   write(service, '"caf\\u00e9"', 1);

@@ -31,7 +31,7 @@ async function found(service: TestService, query: string): Promise<string[]> {
   return rows.map((row) => rowJson(row, types));
 }
 
-test("INSERT without names takes the key first, wherever it was declared", async () => {
+test("INSERT without column names expects the key first, wherever it was declared", async () => {
   const text = `CREATE STREAM t (id INT, k VARCHAR KEY) WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'JSON');
     INSERT INTO t VALUES ('key', 10);`;
   assert.deepEqual(await written(text, "t"), ['key {"ID":10}']);
@@ -45,7 +45,7 @@ test("INSERT never deletes a row", async () => {
     await assert.rejects(written(table("KAFKA") + insert, "t"), /INSERT cannot delete rows/);
 });
 
-test("rows without key may have a key format, and hand it down", async () => {
+test("a stream without a key column can have a KEY_FORMAT, which derived streams inherit", async () => {
   const text = `CREATE STREAM a (x INT, y INT) WITH (KAFKA_TOPIC = 'a', FORMAT = 'JSON');
     CREATE STREAM b AS SELECT x, y FROM a;
     CREATE TABLE c AS SELECT x, y, COUNT(*) AS n FROM b GROUP BY x, y;
@@ -53,7 +53,7 @@ test("rows without key may have a key format, and hand it down", async () => {
   assert.deepEqual(await written(text, "C", [["a", '{"x":1,"y":2}']]), ['{"X":1,"Y":2} {"N":1}']);
 });
 
-test("aggregates without GROUP BY are taken of all rows, also of none", async () => {
+test("aggregates without GROUP BY cover all rows, also of an empty source", async () => {
   const service = openTestService();
   runText(service, "CREATE STREAM s (v INT) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');");
   assert.deepEqual(await found(service, "SELECT COUNT(*), SUM(v) FROM s;"), ["[0,0]"]);
@@ -63,14 +63,14 @@ test("aggregates without GROUP BY are taken of all rows, also of none", async ()
   await service.close();
 });
 
-test("a text may have a length, and a window a name", async () => {
+test("the parser accepts a length for VARCHAR and a name for a window", async () => {
   const text = `CREATE STREAM s (k VARCHAR(255) KEY, v VARCHAR(STRING), w ARRAY<STRING(5)>) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');
     CREATE TABLE t AS SELECT k, COUNT(*) AS n FROM s WINDOW mine SESSION (1 HOUR) GROUP BY k;
     INSERT INTO s (k, v) VALUES ('a', 'b');`;
   assert.deepEqual(await written(text, "s"), ['a {"V":"b","W":null}']);
 });
 
-test("INSERT INTO … SELECT makes numbers wider, those of the key too", async () => {
+test("INSERT INTO … SELECT widens numeric types, including those of the key", async () => {
   const text = `CREATE STREAM s (k INT KEY, v INT) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');
     CREATE STREAM wide (k BIGINT KEY, x BIGINT, y DOUBLE, z DECIMAL(12, 1)) WITH (KAFKA_TOPIC = 'wide', FORMAT = 'JSON');
     INSERT INTO wide SELECT k, 1 AS x, v AS y, v AS z FROM s;
@@ -84,7 +84,7 @@ test("INSERT INTO … SELECT makes numbers wider, those of the key too", async (
   await assert.rejects(written(text + narrow, "n"), /this query returns K BIGINT/);
 });
 
-test("the name of a stream counts beside its alias", async () => {
+test("a stream with an alias can still be referenced by its name", async () => {
   const text = `CREATE STREAM users (id INT KEY, address STRUCT<street VARCHAR>) WITH (KAFKA_TOPIC = 'users', FORMAT = 'JSON');
     CREATE STREAM streets AS SELECT id, users.address->street FROM users u WHERE u.id = users.id;
     CREATE STREAM copy AS SELECT users.* FROM users u;
@@ -95,13 +95,13 @@ test("the name of a stream counts beside its alias", async () => {
   await assert.rejects(written(text + joined, "J"), /is ambiguous/);
 });
 
-test("an unknown function is named, also beside GROUP BY", async () => {
+test("an unknown function is reported by name, also in a query with GROUP BY", async () => {
   const text = `CREATE STREAM s (v INT) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');
     CREATE TABLE t AS SELECT v, CUONT(*) FROM s GROUP BY v;`;
   await assert.rejects(written(text, "T"), /Function CUONT does not exist. Did you mean COUNT/);
 });
 
-test("SELECT * over joined windows has the windows of both sides", async () => {
+test("SELECT * over a join of windowed sources has the window columns of both sides", async () => {
   const windowed = (name: string) =>
     `CREATE STREAM ${name} (k VARCHAR KEY, v INT) WITH (KAFKA_TOPIC = '${name}', VALUE_FORMAT = 'JSON', WINDOW_TYPE = 'SESSION');`;
   const service = openTestService();
@@ -113,7 +113,7 @@ test("SELECT * over joined windows has the windows of both sides", async () => {
   await service.close();
 });
 
-test("a row whose time cannot be read is left out", async () => {
+test("a row with an invalid timestamp is skipped", async () => {
   const service = openTestService();
   runText(
     service,
@@ -125,7 +125,7 @@ test("a row whose time cannot be read is left out", async () => {
   await service.close();
 });
 
-test("a DECIMAL is never rounded on its way in", async () => {
+test("an input value is never rounded to fit a DECIMAL column", async () => {
   for (const [format, rows] of [
     ["JSON", ['{"m":1.239}', '{"m":"1.239"}', '{"m":1.2}', '{"m":1.20000000000000000000}', '{"m":0.1e1}']],
     ["DELIMITED", ["1.239", "1.2", "1.200", "0.1e1"]],

@@ -133,7 +133,7 @@ function resultsOf(service: TestService): Record<string, string[]> {
   );
 }
 
-test("rows of other writers give the results of our own", async () => {
+test("queries give the same results however other producers serialize the input rows", async () => {
   for (let seed = firstSeed; seed < firstSeed + seedCount; seed++) {
     const { random } = createSimulation({ seed }).world("writers");
     const drawn = draw(random);

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { answerTo, type RecordedQuery, statementsOf } from "./recorded-queries.ts";
 
-test("queries write what the same graphs of Kafka Streams write", async () => {
+test("queries produce the same records as the equivalent Kafka Streams topologies", async () => {
   const lines = readFileSync(join(import.meta.dirname, "testdata", "kafka-streams.jsonl"), "utf8")
     .trimEnd()
     .split("\n");

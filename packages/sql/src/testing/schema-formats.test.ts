@@ -41,7 +41,7 @@ const hexOf = (service: TestService, topic: string, part: "key" | "value") =>
   service.records(topic).map((record) => record[part] && Buffer.from(record[part]).toString("hex"));
 const proto = (text: string): string => `syntax = "proto3"; ${text}`;
 
-test("fields without a column are ignored, and listed columns convert numbers and times", async (context) => {
+test("schema fields without a column are ignored, and numbers and times are converted to the declared columns", async (context) => {
   const service = open(context);
   const made = { type: "long", logicalType: "timestamp-micros" };
   const schema = avroRecord({ id: "int", made, big: "long", extra: ["null", "string", "int"], next: ["null", "R"] });
@@ -59,7 +59,7 @@ test("fields without a column are ignored, and listed columns convert numbers an
   await assert.rejects(read(service, "(id INT)", "JSON_SR"), /of the type AVRO, not JSON_SR/);
 });
 
-test("Protobuf's entries, wrappers and uint64 have their own types, and the columns of earlier releases", async (context) => {
+test("Protobuf map entries, wrappers and uint64 are inferred, and columns of earlier releases still read them", async (context) => {
   const service = open(context);
   const schema = proto(`import "google/protobuf/wrappers.proto"; import "google/protobuf/struct.proto";
     message M { repeated E1Entry stock = 1; google.protobuf.StringValue city = 2; uint64 n = 3; google.protobuf.Struct extra = 4;
@@ -76,7 +76,7 @@ test("Protobuf's entries, wrappers and uint64 have their own types, and the colu
   assert.equal(service.problems[0]?.reason, "N: 9223372036854775808 is outside the range of int64");
 });
 
-test("JSON Schema's $ref is followed, an open object is text, and a row that the schema forbids is refused", async (context) => {
+test("JSON_SR resolves $ref, reads an open object as a string, and rejects a row that violates the schema", async (context) => {
   const service = open(context);
   const properties = {
     id: { type: "integer", minimum: 1 },
@@ -112,7 +112,7 @@ test("INSERT without a column writes the default of its Avro field", async (cont
   assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1,7]"]);
 });
 
-test("a stream follows a new field without changing its producer's subject, and extends a subject of its own", async (context) => {
+test("adding a column leaves the producer's subject unchanged, but evolves a subject that SQL registered", async (context) => {
   const service = open(context);
   await produce(service, "AVRO", avroRecord({ id: "int" }), { id: 1 });
   await read(service, "", "AVRO");
@@ -147,7 +147,7 @@ test("a query continues with the schema that ksqlDB has registered for its resul
   assert.deepEqual(hexOf(service, "OUT", "value"), ["000000000100" + "0802" + "12050a01781002"]);
 });
 
-test("keys with schemas are inferred, and are equal whatever their schema id", async (context) => {
+test("key schemas are inferred, and keys are equal regardless of their schema id", async (context) => {
   const service = open(context);
   const value = await serializerOf(service, "t-value", "AVRO", avroRecord({ n: "int" }));
   const keys = [
@@ -229,7 +229,7 @@ test("PROTOBUF_NOSR has no schema id, and writes NULL by its nullable representa
   }
 });
 
-test("a test file can use formats with schemas", async () => {
+test("a SQL test file can use schema registry formats", async () => {
   const functions = functionsWith(createSimulation({ seed: 1 }).world("sql"));
   const text = (total: string) => `
     CREATE STREAM s (k VARCHAR KEY, price DECIMAL(6, 2)) WITH (KAFKA_TOPIC = 's', FORMAT = 'AVRO');

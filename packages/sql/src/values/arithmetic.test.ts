@@ -19,7 +19,7 @@ const anyBigint = fc
   )
   .chain((value) => fc.constantFrom(value, BigInt.asIntN(64, -value)));
 
-test("BIGINT calculates as 64 bits do, and equal values have one form", () => {
+test("BIGINT arithmetic wraps at 64 bits, and equal values have one representation", () => {
   const exact = {
     "+": (left: bigint, right: bigint) => left + right,
     "-": (left: bigint, right: bigint) => left - right,
@@ -39,14 +39,14 @@ test("BIGINT calculates as 64 bits do, and equal values have one form", () => {
   fc.assert(property, settings);
 });
 
-test("decimals come back from their text, to the last digit", () => {
+test("decimals round-trip through strings without losing digits", () => {
   const property = fc.property(fc.bigInt({ min: -(10n ** 40n), max: 10n ** 40n }), fc.nat(50), (digits, scale) => {
     assert.deepEqual(parseDecimal(decimalText(digits, scale)), { digits, scale });
   });
   fc.assert(property, settings);
 });
 
-test("rounding goes to the next whole number on its side", () => {
+test("each decimal rounding mode rounds to the adjacent integer in its direction", () => {
   const small = fc.bigInt({ min: -60n, max: 60n });
   const roundings = fc.constantFrom<Rounding[]>("half up", "half towards positive", "down", "floor", "ceiling");
   const property = fc.property(roundings, small, small, (rounding, dividend, divisor) => {

@@ -7,7 +7,7 @@ import type { SqlValue } from "./sql-value.ts";
 
 const decimal: SqlType = { kind: "DECIMAL", precision: 20, scale: 2 };
 
-test("a row is an array, and each number has all its digits", () => {
+test("a result row is serialized as a JSON array, without losing digits", () => {
   const cases: readonly (readonly [SqlType, SqlValue, string])[] = [
     [int, -7, "-7"],
     [bigint, 9007199254740993n, "9007199254740993"],
@@ -33,7 +33,7 @@ test("a row is an array, and each number has all its digits", () => {
   assert.equal((JSON.parse(text) as unknown[]).length, cases.length);
 });
 
-test("values inside others, also under names that objects have of their own", () => {
+test("nested values are serialized to JSON, also with field names from Object.prototype", () => {
   const struct: SqlType = { kind: "STRUCT", fields: [{ name: "__proto__", type: bigint }] };
   const map: SqlType = { kind: "MAP", keys: varchar, values: { kind: "ARRAY", items: struct } };
   const value = new Map([["__proto__", [[9007199254740993n], null, [null]]]]);

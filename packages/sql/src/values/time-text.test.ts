@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { dateText } from "@samsa/values";
 import { parseDate, parseTime, parseTimestamp, timestampText, timeText } from "./time-text.ts";
 
-test("moments become text, and come back", () => {
+test("dates, times and timestamps round-trip through strings", () => {
   for (const [ms, text] of [
     [0, "1970-01-01T00:00:00.000"],
     [1_615_968_365_120, "2021-03-17T08:06:05.120"],
@@ -32,7 +32,7 @@ test("moments become text, and come back", () => {
   }
 });
 
-test("a timestamp may be short, and may name its zone", () => {
+test("a timestamp string can be partial and can have a time zone", () => {
   for (const [text, sameMoment] of [
     ["2018", "2018-01-01T00:00:00.000"],
     ["2018-04", "2018-04-01T00:00:00.000"],
@@ -49,7 +49,7 @@ test("a timestamp may be short, and may name its zone", () => {
     assert.equal(timestampText(parseTimestamp(text)), sameMoment, text);
 });
 
-test("what is no moment is refused, with an example", () => {
+test("an invalid date or time string is rejected with an example of the format", () => {
   const wrong = ["", "foo", "2018-13", "2018-00-01", "2019-02-29", "2018-01-01T24:01", "2018-01-01T00:60", "18-01-01"];
   for (const text of [...wrong, "2018-01-01T00:00:00+1", "2018-01-01T00:00TT", " 2018", "2018-01-01 "])
     assert.throws(() => parseTimestamp(text), {

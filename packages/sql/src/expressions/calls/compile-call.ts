@@ -87,7 +87,7 @@ function compileLambda(lambda: Lambda, match: Match, index: number, compiler: Co
   const variables = lambda.parameters.map((parameter, place) => {
     const type = boundType(pattern.parameters[place] ?? pattern.result, match.bindings);
     if (type === undefined)
-      throw new Refusal(parameter, "The type of this is unknown, because the collection is NULL.");
+      throw new Refusal(parameter, "The type of this expression is unknown, because the collection is NULL.");
     return { name: parameter.name, type, value: null as SqlValue };
   });
   const body = compiler.withVariables(variables).compile(lambda.body);

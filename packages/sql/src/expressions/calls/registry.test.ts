@@ -35,7 +35,7 @@ function called(expression: string): unknown {
   return inText(text, () => compile(value, scope, { functions: registry, resolveType })).evaluate([]);
 }
 
-test("the definition with the nearest types is called, and one that takes any number of arguments last", () => {
+test("a function call selects the overload with the closest types, and a variadic overload last", () => {
   assert.equal(called("pick(1e0)"), "DOUBLE");
   assert.equal(called("pick(1)"), "BIGINT", "though INT... is the same type");
   assert.equal(called("pick(1.5)"), "DOUBLE");
@@ -47,7 +47,7 @@ test("the definition with the nearest types is called, and one that takes any nu
   assert.equal(called("pick('a', 1, 2)"), "VARCHAR,INT...");
 });
 
-test("a call that matches no overload is refused with those that exist", () => {
+test("a call that matches no overload is rejected with a list of the overloads", () => {
   assert.throws(() => called("pikc(1)"), /Function PIKC does not exist\. Did you mean PICK\?/);
   assert.throws(
     () => called("pick(TRUE)"),
@@ -58,7 +58,7 @@ test("a call that matches no overload is refused with those that exist", () => {
   assert.throws(() => called("total()"), /TOTAL aggregates several rows/);
 });
 
-test("functions are listed", () => {
+test("the function registry lists its functions", () => {
   assert.deepEqual(registry.names(), ["PICK", "TOTAL"]);
   assert.deepEqual(
     [registry.isAggregate("TOTAL"), registry.isAggregate("PICK"), registry.isAggregate("X")],
@@ -67,7 +67,7 @@ test("functions are listed", () => {
   assert.equal(registry.find("PICK").length, 7);
 });
 
-test("a definition whose types cannot be read is refused at once", () => {
-  assert.throws(() => new FunctionRegistry([named("F", ["ARRAY<"])]), /'ARRAY<' is no type for a function: the end/);
-  assert.throws(() => new FunctionRegistry([named("F", ["NUMBER"])]), /'NUMBER' is no type for a function: NUMBER/);
+test("a function definition with an invalid type signature is rejected when it is registered", () => {
+  assert.throws(() => new FunctionRegistry([named("F", ["ARRAY<"])]), /'ARRAY<' is not a valid type .*: unexpected end/);
+  assert.throws(() => new FunctionRegistry([named("F", ["NUMBER"])]), /'NUMBER' is not a valid type .*: unexpected NUMBER/);
 });

@@ -66,7 +66,7 @@ class PatternReader {
   }
 
   fail(): never {
-    throw new Error(`'${this.#text}' is no type for a function: ${this.next ?? "the end"} does not fit there.`);
+    throw new Error(`'${this.#text}' is not a valid type in a function signature: unexpected ${this.next ?? "end"}.`);
   }
 
   read(): TypePattern {

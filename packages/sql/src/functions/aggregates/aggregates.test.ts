@@ -14,7 +14,7 @@ function resultOf(call: string, columns: string, rows: readonly Row[]): SqlValue
 /** Rows with a single column. */
 const column = (...values: SqlValue[]): Row[] => values.map((value) => [value]);
 
-test("each function makes one value of all rows", () => {
+test("each aggregate function returns the expected value for a group of rows", () => {
   const cases: [call: string, columns: string, rows: readonly Row[], result: SqlValue][] = [
     ["COUNT(*)", "v INT", column(1, null), 2],
     ["COUNT(v)", "v INT", column(1, null), 1],
@@ -84,7 +84,7 @@ test("each function makes one value of all rows", () => {
     assert.deepStrictEqual(resultOf(call, columns, rows), result, `${call} over ${columns}`);
 });
 
-test("results have their types", () => {
+test("aggregate functions have the expected result types", () => {
   const types: [call: string, columns: string, type: string][] = [
     ["SUM(v)", "v INT", "INTEGER"],
     ["SUM(v)", "v DECIMAL(5, 2)", "DECIMAL(5, 2)"],
@@ -102,7 +102,7 @@ const overTables = ["COUNT(*)", "COUNT(v)", "SUM(v)", "AVG(v)", "STDDEV_SAMP(v)"
 const onlyOverStreams = ["MAX(v)", "COLLECT_SET(v)", "TOPK(v, 2)", "TOPKDISTINCT(v, 2)", "LATEST_BY_OFFSET(v)"];
 const numbers = fc.array(fc.option(fc.integer({ min: -20, max: 20 })), { maxLength: 8 });
 
-test("rows that are taken back leave no trace", () => {
+test("undoing a row restores the previous result of an aggregate function", () => {
   const calls = [...overTables, "COLLECT_LIST(v)", "HISTOGRAM(CAST(v AS STRING))"].map((text) =>
     aggregateCall(text, "v INT"),
   );
@@ -117,7 +117,7 @@ test("rows that are taken back leave no trace", () => {
     assert(!aggregateCall(text, "v INT").canSubtract, `${text} is refused over tables`);
 });
 
-test("two sessions become what one would have been", () => {
+test("merging the aggregates of two session windows equals aggregating all their rows", () => {
   const calls = [...overTables, ...onlyOverStreams, "COUNT_DISTINCT(v)", "EARLIEST_BY_OFFSET(v, 3)"].map((text) =>
     aggregateCall(text, "v INT"),
   );
@@ -130,7 +130,7 @@ test("two sessions become what one would have been", () => {
   );
 });
 
-test("the last value is the one that came last, whichever session it came in", () => {
+test("LATEST_BY_OFFSET returns the last value after session windows are merged", () => {
   const { add, merge, result } = aggregateCall("LATEST_BY_OFFSET(v)", "v INT");
   const earlier = add(column(1));
   const later = add(column(2));
@@ -138,7 +138,7 @@ test("the last value is the one that came last, whichever session it came in", (
   assert.equal(result(add(column(3), merge(earlier, later))), 3);
 });
 
-test("what a group keeps has bounds, and what it sums up has its type's", () => {
+test("aggregates limit the values that they keep per group, and sums are limited by their type", () => {
   const many = column(...Array.from({ length: 1200 }, (_, index) => index));
   assert.equal((resultOf("COLLECT_LIST(v)", "v INT", many) as Row).length, 1000);
   assert.throws(() => resultOf("SUM(v)", "v DECIMAL(3, 1)", column(999n, 1n)), /100\.0 does not fit DECIMAL\(3, 1\)/);
@@ -147,7 +147,7 @@ test("what a group keeps has bounds, and what it sums up has its type's", () => 
   assert.throws(() => aggregateCall("TOPK(v, 2)", "v BOOLEAN"), /TOPK does not support BOOLEAN/);
 });
 
-test("many different values are counted to a few percent", () => {
+test("COUNT_DISTINCT estimates high cardinalities within a few percent", () => {
   const { add, merge, result } = aggregateCall("COUNT_DISTINCT(v)", "v INT");
   const half = (from: number) => add(column(...Array.from({ length: 6000 }, (_, index) => from + index)));
   const count = Number(result(merge(half(0), half(4000))));

@@ -10,12 +10,12 @@ function rowsOf(name: string, list: Row | null): readonly SqlValue[] {
   return definition.create({ arguments: [], result: { kind: "INT" } })(list as never);
 }
 
-test("EXPLODE gives the items", () => {
+test("EXPLODE returns a row for each array element", () => {
   assert.deepEqual(rowsOf("EXPLODE", [1, null]), [1, null]);
   assert.deepEqual(rowsOf("EXPLODE", null), []);
 });
 
-test("CUBE_EXPLODE gives all combinations once", () => {
+test("CUBE_EXPLODE returns each combination once", () => {
   assert.deepEqual(rowsOf("CUBE_EXPLODE", [1, 2]), [
     [null, null],
     [null, 2],

@@ -8,7 +8,7 @@ function check(table: Readonly<Record<string, string>>): void {
   assert.deepEqual(found, table);
 }
 
-test("EXTRACTJSONFIELD", () => {
+test("EXTRACTJSONFIELD returns the value at a JSON path", () => {
   const json = `'{"id": 9007199254740993, "price": 1.10, "@type": "\\u0041\\"", "a b": {"c": [1, {"d": true}]}, "n": null}'`;
   check({
     [`EXTRACTJSONFIELD(${json}, '$.id')`]: "9007199254740993",
@@ -27,7 +27,7 @@ test("EXTRACTJSONFIELD", () => {
   });
 });
 
-test("JSON into values", () => {
+test("JSON functions parse JSON strings into SQL values", () => {
   check({
     "IS_JSON_STRING('[1, 2]')": "true",
     "IS_JSON_STRING('abc')": "false",
@@ -51,7 +51,7 @@ test("JSON into values", () => {
   });
 });
 
-test("values into JSON", () => {
+test("JSON functions serialize SQL values to JSON strings", () => {
   check({
     "JSON_CONCAT('{\"a\": 1, \"b\": 1.10}', '{\"a\": [2]}', '{}')": '{"a":[2],"b":1.10}',
     "JSON_CONCAT('[1, [2]]', '{\"a\": 1}', '3')": '[1,[2],{"a":1},3]',

@@ -8,7 +8,7 @@ function check(table: Readonly<Record<string, string>>): void {
   assert.deepEqual(found, table);
 }
 
-test("text", () => {
+test("string functions return the expected values", () => {
   check({
     "CHR(75)": "K",
     "CHR(128512)": "😀",
@@ -34,7 +34,7 @@ test("text", () => {
   });
 });
 
-test("text or bytes", () => {
+test("functions for both STRING and BYTES return the expected values", () => {
   check({
     "CONCAT('a', NULL, 'b', 'c')": "abc",
     "CONCAT_WS(', ', 'a', NULL, 'b')": "a, b",
@@ -61,7 +61,7 @@ test("text or bytes", () => {
   });
 });
 
-test("masks", () => {
+test("the MASK functions replace the selected characters", () => {
   check({
     "MASK('My Test $123')": "Xx-Xxxx--nnn",
     "MASK('My Test $123', '*', NULL, '1', NULL)": "*y *est $111",
@@ -75,7 +75,7 @@ test("masks", () => {
   });
 });
 
-test("bytes", () => {
+test("BYTES conversion functions return the expected values", () => {
   check({
     "FROM_BYTES(TO_BYTES('1aB2', 'hex'), 'base64')": "GrI=",
     "FROM_BYTES(TO_BYTES('1aB2', 'hex'), 'hex')": "1AB2",
@@ -99,7 +99,7 @@ test("bytes", () => {
   assert.match(evaluateSql("UUID()"), /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
 });
 
-test("patterns", () => {
+test("the REGEXP functions return the expected values", () => {
   check({
     "REGEXP_EXTRACT('t(es)t.', 'a test, a tester')": "test,",
     "REGEXP_EXTRACT('t(es)t(x)?', 'a test', 1)": "es",
@@ -115,13 +115,13 @@ test("patterns", () => {
   });
 });
 
-test("a pattern that makes others search for ages takes linear time", () => {
+test("a regular expression that causes catastrophic backtracking elsewhere runs in linear time", () => {
   const startedMs = performance.now();
   assert.equal(evaluateSql("REGEXP_EXTRACT('(a+)+$', RPAD('', 20000, 'a') + 'b')"), "NULL");
   assert.ok(performance.now() - startedMs < 5000);
 });
 
-test("URLs", () => {
+test("URL functions encode parameters and extract the parts of a URL", () => {
   const url = "'https://me@test.com:8080/a%20path?q=1+%26&b%20c=d%20e&three#frag%20ment'";
   check({
     "URL_ENCODE_PARAM('?foo $bar*~')": "%3Ffoo+%24bar*%7E",

@@ -8,7 +8,7 @@ function check(table: Readonly<Record<string, string>>): void {
   assert.deepEqual(found, table);
 }
 
-test("moments into text, and back", () => {
+test("dates, times and timestamps are formatted and parsed with patterns", () => {
   check({
     "FORMAT_DATE(FROM_DAYS(17662), 'dd-MMM-yyyy''T''')": "11-May-2018T",
     "FORMAT_DATE(FROM_DAYS(17662), 'HH')":
@@ -45,7 +45,7 @@ test("moments into text, and back", () => {
   });
 });
 
-test("timestamps and their zones", () => {
+test("timestamp functions convert between time zones", () => {
   check({
     "TIMESTAMPTOSTRING(1526075913000, 'yyyy-MM-dd HH:mm:ss zzz', 'America/Los_Angeles')": "2018-05-11 14:58:33 PDT",
     "TIMESTAMPTOSTRING(1526075913000, 'HH:mm z', 'Europe/London')": "22:58 BST",
@@ -64,7 +64,7 @@ test("timestamps and their zones", () => {
   });
 });
 
-test("spans of time", () => {
+test("time intervals are added to and subtracted from dates, times and timestamps", () => {
   check({
     "DATEADD(DAYS, 10, FROM_DAYS(10))": "1970-01-21",
     "DATESUB(HOURS, 1, FROM_DAYS(1))": "1970-01-01",

@@ -8,7 +8,7 @@ async function* many(): AsyncGenerator<number> {
   for (let number = 0; number < 100_000; number++) yield number;
 }
 
-test("others have their turn while many rows are read", async () => {
+test("a pull query that reads many rows yields to the event loop", async () => {
   const { clock } = createRealWorld({ logger: silentLogger });
   let turns = 0;
   let isDone = false;

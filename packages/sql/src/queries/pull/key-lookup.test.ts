@@ -31,25 +31,25 @@ function keysIn(where: string): string[] | undefined {
   return namedKeys(select, context)?.map(({ condition }) => condition);
 }
 
-test("equalities and lists name keys, with other conditions beside them", () => {
+test("a pull query looks up keys for = and IN, also when WHERE has other conditions", () => {
   assert.deepEqual(keysIn("a = 1 AND b = 'x' AND v > 5"), ["A = 1 AND B = 'x'"]);
   assert.deepEqual(keysIn("'x' = x.b AND x.a IN (1, -2, NULL, 1)"), ["A = 1 AND B = 'x'", "A = -2 AND B = 'x'"]);
   assert.deepEqual(keysIn("a = 7 AND b = 'it''s'"), ["A = 7 AND B = 'it''s'"]);
 });
 
-test("no row has a key that its type does not hold", () => {
+test("a key lookup matches no row if the literal is outside the range of the key's type", () => {
   assert.deepEqual(keysIn("a = 5.5 AND b = 'x'"), []);
   assert.deepEqual(keysIn("a IN (5.5, 6) AND b = 'x'"), ["A = 6 AND B = 'x'"]);
 });
 
-test("all rows are looked at where any key may be meant", () => {
+test("a pull query scans the table if WHERE does not restrict the key", () => {
   for (const where of ["a = 1", "a = 1 AND b > 'x'", "(a = 1 AND b = 'x') OR v = 1", "a = v AND b = 'x'", "NOT a = 1"])
     assert.equal(keysIn(where), undefined, where);
   const many = Array.from({ length: 1001 }, (_, index) => index).join();
   assert.equal(keysIn(`b = 'x' AND a IN (${many})`), undefined);
 });
 
-test("without table scans, a range of the key is allowed and a range of another column is refused", () => {
+test("with table scans disabled, a range of the key is allowed and a range of another column is rejected", () => {
   const single = { ...source, columns: source.columns.filter(({ name }) => name !== "B") };
   const check = (where: string) => {
     const [select] = parseStatements(`SELECT * FROM t WHERE ${where};`);

@@ -66,7 +66,7 @@ async function* sourceRows(step: Read, options: Wanted): RowBatches {
     }
     return;
   } catch (error) {
-    // A rebalance is in progress, or the server that has the task does not answer.
+    // A rebalance is in progress, or the server that has the task does not respond.
     if (hasBegun || !KafkaError.is(error) || !error.retriable) throw error;
   }
   yield* topicRows(step, options);

@@ -56,7 +56,7 @@ async function emptyTopics(topics: readonly string[]): Promise<void> {
 
 const cities = ["Bern", "Lima", "Oslo", "Rome", "Wien"];
 
-test("rows are found by their keys on each server, without their topics", async () => {
+test("a pull query by key is served from the state stores through any server, without reading the topic", async () => {
   const first = await open("first");
   const second = await open("second");
   await first.execute(

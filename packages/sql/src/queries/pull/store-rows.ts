@@ -42,7 +42,7 @@ export class TableStore {
     }
   }
 
-  /** Returns undefined if only a full scan finds all rows. Rejects if no server answers for a key. */
+  /** Returns undefined if only a full scan finds all rows. Rejects if no server responds for a key. */
   async ofKeys(keys: readonly NamedKey[], ask: AskForKey | undefined): Promise<readonly Row[] | undefined> {
     const { keyOf, hasWindows } = this.#rows;
     if (keyOf === undefined) return undefined;

@@ -11,7 +11,7 @@ function setUp() {
   return { problems, lines, time };
 }
 
-test("the log hears of each kind at most once a minute, and then how many there were", () => {
+test("a query logs each kind of processing error at most once a minute, with the number of suppressed ones", () => {
   const { problems, lines, time } = setUp();
   for (let row = 0; row < 10_000; row++) problems.note({ doing: "reading", reason: `row ${row}` });
   problems.note({ doing: "writing", reason: "no key" });
@@ -24,7 +24,7 @@ test("the log hears of each kind at most once a minute, and then how many there 
   assert.equal(problems.last.at(-1)?.reason, "again");
 });
 
-test("equal problems are kept once, short and without what a terminal would obey", () => {
+test("a query's processing errors are deduplicated, truncated and free of control characters", () => {
   const { problems, lines, time } = setUp();
   const problem = { doing: "reading", reason: `\u001b[31m${"x".repeat(10_000)}` };
   problems.note(problem);

@@ -1,4 +1,4 @@
-/** DESCRIBE for streams and tables. With EXTENDED it also has figures from the brokers and the state of the queries. */
+/** DESCRIBE for streams and tables. With EXTENDED it also has metrics from the brokers and the state of the queries. */
 import { type Catalogue, queriesOf } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { printSource } from "../../sources/print-source.ts";

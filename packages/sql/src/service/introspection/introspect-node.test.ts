@@ -29,7 +29,7 @@ async function linesOf(service: SqlService, statement: string): Promise<string[]
   return lines;
 }
 
-test("topics and queries are looked at", async () => {
+test("SHOW and DESCRIBE report the topics and queries of a running node", async () => {
   const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
   const node = await startNode({
     properties: {

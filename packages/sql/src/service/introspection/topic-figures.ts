@@ -14,7 +14,7 @@ export interface TopicFigures {
 
 const rateMs = 60_000;
 
-/** Figures by topic name. Missing topics are omitted. */
+/** Metrics by topic name. Missing topics are omitted. */
 export async function topicFigures(
   kafka: Kafka,
   clock: Clock,

@@ -38,7 +38,7 @@ const failed: QueryStatus = {
 };
 
 for (const name of readdirSync(directory)) {
-  test(`transcript ${name.replace(".txt", "").replaceAll("-", " ")}`, async () => {
+  test(`SHOW, DESCRIBE and EXPLAIN give the output recorded in testdata/${name}`, async () => {
     const path = join(directory, name);
     const recorded = readFileSync(path, "utf8");
     const actual = await transcriptOf(recorded);

@@ -93,7 +93,7 @@ function immediately(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
-test("of several servers that make one name at once, one wins on all of them", async () => {
+test("if several servers create the same name concurrently, all servers agree on one winner", async () => {
   for (let seed = 0; seed < 30; seed++) {
     const random = randomOf(seed);
     const topic = new ModelTopic(async () => {
@@ -116,7 +116,7 @@ test("of several servers that make one name at once, one wins on all of them", a
   }
 });
 
-test("a statement that was not stored is an error, and the next one is taken", async () => {
+test("a statement that could not be stored fails, and the next statement is accepted", async () => {
   const topic = new ModelTopic(immediately);
   const server = new Server(topic);
   await server.log.open();
@@ -127,7 +127,7 @@ test("a statement that was not stored is an error, and the next one is taken", a
   await server.log.close();
 });
 
-test("where the topic is gone, the next statement is refused at once", async () => {
+test("a statement fails immediately if the statement topic was deleted", async () => {
   const topic = new ModelTopic(immediately);
   const server = new Server(topic);
   await server.log.open();
@@ -139,7 +139,7 @@ test("where the topic is gone, the next statement is refused at once", async () 
   await server.log.close();
 });
 
-test("nobody waits for a log that has ended", async () => {
+test("a statement log that has ended leaves no request waiting", async () => {
   const server = new Server(new ModelTopic(immediately));
   await server.log.open();
   const waiting = assert.rejects(server.log.caughtUp(5), /shutting down/);
@@ -148,7 +148,7 @@ test("nobody waits for a log that has ended", async () => {
   await assert.rejects(server.make("A", "me"), /shutting down/);
 });
 
-test("a log that was deleted and made anew takes no statements of those who knew the old one", async () => {
+test("a recreated statement topic accepts no statements from servers that read the old one", async () => {
   const server = new Server(new ModelTopic(immediately));
   await server.log.open();
   await server.make("A", "me");
@@ -157,7 +157,7 @@ test("a log that was deleted and made anew takes no statements of those who knew
   await assert.rejects(server.make("B", "me"), /until it is restarted/);
 });
 
-test("a server that meets a statement of a newer release reads on, and takes no new ones", async () => {
+test("a server that reads a statement of a newer release keeps replaying, and rejects new statements", async () => {
   const topic = new ModelTopic(immediately);
   const [server, other] = [new Server(topic), new Server(topic)];
   topic.values.push(JSON.stringify({ version: 1, after: -1, id: "w", statement: "A", properties: {} }));

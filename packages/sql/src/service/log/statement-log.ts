@@ -74,7 +74,7 @@ export class StatementLog<Outcome> {
       errorFor: (reason) =>
         reason === "closed"
           ? shuttingDown()
-          : new Error("Too many requests wait for statements that this server has not executed yet."),
+          : new Error("Too many requests are waiting for statements that this server has not executed yet."),
     });
   }
 

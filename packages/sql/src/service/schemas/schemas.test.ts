@@ -1,4 +1,4 @@
-/** Streams and tables whose schemas are in the registry, beside other programs that write the same topics. */
+/** Streams and tables whose schemas are in the registry, together with other producers of the same topics. */
 import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -45,7 +45,7 @@ function schemaOf(subject: string): string | undefined {
 }
 
 for (const format of ["AVRO", "PROTOBUF", "JSON_SR"])
-  test(`${format} keeps each type, in inserted rows and in results`, async () => {
+  test(`${format} round-trips each SQL type in inserted rows and query results`, async () => {
     const name = `all_${format}`;
     const columns =
       "id STRING KEY, flag BOOLEAN, small INT, large BIGINT, ratio DOUBLE, city STRING, raw BYTES, day DATE, clock TIME, at TIMESTAMP, tags ARRAY<STRING>, place STRUCT<x INT, y STRING>, counts MAP<STRING, INT>";
@@ -83,7 +83,7 @@ for (const format of ["AVRO", "PROTOBUF", "JSON_SR"])
     assert.notEqual(schemaOf(`${copy.toUpperCase()}-value`), undefined);
   });
 
-test("columns come from the registry, and what is inserted has the schema of the topic", async () => {
+test("columns are inferred from the schema registry, and INSERT uses the topic's schema", async () => {
   await kafka.admin().topics.create([{ name: "visits", partitions: 1 }]);
   const schema = {
     type: "record",
@@ -121,7 +121,7 @@ test("columns come from the registry, and what is inserted has the schema of the
   await db.run`ASSERT NOT EXISTS SCHEMA SUBJECT 'visits-value';`;
 });
 
-test("a topic may have its schema before it exists", async () => {
+test("a schema can be registered before its topic exists", async () => {
   await new Registry({ url }).avro("planned-value", {
     type: "record",
     name: "Plan",
@@ -132,7 +132,7 @@ test("a topic may have its schema before it exists", async () => {
   assert.deepEqual(await db.all`SELECT * FROM planned;`, [{ DAY: "Monday" }]);
 });
 
-test("a database's table in several partitions is joined by its key, and DESCRIBE names what is lost", async () => {
+test("a CDC table with several partitions is joined by its key, and DESCRIBE warns of lossy columns", async () => {
   await kafka.admin().topics.create([{ name: "shop.orders", partitions: 4 }]);
   const value = "struct<id int32,price decimal(10,2) as text,placed timestamptz(6) as text>";
   const types = JSON.stringify({ topic: "shop.orders", envelope: "debezium", key: "struct<id int32>", value });

@@ -37,7 +37,7 @@ export interface PartType {
   readonly hasPayload?: boolean;
 }
 
-/** What a statement says about a format. */
+/** The format properties of a statement. */
 export type GivenFormat = Pick<FormatSettings, "schemaId" | "fullName"> & { readonly name?: FormatName | undefined };
 
 export class TopicTypes {

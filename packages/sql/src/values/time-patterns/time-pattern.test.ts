@@ -35,7 +35,7 @@ for (const { pattern, zone, unitMs, lines } of readSections()) {
   });
   ms += lines.length * stepMs;
 
-  test(`${pattern} in ${zone}`, () => {
+  test(`the time pattern ${pattern} in the zone ${zone} behaves as in Java`, () => {
     const timePattern = new TimePattern(pattern);
     const found = moments.map((moment) => {
       const text = timePattern.writeTimestamp(moment, zone);
