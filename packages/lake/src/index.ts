@@ -1,15 +1,15 @@
 /** Topics as tables in Apache Iceberg's files. */
 
 export { Catalog, type CatalogAnswer, type CatalogRequest } from "./catalog/catalog.ts";
+export { CatalogClient } from "./external-catalog/catalog-client.ts";
+export type { CatalogLogin } from "./external-catalog/catalog-tokens.ts";
+export { CatalogVersions, type StoreConfig } from "./external-catalog/catalog-versions.ts";
 export { LakeError } from "./lake-error.ts";
-export { CatalogClient } from "./other-catalog/catalog-client.ts";
-export type { CatalogLogin } from "./other-catalog/catalog-tokens.ts";
-export { CatalogVersions, type StoreConfig } from "./other-catalog/catalog-versions.ts";
 export { StoredVersions } from "./table/stored-versions.ts";
 export type { TableTopic } from "./table/table-metadata.ts";
 export type { TableVersions } from "./table/table-versions.ts";
 export { Warehouse } from "./table/warehouse.ts";
-export type { CatalogRights } from "./topics/rights.ts";
+export type { CatalogRights } from "./topics/permissions.ts";
 export { Tables, type TopicTable } from "./topics/tables.ts";
 export { registryValues } from "./values/registry-values.ts";
 export { jsonValues } from "./values/value-reader.ts";

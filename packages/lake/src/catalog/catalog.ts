@@ -2,15 +2,16 @@
  * Iceberg's REST catalog over the tables: what each request returns, without HTTP. When an engine loads a table, it has
  * every record that was acknowledged before.
  */
+import { messageOf } from "@samsa/env";
 import { parseJson, printJson } from "@samsa/values";
-import { nestedFieldCount } from "../columns/column-growth.ts";
+import { nestedFieldCount } from "../columns/nested-evolution.ts";
 import { LakeError } from "../lake-error.ts";
 import { currentSnapshot, type TableMetadata } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
-import { applyUpdates, checkRequirements, type Requirement, type Update } from "../table/updates.ts";
-import type { CatalogRights } from "../topics/rights.ts";
+import { applyUpdates, type CommitRequirement, checkRequirements, type MetadataUpdate } from "../table/updates.ts";
+import type { CatalogRights } from "../topics/permissions.ts";
 import type { Tables } from "../topics/tables.ts";
-import { withoutMerge } from "./merges-files.ts";
+import { withoutMergeSnapshot } from "./merges-files.ts";
 import { mayRemoveRows } from "./removes-rows.ts";
 
 export interface CatalogRequest {
@@ -49,7 +50,7 @@ const datedBackMs = 10_000;
 /** Iceberg's own libraries read the current snapshot, whatever its time is. So they get the true times. */
 const readsCurrentSnapshot = /^(?:Apache |Py)Iceberg/;
 /** Samsa's own properties record which records the table has. */
-const ownProperties = "samsa.";
+const reservedPrefix = "samsa.";
 
 export class Catalog {
   readonly #tables: Tables;
@@ -60,10 +61,10 @@ export class Catalog {
     this.#nowMs = nowMs;
   }
 
-  /** Rejects with `LakeError`, `ObjectStoreError` or the error of `rights`. */
+  /** Rejects with `LakeError`, `ObjectStoreError` or the error of `permissions`. */
   async answer(
     { method, path, query, client = "", body }: CatalogRequest,
-    rights: CatalogRights,
+    permissions: CatalogRights,
   ): Promise<CatalogAnswer> {
     const [first, name, tables, table, ...more] = path;
     const isRead = method === "GET" || method === "HEAD";
@@ -81,17 +82,17 @@ export class Catalog {
     if (tables === undefined)
       return method === "HEAD" ? { status: 204 } : json({ namespace: [namespace], properties: {} });
     if (table === undefined) {
-      const names = await this.#tables.visible(rights);
+      const names = await this.#tables.visible(permissions);
       return json({ identifiers: names.map((each) => ({ namespace: [namespace], name: each })) });
     }
     if (method === "POST") {
-      await rights.require("WRITE", this.#tables.topicOf(table));
+      await permissions.require("WRITE", this.#tables.topicOf(table));
       // The response has the table's metadata, with bounds of values.
-      await rights.require("READ", this.#tables.topicOf(table));
-      return this.#commit(table, body, rights);
+      await permissions.require("READ", this.#tables.topicOf(table));
+      return this.#commit(table, body, permissions);
     }
     if (!isRead) throw readOnly();
-    await rights.require("READ", this.#tables.topicOf(table));
+    await permissions.require("READ", this.#tables.topicOf(table));
     if (method === "HEAD") {
       await this.#tables.load(table);
       return { status: 204 };
@@ -105,28 +106,28 @@ export class Catalog {
   }
 
   /** A change by another engine, such as Spark when it merges files. */
-  async #commit(table: string, body: string, rights: CatalogRights): Promise<CatalogAnswer> {
+  async #commit(table: string, body: string, permissions: CatalogRights): Promise<CatalogAnswer> {
     const { requirements = [], updates = [] } = parsed(body);
-    for (const update of updates) refuseOwnProperties(update);
+    for (const update of updates) refuseReservedProperties(update);
     const { versions } = this.#tables.writerOf(table);
     const version = await this.#tables.load(table);
     checkRequirements(version.metadata, requirements);
     const nowMs = this.#nowMs();
     const changed = checkUpdates(version.metadata, updates, nowMs);
-    const besidesMerge = await withoutMerge(versions.warehouse, version.metadata, changed);
-    if (mayRemoveRows(version.metadata, besidesMerge)) await rights.require("DELETE", this.#tables.topicOf(table));
+    const besidesMerge = await withoutMergeSnapshot(versions.warehouse, version.metadata, changed);
+    if (mayRemoveRows(version.metadata, besidesMerge)) await permissions.require("DELETE", this.#tables.topicOf(table));
     try {
       return loaded(await versions.commit(version, { requirements, updates, nowMs }));
     } catch (error) {
       if (error instanceof LakeError) throw error;
       // The commit may have taken effect. After other errors, engines delete the files of its snapshot.
-      return failure(500, "CommitStateUnknownException", Error.isError(error) ? error.message : String(error));
+      return failure(500, "CommitStateUnknownException", messageOf(error));
     }
   }
 }
 
 /** Returns the changed metadata. Throws `LakeError` if the table could not be read afterwards. */
-function checkUpdates(metadata: TableMetadata, updates: readonly Update[], nowMs: number): TableMetadata {
+function checkUpdates(metadata: TableMetadata, updates: readonly MetadataUpdate[], nowMs: number): TableMetadata {
   let changed: TableMetadata;
   try {
     changed = applyUpdates(metadata, updates, nowMs);
@@ -144,8 +145,8 @@ function checkUpdates(metadata: TableMetadata, updates: readonly Update[], nowMs
 }
 
 interface CommitBody {
-  readonly requirements?: readonly Requirement[];
-  readonly updates?: readonly Update[];
+  readonly requirements?: readonly CommitRequirement[];
+  readonly updates?: readonly MetadataUpdate[];
 }
 
 function parsed(body: string): CommitBody {
@@ -167,15 +168,16 @@ function isObject(value: unknown): boolean {
   return typeof value === "object" && value !== null;
 }
 
-function refuseOwnProperties(update: Update): void {
+function refuseReservedProperties(update: MetadataUpdate): void {
   const names =
     update.action === "set-properties"
       ? Object.keys(update.updates)
       : update.action === "remove-properties"
         ? update.removals
         : [];
-  const own = names.find((name) => name.startsWith(ownProperties));
-  if (own !== undefined) throw new LakeError("refused", `The property ${own} is read-only: only Samsa can change it.`);
+  const reserved = names.find((name) => name.startsWith(reservedPrefix));
+  if (reserved !== undefined)
+    throw new LakeError("refused", `The property ${reserved} is read-only: only Samsa can change it.`);
 }
 
 function readOnly(): LakeError {

@@ -5,7 +5,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { writeManifestList } from "../files/manifest.ts";
 import { fileId } from "../table/file-names.ts";
 import { newMetadata, type Snapshot, type TableMetadata } from "../table/table-metadata.ts";
-import { withoutMerge } from "./merges-files.ts";
+import { withoutMergeSnapshot } from "./merges-files.ts";
 import { mayRemoveRows } from "./removes-rows.ts";
 
 const location = "s3://lake/orders";
@@ -50,7 +50,7 @@ test("a compaction commit with its own manifest needs no DELETE permission, but 
   const before = withSnapshot(withSnapshot(empty, 1), 2);
   const merged = withSnapshot(before, 3);
   const needsDelete = async (after: TableMetadata) =>
-    mayRemoveRows(before, await withoutMerge({ read }, before, after));
+    mayRemoveRows(before, await withoutMergeSnapshot({ read }, before, after));
   assert.equal(await needsDelete(merged), false);
   const others = {
     "a deletion": withSnapshot(before, 3, { summary: { operation: "delete" } }),

@@ -2,7 +2,7 @@
 import { ObjectStoreError } from "@samsa/env";
 import { printJson } from "@samsa/values";
 import { readManifestList } from "../files/manifest.ts";
-import { writtenMs } from "../table/file-names.ts";
+import { fileCreationMs } from "../table/file-names.ts";
 import type { Snapshot, TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 
@@ -13,7 +13,7 @@ const keepingRows: readonly unknown[] = ["replace", "append"];
  * if a manifest was written for it: a user who can write the table's files could destroy them anyway. Rejects with
  * `ObjectStoreError` if the store is unavailable.
  */
-export async function withoutMerge(
+export async function withoutMergeSnapshot(
   warehouse: Pick<Warehouse, "read">,
   before: TableMetadata,
   after: TableMetadata,
@@ -40,7 +40,7 @@ async function hasOwnManifest(
   added: Snapshot,
 ): Promise<boolean> {
   const url = String(added["manifest-list"]);
-  if (writtenMs(url) !== undefined) return false;
+  if (fileCreationMs(url) !== undefined) return false;
   // Hadoop writes `file:/path`.
   const pathOf = (text: string): string => text.replace(/^[a-z0-9]+:\/*/i, "");
   if (!pathOf(url).startsWith(`${pathOf(before.location)}/`) || url.split("/").includes("..")) return false;

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { newMetadata } from "../table/table-metadata.ts";
-import { applyUpdates, type Update } from "../table/updates.ts";
+import { applyUpdates, type MetadataUpdate } from "../table/updates.ts";
 import { mayRemoveRows } from "./removes-rows.ts";
 
 const owner = { uuid: "u", topic: "orders", topicId: "1", nowMs: 1, location: "s3://lake/orders" };
-const add = (id: number, sequenceNumber: number): Update => ({
+const add = (id: number, sequenceNumber: number): MetadataUpdate => ({
   action: "add-snapshot",
   snapshot: {
     ...{ "snapshot-id": id, "sequence-number": sequenceNumber, "timestamp-ms": 1, "manifest-list": "list" },

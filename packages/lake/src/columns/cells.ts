@@ -11,13 +11,13 @@ import {
   type StructType,
   type Type,
 } from "@samsa/values";
-import { changeTest, cutTimeTest } from "./changed-values.ts";
+import { lossyConversionCheck, timeTruncationCheck } from "./changed-values.ts";
 import type { Cell, ColumnType, PrimitiveType, StructColumnType } from "./column.ts";
 import { typeOfColumn } from "./column-types.ts";
-import { type DecodedValue, isUnchanged, JsonText, plainOf } from "./decoded-record.ts";
+import { type DecodedValue, isUnchanged, JsonText, plainValueOf } from "./decoded-record.ts";
 
 /** A value that is not in its cell, or not all of it. */
-export class Remainder {
+export class UnfitRemainder {
   /** For `kafka_unfit`. */
   readonly original: unknown;
   /** A struct keeps the fields that fit, and a time its microseconds. */
@@ -30,7 +30,7 @@ export class Remainder {
 }
 
 /** `value` is neither null nor undefined. */
-export type CellOf = (value: unknown, record: DecodedValue) => Cell | Remainder;
+export type CellConverter = (value: unknown, record: DecodedValue) => Cell | UnfitRemainder;
 
 const anyJson: Type = { kind: "json", encoding: "inline" };
 const isNumber = (value: unknown): boolean => typeof value === "number" || isExactNumber(value);
@@ -47,7 +47,7 @@ export function typeOfJson(value: unknown): PrimitiveType | undefined {
 }
 
 /** `source` is undefined for a value with one of JSON's own types. */
-export function cellConverter(source: Type | undefined, column: ColumnType): CellOf {
+export function cellConverter(source: Type | undefined, column: ColumnType): CellConverter {
   if (source?.kind === "struct" && typeof column === "object" && column.type === "struct")
     return structConverter(source, column);
   const converter = wholeConverter(source, column);
@@ -58,22 +58,23 @@ export function cellConverter(source: Type | undefined, column: ColumnType): Cel
   return (value, record) => (typeof value === "string" ? ofText : converter)(value, record);
 }
 
-function wholeConverter(source: Type | undefined, column: ColumnType): CellOf {
+function wholeConverter(source: Type | undefined, column: ColumnType): CellConverter {
   const target = typeOfColumn(column, source);
   const decode = decoder(source ?? anyJson, target, { isStrict: true });
   const accepts = formTest(source, target);
-  const isChanged = source && changeTest(source, target);
-  const isCut = cutTimeTest(source ?? anyJson, target);
+  const isChanged = source && lossyConversionCheck(source, target);
+  const isCut = timeTruncationCheck(source ?? anyJson, target);
   const keepsText = column === "string";
   return (value) => {
     if (keepsText && value instanceof JsonText) return value.text;
-    if (!accepts(value)) return new Remainder(value);
-    const plain = plainOf(value);
+    if (!accepts(value)) return new UnfitRemainder(value);
+    const plain = plainValueOf(value);
     const cell = decode(plain);
     // The original of a decimal in bytes is its text.
-    if (cell instanceof Misfit) return new Remainder(source === undefined || isNested(source) ? value : cell.original);
-    if (!isStorable(cell) || isChanged?.(plain) === true) return new Remainder(value);
-    return isCut?.(plain) === true ? new Remainder(value, cell) : cell;
+    if (cell instanceof Misfit)
+      return new UnfitRemainder(source === undefined || isNested(source) ? value : cell.original);
+    if (!isStorable(cell) || isChanged?.(plain) === true) return new UnfitRemainder(value);
+    return isCut?.(plain) === true ? new UnfitRemainder(value, cell) : cell;
   };
 }
 
@@ -99,7 +100,7 @@ function isStorable(cell: Cell): boolean {
 }
 
 /** A misfit takes only its own field, so that one value does not empty the whole row of an envelope. */
-function structConverter(source: StructType, column: StructColumnType): CellOf {
+function structConverter(source: StructType, column: StructColumnType): CellConverter {
   const sources = new Map(source.fields.map((field) => [field.name, field]));
   const members = column.fields.flatMap(({ name, type }, position) => {
     const field = sources.get(name);
@@ -107,19 +108,19 @@ function structConverter(source: StructType, column: StructColumnType): CellOf {
   });
   const properties = new Set(members.map(({ property }) => property));
   return (value, record) => {
-    const plain = plainOf(value);
-    if (!isPlainObject(plain)) return new Remainder(value);
+    const plain = plainValueOf(value);
+    if (!isPlainObject(plain)) return new UnfitRemainder(value);
     const cells = new Array<Cell>(column.fields.length).fill(null);
     const rest = new Map<string, unknown>();
     for (const { name, position, property, cellOf } of members) {
       const member = fieldOf(plain, property) ?? null;
       if (member === null) continue;
-      const cell = isUnchanged(record, member) ? new Remainder(member) : cellOf(member, record);
-      if (cell instanceof Remainder) rest.set(name, cell.original);
-      cells[position] = cell instanceof Remainder ? cell.cell : cell;
+      const cell = isUnchanged(record, member) ? new UnfitRemainder(member) : cellOf(member, record);
+      if (cell instanceof UnfitRemainder) rest.set(name, cell.original);
+      cells[position] = cell instanceof UnfitRemainder ? cell.cell : cell;
     }
     for (const name of Object.keys(plain))
       if (!properties.has(name) && (plain[name] ?? null) !== null) rest.set(name, plain[name]);
-    return rest.size === 0 ? cells : new Remainder(rest, cells);
+    return rest.size === 0 ? cells : new UnfitRemainder(rest, cells);
   };
 }

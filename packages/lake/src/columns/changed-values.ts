@@ -13,7 +13,7 @@ import {
 import { fieldsOf } from "./column-types.ts";
 
 type ValueTest = (value: Value) => boolean;
-export type PlainTest = (plain: unknown) => boolean;
+export type ValuePredicate = (plain: unknown) => boolean;
 
 const plainDecimal = /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/;
 
@@ -21,7 +21,7 @@ const plainDecimal = /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/;
  * After a field's type has changed, text such as "007" can meet a column of numbers, and bytes a column of text. Returns
  * undefined if the types have no such pair.
  */
-export function changeTest(source: Type, target: Type): PlainTest | undefined {
+export function lossyConversionCheck(source: Type, target: Type): ValuePredicate | undefined {
   const isChanged = valueTest(source, target);
   if (isChanged === undefined) return undefined;
   // Bytes in JSON are text, which a column of text keeps.
@@ -80,13 +80,13 @@ function nestedTest(source: Type, target: Type): ValueTest | undefined {
  * A time in text can have more digits than its type. Returns undefined if the column has no times, or if the source has
  * nanoseconds, because `samsa tables` names such columns.
  */
-export function cutTimeTest(source: Type, target: Type): PlainTest | undefined {
+export function timeTruncationCheck(source: Type, target: Type): ValuePredicate | undefined {
   if (timeDigits(target).length === 0) return undefined;
   const declared = timeDigits(source, target);
   const digits = declared.length === 0 ? 6 : Math.min(...declared);
   if (digits === 9) return undefined;
   const pattern = new RegExp(String.raw`\d\d:\d\d[.,]\d{${digits}}0*[1-9]`);
-  const isCut: PlainTest = (plain) => {
+  const isCut: ValuePredicate = (plain) => {
     if (typeof plain === "string") return pattern.test(plain);
     return Array.isArray(plain) ? plain.some(isCut) : isPlainObject(plain) && Object.values(plain).some(isCut);
   };

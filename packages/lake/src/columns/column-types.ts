@@ -1,6 +1,6 @@
 /** Maps the types of values to those of Iceberg's columns, and back. */
 import { isNested, type NestedType, type Type } from "@samsa/values";
-import { type ColumnType, decimalIn, type PrimitiveType } from "./column.ts";
+import { type ColumnType, type PrimitiveType, parseDecimalType } from "./column.ts";
 
 const precisionMax = 38;
 
@@ -59,7 +59,7 @@ const text: Type = { kind: "string" };
 export function typeOfColumn(column: ColumnType, source?: Type): Type {
   if (typeof column === "string") {
     if (column === "string") return source?.kind === "json" ? source : text;
-    return valueTypes[column] ?? { kind: "decimal", precision: 1, scale: 0, ...decimalIn(column) };
+    return valueTypes[column] ?? { kind: "decimal", precision: 1, scale: 0, ...parseDecimalType(column) };
   }
   if (column.type === "list")
     return { kind: "list", items: typeOfColumn(column.element, source?.kind === "list" ? source.items : undefined) };
@@ -82,7 +82,7 @@ export function fieldsOf(
 /** Returns the type that Iceberg lets the column take without new files, if that has more of the values of `needed`. */
 export function promotedType(column: PrimitiveType, needed: PrimitiveType): PrimitiveType | undefined {
   if ((column === "int" && needed === "long") || (column === "float" && needed === "double")) return needed;
-  const [from, to] = [decimalIn(column), decimalIn(needed)];
+  const [from, to] = [parseDecimalType(column), parseDecimalType(needed)];
   return from && to && from.scale === to.scale && from.precision < to.precision ? needed : undefined;
 }
 
@@ -94,8 +94,8 @@ export function widenedType(column: PrimitiveType, needed: PrimitiveType): Primi
   if (digits !== undefined && (needed === "float" || needed === "double")) return "double";
   if (needed === "timestamp" || needed === "timestamptz")
     return ["string", "date"].includes(column) ? needed : undefined;
-  const from = digits === undefined ? decimalIn(column) : { precision: digits, scale: 0 };
-  const to = decimalIn(needed);
+  const from = digits === undefined ? parseDecimalType(column) : { precision: digits, scale: 0 };
+  const to = parseDecimalType(needed);
   if (from === undefined || to === undefined || (digits === undefined && from.scale === to.scale)) return undefined;
   const scale = Math.max(from.scale, to.scale);
   const wholeDigits = Math.max(from.precision - from.scale, to.precision - to.scale);

@@ -98,7 +98,7 @@ export function nameKey(name: string): string {
   return name.toLowerCase();
 }
 
-export function decimalIn(type: ColumnType): { readonly precision: number; readonly scale: number } | undefined {
+export function parseDecimalType(type: ColumnType): { readonly precision: number; readonly scale: number } | undefined {
   const [, precision, scale] = (typeof type === "string" && /^decimal\((\d+), ?(\d+)\)$/.exec(type)) || [];
   return precision === undefined ? undefined : { precision: Number(precision), scale: Number(scale) };
 }

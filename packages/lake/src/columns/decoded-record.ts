@@ -17,7 +17,7 @@ export class JsonText {
 }
 
 /** The value of a field that belongs in `kafka_unfit`, whatever the field's column is. */
-export class Unfit {
+export class UnfitValue {
   readonly value: unknown;
 
   constructor(value: unknown) {
@@ -26,7 +26,7 @@ export class Unfit {
 }
 
 /** The value of a field that is taken from an earlier record or row, whose type may be another one. */
-export class Typed {
+export class TypedValue {
   readonly type: Type;
   readonly plain: unknown;
 
@@ -72,7 +72,7 @@ export interface DecodedRecord extends DecodedValue {
   readonly headers: string | null;
 }
 
-export function plainOf(value: unknown): unknown {
+export function plainValueOf(value: unknown): unknown {
   return value instanceof JsonText ? value.toJSON() : value;
 }
 

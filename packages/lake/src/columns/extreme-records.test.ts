@@ -6,10 +6,10 @@ import { ParquetFile } from "../files/parquet-file.ts";
 import { readParquet } from "../files/read-parquet.ts";
 import { newMetadata } from "../table/table-metadata.ts";
 import { jsonValue } from "../values/json-values.ts";
-import { registryProperties, valuesFor } from "../values/registry-use.ts";
+import { registryProperties, valueReaderFor } from "../values/registry-use.ts";
 import { jsonValues } from "../values/value-reader.ts";
 import type { DecodedRecord } from "./decoded-record.ts";
-import { columnsMax, firstColumns, grownColumns } from "./grown-columns.ts";
+import { columnsMax, evolveColumns, initialColumns } from "./schema-evolution.ts";
 import { tableRows } from "./table-rows.ts";
 
 const origin = { partition: 0, offset: 0, timestampMs: 0, key: null, headers: null };
@@ -39,7 +39,7 @@ test("a value that its column cannot store is in kafka_unfit", () => {
     { ...ofJson("{}"), timestampMs: 2 ** 63 },
   ];
   for (const [index, record] of records.entries()) {
-    const { columns, rows } = tableRows(grownColumns(firstColumns, [record]).columns, [record]);
+    const { columns, rows } = tableRows(evolveColumns(initialColumns, [record]).columns, [record]);
     const [row] = rows;
     const cells = row?.cells.map((cell) => [cell]) ?? [];
     const file = new ParquetFile(columns);
@@ -51,14 +51,14 @@ test("a value that its column cannot store is in kafka_unfit", () => {
 
 test("a record with many generated field names does not use up the column limit", () => {
   const burst = Array.from({ length: 2 * columnsMax }, (_, n) => ofJson(`{"n":1,"user${n}":1}`));
-  assert.equal(grownColumns(firstColumns, burst).columns.length, firstColumns.columns.length + 1);
+  assert.equal(evolveColumns(initialColumns, burst).columns.length, initialColumns.columns.length + 1);
 });
 
 test("a record with a schema waits for the registry only in a table that has used one", () => {
   const table = { uuid: "u", location: "", topic: "t", topicId: "1", columns: [], lastColumnId: 0, nowMs: 0 };
   const prepareAfter = (record: DecodedRecord) => () => {
     const properties = registryProperties(newMetadata(table), { ...jsonValues, hasRegistry: true }, [record]);
-    return valuesFor("t", { ...newMetadata(table), properties }, jsonValues).load({
+    return valueReaderFor("t", { ...newMetadata(table), properties }, jsonValues).load({
       key: 1,
       rest: Buffer.of(2),
       data: undefined,

@@ -5,7 +5,7 @@ import { parseJson, printJson } from "@samsa/values";
 import fc from "fast-check";
 import { jsonValue } from "../values/json-values.ts";
 import type { DecodedRecord } from "./decoded-record.ts";
-import { columnsMax, firstColumns, type GrownColumns, grownColumns } from "./grown-columns.ts";
+import { columnsMax, type EvolvedColumns, evolveColumns, initialColumns } from "./schema-evolution.ts";
 import { tableRows } from "./table-rows.ts";
 
 function recordsOf(values: readonly (string | Buffer | null)[]): DecodedRecord[] {
@@ -15,9 +15,9 @@ function recordsOf(values: readonly (string | Buffer | null)[]): DecodedRecord[]
   }));
 }
 
-function written(values: readonly (string | Buffer | null)[], before: GrownColumns = firstColumns) {
+function written(values: readonly (string | Buffer | null)[], before: EvolvedColumns = initialColumns) {
   const records = recordsOf(values);
-  const grown = grownColumns(before, records);
+  const grown = evolveColumns(before, records);
   const rows = [...tableRows(grown.columns, records).rows];
   const cells = grown.columns.map((_, index) => rows.map((row) => row.cells[index]));
   return { grown, rows: { columns: grown.columns, cells, unfitCount: rows.filter(({ isUnfit }) => isUnfit).length } };

@@ -4,9 +4,9 @@
  * Invariant: each record becomes one row. What does not fit into the columns is in the row's `kafka_unfit`.
  */
 import { multiplyAdd, printJson, type Type } from "@samsa/values";
-import { type CellOf, cellConverter, Remainder } from "./cells.ts";
+import { type CellConverter, cellConverter, UnfitRemainder } from "./cells.ts";
 import { type Cell, type Column, isRecordColumn, isSupported, recordColumns } from "./column.ts";
-import { type DecodedRecord, isUnchanged, Typed, Unfit } from "./decoded-record.ts";
+import { type DecodedRecord, isUnchanged, TypedValue, UnfitValue } from "./decoded-record.ts";
 
 /** The last millisecond whose microseconds fit into 64 bits, rounded down to a value that a number has exactly. */
 const timestampMsMax = 9_223_372_036_854_774;
@@ -44,7 +44,7 @@ export function timestampCell(timestampMs: number): Cell {
 interface Target {
   readonly index: number;
   readonly column: Column;
-  readonly converters: Map<Type | undefined, CellOf>;
+  readonly converters: Map<Type | undefined, CellConverter>;
 }
 
 class RowMaker {
@@ -96,8 +96,8 @@ class RowMaker {
       // The fields of a tombstone are those of its key, which is also in `kafka_key`.
       if (target === undefined && record.isTombstone === true) continue;
       const cell = cellIn(target, record, value, record.types?.get(name));
-      if (target !== undefined) cells[target.index] = cell instanceof Remainder ? cell.cell : cell;
-      if (!(cell instanceof Remainder)) continue;
+      if (target !== undefined) cells[target.index] = cell instanceof UnfitRemainder ? cell.cell : cell;
+      if (!(cell instanceof UnfitRemainder)) continue;
       rest ??= new Map();
       rest.set(name, cell.original);
     }
@@ -105,10 +105,10 @@ class RowMaker {
   }
 }
 
-function cellIn(target: Target | undefined, record: DecodedRecord, value: unknown, type?: Type): Cell | Remainder {
-  if (value instanceof Typed) return cellIn(target, record, value.plain, value.type);
-  if (value instanceof Unfit) return new Remainder(value.value);
-  if (target === undefined || isUnchanged(record, value)) return new Remainder(value);
+function cellIn(target: Target | undefined, record: DecodedRecord, value: unknown, type?: Type): Cell | UnfitRemainder {
+  if (value instanceof TypedValue) return cellIn(target, record, value.plain, value.type);
+  if (value instanceof UnfitValue) return new UnfitRemainder(value.value);
+  if (target === undefined || isUnchanged(record, value)) return new UnfitRemainder(value);
   let cellOf = target.converters.get(type);
   if (cellOf === undefined) {
     cellOf = cellConverter(type, target.column.type);

@@ -1,4 +1,5 @@
 /** Avro's container files, in which Iceberg keeps its lists of files. */
+import { BoundedMap } from "@samsa/env";
 import avro from "avsc";
 
 /** A schema with Iceberg's field ids, which avsc does not declare. */
@@ -21,9 +22,9 @@ const long = avro.types.LongType.__with({
   compare: (one: number | bigint, other: number | bigint) => (one < other ? -1 : one > other ? 1 : 0),
 });
 
-/** The types of the last schemas: creating one takes longer than using it. Other engines have a few of their own. */
-const types = new Map<string, avro.Type>();
 const typesMax = 20;
+/** The types of the last schemas: creating one takes longer than using it. Other engines have a few of their own. */
+const types = new BoundedMap<string, avro.Type>(typesMax);
 
 function typeOf(schema: unknown): avro.Type {
   const text = JSON.stringify(schema);
@@ -32,7 +33,6 @@ function typeOf(schema: unknown): avro.Type {
   const options = { wrapUnions: false, registry: { long } };
   // avsc changes the schema that it is given.
   const type = avro.Type.forSchema(JSON.parse(text, plainLong) as avro.Schema, options as never);
-  if (types.size >= typesMax) types.clear();
   types.set(text, type);
   return type;
 }

@@ -1,5 +1,7 @@
 /** Reads the values and levels of one Parquet column through all row groups. One page is decoded at a time. */
+
 import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from "node:zlib";
+import { integerOfTwosComplement } from "@samsa/values";
 import type { ColumnMetaData, SchemaTree } from "hyparquet";
 import { parquetHeader } from "hyparquet/src/column.js";
 import { DEFAULT_PARSERS } from "hyparquet/src/convert.js";
@@ -146,7 +148,7 @@ function cellDecoder(type: ColumnType): (stored: Stored) => Cell {
 /** Decimals in bytes are big-endian, in two's complement. */
 function unscaledOf(stored: Stored): bigint {
   if (typeof stored !== "object") return BigInt(stored);
-  return BigInt.asIntN(8 * stored.length, BigInt(`0x${hexOf(stored) || "0"}`));
+  return integerOfTwosComplement(stored);
 }
 
 function hexOf(bytes: Uint8Array): string {

@@ -8,7 +8,7 @@ import fc from "fast-check";
 import { parquetMetadata, parquetReadObjects } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import type { Cell, Column } from "../columns/column.ts";
-import { ColumnGrowth } from "../columns/column-growth.ts";
+import { NestedEvolution } from "../columns/nested-evolution.ts";
 import { readManifest, writeManifest } from "./manifest.ts";
 import { ParquetFile } from "./parquet-file.ts";
 import { parquetSchema } from "./parquet-schema.ts";
@@ -113,7 +113,7 @@ test("a string column has bounds in UTF-8 order, unless its values are long", ()
   assert.equal(written([column], [["a", null, "b"]]).metrics.upper_bounds[0]?.value.toString(), "b");
 });
 
-const columnOf = (type: string) => new ColumnGrowth([], 0).column("c", parseType(type));
+const columnOf = (type: string) => new NestedEvolution([], 0).column("c", parseType(type));
 
 test("nested Parquet values with nulls and empty lists at each level round-trip", () => {
   const text =

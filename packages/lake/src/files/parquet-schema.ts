@@ -1,6 +1,6 @@
 /** The Parquet schema of a table's columns, with the field ids by which Iceberg finds them. */
 import type { SchemaElement } from "hyparquet";
-import { type Column, childrenOf, decimalIn, type PrimitiveType } from "../columns/column.ts";
+import { type Column, childrenOf, type PrimitiveType, parseDecimalType } from "../columns/column.ts";
 
 type Physical = Omit<SchemaElement, "name" | "repetition_type" | "field_id">;
 
@@ -85,7 +85,7 @@ export function parquetSchema(columns: readonly Column[]): ParquetSchema {
 }
 
 function physicalTypeOf(type: PrimitiveType): Physical {
-  const decimal = decimalIn(type);
+  const decimal = parseDecimalType(type);
   if (decimal === undefined) return physicalTypes[type] ?? {};
   const stored: Physical =
     decimal.precision <= longPrecisionMax

@@ -8,7 +8,7 @@ import { recordColumns } from "../columns/column.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
 import { readParquetParts } from "../files/read-parquet.ts";
 import { LakeError } from "../lake-error.ts";
-import { currentManifests, isOfDeletes, type ListedManifest } from "../table/live-files.ts";
+import { currentManifests, isDeleteManifest, type ListedManifest } from "../table/live-files.ts";
 import { readDeletes } from "../table/row-deletes.ts";
 import { currentSnapshot, type TableMetadata, topicOf } from "../table/table-metadata.ts";
 import type { TableVersions } from "../table/table-versions.ts";
@@ -46,7 +46,7 @@ export class KeyIndex {
   readonly #table: Pick<TableVersions, "warehouse">;
   readonly #keysMax: () => number;
   /** Also has locations whose rows are deleted. */
-  readonly #places = new Map<string, number>();
+  readonly #locations = new Map<string, number>();
   readonly #files = new Map<string, IndexedFile>();
   readonly #numbered = new Map<number, IndexedFile>();
   #lastNumber = 0;
@@ -63,7 +63,7 @@ export class KeyIndex {
   }
 
   get size(): number {
-    return this.#places.size;
+    return this.#locations.size;
   }
 
   /**
@@ -81,10 +81,10 @@ export class KeyIndex {
     // Another engine has gone back to an earlier snapshot, whose files may have been forgotten.
     if (followed.sequenceNumber < this.#followed.sequenceNumber) this.#clear();
     const manifests = await currentManifests(this.#table.warehouse, metadata, this.#manifests);
-    const entries = manifests.filter((each) => !isOfDeletes(each)).flatMap((each) => each.entries);
+    const entries = manifests.filter((each) => !isDeleteManifest(each)).flatMap((each) => each.entries);
     for (const entry of entries) this.#add(entry);
     this.#keepOnly(new Set(entries.map(({ data_file }) => data_file.file_path)));
-    await this.#followDeletes(manifests.filter(isOfDeletes).flatMap((each) => each.entries));
+    await this.#followDeletes(manifests.filter(isDeleteManifest).flatMap((each) => each.entries));
     for (const file of this.#files.values()) {
       if (file.isRead) continue;
       await this.#read(file);
@@ -138,7 +138,7 @@ export class KeyIndex {
         read.partitions[position] = Number(partitions[row]);
         read.timestampsMs[position] = time === null ? -1 : Number(time) / 1000;
         read.unfit[position] = unfit[row] === null ? 0 : 1;
-        if (file.deleted[position] === 0) this.#places.set(String(key), file.number * rowsPerFileMax + position);
+        if (file.deleted[position] === 0) this.#locations.set(String(key), file.number * rowsPerFileMax + position);
       }
     }
     Object.assign(file, hasKeys ? read : { deleted: new Uint8Array() });
@@ -151,7 +151,7 @@ export class KeyIndex {
       this.#files.delete(path);
       this.#numbered.delete(number);
     }
-    if (this.#files.size === 0) this.#places.clear();
+    if (this.#files.size === 0) this.#locations.clear();
   }
 
   #clear(): void {
@@ -162,13 +162,13 @@ export class KeyIndex {
   }
 
   find(key: string): KeyRow | undefined {
-    const place = this.#places.get(key);
-    return place === undefined ? undefined : this.#rowAt(place);
+    const location = this.#locations.get(key);
+    return location === undefined ? undefined : this.#rowAt(location);
   }
 
-  #rowAt(place: number): KeyRow | undefined {
-    const file = this.#numbered.get(Math.floor(place / rowsPerFileMax));
-    const position = place % rowsPerFileMax;
+  #rowAt(location: number): KeyRow | undefined {
+    const file = this.#numbered.get(Math.floor(location / rowsPerFileMax));
+    const position = location % rowsPerFileMax;
     if (file === undefined || file.deleted[position] !== 0) return undefined;
     return {
       ...{ path: file.path, position },
@@ -180,9 +180,9 @@ export class KeyIndex {
 
   /** Throws `LakeError` if there is no room for so many new keys. */
   makeRoom(keys: number, metadata: TableMetadata): void {
-    if (this.#places.size + keys <= this.#keysMax()) return;
-    for (const [key, place] of this.#places) if (this.#rowAt(place) === undefined) this.#places.delete(key);
-    const needed = this.#places.size + keys;
+    if (this.#locations.size + keys <= this.#keysMax()) return;
+    for (const [key, location] of this.#locations) if (this.#rowAt(location) === undefined) this.#locations.delete(key);
+    const needed = this.#locations.size + keys;
     if (needed <= this.#keysMax()) return;
     this.#refused = { snapshot: String(currentSnapshot(metadata)?.["snapshot-id"]), keys: needed };
     throw fullError(metadata);

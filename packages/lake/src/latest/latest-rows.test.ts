@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
-import { firstColumns, grownColumns } from "../columns/grown-columns.ts";
+import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
 import { tableRows } from "../columns/table-rows.ts";
 import { LakeError } from "../lake-error.ts";
+import { mergeFiles } from "../maintenance/merge-files.ts";
 import { appendRows } from "../table/append-rows.ts";
 import { StoredVersions } from "../table/stored-versions.ts";
 import { currentSchema, currentSnapshot, newMetadata, offsetsOf, unfitProperty } from "../table/table-metadata.ts";
 import { MemoryStore } from "../testing/memory-store.ts";
-import { rowsOf } from "../testing/rows-of.ts";
-import { mergeFiles } from "../upkeep/merge-files.ts";
+import { readTableRows } from "../testing/rows-of.ts";
 import { jsonValue } from "../values/json-values.ts";
 import { KeyIndex } from "./key-index.ts";
 import { latestRecords } from "./latest-records.ts";
@@ -26,7 +26,7 @@ function decoded(records: readonly Sent[], partition: number, timestampMs?: numb
 }
 
 async function openTable(store: MemoryStore): Promise<void> {
-  const { columns, lastId: lastColumnId } = firstColumns;
+  const { columns, lastId: lastColumnId } = initialColumns;
   const owner = { uuid: "u", topic: "customers", topicId: "1", location: "s3://lake/shop/customers", nowMs: 1 };
   await new StoredVersions(store.warehouse, "customers").create(
     newMetadata({ ...owner, columns, lastColumnId, isLatest: true }),
@@ -53,7 +53,7 @@ function openWriter(store: MemoryStore, seed: number, keysMax = 1000) {
       });
       if (parts.every((part) => part.length === 0)) return false;
       const { records, deleted, unfitDeleted } = latestRecords(index, metadata, parts.flat());
-      const grown = grownColumns(
+      const grown = evolveColumns(
         { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] },
         records,
       );
@@ -72,7 +72,7 @@ function openWriter(store: MemoryStore, seed: number, keysMax = 1000) {
 }
 
 async function stateOf(store: MemoryStore): Promise<Record<string, unknown>> {
-  const rows = await rowsOf(store.warehouse, "customers");
+  const rows = await readTableRows(store.warehouse, "customers");
   const keys = rows.map(({ kafka_key }) => kafka_key);
   assert.equal(new Set(keys).size, keys.length, "a key has several rows");
   const metadata = (await new StoredVersions(store.warehouse, "customers").load())?.metadata;
@@ -211,7 +211,7 @@ test("a key that moves to another partition keeps the row with the later timesta
     ),
   );
   while (await writer.write(topic, 1));
-  assert.equal((await rowsOf(store.warehouse, "customers")).length, 3);
+  assert.equal((await readTableRows(store.warehouse, "customers")).length, 3);
 });
 
 test("a latest-row table above the key limit fails with a hint until keys are deleted", async () => {
@@ -233,7 +233,7 @@ test("a latest-row table above the key limit fails with a hint until keys are de
       writer.write(topic, 1),
       /The table customers has too many keys: .* samsa tables rebuild customers\.$/,
     );
-  const keys = (await rowsOf(store.warehouse, "customers")).map(({ kafka_key }) => kafka_key);
+  const keys = (await readTableRows(store.warehouse, "customers")).map(({ kafka_key }) => kafka_key);
   assert.deepEqual(keys.sort(), ["b", "c", "d"]);
   // A node that has less room for the table leaves it to other tables.
   let keysMax = 2;

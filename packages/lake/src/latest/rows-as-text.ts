@@ -8,7 +8,7 @@ const placeholderBytes = Buffer.from(defaultPlaceholder);
 const searched: readonly string[] = [defaultPlaceholder, placeholderBytes.toString("base64"), placeholderBytes.join()];
 
 /** Whether the field is a row without types that has a placeholder. */
-export function hasPlaceholderInside(record: DecodedValue, name: string): boolean {
+export function hasNestedPlaceholder(record: DecodedValue, name: string): boolean {
   const [value, type] = [record.fields?.get(name), record.types?.get(name)];
   if (type !== undefined && (type.kind !== "json" || type.encoding !== "inline")) return false;
   if (value instanceof JsonText ? !searched.some((each) => value.text.includes(each)) : !isPlainObject(value))
@@ -21,7 +21,7 @@ export function hasPlaceholderInside(record: DecodedValue, name: string): boolea
 }
 
 /** Placeholders whose previous values are unknown remain. */
-export function withPreviousInside(record: DecodedValue, value: unknown, previous: unknown): JsonText {
+export function fillNestedPlaceholders(record: DecodedValue, value: unknown, previous: unknown): JsonText {
   const completed = (member: unknown, before: unknown, depth: number): unknown => {
     if (depth > 0 && record.isPlaceholder?.(member) === true) return before ?? member;
     if (depth === depthMax || !isPlainObject(member)) return member;

@@ -5,7 +5,7 @@
 import { recordColumns } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { readParquetParts } from "../files/read-parquet.ts";
-import { currentManifests, deletedRows, isOfDeletes } from "../table/live-files.ts";
+import { currentManifests, deletedRows, isDeleteManifest } from "../table/live-files.ts";
 import type { LatestRecords } from "./latest-records.ts";
 import type { LatestTable } from "./unchanged-values.ts";
 
@@ -36,7 +36,9 @@ export async function withTruncatedRows(
   const before = await deletedRows(warehouse, manifests);
   const deleted = new Map(latest.deleted);
   let { unfitDeleted } = latest;
-  for (const { data_file: file } of manifests.filter((each) => !isOfDeletes(each)).flatMap(({ entries }) => entries)) {
+  for (const { data_file: file } of manifests
+    .filter((each) => !isDeleteManifest(each))
+    .flatMap(({ entries }) => entries)) {
     const [gone, positions] = [before?.get(file.file_path), new Set(deleted.get(file.file_path))];
     let position = 0;
     for (const [partitions = [], times = [], unfit = []] of readParquetParts(

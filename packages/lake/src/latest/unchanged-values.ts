@@ -10,15 +10,15 @@ import {
   type DecodedValue,
   isUnchanged,
   JsonText,
-  Typed,
-  Unfit,
+  TypedValue,
+  UnfitValue,
 } from "../columns/decoded-record.ts";
 import { readParquetParts } from "../files/read-parquet.ts";
 import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 import { jsonFields } from "../values/json-values.ts";
 import type { KeyIndex } from "./key-index.ts";
-import { hasPlaceholderInside, withPreviousInside } from "./rows-as-text.ts";
+import { fillNestedPlaceholders, hasNestedPlaceholder } from "./rows-as-text.ts";
 
 export interface LatestTable {
   readonly warehouse: Warehouse;
@@ -78,14 +78,16 @@ function isDeletionEnvelope({ fields }: DecodedValue): boolean {
 
 function withPrevious(record: DecodedRecord, name: string, previous: Previous | undefined): unknown {
   const [value, before] = [record.fields?.get(name), previous?.fields?.get(name) ?? null];
-  if (!isUnchanged(record, value)) return withPreviousInside(record, value, innerValue(before));
+  if (!isUnchanged(record, value)) return fillNestedPlaceholders(record, value, innerValue(before));
   if (before === null) return value;
   const type = previous?.types?.get(name);
-  return type === undefined || before instanceof Typed || before instanceof Unfit ? before : new Typed(type, before);
+  return type === undefined || before instanceof TypedValue || before instanceof UnfitValue
+    ? before
+    : new TypedValue(type, before);
 }
 
 function innerValue(value: unknown): unknown {
-  return value instanceof Unfit ? value.value : value instanceof Typed ? value.plain : value;
+  return value instanceof UnfitValue ? value.value : value instanceof TypedValue ? value.plain : value;
 }
 
 /** Returns the names of the fields with placeholders, for each record with a key that has some. */
@@ -94,7 +96,7 @@ function incompleteRecords(records: readonly DecodedRecord[]): ReadonlyMap<Decod
   for (const record of records) {
     if (record.key === null) continue;
     for (const [name, value] of record.fields ?? []) {
-      if (isUnchanged(record, value) || hasPlaceholderInside(record, name))
+      if (isUnchanged(record, value) || hasNestedPlaceholder(record, name))
         incomplete.set(record, [...(incomplete.get(record) ?? []), name]);
     }
   }
@@ -151,7 +153,7 @@ async function storedRows(
           encoders.map(({ name, encode }, at) => [name, encode(cells[at]?.[row] ?? null)]),
         );
         for (const [name, value] of jsonFields(Buffer.from(String(unfit[row]))) ?? [])
-          if (names.has(name)) fields.set(name, new Unfit(value));
+          if (names.has(name)) fields.set(name, new UnfitValue(value));
         for (const value of fields.values()) bytes += sizeOf(value);
         if (bytes > bytesMax) return undefined;
         rows.set(key, { fields, types });

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { firstColumns, grownColumns } from "../columns/grown-columns.ts";
+import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
 import { tableRows } from "../columns/table-rows.ts";
 import { LakeError } from "../lake-error.ts";
 import { MemoryStore } from "../testing/memory-store.ts";
-import { rowsOf } from "../testing/rows-of.ts";
+import { readTableRows } from "../testing/rows-of.ts";
 import { jsonValue } from "../values/json-values.ts";
 import { appendRows } from "./append-rows.ts";
 import { StoredVersions } from "./stored-versions.ts";
@@ -17,7 +17,7 @@ const table = { uuid: "u", topic: "orders", topicId: "1", nowMs: 1, location: "s
 const recordsMax = 60;
 
 async function newTable(store: MemoryStore): Promise<TableVersion> {
-  const { columns, lastId } = firstColumns;
+  const { columns, lastId } = initialColumns;
   return new StoredVersions(store.warehouse, "orders").create(newMetadata({ ...table, columns, lastColumnId: lastId }));
 }
 
@@ -35,7 +35,7 @@ async function writeSome(store: MemoryStore, random: ReturnType<typeof worldOf>[
   }));
   const { metadata } = version;
   const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
-  const grown = grownColumns(current, records);
+  const grown = evolveColumns(current, records);
   const offsets = new Map([[partition, from + count]]);
   const rows = { ...tableRows(grown.columns, records), lastColumnId: grown.lastId, offsets };
   await appendRows({ warehouse: store.warehouse, versions, random }, version, rows, 1);
@@ -68,10 +68,10 @@ test("each record becomes exactly one row despite failed requests and lost respo
     };
     await Promise.all([0, 0, 1].map(write));
     store.fault = () => undefined;
-    const rows = await rowsOf(store.warehouse, "orders");
-    const places = rows.map((row) => `${row.kafka_partition}-${row.kafka_offset}`).sort();
-    assert.equal(new Set(places).size, 2 * recordsMax);
-    assert.equal(places.length, 2 * recordsMax);
+    const rows = await readTableRows(store.warehouse, "orders");
+    const positions = rows.map((row) => `${row.kafka_partition}-${row.kafka_offset}`).sort();
+    assert.equal(new Set(positions).size, 2 * recordsMax);
+    assert.equal(positions.length, 2 * recordsMax);
     for (const row of rows) {
       assert.equal(row.n, row.kafka_offset);
       assert.equal(row[`column${Number(row.n) >> 4}`], true);

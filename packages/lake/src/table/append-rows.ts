@@ -12,7 +12,7 @@ import { type DeletedRows, storeDeletes } from "./row-deletes.ts";
 import { snapshotChange } from "./snapshot-changes.ts";
 import { currentSchema, nextSchemaId, offsetProperties, unfitProperty } from "./table-metadata.ts";
 import type { TableVersion, TableVersions } from "./table-versions.ts";
-import type { Update } from "./updates.ts";
+import type { MetadataUpdate } from "./updates.ts";
 import type { Warehouse } from "./warehouse.ts";
 
 export interface RowsToAppend extends TableRows {
@@ -51,7 +51,7 @@ export async function appendRows(
     grown.length === 0
       ? currentSchema(metadata)
       : ({ type: "struct", "schema-id": nextSchemaId(metadata), fields: rows.columns } as const);
-  const updates: Update[] = [...grown];
+  const updates: MetadataUpdate[] = [...grown];
   const entries: ManifestEntry[] = [];
   const { files, unfitCount } = dataFiles(rows, { hasNewSchema: grown.length > 0 });
   for (const file of files)
@@ -90,7 +90,7 @@ function dataFiles(
   return { files, unfitCount };
 }
 
-function schemaUpdates({ metadata }: TableVersion, { columns, lastColumnId }: RowsToAppend): Update[] {
+function schemaUpdates({ metadata }: TableVersion, { columns, lastColumnId }: RowsToAppend): MetadataUpdate[] {
   // A promoted type needs no new id.
   if (JSON.stringify(columns) === JSON.stringify(currentSchema(metadata).fields)) return [];
   const schema = { type: "struct", "schema-id": -1, fields: columns } as const;

@@ -15,7 +15,7 @@ export function fileId(random: Random, nowMs: number): string {
 export const dataFileSuffix = ".v2.parquet";
 
 /** Returns when Samsa wrote the file; undefined if somebody else did. */
-export function writtenMs(url: string): number | undefined {
+export function fileCreationMs(url: string): number | undefined {
   const time = /\/([0-9a-f]{12})-[0-9a-f]{20}(?:-\w+|\.v2)?\.(?:parquet|avro)$/.exec(url)?.[1];
   return time === undefined ? undefined : Number.parseInt(time, 16);
 }

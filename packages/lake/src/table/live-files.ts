@@ -9,7 +9,7 @@ import {
   readManifestList,
 } from "../files/manifest.ts";
 import { readParquetParts } from "../files/read-parquet.ts";
-import { writtenMs } from "./file-names.ts";
+import { fileCreationMs } from "./file-names.ts";
 import { type DeletedRows, readDeletes } from "./row-deletes.ts";
 import { currentSchema, currentSnapshot, type Snapshot, type TableMetadata } from "./table-metadata.ts";
 import type { Warehouse } from "./warehouse.ts";
@@ -68,7 +68,7 @@ export async function deletedRows(
 ): Promise<DeletedRows | undefined> {
   if (manifests.some(({ manifest }) => manifest.partition_spec_id !== 0)) return undefined;
   const deleted = new Map<string, Set<number>>();
-  for (const { data_file } of manifests.filter(isOfDeletes).flatMap(({ entries }) => entries)) {
+  for (const { data_file } of manifests.filter(isDeleteManifest).flatMap(({ entries }) => entries)) {
     const isRead = await readDeletes(warehouse, data_file, (path, position) => {
       const rows = deleted.get(path);
       if (rows === undefined) deleted.set(path, new Set([position]));
@@ -79,7 +79,7 @@ export async function deletedRows(
   return deleted;
 }
 
-export function isOfDeletes({ manifest }: ListedManifest): boolean {
+export function isDeleteManifest({ manifest }: ListedManifest): boolean {
   return manifest.content !== manifestContent.data;
 }
 
@@ -87,7 +87,7 @@ export function isOfDeletes({ manifest }: ListedManifest): boolean {
 export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) => boolean {
   const areAllSupported = currentSchema(metadata).fields.every(isSupported);
   return ({ data_file: { file_path: path, file_format: format } }) =>
-    writtenMs(path) !== undefined || (areAllSupported && format.toUpperCase() === "PARQUET");
+    fileCreationMs(path) !== undefined || (areAllSupported && format.toUpperCase() === "PARQUET");
 }
 
 /** Yields the rows of a data file, except those at the positions `gone`, in parts. Throws if the file is corrupt. */

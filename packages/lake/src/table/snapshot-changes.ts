@@ -13,7 +13,7 @@ import {
 } from "../files/manifest.ts";
 import { fileId } from "./file-names.ts";
 import { currentSnapshot, type Snapshot, type TableMetadata, type TableSchema } from "./table-metadata.ts";
-import type { Requirement, Update } from "./updates.ts";
+import type { CommitRequirement, MetadataUpdate } from "./updates.ts";
 import type { Warehouse } from "./warehouse.ts";
 
 export interface NewSnapshot {
@@ -29,8 +29,8 @@ export interface NewSnapshot {
 }
 
 export interface SnapshotChange {
-  readonly requirements: readonly Requirement[];
-  readonly updates: readonly Update[];
+  readonly requirements: readonly CommitRequirement[];
+  readonly updates: readonly MetadataUpdate[];
 }
 
 /** Rejects with `ObjectStoreError`. */

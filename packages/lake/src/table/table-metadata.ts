@@ -59,7 +59,7 @@ const mappingProperty = "samsa.columns";
 export const unfitProperty = "samsa.unfit.rows";
 
 /** How the types of records become those of columns. A table keeps the mapping with which it was created. */
-export type Mapping = 1 | 2;
+export type TypeMappingVersion = 1 | 2;
 
 export interface NewTable extends TableTopic {
   readonly uuid: string;
@@ -69,7 +69,7 @@ export interface NewTable extends TableTopic {
   /** Whether it has only the latest row of each key. That never changes. */
   readonly isLatest?: boolean;
   /** By default the newest. */
-  readonly mapping?: Mapping;
+  readonly mapping?: TypeMappingVersion;
   readonly nowMs: number;
 }
 
@@ -133,7 +133,7 @@ export function hasLatestRows({ properties }: TableMetadata): boolean {
   return properties[latestProperty] === "true";
 }
 
-export function mappingOf({ properties }: TableMetadata): Mapping {
+export function typeMappingVersionOf({ properties }: TableMetadata): TypeMappingVersion {
   return properties[mappingProperty] === "2" ? 2 : 1;
 }
 

@@ -1,6 +1,6 @@
-/** Who has the metadata of a table: a folder or a bucket (`stored-versions.ts`), or another catalog (`other-catalog/`). */
+/** Who has the metadata of a table: a folder or a bucket (`stored-versions.ts`), or another catalog (`external-catalog/`). */
 import type { TableMetadata } from "./table-metadata.ts";
-import type { Requirement, Update } from "./updates.ts";
+import type { CommitRequirement, MetadataUpdate } from "./updates.ts";
 import type { Warehouse } from "./warehouse.ts";
 
 export interface TableVersion {
@@ -12,8 +12,8 @@ export interface TableVersion {
 }
 
 export interface TableChange {
-  readonly requirements?: readonly Requirement[];
-  readonly updates: readonly Update[];
+  readonly requirements?: readonly CommitRequirement[];
+  readonly updates: readonly MetadataUpdate[];
   readonly nowMs: number;
 }
 

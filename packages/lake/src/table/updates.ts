@@ -15,7 +15,7 @@ import {
   type TableSchema,
 } from "./table-metadata.ts";
 
-export type Requirement =
+export type CommitRequirement =
   | { readonly type: "assert-create" }
   | { readonly type: "assert-last-assigned-partition-id"; readonly "last-assigned-partition-id": number }
   | { readonly type: "assert-table-uuid"; readonly uuid: string }
@@ -25,7 +25,7 @@ export type Requirement =
   | { readonly type: "assert-default-spec-id"; readonly "default-spec-id": number }
   | { readonly type: "assert-default-sort-order-id"; readonly "default-sort-order-id": number };
 
-export type Update =
+export type MetadataUpdate =
   | { readonly action: "add-schema"; readonly schema: TableSchema; readonly "last-column-id"?: number }
   | { readonly action: "set-current-schema"; readonly "schema-id": number }
   | { readonly action: "add-snapshot"; readonly snapshot: Snapshot }
@@ -47,14 +47,14 @@ const withoutEffect: ReadonlySet<string> = new Set([
 ]);
 
 /** Throws `LakeError` with a conflict if a requirement is not met. */
-export function checkRequirements(metadata: TableMetadata, requirements: readonly Requirement[]): void {
+export function checkRequirements(metadata: TableMetadata, requirements: readonly CommitRequirement[]): void {
   for (const requirement of requirements) {
     if (!isMet(metadata, requirement))
       throw new LakeError("conflict", `The table has changed: ${requirement.type} does not hold any more.`);
   }
 }
 
-function isMet(metadata: TableMetadata, requirement: Requirement): boolean {
+function isMet(metadata: TableMetadata, requirement: CommitRequirement): boolean {
   switch (requirement.type) {
     case "assert-create":
       return false;
@@ -81,13 +81,17 @@ function isMet(metadata: TableMetadata, requirement: Requirement): boolean {
 }
 
 /** `nowMs`: the time of the change. Throws `LakeError` for an update that the catalog does not support. */
-export function applyUpdates(metadata: TableMetadata, updates: readonly Update[], nowMs: number): TableMetadata {
+export function applyUpdates(
+  metadata: TableMetadata,
+  updates: readonly MetadataUpdate[],
+  nowMs: number,
+): TableMetadata {
   let next = metadata;
   for (const update of updates) next = { ...next, ...changeOf(next, update, nowMs) };
   return { ...next, "last-updated-ms": nowMs };
 }
 
-function changeOf(metadata: TableMetadata, update: Update, nowMs: number): Partial<TableMetadata> {
+function changeOf(metadata: TableMetadata, update: MetadataUpdate, nowMs: number): Partial<TableMetadata> {
   switch (update.action) {
     case "add-schema":
       return addSchema(metadata, update.schema, update["last-column-id"]);

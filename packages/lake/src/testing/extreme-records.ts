@@ -14,8 +14,8 @@ import {
   type Value,
 } from "@samsa/values";
 import { extremes } from "@samsa/values/testing";
-import { ColumnGrowth } from "../columns/column-growth.ts";
 import { typeOfColumn } from "../columns/column-types.ts";
+import { NestedEvolution } from "../columns/nested-evolution.ts";
 
 type Source = StoredSchema["source"];
 
@@ -99,7 +99,7 @@ export async function extremeRecords(
     const source =
       format === "header" ? undefined : { schemaType: format, schema, references: [], dependencies: new Map() };
     const write = source ? writerOf(struct, source, await register(source)) : jsonWriterOf(struct);
-    const column = typeOfColumn(new ColumnGrowth([], 0).column(name, type).type);
+    const column = typeOfColumn(new NestedEvolution([], 0).column(name, type).type);
     for (const value of values)
       records.push({ name, headers, value: write([value]), type: column, cell: convert(type, column)(value) });
   }

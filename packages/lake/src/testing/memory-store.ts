@@ -4,13 +4,14 @@
 import { type ObjectContent, type ObjectStore, ObjectStoreError, type StoredObject } from "@samsa/env";
 import { Warehouse } from "../table/warehouse.ts";
 
-export type Fault = "refused" | "lost answer";
+export type InjectedFault = "refused" | "lost answer";
 
 export class MemoryStore implements ObjectStore {
   readonly location = "memory";
   readonly objects = new Map<string, Buffer>();
   /** Called for each request. */
-  fault: (operation: "get" | "put" | "putNew" | "delete" | "list", key: string) => Fault | undefined = () => undefined;
+  fault: (operation: "get" | "put" | "putNew" | "delete" | "list", key: string) => InjectedFault | undefined = () =>
+    undefined;
 
   get warehouse(): Warehouse {
     return new Warehouse({ store: this, url: "s3://lake/shop", prefix: "shop/" });

@@ -5,15 +5,15 @@ import { createSimulation } from "@samsa/env/simulated";
 import { Slab, type StoredSchema, schemaWriterOf } from "@samsa/registry/values";
 import { type Cell, isRecordColumn } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
-import { firstColumns } from "../columns/grown-columns.ts";
-import { currentManifests, deletedRows, isOfDeletes, liveRows } from "../table/live-files.ts";
+import { initialColumns } from "../columns/schema-evolution.ts";
+import { mergeFiles } from "../maintenance/merge-files.ts";
+import { currentManifests, deletedRows, isDeleteManifest, liveRows } from "../table/live-files.ts";
 import { StoredVersions } from "../table/stored-versions.ts";
-import { currentSchema, type Mapping, newMetadata, type TableMetadata } from "../table/table-metadata.ts";
+import { currentSchema, newMetadata, type TableMetadata, type TypeMappingVersion } from "../table/table-metadata.ts";
 import { positionsOf, progressOf } from "../topics/positions.ts";
 import { RecordAppender } from "../topics/record-appender.ts";
 import { columnsOf } from "../topics/table-state.ts";
 import type { ReadOptions, ReadRecords } from "../topics/topic-reader.ts";
-import { mergeFiles } from "../upkeep/merge-files.ts";
 import { registryValues } from "../values/registry-values.ts";
 import { MemoryStore } from "./memory-store.ts";
 
@@ -29,7 +29,7 @@ export interface SentRecord {
 
 export interface MemoryTableOptions {
   readonly isLatest?: boolean;
-  readonly mapping?: Mapping;
+  readonly mapping?: TypeMappingVersion;
   readonly listedColumns?: string;
   /** If false, each record is decoded. */
   readonly scans?: boolean;
@@ -107,8 +107,8 @@ export class MemoryTable {
       ...owner,
       isLatest,
       mapping,
-      columns: firstColumns.columns,
-      lastColumnId: firstColumns.lastId,
+      columns: initialColumns.columns,
+      lastColumnId: initialColumns.lastId,
     });
   }
 
@@ -144,7 +144,9 @@ export class MemoryTable {
     const manifests = await currentManifests(warehouse, metadata);
     const deleted = await deletedRows(warehouse, manifests);
     const rows: Record<string, Cell>[] = [];
-    for (const { data_file: file } of manifests.filter((each) => !isOfDeletes(each)).flatMap(({ entries }) => entries))
+    for (const { data_file: file } of manifests
+      .filter((each) => !isDeleteManifest(each))
+      .flatMap(({ entries }) => entries))
       for (const cells of liveRows(await warehouse.read(file.file_path), columns, deleted?.get(file.file_path)))
         for (const row of cells[0]?.keys() ?? [])
           rows.push(Object.fromEntries(columns.map(({ name }, index) => [name, cells[index]?.[row] ?? null])));

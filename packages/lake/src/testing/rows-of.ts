@@ -8,7 +8,7 @@ import type { Warehouse } from "../table/warehouse.ts";
 
 type Row = Record<string, unknown>;
 
-export async function rowsOf(warehouse: Warehouse, table: string): Promise<Row[]> {
+export async function readTableRows(warehouse: Warehouse, table: string): Promise<Row[]> {
   const version = await new StoredVersions(warehouse, table).load();
   return version === undefined ? [] : rowsIn(warehouse, version.metadata);
 }
@@ -27,7 +27,7 @@ export async function rowsIn(warehouse: Warehouse, metadata: TableMetadata): Pro
       else deleted.push(...found.map(({ file_path, pos }) => `${file_path} ${pos}`));
     }
   }
-  for (const place of deleted) rows.delete(place);
+  for (const position of deleted) rows.delete(position);
   return [...rows.values()];
 }
 

@@ -8,14 +8,14 @@
 import { LakeError } from "../lake-error.ts";
 import { offsetsOf, type TableMetadata } from "../table/table-metadata.ts";
 
-export interface Position {
+export interface PartitionPosition {
   readonly offset: number;
   /** -1 if it is unknown. */
   readonly leaderEpoch: number;
 }
 
 /** By partition. */
-export type Positions = ReadonlyMap<number, Position>;
+export type PartitionPositions = ReadonlyMap<number, PartitionPosition>;
 
 /** What the leader of this epoch has: committed records from `start` up to `end` (exclusive). */
 export interface PartitionRange {
@@ -27,7 +27,7 @@ export interface PartitionRange {
 export type TopicRanges = ReadonlyMap<number, PartitionRange>;
 
 /** Numbers of offsets. Not every offset has a record. */
-export interface Losses {
+export interface LostOffsets {
   /** Deleted from the topic before they were in the table. */
   readonly missed: number;
   /** In the table, but truncated from the topic. */
@@ -35,15 +35,15 @@ export interface Losses {
 }
 
 /** A table compared with its topic. The losses are those that the table does not count yet. */
-export interface Progress extends Losses {
+export interface TableProgress extends LostOffsets {
   /** The next offset of each partition. */
   readonly offsets: ReadonlyMap<number, number>;
   /** The end of each partition's committed records. */
   readonly ends: ReadonlyMap<number, number>;
   /** The partitions with records that the table does not have. */
-  readonly behind: Positions;
+  readonly behind: PartitionPositions;
   /** The positions that differ from those in the table. */
-  readonly moved: Positions;
+  readonly moved: PartitionPositions;
   readonly lag: number;
 }
 
@@ -52,7 +52,7 @@ const epochPrefix = "samsa.leader.epoch.";
 const missedProperty = "samsa.missed.records";
 const truncatedProperty = "samsa.truncated.records";
 
-export function positionsOf(metadata: TableMetadata): Positions {
+export function positionsOf(metadata: TableMetadata): PartitionPositions {
   return new Map(
     Array.from(offsetsOf(metadata), ([partition, offset]) => {
       const [epoch, ofOffset] = metadata.properties[`${epochPrefix}${partition}`]?.split("@") ?? [];
@@ -61,17 +61,17 @@ export function positionsOf(metadata: TableMetadata): Positions {
   );
 }
 
-export function lossesOf({ properties }: TableMetadata): Losses {
+export function lostOffsetsOf({ properties }: TableMetadata): LostOffsets {
   return { missed: Number(properties[missedProperty] ?? 0), truncated: Number(properties[truncatedProperty] ?? 0) };
 }
 
 /** The properties that a commit sets besides the offsets of these positions. */
 export function positionProperties(
   metadata: TableMetadata,
-  positions: Positions,
-  added: Losses,
+  positions: PartitionPositions,
+  added: LostOffsets,
 ): Record<string, string> {
-  const { missed, truncated } = lossesOf(metadata);
+  const { missed, truncated } = lostOffsetsOf(metadata);
   const properties: Record<string, string> = {};
   for (const [partition, { offset, leaderEpoch }] of positions)
     properties[`${epochPrefix}${partition}`] = `${leaderEpoch}@${offset}`;
@@ -82,11 +82,11 @@ export function positionProperties(
 
 /** `epochEnds`: where the epochs of those positions end in the log that are from earlier leaders. */
 export function progressOf(
-  positions: Positions,
+  positions: PartitionPositions,
   ranges: TopicRanges,
   epochEnds: ReadonlyMap<number, number>,
-): Progress {
-  const [behind, moved] = [new Map<number, Position>(), new Map<number, Position>()];
+): TableProgress {
+  const [behind, moved] = [new Map<number, PartitionPosition>(), new Map<number, PartitionPosition>()];
   const offsets = new Map<number, number>();
   let [missed, truncated, lag] = [0, 0, 0];
   for (const [partition, { start, end, leaderEpoch }] of ranges) {
@@ -108,7 +108,7 @@ export function progressOf(
 }
 
 /** Whether another writer has committed from a leader that is newer than the ranges, or from an unknown one. */
-export function needsNewRanges(positions: Positions, ranges: TopicRanges): boolean {
+export function needsNewRanges(positions: PartitionPositions, ranges: TopicRanges): boolean {
   return Array.from(positions).some(([partition, { leaderEpoch }]) => {
     const range = ranges.get(partition);
     return leaderEpoch < 0 || (range !== undefined && leaderEpoch > range.leaderEpoch);
@@ -119,9 +119,9 @@ export function needsNewRanges(positions: Positions, ranges: TopicRanges): boole
  * Throws a conflict if a position is beyond its log and the epochs do not say where the two diverge. Nothing is rewound
  * then, because a leader that does not know of its successor looks the same.
  */
-export function checkNotAhead(
+export function checkNotAheadOfLog(
   { name, topic }: { readonly name: string; readonly topic: string },
-  positions: Positions,
+  positions: PartitionPositions,
   ranges: TopicRanges,
 ): void {
   for (const [partition, { end, leaderEpoch }] of ranges) {

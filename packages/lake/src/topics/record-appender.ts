@@ -1,7 +1,7 @@
 /** Makes one commit of a table: reads its next records, turns them into rows, and adds them with their positions. */
 import type { Clock, Logger, Random } from "@samsa/env";
 import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
-import { grownColumns } from "../columns/grown-columns.ts";
+import { evolveColumns } from "../columns/schema-evolution.ts";
 import { tableRows } from "../columns/table-rows.ts";
 import type { ParquetFile } from "../files/parquet-file.ts";
 import { DeletionOrder } from "../latest/deletion-order.ts";
@@ -9,17 +9,17 @@ import { KeyIndex } from "../latest/key-index.ts";
 import { type LatestRecords, latestRecords } from "../latest/latest-records.ts";
 import { isTruncated, truncationsIn, withTruncatedRows } from "../latest/truncations.ts";
 import { withUnchangedValues } from "../latest/unchanged-values.ts";
+import { widenColumns, widerTypes } from "../maintenance/widen-columns.ts";
 import { appendRows } from "../table/append-rows.ts";
-import { currentSchema, hasLatestRows, mappingOf, type TableMetadata } from "../table/table-metadata.ts";
+import { currentSchema, hasLatestRows, type TableMetadata, typeMappingVersionOf } from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
-import { widenColumns, widerTypes } from "../upkeep/widen-columns.ts";
 import { RecordDecoder } from "../values/record-decoder.ts";
-import { registryProperties, valuesFor } from "../values/registry-use.ts";
+import { registryProperties, valueReaderFor } from "../values/registry-use.ts";
 import { RowScanner } from "../values/row-scanner.ts";
 import type { ValueReader } from "../values/value-reader.ts";
-import { noteProperties } from "./commit-notes.ts";
-import { listedTypes } from "./listed-types.ts";
-import { type Progress, positionProperties } from "./positions.ts";
+import { warningProperties } from "./commit-warnings.ts";
+import { parseDeclaredTypes } from "./declared-types.ts";
+import { positionProperties, type TableProgress } from "./positions.ts";
 import type { ReadRecords, TopicReader } from "./topic-reader.ts";
 
 export interface RecordAppenderOptions {
@@ -71,10 +71,10 @@ export class RecordAppender {
    * Resolves to the new version; to the same one if only columns were changed, and to undefined if the broker returned
    * nothing to commit. Rejects like `TopicReader.read` and `appendRows`.
    */
-  async append(version: TableVersion, progress: Progress): Promise<TableVersion | undefined> {
+  async append(version: TableVersion, progress: TableProgress): Promise<TableVersion | undefined> {
     const { name, versions, reader, values, random, clock, logger, listedColumns } = this.#options;
     const { metadata } = version;
-    const listed = listedTypes(mappingOf(metadata) === 1 ? "" : listedColumns);
+    const listed = parseDeclaredTypes(typeMappingVersionOf(metadata) === 1 ? "" : listedColumns);
     const { records: all, offsets, scanned } = await this.#read(metadata, progress, listed);
     const positions = new Map(progress.moved);
     for (const [partition, { offset: from, leaderEpoch }] of progress.behind) {
@@ -88,7 +88,7 @@ export class RecordAppender {
     const { records, ...deletions } = await this.#latest(metadata, all);
     if (await this.#widen(version, records, listed)) return version;
     const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
-    const { columns, lastId } = grownColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
+    const { columns, lastId } = evolveColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
     const names = new Set(columns.map((column) => column.name));
     const change = {
       ...{ ...tableRows(columns, records), ...deletions, scanned },
@@ -97,7 +97,7 @@ export class RecordAppender {
       properties: {
         ...positionProperties(metadata, positions, progress),
         ...registryProperties(metadata, values, all, scanned?.rows),
-        ...noteProperties(metadata, all, { names, partitions: progress.ends.size }),
+        ...warningProperties(metadata, all, { names, partitions: progress.ends.size }),
       },
     };
     const access = { warehouse: versions.warehouse, random, versions };
@@ -107,10 +107,10 @@ export class RecordAppender {
     return committed;
   }
 
-  async #read(metadata: TableMetadata, { behind, ends }: Progress, listed: FieldTypes): Promise<NextRecords> {
+  async #read(metadata: TableMetadata, { behind, ends }: TableProgress, listed: FieldTypes): Promise<NextRecords> {
     const { name, topic, versions, reader } = this.#options;
-    const values = valuesFor(name, metadata, this.#options.values);
-    const [mapping, isLatest] = [mappingOf(metadata), hasLatestRows(metadata)];
+    const values = valueReaderFor(name, metadata, this.#options.values);
+    const [mapping, isLatest] = [typeMappingVersionOf(metadata), hasLatestRows(metadata)];
     const decoder = new RecordDecoder({ topic, values, mapping, isLatest, listed });
     if (behind.size === 0) return { records: [], offsets: new Map() };
     if (!isLatest) {
@@ -145,7 +145,10 @@ export class RecordAppender {
   async #widen(version: TableVersion, records: readonly DecodedRecord[], listed: FieldTypes): Promise<boolean> {
     const { versions, random, clock } = this.#options;
     const { metadata } = version;
-    const types = widerTypes(currentSchema(metadata).fields, records, { mapping: mappingOf(metadata), listed });
+    const types = widerTypes(currentSchema(metadata).fields, records, {
+      mapping: typeMappingVersionOf(metadata),
+      listed,
+    });
     for (const [name, type] of types) if (this.#refusedTypes.has(`${type} ${name}`)) types.delete(name);
     if (types.size === 0) return false;
     const access = { warehouse: versions.warehouse, random, versions };

@@ -1,21 +1,21 @@
 /** What `samsa tables` and the console show of a table. */
-import { ObjectStoreError } from "@samsa/env";
+import { messageOf, ObjectStoreError } from "@samsa/env";
 import { type ColumnType, childrenOf } from "../columns/column.ts";
-import { nestedFieldCount, nestedFieldsMax } from "../columns/column-growth.ts";
-import { columnsMax, firstColumns, grownColumns } from "../columns/grown-columns.ts";
+import { nestedFieldCount, nestedFieldsMax } from "../columns/nested-evolution.ts";
+import { columnsMax, evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
 import { LakeError } from "../lake-error.ts";
 import {
   currentSchema,
   currentSnapshot,
   hasLatestRows,
-  mappingOf,
   type TableMetadata,
   type TableTopic,
+  typeMappingVersionOf,
   unfitProperty,
 } from "../table/table-metadata.ts";
-import { notesOf } from "./commit-notes.ts";
-import { listedTypes } from "./listed-types.ts";
-import { lossesOf } from "./positions.ts";
+import { tableWarningsOf } from "./commit-warnings.ts";
+import { parseDeclaredTypes } from "./declared-types.ts";
+import { lostOffsetsOf } from "./positions.ts";
 import type { TableWriter } from "./table-writer.ts";
 
 export interface ColumnState {
@@ -54,32 +54,32 @@ export interface TableState extends TableTopic {
 }
 
 /** Why a table cannot be written. */
-export interface Problem {
+export interface TableProblem {
   readonly message: string;
   readonly isRefused: boolean;
 }
 
-export function problemOf(error: unknown): Problem {
+export function tableProblemOf(error: unknown): TableProblem {
   const isKnown = error instanceof LakeError || error instanceof ObjectStoreError;
   return {
-    message: Error.isError(error) ? error.message : String(error),
+    message: messageOf(error),
     isRefused: isKnown && error.problem === "refused",
   };
 }
 
 /** Uses the last known state if the store does not respond. `problem`: that of the last commit on this node. */
-export async function stateOf({
+export async function tableStateOf({
   table: { name, topic, topicId, listedColumns = "" },
   writer,
   problem: ofCommit,
 }: {
   readonly table: TableTopic & { readonly name: string; readonly listedColumns?: string };
   readonly writer: TableWriter;
-  readonly problem: Problem | undefined;
+  readonly problem: TableProblem | undefined;
 }): Promise<TableState> {
-  let found: Problem | undefined;
+  let found: TableProblem | undefined;
   const version = await writer.versions.load().catch((error: unknown) => {
-    found = problemOf(error);
+    found = tableProblemOf(error);
     return writer.versions.last;
   });
   let lag: number | null = null;
@@ -87,7 +87,7 @@ export async function stateOf({
     if (version !== undefined || found === undefined) ({ lag } = await writer.progress(version));
   } catch (error) {
     // The writer may not have seen this version yet, or run on another node.
-    if (error instanceof LakeError) found = problemOf(error);
+    if (error instanceof LakeError) found = tableProblemOf(error);
   }
   const problem = found?.isRefused === true ? found : (ofCommit ?? found);
   const summary = (version && currentSnapshot(version.metadata)?.summary) ?? {};
@@ -96,7 +96,7 @@ export async function stateOf({
   const listedWarning = `These columns do not have the types of --columns: ${unlisted.join(", ")}. samsa topics alter ${topic} --table${version && hasLatestRows(version.metadata) ? " --latest" : ""}${name === topic ? "" : ` --table-name ${name}`} --replace-table fills the table again from the topic, with these types.`;
   return {
     ...{ name, topic, topicId, lag, listedColumns },
-    hasOutdatedColumns: version !== undefined && (mappingOf(version.metadata) === 1 || unlisted.length > 0),
+    hasOutdatedColumns: version !== undefined && (typeMappingVersionOf(version.metadata) === 1 || unlisted.length > 0),
     location: writer.versions.location,
     uuid: version?.metadata["table-uuid"] ?? null,
     isLatest: version !== undefined && hasLatestRows(version.metadata),
@@ -106,7 +106,7 @@ export async function stateOf({
     files: count("total-data-files"),
     bytes: count("total-files-size"),
     unfitRows: Number(version?.metadata.properties[unfitProperty] ?? 0),
-    missedRecords: version === undefined ? 0 : lossesOf(version.metadata).missed,
+    missedRecords: version === undefined ? 0 : lostOffsetsOf(version.metadata).missed,
     warnings:
       version === undefined ? [] : [...warningsOf(version.metadata), ...(unlisted.length > 0 ? [listedWarning] : [])],
     problem: problem?.message ?? null,
@@ -115,7 +115,7 @@ export async function stateOf({
 }
 
 function warningsOf(metadata: TableMetadata): readonly string[] {
-  const { missed, truncated } = lossesOf(metadata);
+  const { missed, truncated } = lostOffsetsOf(metadata);
   const warnings: string[] = [];
   if (missed > 0)
     warnings.push(
@@ -133,16 +133,18 @@ function warningsOf(metadata: TableMetadata): readonly string[] {
     warnings.push(
       `The table has reached the limit of ${nestedFieldsMax} nested fields, so new ones are in kafka_unfit.`,
     );
-  return [...warnings, ...notesOf(metadata)];
+  return [...warnings, ...tableWarningsOf(metadata)];
 }
 
 /** The listed columns that the table has with other types, or that it ignores because it is of an earlier release. */
 function differentColumns(metadata: TableMetadata, listedColumns: string): readonly string[] {
   try {
-    const listed = listedTypes(listedColumns);
-    if (mappingOf(metadata) === 1) return [...listed.keys()];
+    const listed = parseDeclaredTypes(listedColumns);
+    if (typeMappingVersionOf(metadata) === 1) return [...listed.keys()];
     const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
-    const [grown = [], fresh = []] = [current, firstColumns].map((from) => grownColumns(from, [], { listed }).columns);
+    const [grown = [], fresh = []] = [current, initialColumns].map(
+      (from) => evolveColumns(from, [], { listed }).columns,
+    );
     const types = new Map(grown.map(({ name, type }) => [name, typeText(type)]));
     return fresh
       .filter(({ name, type }) => listed.has(name) && types.get(name) !== typeText(type))

@@ -3,25 +3,32 @@
  * it can die at any time, and a second one does no harm.
  */
 import { type Kafka, KafkaError } from "@samsa/client";
-import type { Clock, Logger, Random } from "@samsa/env";
-import { firstColumns } from "../columns/grown-columns.ts";
+import { type Clock, type Logger, type Random, sleep } from "@samsa/env";
+import { initialColumns } from "../columns/schema-evolution.ts";
 import { LakeError } from "../lake-error.ts";
-import { type Mapping, mappingOf, newMetadata, offsetsOf, type TableTopic, topicOf } from "../table/table-metadata.ts";
+import { Maintenance } from "../maintenance/maintenance.ts";
+import {
+  newMetadata,
+  offsetsOf,
+  type TableTopic,
+  type TypeMappingVersion,
+  topicOf,
+  typeMappingVersionOf,
+} from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
-import { Upkeep } from "../upkeep/upkeep.ts";
 import type { ValueReader } from "../values/value-reader.ts";
 import {
-  checkNotAhead,
+  checkNotAheadOfLog,
   needsNewRanges,
-  type Positions,
-  type Progress,
+  type PartitionPositions,
   positionsOf,
   progressOf,
+  type TableProgress,
   type TopicRanges,
 } from "./positions.ts";
-import { uuidOf } from "./random-uuid.ts";
+import { randomUuid } from "./random-uuid.ts";
 import { RecordAppender } from "./record-appender.ts";
-import type { Slots } from "./slots.ts";
+import type { TaskLimiter } from "./task-limiter.ts";
 import { TopicReader } from "./topic-reader.ts";
 
 export interface TableWriterOptions extends TableTopic {
@@ -39,8 +46,8 @@ export interface TableWriterOptions extends TableTopic {
   /** The number of keys for which there is room in memory. */
   readonly keysMax: () => number;
   /** Shared by all tables of the node. */
-  readonly commitSlots: Slots;
-  readonly mergeSlots: Slots;
+  readonly commitSlots: TaskLimiter;
+  readonly mergeSlots: TaskLimiter;
   /** Called when the table has all records below these offsets. */
   readonly committed: (offsets: ReadonlyMap<number, number>) => void;
 }
@@ -59,7 +66,7 @@ interface Run {
 
 export class TableWriter {
   readonly versions: TableVersions;
-  readonly upkeep: Upkeep;
+  readonly maintenance: Maintenance;
   readonly #options: TableWriterOptions;
   readonly #clock: Clock;
   readonly #reader: TopicReader;
@@ -77,7 +84,7 @@ export class TableWriter {
     this.versions = options.versions;
     this.#reader = new TopicReader(options.kafka, options);
     this.#appender = new RecordAppender({ ...options, clock, reader: this.#reader });
-    this.upkeep = new Upkeep({ ...options, clock, exclusively: (work) => this.#exclusively(work) });
+    this.maintenance = new Maintenance({ ...options, clock, exclusively: (work) => this.#exclusively(work) });
   }
 
   /** The number of keys in memory. */
@@ -122,12 +129,12 @@ export class TableWriter {
     }
   }
 
-  #empty(mapping: Mapping = 2) {
+  #empty(mapping: TypeMappingVersion = 2) {
     const { topic, topicId, isLatest, random } = this.#options;
-    const { columns, lastId } = firstColumns;
+    const { columns, lastId } = initialColumns;
     return newMetadata({
       ...{ topic, topicId, isLatest, mapping, columns, lastColumnId: lastId },
-      uuid: uuidOf(random.bytes(16)),
+      uuid: randomUuid(random.bytes(16)),
       location: this.versions.location,
       nowMs: this.#clock.nowMs(),
     });
@@ -145,7 +152,7 @@ export class TableWriter {
       this.#appender.reset();
       const version = (await this.versions.load()) ?? (await this.#create());
       const keepsMapping = !upgrade && topicOf(version.metadata)?.topicId === this.#options.topicId;
-      await this.versions.replace(version, this.#empty(keepsMapping ? mappingOf(version.metadata) : 2));
+      await this.versions.replace(version, this.#empty(keepsMapping ? typeMappingVersionOf(version.metadata) : 2));
       // Retention waits again for the records that the old table had.
       this.#options.committed(new Map());
     });
@@ -180,7 +187,7 @@ export class TableWriter {
         if (!(isFenced || isConflict) || ++conflicts > conflictsMax) throw error;
         if (isFenced) run.ranges = undefined;
       }
-      if (run.emptyReads > 0) await new Promise<void>((resolve) => this.#clock.setTimer(emptyReads.pauseMs, resolve));
+      if (run.emptyReads > 0) await sleep(this.#clock, emptyReads.pauseMs);
     }
   }
 
@@ -206,13 +213,13 @@ export class TableWriter {
   }
 
   /** `positions` must have been loaded before: then they cannot be ahead of the ranges because of newer records. */
-  async #ranges(positions: Positions): Promise<TopicRanges> {
+  async #ranges(positions: PartitionPositions): Promise<TopicRanges> {
     const ranges = await this.#reader.ranges();
-    checkNotAhead(this.#options, positions, ranges);
+    checkNotAheadOfLog(this.#options, positions, ranges);
     return ranges;
   }
 
-  #emptyReadError(behind: Positions): Error {
+  #emptyReadError(behind: PartitionPositions): Error {
     const [partition, position] = behind.entries().next().value ?? [];
     return new Error(
       `The broker returns no records of ${this.#options.topic}-${partition} at offset ${position?.offset}, although the partition has some. If they are in remote storage, it is not available: the broker's log has the cause.`,
@@ -220,7 +227,7 @@ export class TableWriter {
   }
 
   /** Reports what the table has, for a node where another one writes it. Rejects like `progress`. */
-  async report(): Promise<Progress> {
+  async report(): Promise<TableProgress> {
     const version = await this.versions.load();
     const progress = await this.progress(version);
     if (version !== undefined) this.#options.committed(progress.offsets);
@@ -231,9 +238,9 @@ export class TableWriter {
    * Compares the version with the topic. Rejects with `LakeError` if the table cannot continue from it, and with
    * `KafkaError` if the brokers do not respond.
    */
-  async progress(version: TableVersion | undefined): Promise<Progress> {
+  async progress(version: TableVersion | undefined): Promise<TableProgress> {
     if (version !== undefined) this.#checkWritable(version);
-    const positions: Positions = version === undefined ? new Map() : positionsOf(version.metadata);
+    const positions: PartitionPositions = version === undefined ? new Map() : positionsOf(version.metadata);
     const ranges = await this.#ranges(positions);
     return progressOf(positions, ranges, await this.#reader.epochEnds(positions, ranges));
   }

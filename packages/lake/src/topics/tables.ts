@@ -9,10 +9,10 @@ import { keysInMemoryMax } from "../latest/key-index.ts";
 import type { TableTopic } from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
 import type { ValueReader } from "../values/value-reader.ts";
-import type { CatalogRights } from "./rights.ts";
-import { Slots } from "./slots.ts";
-import { type Problem, problemOf, stateOf, type TableState } from "./table-state.ts";
+import type { CatalogRights } from "./permissions.ts";
+import { type TableProblem, type TableState, tableProblemOf, tableStateOf } from "./table-state.ts";
 import { TableWriter } from "./table-writer.ts";
+import { TaskLimiter } from "./task-limiter.ts";
 
 /** A topic that is a table. */
 export interface TopicTable extends TableTopic {
@@ -43,7 +43,7 @@ interface Kept {
   readonly table: TopicTable;
   readonly writer: TableWriter;
   /** With the number of times that it has occurred in a row. */
-  problem: (Problem & { readonly times: number }) | undefined;
+  problem: (TableProblem & { readonly times: number }) | undefined;
   /** When the table was last due for a commit. */
   checkedMs: number;
   /** When its lag was last checked between two commits. */
@@ -72,8 +72,8 @@ export class Tables {
   /** By topic: two topics can name the same table, which belongs to one of them. */
   #kept: ReadonlyMap<string, Kept> = new Map();
   #timer: Timer | undefined;
-  readonly #commitSlots = new Slots(commitsMax);
-  readonly #mergeSlots = new Slots(mergesMax);
+  readonly #commitSlots = new TaskLimiter(commitsMax);
+  readonly #mergeSlots = new TaskLimiter(mergesMax);
   #isClosed = false;
 
   constructor(options: TablesOptions) {
@@ -89,13 +89,13 @@ export class Tables {
   }
 
   /** Returns the names of the tables that the user may read. */
-  async visible(rights: Pick<CatalogRights, "readable">): Promise<readonly string[]> {
-    const readable = await this.#readable(rights);
+  async visible(permissions: Pick<CatalogRights, "readable">): Promise<readonly string[]> {
+    const readable = await this.#readable(permissions);
     return [...new Set(readable.map(({ table }) => table.name))].sort();
   }
 
-  async #readable(rights: Pick<CatalogRights, "readable">): Promise<readonly Kept[]> {
-    const topics = await rights.readable([...this.#kept.keys()]);
+  async #readable(permissions: Pick<CatalogRights, "readable">): Promise<readonly Kept[]> {
+    const topics = await permissions.readable([...this.#kept.keys()]);
     return [...this.#kept.values()].filter(({ table }) => topics.has(table.topic));
   }
 
@@ -129,7 +129,7 @@ export class Tables {
     const writer: TableWriter = new TableWriter({
       ...{ name, topic, topicId, isLatest, listedColumns, kafka, values },
       versions: versionsOf(name),
-      keysMax: () => keysInMemoryMax - this.#keysBeside(writer),
+      keysMax: () => keysInMemoryMax - this.#keysOfOtherTables(writer),
       commitSlots: this.#commitSlots,
       mergeSlots: this.#mergeSlots,
       random: world.random,
@@ -139,7 +139,7 @@ export class Tables {
     return { table, writer, problem: undefined, checkedMs: Number.NEGATIVE_INFINITY, polledMs: 0, isBusy: false };
   }
 
-  #keysBeside(writer: TableWriter): number {
+  #keysOfOtherTables(writer: TableWriter): number {
     return [...this.#kept.values()].reduce((sum, kept) => sum + (kept.writer === writer ? 0 : kept.writer.keys), 0);
   }
 
@@ -208,8 +208,8 @@ export class Tables {
   }
 
   /** Returns the tables that the user may read. */
-  async states(rights: Pick<CatalogRights, "readable">): Promise<readonly TableState[]> {
-    const readable = await this.#readable(rights);
+  async states(permissions: Pick<CatalogRights, "readable">): Promise<readonly TableState[]> {
+    const readable = await this.#readable(permissions);
     return Promise.all(
       readable.toSorted((a, b) => (a.table.name < b.table.name ? -1 : 1)).map((each) => this.#stateOf(each)),
     );
@@ -222,7 +222,7 @@ export class Tables {
   }
 
   async #stateOf(kept: Kept): Promise<TableState> {
-    const state = await stateOf(kept);
+    const state = await tableStateOf(kept);
     const { forecast } = this.#disks;
     if (state.problem === null || !state.lag || forecast === undefined) return state;
     return { ...state, problem: `${state.problem.replace(/\.$/, "")}. Retention waits for the table: ${forecast}.` };
@@ -236,7 +236,7 @@ export class Tables {
       if ((kept.problem?.times ?? 0) > 1) this.#logger.info(`The table ${name} is up to date again`);
       kept.problem = undefined;
     } catch (error) {
-      const { message, isRefused } = problemOf(error);
+      const { message, isRefused } = tableProblemOf(error);
       const times = kept.problem?.message === message ? kept.problem.times + 1 : 1;
       kept.problem = { message, isRefused, times };
       // Some problems end at once, for example when this broker has not heard of a new topic yet.
@@ -247,9 +247,9 @@ export class Tables {
 
   /** Never rejects: the table is complete without it, only slower. */
   async #tidyUp({ table: { name }, writer }: Kept): Promise<void> {
-    await writer.upkeep.runIfDue().catch((error: unknown) => {
+    await writer.maintenance.runIfDue().catch((error: unknown) => {
       if (!this.#isClosed)
-        this.#logger.warn(`Maintenance of the table ${name} failed: ${problemOf(error).message}`);
+        this.#logger.warn(`Maintenance of the table ${name} failed: ${tableProblemOf(error).message}`);
     });
   }
 

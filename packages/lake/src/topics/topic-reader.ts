@@ -5,7 +5,7 @@ import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { LakeError } from "../lake-error.ts";
 import type { TableTopic } from "../table/table-metadata.ts";
 import type { RecordDecoder } from "../values/record-decoder.ts";
-import type { Position, Positions, TopicRanges } from "./positions.ts";
+import type { PartitionPosition, PartitionPositions, TopicRanges } from "./positions.ts";
 
 export interface ReadRecords {
   readonly records: readonly DecodedRecord[];
@@ -27,7 +27,7 @@ const bytesMax = 32 * 1024 * 1024;
 /** A record of a few bytes can have thousands of fields with default values. */
 const fieldBytes = 16;
 const requestBytes = { min: 64 * 1024, max: 4 * 1024 * 1024 };
-const answerMsMax = 30_000;
+const responseMsMax = 30_000;
 
 export class TopicReader {
   readonly #kafka: Kafka;
@@ -68,7 +68,7 @@ export class TopicReader {
    * Returns where the leader epochs of those positions end that are from earlier leaders. Rejects with `KafkaError`, with
    * FENCED_LEADER_EPOCH if the ranges are outdated.
    */
-  async epochEnds(positions: Positions, ranges: TopicRanges): Promise<ReadonlyMap<number, number>> {
+  async epochEnds(positions: PartitionPositions, ranges: TopicRanges): Promise<ReadonlyMap<number, number>> {
     const queries = Array.from(positions).flatMap(([partition, { leaderEpoch }]) => {
       const currentLeaderEpoch = ranges.get(partition)?.leaderEpoch ?? -1;
       return leaderEpoch >= 0 && leaderEpoch < currentLeaderEpoch
@@ -77,11 +77,11 @@ export class TopicReader {
     });
     if (queries.length === 0) return new Map();
     const { cluster } = this.#kafka;
-    return epochEnds(cluster, this.#topic.topic, queries, new Deadline(cluster.world.clock, answerMsMax));
+    return epochEnds(cluster, this.#topic.topic, queries, new Deadline(cluster.world.clock, responseMsMax));
   }
 
   /** Reads from the leaders of the positions' epochs. Rejects like `epochEnds`, or with the error of `decoder`. */
-  async read(from: Positions, { rows = rowsMax, ...options }: ReadOptions): Promise<ReadRecords> {
+  async read(from: PartitionPositions, { rows = rowsMax, ...options }: ReadOptions): Promise<ReadRecords> {
     const share = { rows: Math.ceil(Math.min(rows, rowsMax) / from.size), bytes: Math.ceil(bytesMax / from.size) };
     const parts = await Promise.all(
       Array.from(from, ([partition, position]) => this.#readPart(partition, position, share, options)),
@@ -94,7 +94,7 @@ export class TopicReader {
 
   async #readPart(
     partition: number,
-    from: Position,
+    from: PartitionPosition,
     share: { readonly rows: number; readonly bytes: number },
     { decoder, scan }: ReadOptions,
   ): Promise<{ readonly partition: number; readonly offset: number; readonly records: readonly DecodedRecord[] }> {
@@ -105,7 +105,7 @@ export class TopicReader {
     const request = { topicId, currentLeaderEpoch: from.leaderEpoch, isReadCommitted: true, bytesMax: bytesAtOnce };
     let { offset } = from;
     for (let rows = 0, bytes = 0; ; ) {
-      const deadline = new Deadline(cluster.world.clock, answerMsMax);
+      const deadline = new Deadline(cluster.world.clock, responseMsMax);
       const { records: fetched } = await readOnce(cluster, { topic, partition, offset }, { ...request, deadline });
       for (let taken = fetched.take(); taken.length > 0; taken = fetched.take()) {
         for (const record of taken) {

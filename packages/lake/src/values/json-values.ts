@@ -2,7 +2,7 @@
 import type { RawRecord } from "@samsa/client/internals";
 import { floatOfText, isExactNumber, JsonScanner, parseExactJson, typesHeaderName } from "@samsa/values";
 import { type DecodedValue, JsonText } from "../columns/decoded-record.ts";
-import type { Mapping } from "../table/table-metadata.ts";
+import type { TypeMappingVersion } from "../table/table-metadata.ts";
 
 const replacement = "\ufffd";
 const scanner = new JsonScanner();
@@ -18,13 +18,13 @@ export function textOrBytes(bytes: Buffer): string | { readonly base64: string }
   return text.includes(replacement) && !Buffer.from(text).equals(bytes) ? { base64: bytes.toString("base64") } : text;
 }
 
-export function jsonValue(value: Buffer | null, mapping: Mapping = 2): DecodedValue {
+export function jsonValue(value: Buffer | null, mapping: TypeMappingVersion = 2): DecodedValue {
   if (value === null) return { fields: undefined, isTombstone: true, text: () => null };
   return { fields: jsonFields(value, mapping), text: () => textOrBytes(value) };
 }
 
 /** Returns undefined if the bytes are no JSON object. No number is rounded. Of two equal names, the last one counts. */
-export function jsonFields(value: Buffer, mapping: Mapping = 2): Map<string, unknown> | undefined {
+export function jsonFields(value: Buffer, mapping: TypeMappingVersion = 2): Map<string, unknown> | undefined {
   const openingBrace = 0x7b;
   // Most topics without JSON are recognized by their first byte.
   if (value[0] !== openingBrace && !/^\s/.test(value.toString("latin1", 0, 1))) return undefined;

@@ -9,7 +9,7 @@ import {
 } from "@samsa/values";
 import { JsonText } from "../columns/decoded-record.ts";
 import { jsonFields, textOrBytes } from "./json-values.ts";
-import { fieldsIn } from "./typed-fields.ts";
+import { structFieldsOf } from "./typed-fields.ts";
 import type { SchemaValue } from "./value-reader.ts";
 
 const windowBound: Type = { kind: "timestamptz", digits: 3 };
@@ -44,7 +44,9 @@ export function keyFields(key: Buffer, header: RecordTypes, value: SchemaValue |
   if (only !== undefined && header.keyFormat === "kafka") fields = new Map([[only.name, serialized(bytes, only.type)]]);
   else if (value !== undefined && "plain" in value)
     fields =
-      value.type.kind === "struct" ? fieldsIn(value.plain, value.type) : new Map([[only?.name ?? "", value.plain]]);
+      value.type.kind === "struct"
+        ? structFieldsOf(value.plain, value.type)
+        : new Map([[only?.name ?? "", value.plain]]);
   else
     fields = ofJson(
       value?.json ?? bytes,
@@ -60,7 +62,7 @@ export function keyFields(key: Buffer, header: RecordTypes, value: SchemaValue |
  * Describes how a key without a registry's schema is written. Keys of different forms differ in their bytes even if they
  * mean the same row. Wider integers are written alike, so they have the same form.
  */
-export function keyForm(key: Buffer | null, header: RecordTypes | undefined): string {
+export function describeKeyFormat(key: Buffer | null, header: RecordTypes | undefined): string {
   if (key === null) return "no key";
   const declared = header?.key?.kind === "struct" ? header.key.fields : undefined;
   const mayHaveSchema = key.includes('"payload"');
@@ -82,7 +84,7 @@ function typeForm(type: Type): string {
 function ofJson(bytes: Buffer, names: readonly string[]): Map<string, unknown> | undefined {
   const outer = jsonFields(bytes);
   const hasPayload = outer?.size === 2 && outer.has("schema") && !names.includes("schema");
-  const fields = hasPayload ? fieldsIn(outer.get("payload"), undefined) : outer;
+  const fields = hasPayload ? structFieldsOf(outer.get("payload"), undefined) : outer;
   const [only, second] = names;
   if (only === undefined || second !== undefined || fields?.has(only) === true) return fields;
   const scanner = new JsonScanner().reset(bytes);

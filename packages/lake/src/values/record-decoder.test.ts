@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { defaultPlaceholder as unchanged } from "@samsa/values";
 import { unfitProperty } from "../table/table-metadata.ts";
 import { MemoryTable, memoryTopic, type SentRecord } from "../testing/memory-table.ts";
-import { notesOf } from "../topics/commit-notes.ts";
+import { tableWarningsOf } from "../topics/commit-warnings.ts";
 
 const typesHeader = (types: object) => ({ "samsa.types": JSON.stringify({ topic: memoryTopic, ...types }) });
 const value = "struct<id int64,price decimal(10,2) as text,placed timestamptz(6) as text,notes list<string>>";
@@ -133,7 +133,7 @@ test("a truncate record deletes the earlier rows, also those without a key and t
   assert.equal((await table.metadata()).properties[unfitProperty], "1");
   await table.send({ value: null, headers: { "__samsa.truncate": "" }, timestamp: 4000 });
   assert.deepEqual(await table.rows(), []);
-  assert.match(notesOf(await table.metadata()).join(), /truncated at the timestamp 4000/);
+  assert.match(tableWarningsOf(await table.metadata()).join(), /truncated at the timestamp 4000/);
 });
 
 test("a CDC update or deletion without a key is reported", async () => {
@@ -144,7 +144,7 @@ test("a CDC update or deletion without a key is reported", async () => {
     rows.map(({ id, kafka_unfit: unfit }) => id ?? JSON.parse(JSON.parse(String(unfit))).op),
     [1, "u", "d"],
   );
-  assert.match(notesOf(await table.metadata()).join(), /^2 updates or deletions have no key/);
+  assert.match(tableWarningsOf(await table.metadata()).join(), /^2 updates or deletions have no key/);
 });
 
 test("a key that was deleted after it moved to another partition stays deleted during a backfill", async () => {
@@ -183,7 +183,7 @@ test("a latest-row table warns if the source's key format changes, until the nex
   });
   const notesAfter = async (table: MemoryTable, ...records: readonly SentRecord[]) => {
     for (const record of records) await table.send(record);
-    return notesOf(await table.metadata()).join();
+    return tableWarningsOf(await table.metadata()).join();
   };
   const latest = () => new MemoryTable({ isLatest: true });
   const withSchema = (type: string) => `{"schema":{"fields":[{"field":"id","type":"${type}"}]},"payload":{"id":1}}`;

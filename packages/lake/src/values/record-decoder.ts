@@ -2,7 +2,9 @@
  * Decodes the records of one commit. Types come from `--columns`, the header `samsa.types`, the schema, and an envelope's
  * `source.columns`, in this order. No record makes decoding fail, because its table would stop at it for ever.
  */
+
 import type { RawRecord } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
 import {
   isOperation,
   isPlainObject,
@@ -22,16 +24,16 @@ import {
   type Fields,
   type FieldTypes,
   JsonText,
-  plainOf,
+  plainValueOf,
 } from "../columns/decoded-record.ts";
-import type { Mapping } from "../table/table-metadata.ts";
-import { firstMappingValue } from "./first-mapping.ts";
+import type { TypeMappingVersion } from "../table/table-metadata.ts";
 import { headerOf, headersText, jsonValue, keyText, textOrBytes } from "./json-values.ts";
-import { keyBytes, keyFields, keyForm, keyType } from "./key-fields.ts";
+import { describeKeyFormat, keyBytes, keyFields, keyType } from "./key-fields.ts";
+import { legacyMappingValue } from "./legacy-mapping.ts";
 import {
   type FieldPlan,
   fieldPlan,
-  fieldsIn,
+  structFieldsOf,
   structOf,
   typeOfConnectSchema,
   withKnownEncodings,
@@ -41,7 +43,7 @@ import { type SchemaReference, type SchemaValue, schemaReferenceOf, type ValueRe
 export interface RecordDecoderOptions {
   readonly topic: string;
   readonly values: ValueReader;
-  readonly mapping: Mapping;
+  readonly mapping: TypeMappingVersion;
   /** Whether the table has only the latest row of each key. */
   readonly isLatest: boolean;
   /** The types of `--columns`. */
@@ -110,11 +112,11 @@ export class RecordDecoder {
       const reference = schemaReferenceOf(record, "value");
       const value = reference && values.decode(reference);
       if (mapping === 2) return this.#withTypes(record, this.#read(record, value));
-      const decoded = value === undefined ? jsonValue(record.value, 1) : firstMappingValue(value);
+      const decoded = value === undefined ? jsonValue(record.value, 1) : legacyMappingValue(value);
       return isLatest ? { ...decoded, isPlaceholder: isDefaultPlaceholder } : decoded;
     } catch (error) {
       // The schema does not exist, or the value does not match it.
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = messageOf(error);
       return { fields: undefined, text: () => ({ error: reason, value: textOrBytes(record.value ?? Buffer.of()) }) };
     }
   }
@@ -125,7 +127,7 @@ export class RecordDecoder {
     const struct = structOf(value.type);
     const text = () => printJson(value.plain);
     if (struct === undefined) return { ...jsonValue(Buffer.from(text())), hasSchema: true };
-    return { fields: fieldsIn(value.plain, struct), schema: value.type, isDecoded: true, hasSchema: true, text };
+    return { fields: structFieldsOf(value.plain, struct), schema: value.type, isDecoded: true, hasSchema: true, text };
   }
 
   /** Connect's JsonConverter can write a schema into each record. */
@@ -133,7 +135,7 @@ export class RecordDecoder {
     const [schema, payload] = [value.fields?.get("schema"), value.fields?.get("payload")];
     if (value.fields?.size !== 2 || !(schema instanceof JsonText) || !(payload instanceof JsonText)) return value;
     const type = this.#connectTypes.get([schema.text], () => typeOfConnectSchema(schema.toJSON()));
-    return type.kind === "struct" ? { ...value, schema: type, fields: fieldsIn(payload, type) } : value;
+    return type.kind === "struct" ? { ...value, schema: type, fields: structFieldsOf(payload, type) } : value;
   }
 
   #withTypes(record: RawRecord, value: ReadValue): DecodedValue {
@@ -153,7 +155,7 @@ export class RecordDecoder {
     const { struct, types } = this.#plans.get([schema, declared, key?.type, isRow], () =>
       fieldPlan({ schema, declared, key: key?.type, isRow, isJson: !isDecoded }, listed),
     );
-    const own = isRow ? fieldsIn(value.fields?.get("after"), struct) : value.fields;
+    const own = isRow ? structFieldsOf(value.fields?.get("after"), struct) : value.fields;
     const isTombstone = value.isTombstone === true;
     const fields = key && (own || isTombstone) ? new Map([...key.fields, ...withoutNulls(own)]) : own;
     const canHavePlaceholder = isLatest || operation !== undefined || header !== undefined;
@@ -178,9 +180,9 @@ export class RecordDecoder {
 
   /** For records of Samsa's connectors from before the header existed. */
   #ofSourceColumns(envelope: Fields): Pick<RecordTypes, "envelope" | "value"> | undefined {
-    const source = plainOf(envelope.get("source"));
+    const source = plainValueOf(envelope.get("source"));
     if (!isPlainObject(source) || typeof source.columns !== "string") return undefined;
-    const after = plainOf(envelope.get("after") ?? envelope.get("before"));
+    const after = plainValueOf(envelope.get("after") ?? envelope.get("before"));
     if (!isPlainObject(after)) return undefined;
     const forms = Object.entries(after).map(([name, value]) => `${typeof (value ?? "") === "string"} ${name}`);
     return this.#sourceTypes.get([source.columns, forms.join()], () => {
@@ -201,7 +203,7 @@ function keyReferenceOf(record: RawRecord, header: RecordTypes | undefined): Sch
 function keyFormOf(record: RawRecord, header: RecordTypes | undefined, hasSchema: boolean): string | undefined {
   if (record.value === null || (record.key === null && header?.key !== undefined)) return undefined;
   const reference = header?.key ? keyReferenceOf(record, header) : hasSchema && schemaReferenceOf(record, "key");
-  return reference ? `schema ${reference.key}` : keyForm(record.key, header);
+  return reference ? `schema ${reference.key}` : describeKeyFormat(record.key, header);
 }
 
 /** Returns undefined if the fields are not those of Debezium's envelope. */
@@ -211,7 +213,7 @@ function operationOf(fields: Fields, { key }: RawRecord): Operation | undefined 
   if (operation === "d") return fields.has("before") || fields.has("after") || fields.has("ts_ms") ? "d" : undefined;
   if (operation !== "t") return isObject(fields.get("after")) ? operation : undefined;
   // Connectors write a truncate record without a key. One that a transform has given a key still names its table.
-  return key === null || fieldsIn(fields.get("source"), undefined)?.has("table") === true ? "t" : undefined;
+  return key === null || structFieldsOf(fields.get("source"), undefined)?.has("table") === true ? "t" : undefined;
 }
 
 function isObject(value: unknown): boolean {

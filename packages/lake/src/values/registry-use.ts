@@ -24,7 +24,7 @@ export function registryProperties(
 }
 
 /** Returns the reader for this table. Its `load` throws `LakeError` for a record that needs the missing registry. */
-export function valuesFor(table: string, { properties }: TableMetadata, values: ValueReader): ValueReader {
+export function valueReaderFor(table: string, { properties }: TableMetadata, values: ValueReader): ValueReader {
   if (values.hasRegistry || (properties[registryProperty] ?? "unused") === "unused") return values;
   return {
     ...values,

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Misfit } from "@samsa/values";
-import { nestedFieldCount, nestedFieldsMax } from "../columns/column-growth.ts";
-import { columnsMax } from "../columns/grown-columns.ts";
+import { nestedFieldCount, nestedFieldsMax } from "../columns/nested-evolution.ts";
+import { columnsMax } from "../columns/schema-evolution.ts";
 import { currentSchema } from "../table/table-metadata.ts";
 import { extremeRecords, formats } from "../testing/extreme-records.ts";
 import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
-import { notesOf } from "../topics/commit-notes.ts";
+import { tableWarningsOf } from "../topics/commit-warnings.ts";
 
 const avroRecord = (name: string, fields: Readonly<Record<string, unknown>>) => ({
   ...{ type: "record", name },
@@ -86,7 +86,7 @@ test("Protobuf messages map to structs, and the table reports columns whose nano
     at: "timestamptz",
   });
   assert.deepEqual(await table.rows(), [{ unit_price: 5n, lines: [["x", 0, null]], at: 10_000_005 }]);
-  assert.deepEqual(notesOf(await table.metadata()), ["Times are cut from nanoseconds to microseconds in: at."]);
+  assert.deepEqual(tableWarningsOf(await table.metadata()), ["Times are cut from nanoseconds to microseconds in: at."]);
 });
 
 test("a value whose schema is missing or does not match becomes a row with the error", async () => {

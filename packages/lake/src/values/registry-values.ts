@@ -1,4 +1,5 @@
 /** Keys and values with a schema in a registry: Avro, JSON Schema and Protobuf. */
+import { BoundedMap } from "@samsa/env";
 import { typeOfSchema } from "@samsa/registry/types";
 import { avroDecoder, decodeIndexes, protobufDecoders, type SchemaStore } from "@samsa/registry/values";
 import type { SchemaValue, ValueReader } from "./value-reader.ts";
@@ -11,7 +12,7 @@ const readersMax = 1000;
 type ReadValue = (bytes: Buffer) => SchemaValue;
 
 export function registryValues(schemas: Pick<SchemaStore, "get" | "load">): ValueReader {
-  const readers = new Map<string, ReadValue>();
+  const readers = new BoundedMap<string, ReadValue>(readersMax);
 
   function readerOf(key: number | string, indexes: readonly number[]): ReadValue {
     const name = `${key} ${indexes.join()}`;
@@ -26,7 +27,6 @@ export function registryValues(schemas: Pick<SchemaStore, "get" | "load">): Valu
           ? avroDecoder(source, undefined)
           : protobufDecoders(source, undefined)(indexes);
     const read: ReadValue = (bytes) => (codec ? { type, plain: codec.decode(bytes, 0) } : { type, json: bytes });
-    if (readers.size >= readersMax) readers.clear();
     readers.set(name, read);
     return read;
   }

@@ -7,16 +7,16 @@
  */
 import type { RawRecord } from "@samsa/client/internals";
 import { JsonScanner } from "@samsa/values";
-import { type CellOf, cellConverter, Remainder } from "../columns/cells.ts";
+import { type CellConverter, cellConverter, UnfitRemainder } from "../columns/cells.ts";
 import { type Cell, type Column, isRecordColumn, isSupported } from "../columns/column.ts";
 import { type DecodedValue, type FieldTypes, JsonText } from "../columns/decoded-record.ts";
 import { recordColumnIndexes, timestampCell } from "../columns/table-rows.ts";
 import { ParquetFile } from "../files/parquet-file.ts";
-import type { Mapping } from "../table/table-metadata.ts";
+import type { TypeMappingVersion } from "../table/table-metadata.ts";
 import { headersText, keyText } from "./json-values.ts";
 
 export interface RowScannerOptions {
-  readonly mapping: Mapping;
+  readonly mapping: TypeMappingVersion;
   readonly listed: FieldTypes;
   /** See `RecordDecoder.isPlain`. */
   readonly isPlain: (record: RawRecord) => boolean;
@@ -25,7 +25,7 @@ export interface RowScannerOptions {
 /** A column, and its value in the current record: `cell`, or the bytes from `start` to `end`. */
 interface Slot {
   /** Undefined for the columns that every table has. */
-  readonly cellOf: CellOf | undefined;
+  readonly cellOf: CellConverter | undefined;
   /** Whether text is stored as it is written. */
   readonly takesBytes: boolean;
   /** The name as JSON. */
@@ -141,8 +141,8 @@ export class RowScanner {
       scanner.at = start;
     }
     const value = isNested ? new JsonText(scanner.readText()) : scanner.readValue("exact");
-    const cell = value === null ? null : (slot.cellOf as CellOf)(value, plainRecord);
-    if (cell instanceof Remainder) return false;
+    const cell = value === null ? null : (slot.cellOf as CellConverter)(value, plainRecord);
+    if (cell instanceof UnfitRemainder) return false;
     slot.bytes = undefined;
     slot.cell = cell;
     return true;
@@ -171,7 +171,7 @@ export class RowScanner {
   }
 }
 
-function newSlot(name: string, cellOf: CellOf | undefined, takesBytes: boolean): Slot {
+function newSlot(name: string, cellOf: CellConverter | undefined, takesBytes: boolean): Slot {
   const quoted = Buffer.from(JSON.stringify(name));
   return { cellOf, takesBytes, quoted, cell: null, bytes: undefined, start: 0, end: 0 };
 }

@@ -15,7 +15,7 @@ import { type FieldTypes, JsonText } from "../columns/decoded-record.ts";
 import { jsonFields } from "./json-values.ts";
 
 /** Returns undefined if the value is no object. `struct` is needed for the plain value of a codec. */
-export function fieldsIn(value: unknown, struct: StructType | undefined): Map<string, unknown> | undefined {
+export function structFieldsOf(value: unknown, struct: StructType | undefined): Map<string, unknown> | undefined {
   if (value instanceof JsonText) return jsonFields(Buffer.from(value.text));
   if (!isPlainObject(value)) return undefined;
   if (struct === undefined) return new Map(Object.entries(value));

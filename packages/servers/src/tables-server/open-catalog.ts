@@ -10,7 +10,7 @@ export function openCatalog(settings: CatalogSettings, world: World): (table: st
   const login = loginOf(settings.loginFile, process.env[loginVariable]);
   const catalog = new CatalogClient({
     ...{ settings, login, clock: world.clock },
-    ask: (request) => world.http.request(request),
+    request: (request) => world.http.request(request),
   });
   const isLocal = isLoopback(new URL(settings.url).hostname.replace(/^\[(.*)\]$/, "$1"));
   return (table) =>

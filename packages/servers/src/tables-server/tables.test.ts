@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, ObjectStoreError, silentLogger } from "@samsa/env";
 import { jsonValues, StoredVersions, Tables, Warehouse } from "@samsa/lake";
-import { rowsOf } from "@samsa/lake/testing";
+import { readTableRows } from "@samsa/lake/testing";
 import { FolderStore } from "@samsa/stores";
 import { type StartNodeOptions, startNode } from "samsa";
 import { clusterLogin } from "../http-security/cluster-login.ts";
@@ -67,7 +67,7 @@ async function withTables(body: (place: Place) => Promise<void>, options: StartN
   try {
     await body({
       ...{ kafka, tables, store },
-      rows: (table) => rowsOf(warehouse, table),
+      rows: (table) => readTableRows(warehouse, table),
       async add(topic, name = topic, isLatest = false) {
         const [found] = await kafka.admin().topics.describe([topic]);
         topics.push({ topic, topicId: found?.id ?? "", name, isLed: true, isLatest });

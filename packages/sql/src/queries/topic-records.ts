@@ -141,7 +141,8 @@ async function placesOf(kafka: Kafka, topics: Starts): Promise<Place[]> {
   return ends.map((end, index) => {
     const start = starts[index];
     if (end.error !== undefined) throw end.error;
-    if (start === undefined || start.error !== undefined) throw start?.error ?? new Error("a partition has no start offset");
+    if (start === undefined || start.error !== undefined)
+      throw start?.error ?? new Error("a partition has no start offset");
     const from = topics.get(end.topic) ?? "earliest";
     const last = typeof from === "object" ? from.last : from === "latest" ? 0 : Number.POSITIVE_INFINITY;
     return {

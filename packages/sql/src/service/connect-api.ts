@@ -16,8 +16,7 @@ export class ConnectApi {
 
   /** Throws a Refusal if the server has no worker. */
   constructor(statement: Node, ask: AskConnect | undefined) {
-    if (ask === undefined)
-      throw new Refusal(statement, "This server has no Connect worker. Set ksql.connect.url.");
+    if (ask === undefined) throw new Refusal(statement, "This server has no Connect worker. Set ksql.connect.url.");
     this.#ask = ask;
   }
 

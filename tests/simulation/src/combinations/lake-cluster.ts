@@ -5,7 +5,7 @@ import { Kafka, silentLogger } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { SimulatedBucket, type Simulation } from "@samsa/env/simulated";
 import { StoredVersions, type Tables } from "@samsa/lake";
-import { rowsOf } from "@samsa/lake/testing";
+import { readTableRows } from "@samsa/lake/testing";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
 import { ForgetfulStore } from "../tables/forgetful-store.ts";
@@ -123,7 +123,7 @@ export class LakeCluster {
   }
 
   rowsOf(table: string): Promise<Record<string, unknown>[]> {
-    return rowsOf(warehouseIn(this.tableStore.calm), table);
+    return readTableRows(warehouseIn(this.tableStore.calm), table);
   }
 
   versionOf(table: string): ReturnType<StoredVersions["load"]> {

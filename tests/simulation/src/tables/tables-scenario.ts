@@ -7,7 +7,7 @@ import { SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka, silentLogger } from "@samsa/client";
 import type { Logger, Random } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
-import { rowsIn, rowsOf } from "@samsa/lake/testing";
+import { readTableRows, rowsIn } from "@samsa/lake/testing";
 import { ForgetfulStore } from "./forgetful-store.ts";
 import { SimulatedWriter, warehouseIn } from "./simulated-writer.ts";
 
@@ -193,8 +193,8 @@ class TablesScenario {
   /** Returns the name of a table that differs from its topic. */
   async #missing(): Promise<string | undefined> {
     const warehouse = warehouseIn(this.#store.calm);
-    if (String(orderCountsIn(await rowsOf(warehouse, "orders"))) !== String(this.#orderCounts)) return "orders";
-    const customers = customersIn(await rowsOf(warehouse, "customers"));
+    if (String(orderCountsIn(await readTableRows(warehouse, "orders"))) !== String(this.#orderCounts)) return "orders";
+    const customers = customersIn(await readTableRows(warehouse, "customers"));
     return String([...customers].sort()) === String([...this.#customers].sort()) ? undefined : "customers";
   }
 

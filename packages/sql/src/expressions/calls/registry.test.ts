@@ -68,6 +68,12 @@ test("the function registry lists its functions", () => {
 });
 
 test("a function definition with an invalid type signature is rejected when it is registered", () => {
-  assert.throws(() => new FunctionRegistry([named("F", ["ARRAY<"])]), /'ARRAY<' is not a valid type .*: unexpected end/);
-  assert.throws(() => new FunctionRegistry([named("F", ["NUMBER"])]), /'NUMBER' is not a valid type .*: unexpected NUMBER/);
+  assert.throws(
+    () => new FunctionRegistry([named("F", ["ARRAY<"])]),
+    /'ARRAY<' is not a valid type .*: unexpected end/,
+  );
+  assert.throws(
+    () => new FunctionRegistry([named("F", ["NUMBER"])]),
+    /'NUMBER' is not a valid type .*: unexpected NUMBER/,
+  );
 });

@@ -5,7 +5,7 @@ import { parseJson } from "@samsa/values";
 const wordsMax = 1000;
 
 /** Returns undefined if the body is no JSON. */
-export function jsonIn({ body }: HttpResponse): unknown {
+export function jsonBodyOf({ body }: HttpResponse): unknown {
   try {
     return parseJson(body.toString());
   } catch {
@@ -14,17 +14,17 @@ export function jsonIn({ body }: HttpResponse): unknown {
 }
 
 /** Returns the error message of Iceberg's protocol; undefined if the response is not from a catalog. */
-export function messageIn(answer: HttpResponse): string | undefined {
-  const { error } = (jsonIn(answer) ?? {}) as { readonly error?: { readonly message?: unknown } };
+export function errorMessageOf(response: HttpResponse): string | undefined {
+  const { error } = (jsonBodyOf(response) ?? {}) as { readonly error?: { readonly message?: unknown } };
   return typeof error?.message === "string" ? shortened(error.message) : undefined;
 }
 
 /** Returns the status and the server's words, also those of an OAuth server. */
-export function wordsOf(answer: HttpResponse): string {
-  const { error, error_description: description } = (jsonIn(answer) ?? {}) as Readonly<Record<string, unknown>>;
+export function describeErrorResponse(response: HttpResponse): string {
+  const { error, error_description: description } = (jsonBodyOf(response) ?? {}) as Readonly<Record<string, unknown>>;
   const ofOAuth = [error, description].filter((part) => typeof part === "string").join(": ");
-  const words = messageIn(answer) ?? shortened(ofOAuth);
-  return `HTTP ${answer.status}${words === "" ? "" : ` ${words}`}`;
+  const words = errorMessageOf(response) ?? shortened(ofOAuth);
+  return `HTTP ${response.status}${words === "" ? "" : ` ${words}`}`;
 }
 
 /** In one line, since it becomes part of a message. */

@@ -1,7 +1,7 @@
 /** The login at another catalog: a token, or OAuth's client credentials, for which a server issues tokens. */
 import type { Clock, HttpRequest, HttpResponse } from "@samsa/env";
 import { LakeError } from "../lake-error.ts";
-import { jsonIn, wordsOf } from "./catalog-answer.ts";
+import { describeErrorResponse, jsonBodyOf } from "./catalog-response.ts";
 
 export interface CatalogLogin {
   /** Where the user has set it, for messages. */
@@ -29,7 +29,7 @@ export const requestLimits: Pick<HttpRequest, "timeoutMs" | "responseBytesMax"> 
   responseBytesMax: 16 * 1024 * 1024,
 };
 /** The token's lifetime if the server does not specify one. */
-const usualSeconds = 3600;
+const defaultLifetimeSeconds = 3600;
 
 export class CatalogTokens {
   readonly #options: CatalogTokensOptions;
@@ -68,14 +68,17 @@ export class CatalogTokens {
     });
     const headers = { "content-type": "application/x-www-form-urlencoded", accept: "application/json" };
     const request = { method: "POST", url, headers, body: form.toString(), ...requestLimits };
-    const answer = await send(request);
-    const { access_token: token, expires_in: seconds } = (jsonIn(answer) ?? {}) as {
+    const response = await send(request);
+    const { access_token: token, expires_in: seconds } = (jsonBodyOf(response) ?? {}) as {
       readonly access_token?: unknown;
       readonly expires_in?: unknown;
     };
-    if (answer.status >= 300 || typeof token !== "string")
-      throw new LakeError("refused", `The token request to ${url.href} with ${name} failed: ${wordsOf(answer)}`);
-    const validSeconds = typeof seconds === "number" && seconds > 0 ? seconds : usualSeconds;
+    if (response.status >= 300 || typeof token !== "string")
+      throw new LakeError(
+        "refused",
+        `The token request to ${url.href} with ${name} failed: ${describeErrorResponse(response)}`,
+      );
+    const validSeconds = typeof seconds === "number" && seconds > 0 ? seconds : defaultLifetimeSeconds;
     // Renewed a little earlier, so that it is still valid when the request arrives.
     return { token, secret, untilMs: clock.monotonicMs() + validSeconds * 900 };
   }

@@ -1,12 +1,12 @@
 /** Decides when the files of a table are merged, its snapshots expire, and the files that nobody needs are deleted. */
 import type { Clock, Logger, Random } from "@samsa/env";
 import type { TableVersions } from "../table/table-versions.ts";
-import type { Slots } from "../topics/slots.ts";
+import type { TaskLimiter } from "../topics/task-limiter.ts";
 import { expiredSnapshots } from "./expire-snapshots.ts";
 import { type MergeOptions, mergeFiles } from "./merge-files.ts";
 import { removeOrphans } from "./remove-orphans.ts";
 
-export interface UpkeepOptions extends Pick<MergeOptions, "exclusively"> {
+export interface MaintenanceOptions extends Pick<MergeOptions, "exclusively"> {
   /** The name of the table. */
   readonly name: string;
   readonly versions: TableVersions;
@@ -14,7 +14,7 @@ export interface UpkeepOptions extends Pick<MergeOptions, "exclusively"> {
   readonly random: Random;
   readonly logger: Logger;
   /** Shared by all tables of the node. */
-  readonly mergeSlots: Slots;
+  readonly mergeSlots: TaskLimiter;
 }
 
 /** A busy table is tidied up after so many snapshots, a quiet one so long after its last. */
@@ -22,15 +22,15 @@ const tidying = { snapshots: 16, quietMs: 10_000 };
 /** Files that nobody needs are deleted once a day, or after so many versions of the metadata. */
 const cleaning = { intervalMs: 86_400_000, versions: 2000 };
 
-export class Upkeep {
-  readonly #options: UpkeepOptions;
+export class Maintenance {
+  readonly #options: MaintenanceOptions;
   /** The newest snapshot, and when it was seen first. */
   #newest = { sequenceNumber: 0, seenMs: 0 };
   /** The sequence number at the last run. */
   #tidied = 0;
   #cleaned = { atMs: Number.NEGATIVE_INFINITY, version: 0 };
 
-  constructor(options: UpkeepOptions) {
+  constructor(options: MaintenanceOptions) {
     this.#options = options;
   }
 

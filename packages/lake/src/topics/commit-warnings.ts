@@ -1,7 +1,7 @@
 /** What a table's readers should know about its records. Commits store it in properties, and `samsa tables` shows it. */
 import { isNested, mapMembers, type Type } from "@samsa/values";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
-import { declaredTypes } from "../columns/grown-columns.ts";
+import { declaredTypes } from "../columns/schema-evolution.ts";
 import { isTruncated, truncationsIn } from "../latest/truncations.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 
@@ -15,7 +15,7 @@ const keyFormsProperty = "samsa.key.forms";
 const keyFormLengthMax = 2000;
 
 /** The properties that a commit of these records sets. */
-export function noteProperties(
+export function warningProperties(
   { properties }: TableMetadata,
   records: readonly DecodedRecord[],
   { names, partitions }: { readonly names: ReadonlySet<string>; readonly partitions: number },
@@ -56,7 +56,7 @@ function hasNanoseconds(type: Type, seen = new Set<Type>()): boolean {
   return found;
 }
 
-export function notesOf({ properties }: TableMetadata): readonly string[] {
+export function tableWarningsOf({ properties }: TableMetadata): readonly string[] {
   const { [cutProperty]: cut, [unappliedProperty]: unapplied, [truncationProperty]: truncatedMs } = properties;
   const [firstKey, laterKey] = JSON.parse(properties[keyFormsProperty] ?? "[]") as readonly string[];
   return [

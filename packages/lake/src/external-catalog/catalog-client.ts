@@ -3,7 +3,7 @@ import { tlsReason } from "@samsa/client/internals";
 import { type Clock, type HttpRequest, type HttpResponse, ObjectStoreError } from "@samsa/env";
 import { printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
-import { jsonIn, messageIn, wordsOf } from "./catalog-answer.ts";
+import { describeErrorResponse, errorMessageOf, jsonBodyOf } from "./catalog-response.ts";
 import { type CatalogSettings, catalogKeys, loginVariable } from "./catalog-settings.ts";
 import { type CatalogLogin, CatalogTokens, requestLimits } from "./catalog-tokens.ts";
 
@@ -11,7 +11,7 @@ export interface CatalogClientOptions {
   readonly settings: CatalogSettings;
   readonly login: CatalogLogin | undefined;
   readonly clock: Clock;
-  readonly ask: (request: HttpRequest) => Promise<HttpResponse>;
+  readonly request: (request: HttpRequest) => Promise<HttpResponse>;
 }
 
 /** The second is Iceberg's own status for a token that has expired. */
@@ -26,7 +26,7 @@ export class CatalogClient {
   readonly #tokens: CatalogTokens;
   /** What comes before `namespaces` in all paths: the catalog decides. */
   #prefix: string | undefined;
-  #hasAnswered = false;
+  #hasResponded = false;
 
   constructor(options: CatalogClientOptions) {
     const { settings, login, clock } = options;
@@ -53,33 +53,33 @@ export class CatalogClient {
    * Resolves to the response's JSON. Rejects with `LakeError` if the catalog refuses the request, and with
    * `ObjectStoreError` if it is unknown whether the request has had an effect.
    */
-  async ask(method: "GET" | "POST", path: string, body?: object): Promise<unknown> {
+  async request(method: "GET" | "POST", path: string, body?: object): Promise<unknown> {
     this.#prefix ??= await this.#readPrefix();
-    const answer = await this.#request(method, `${this.#prefix}${path}`, body);
-    if (answer.status < 300) return jsonIn(answer);
-    throw this.#failureOf(answer);
+    const response = await this.#authorizedRequest(method, `${this.#prefix}${path}`, body);
+    if (response.status < 300) return jsonBodyOf(response);
+    throw this.#failureOf(response);
   }
 
   async #readPrefix(): Promise<string> {
     const { warehouse } = this.#options.settings;
     const query = warehouse === undefined ? "" : `?warehouse=${encodeURIComponent(warehouse)}`;
-    const answer = await this.#request("GET", `config${query}`);
-    const isUnknown = answer.status === 400 || answer.status === 404;
-    if (isUnknown && messageIn(answer) !== undefined) {
+    const response = await this.#authorizedRequest("GET", `config${query}`);
+    const isUnknown = response.status === 400 || response.status === 404;
+    if (isUnknown && errorMessageOf(response) !== undefined) {
       const setting = `${catalogKeys.warehouse}${warehouse === undefined ? " is not set" : `=${warehouse}`}`;
-      throw new LakeError("refused", `${setting}: ${this.#says(answer)}`);
+      throw new LakeError("refused", `${setting}: ${this.#describeResponse(response)}`);
     }
-    if (answer.status >= 300) throw this.#failureOf(answer);
-    const { defaults, overrides } = (jsonIn(answer) ?? {}) as Readonly<
+    if (response.status >= 300) throw this.#failureOf(response);
+    const { defaults, overrides } = (jsonBodyOf(response) ?? {}) as Readonly<
       Record<string, Readonly<Record<string, unknown>> | undefined>
     >;
-    if (defaults === undefined && overrides === undefined) throw this.#noCatalog(answer);
+    if (defaults === undefined && overrides === undefined) throw this.#noCatalog(response);
     const prefix = overrides?.prefix ?? defaults?.prefix;
     return typeof prefix === "string" && prefix !== "" ? `${prefix}/` : "";
   }
 
   /** A refused token is renewed once. */
-  async #request(method: "GET" | "POST", path: string, body?: object): Promise<HttpResponse> {
+  async #authorizedRequest(method: "GET" | "POST", path: string, body?: object): Promise<HttpResponse> {
     for (let isRenewed = false; ; isRenewed = true) {
       const authorization = await this.#tokens.authorization();
       const headers = {
@@ -91,17 +91,17 @@ export class CatalogClient {
       };
       const url = new URL(`${this.#base}/v1/${path}`);
       const text = body === undefined ? undefined : printJson(body);
-      const answer = await this.#send({ method, url, headers, body: text, ...requestLimits }, catalogKeys.url);
-      if (!loginStatuses.has(answer.status) || isRenewed || !this.#tokens.forget()) return answer;
+      const response = await this.#send({ method, url, headers, body: text, ...requestLimits }, catalogKeys.url);
+      if (!loginStatuses.has(response.status) || isRenewed || !this.#tokens.forget()) return response;
     }
   }
 
   /** `setting`: has the address, which is probably wrong until a first response arrives. */
   async #send(request: HttpRequest, setting: string): Promise<HttpResponse> {
     try {
-      const answer = await this.#options.ask(request);
-      this.#hasAnswered = true;
-      return answer;
+      const response = await this.#options.request(request);
+      this.#hasResponded = true;
+      return response;
     } catch (error) {
       const { protocol, origin, host } = request.url;
       const { message = String(error), code = "" } = (error ?? {}) as {
@@ -110,29 +110,29 @@ export class CatalogClient {
       };
       const reason = (protocol === "https:" ? tlsReason(code, host) : undefined) ?? (message || code);
       const failure = `${origin} does not respond: ${reason}`;
-      if (this.#hasAnswered) throw new ObjectStoreError("unavailable", failure, { cause: error });
+      if (this.#hasResponded) throw new ObjectStoreError("unavailable", failure, { cause: error });
       throw new LakeError("refused", `${setting}: ${failure}`, { cause: error });
     }
   }
 
-  #failureOf(answer: HttpResponse): Error {
-    const { status } = answer;
-    const says = this.#says(answer);
-    if (status >= 500 || passingStatuses.has(status)) return new ObjectStoreError("unavailable", says);
+  #failureOf(response: HttpResponse): Error {
+    const { status } = response;
+    const description = this.#describeResponse(response);
+    if (status >= 500 || passingStatuses.has(status)) return new ObjectStoreError("unavailable", description);
     const name = this.#options.login?.name;
     if (loginStatuses.has(status))
       return new LakeError(
         "refused",
-        `${name ?? loginVariable} is ${name === undefined ? "not set" : "wrong"}: ${says}`,
+        `${name ?? loginVariable} is ${name === undefined ? "not set" : "wrong"}: ${description}`,
       );
     if (status === 403)
-      return new LakeError("refused", `The login in ${name ?? loginVariable} has no permission: ${says}`);
-    if (messageIn(answer) === undefined) return this.#noCatalog(answer);
-    return new LakeError(status === 404 ? "missing" : status === 409 ? "conflict" : "refused", says);
+      return new LakeError("refused", `The login in ${name ?? loginVariable} has no permission: ${description}`);
+    if (errorMessageOf(response) === undefined) return this.#noCatalog(response);
+    return new LakeError(status === 404 ? "missing" : status === 409 ? "conflict" : "refused", description);
   }
 
-  #says(answer: HttpResponse): string {
-    return `the catalog at ${this.#base} responded: ${wordsOf(answer)}`;
+  #describeResponse(response: HttpResponse): string {
+    return `the catalog at ${this.#base} responded: ${describeErrorResponse(response)}`;
   }
 
   #noCatalog({ status }: HttpResponse): LakeError {

@@ -4,7 +4,7 @@
  * snapshots, so it must stay short.
  */
 import type { Snapshot, TableMetadata } from "../table/table-metadata.ts";
-import type { Update } from "../table/updates.ts";
+import type { MetadataUpdate } from "../table/updates.ts";
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -14,7 +14,7 @@ const newestKept = 100;
 const expiredMin = 50;
 
 /** Returns no update if there is little to do. */
-export function expiredSnapshots(metadata: TableMetadata, nowMs: number): readonly Update[] {
+export function expiredSnapshots(metadata: TableMetadata, nowMs: number): readonly MetadataUpdate[] {
   const named = new Set(Object.values(metadata.refs).map((reference) => String(reference["snapshot-id"])));
   const periods = new Set<string>();
   const isKept = ({ "snapshot-id": id, "timestamp-ms": ms }: Snapshot, index: number) => {

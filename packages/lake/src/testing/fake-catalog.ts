@@ -3,64 +3,64 @@ import type { HttpRequest, HttpResponse } from "@samsa/env";
 import { parseJson, printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
 import { newMetadata, type TableMetadata } from "../table/table-metadata.ts";
-import { applyUpdates, checkRequirements, type Requirement, type Update } from "../table/updates.ts";
-import type { Fault } from "./memory-store.ts";
+import { applyUpdates, type CommitRequirement, checkRequirements, type MetadataUpdate } from "../table/updates.ts";
+import type { InjectedFault } from "./memory-store.ts";
 
 interface TableBody {
   readonly name: string;
   readonly schema: TableMetadata["schemas"][number];
   readonly properties: Readonly<Record<string, string>>;
   readonly namespace: readonly string[];
-  readonly requirements: readonly Requirement[];
-  readonly updates: readonly Update[];
+  readonly requirements: readonly CommitRequirement[];
+  readonly updates: readonly MetadataUpdate[];
 }
 
 /** The catalog at http://catalog/api with the warehouse `shop`, for the client `samsa` with the password `secret`. */
-export class SmallCatalog {
+export class FakeCatalog {
   /** The metadata as text, so that each reader gets its own. */
   readonly tables = new Map<string, string>();
   readonly namespaces = new Set<string>();
   /** The number of the token that is valid. */
   token = 0;
   /** Called for each request. */
-  fault: (request: HttpRequest) => Fault | undefined = () => undefined;
+  fault: (request: HttpRequest) => InjectedFault | undefined = () => undefined;
 
-  readonly ask = async (request: HttpRequest): Promise<HttpResponse> => {
+  readonly request = async (request: HttpRequest): Promise<HttpResponse> => {
     const fault = this.fault(request);
-    if (fault === "refused") return answered(503, { error: { message: "overloaded" } });
-    const answer = this.#answer(request);
+    if (fault === "refused") return responded(503, { error: { message: "overloaded" } });
+    const response = this.#respond(request);
     if (fault === "lost answer") throw new Error("the connection was lost");
-    return answer;
+    return response;
   };
 
-  #answer({ url, headers = {}, body: sent = "" }: HttpRequest): HttpResponse {
+  #respond({ url, headers = {}, body: sent = "" }: HttpRequest): HttpResponse {
     const body = sent.toString();
     const path = url.pathname.replace(/^\/api\/v1\//, "");
     if (url.hostname !== "catalog") throw Object.assign(new Error("getaddrinfo ENOTFOUND"), { code: "ENOTFOUND" });
     if (path === url.pathname) return { status: 404, headers: {}, body: Buffer.from("<h1>Not found</h1>") };
     if (path === "oauth/tokens") {
       const form = new URLSearchParams(body);
-      if (form.get("client_secret") !== "secret") return answered(401, { error: "invalid_client" });
-      return answered(200, { access_token: `token-${++this.token}`, expires_in: 3600 });
+      if (form.get("client_secret") !== "secret") return responded(401, { error: "invalid_client" });
+      return responded(200, { access_token: `token-${++this.token}`, expires_in: 3600 });
     }
     if (headers.authorization !== `Bearer token-${this.token}`) return failure(401, "Not authorized");
     if (path === "config") {
       const isKnown = url.searchParams.get("warehouse") === "shop";
-      return isKnown ? answered(200, { defaults: {}, overrides: { prefix: "w/1" } }) : failure(404, "No warehouse");
+      return isKnown ? responded(200, { defaults: {}, overrides: { prefix: "w/1" } }) : failure(404, "No warehouse");
     }
     try {
-      return this.#answerTable(path.replace(/^w\/1\//, "").split("/"), body);
+      return this.#respondWithTable(path.replace(/^w\/1\//, "").split("/"), body);
     } catch (error) {
       if (!(error instanceof LakeError)) throw error;
       return failure(error.problem === "conflict" ? 409 : 400, error.message);
     }
   }
 
-  #answerTable([, namespace, tables, name]: readonly string[], text: string): HttpResponse {
+  #respondWithTable([, namespace, tables, name]: readonly string[], text: string): HttpResponse {
     const body = (text === "" ? undefined : parseJson(text)) as TableBody | undefined;
     if (namespace === undefined) {
       this.namespaces.add(body?.namespace.join("%1F") ?? "");
-      return answered(200, {});
+      return responded(200, {});
     }
     if (tables === undefined || !this.namespaces.has(namespace)) return failure(404, `No namespace ${namespace}`);
     if (name === undefined && body !== undefined) return this.#create(body);
@@ -86,13 +86,13 @@ export class SmallCatalog {
 
 function loaded(metadata: string): HttpResponse {
   const table = { "metadata-location": "s3://lake/metadata.json", metadata: parseJson(metadata) };
-  return answered(200, { ...table, config: { "s3.access-key-id": "given" } });
+  return responded(200, { ...table, config: { "s3.access-key-id": "given" } });
 }
 
 function failure(status: number, message: string): HttpResponse {
-  return answered(status, { error: { message, type: "Refused", code: status } });
+  return responded(status, { error: { message, type: "Refused", code: status } });
 }
 
-function answered(status: number, body: object): HttpResponse {
+function responded(status: number, body: object): HttpResponse {
   return { status, headers: {}, body: Buffer.from(printJson(body)) };
 }

@@ -3,7 +3,7 @@
  *
  * Invariant: an owner has at most one task at a time.
  */
-export class Slots {
+export class TaskLimiter {
   #free: number;
   readonly #waiting = new Map<object, () => void>();
   /** The number of exemptions of each owner. */

@@ -5,7 +5,7 @@ import type { PrimitiveType } from "../columns/column.ts";
 import { primitiveTypeOf } from "../columns/column-types.ts";
 import type { DecodedValue, FieldTypes } from "../columns/decoded-record.ts";
 import { jsonValue } from "./json-values.ts";
-import { fieldsIn } from "./typed-fields.ts";
+import { structFieldsOf } from "./typed-fields.ts";
 import type { SchemaValue } from "./value-reader.ts";
 
 /** The JSON of the codec's plain value, with bytes in base64. */
@@ -20,13 +20,13 @@ interface FlatSchema {
 
 const flatSchemas = new WeakMap<Type, FlatSchema | undefined>();
 
-export function firstMappingValue(value: SchemaValue): DecodedValue {
+export function legacyMappingValue(value: SchemaValue): DecodedValue {
   if (!flatSchemas.has(value.type)) flatSchemas.set(value.type, flatSchemaOf(value.type, "json" in value));
   const schema = flatSchemas.get(value.type);
   if ("json" in value) return { ...jsonValue(value.json, 1), expected: schema?.expected, hasSchema: true };
   const text = () => printJson(value.plain);
   if (schema === undefined) return { ...jsonValue(Buffer.from(text()), 1), hasSchema: true };
-  return { fields: fieldsIn(value.plain, schema.struct), types: schema.types, hasSchema: true, text };
+  return { fields: structFieldsOf(value.plain, schema.struct), types: schema.types, hasSchema: true, text };
 }
 
 /** Undefined if the schema has a union or a recursion anywhere. Then all fields have JSON's own types. */

@@ -13,7 +13,7 @@ import { addedEntry, storeDataFile } from "../table/data-files.ts";
 import {
   currentManifests,
   deletedRows,
-  isOfDeletes,
+  isDeleteManifest,
   isRewritable,
   type ListedManifest,
   liveRows,
@@ -53,9 +53,9 @@ export async function mergeFiles(options: MergeOptions): Promise<number> {
   const manifests = await currentManifests(warehouse, version.metadata);
   const deleted = await deletedRows(warehouse, manifests);
   if (deleted === undefined) return 0;
-  const files = manifests.filter((each) => !isOfDeletes(each)).flatMap(({ entries }) => entries);
+  const files = manifests.filter((each) => !isDeleteManifest(each)).flatMap(({ entries }) => entries);
   const chosen = filesToMerge(files.filter(isRewritable(version.metadata)), deleted);
-  const filesOfDeletes = manifests.filter(isOfDeletes).reduce((sum, { entries }) => sum + entries.length, 0);
+  const filesOfDeletes = manifests.filter(isDeleteManifest).reduce((sum, { entries }) => sum + entries.length, 0);
   // Spark leaves the deletes of the files that it has merged, and the table's count of rows is too low until they are gone.
   const paths = new Set(files.map(({ data_file }) => data_file.file_path));
   const hasOutdatedDeletes = [...deleted.keys()].some((path) => !paths.has(path));
@@ -156,11 +156,13 @@ async function replaceFiles(
   const manifests = await currentManifests(warehouse, metadata);
   const deleted = await deletedRows(warehouse, manifests);
   const isGone = ({ data_file }: ManifestEntry) => moved.has(data_file.file_path);
-  const ofData = manifests.filter((each) => !isOfDeletes(each));
+  const ofData = manifests.filter((each) => !isDeleteManifest(each));
   const files = ofData.flatMap(({ entries }) => entries);
   if (deleted === undefined || files.filter(isGone).length !== moved.size) return false;
   const rewritten = ofData.filter((each) => each.entries.length < manifestFilesMin || each.entries.some(isGone));
-  const replaced = new Set([...rewritten, ...manifests.filter(isOfDeletes)].map((each) => each.manifest.manifest_path));
+  const replaced = new Set(
+    [...rewritten, ...manifests.filter(isDeleteManifest)].map((each) => each.manifest.manifest_path),
+  );
   const nowMs = clock.nowMs();
   const remaining = new Set(files.filter((entry) => !isGone(entry)).map(({ data_file }) => data_file.file_path));
   const needed = neededDeletes(deleted, remaining, { moved, added });

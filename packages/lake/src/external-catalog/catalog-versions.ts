@@ -8,7 +8,7 @@ import { printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
 import { currentSchema, currentSnapshot, type TableMetadata, type TableSchema } from "../table/table-metadata.ts";
 import type { TableChange, TableVersion, TableVersions } from "../table/table-versions.ts";
-import type { Requirement, Update } from "../table/updates.ts";
+import type { CommitRequirement, MetadataUpdate } from "../table/updates.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 import type { CatalogClient } from "./catalog-client.ts";
 
@@ -71,7 +71,7 @@ export class CatalogVersions implements TableVersions {
 
   async load(): Promise<TableVersion | undefined> {
     try {
-      return this.#taken(await this.#options.catalog.ask("GET", this.#path));
+      return this.#taken(await this.#options.catalog.request("GET", this.#path));
     } catch (error) {
       if (!(error instanceof LakeError) || error.problem !== "missing") throw error;
       this.#last = undefined;
@@ -83,13 +83,13 @@ export class CatalogVersions implements TableVersions {
     const { catalog, table } = this.#options;
     const properties = { ...tableProperties, ...metadata.properties };
     const body = { name: table, schema: currentSchema(metadata), properties };
-    const ask = () => catalog.ask("POST", `${catalog.namespacePath}/tables`, body);
+    const create = () => catalog.request("POST", `${catalog.namespacePath}/tables`, body);
     try {
-      return this.#taken(await ask());
+      return this.#taken(await create());
     } catch (error) {
       if (!(error instanceof LakeError) || error.problem !== "missing") throw error;
       await this.#createNamespace();
-      return this.#taken(await ask());
+      return this.#taken(await create());
     }
   }
 
@@ -97,7 +97,7 @@ export class CatalogVersions implements TableVersions {
     const { catalog } = this.#options;
     for (const index of catalog.namespace.keys()) {
       const namespace = catalog.namespace.slice(0, index + 1);
-      await catalog.ask("POST", "namespaces", { namespace, properties: {} }).catch((error: unknown) => {
+      await catalog.request("POST", "namespaces", { namespace, properties: {} }).catch((error: unknown) => {
         if (!(error instanceof LakeError) || error.problem !== "conflict") throw error;
       });
     }
@@ -111,7 +111,7 @@ export class CatalogVersions implements TableVersions {
       requirements: [...new Map(all.map((each) => [printJson(each), each])).values()],
       updates: updates.flatMap(oneByOne),
     };
-    return this.#taken(await catalog.ask("POST", this.#path, body));
+    return this.#taken(await catalog.request("POST", this.#path, body));
   }
 
   /** The table stays the same one for the catalog, without rows. */
@@ -126,7 +126,7 @@ export class CatalogVersions implements TableVersions {
     const removals = Object.keys(metadata.properties).filter(
       (name) => name.startsWith(ownPrefix) && next.properties[name] === undefined,
     );
-    const updates: readonly Update[] = [
+    const updates: readonly MetadataUpdate[] = [
       ...(main === undefined ? [] : [{ action: "remove-snapshot-ref", "ref-name": "main" } as const]),
       ...(ids.length === 0 ? [] : [{ action: "remove-snapshots", "snapshot-ids": ids } as const]),
       ...(known === undefined
@@ -144,11 +144,14 @@ export class CatalogVersions implements TableVersions {
     return [];
   }
 
-  #taken(answer: unknown): TableVersion {
-    const loaded = (answer ?? {}) as LoadedTable;
+  #taken(response: unknown): TableVersion {
+    const loaded = (response ?? {}) as LoadedTable;
     const { metadata, config } = loaded;
     if (typeof metadata?.location !== "string" || !Array.isArray(metadata.schemas))
-      throw new LakeError("refused", `The response of the catalog at ${this.#options.catalog.address} contains no table.`);
+      throw new LakeError(
+        "refused",
+        `The response of the catalog at ${this.#options.catalog.address} contains no table.`,
+      );
     const location = plainLocation(metadata.location);
     const whole = { ...withoutRows, ...metadata, location } as TableMetadata;
     const [credentials] = (loaded["storage-credentials"] ?? [])
@@ -173,7 +176,7 @@ function plainLocation(location: string): string {
   return location.replace(/^(?:file:)?\/+/, "file:///").replace(/\/+$/, "");
 }
 
-function requirementsOf(metadata: TableMetadata, updates: readonly Update[]): readonly Requirement[] {
+function requirementsOf(metadata: TableMetadata, updates: readonly MetadataUpdate[]): readonly CommitRequirement[] {
   const snapshotId = currentSnapshot(metadata)?.["snapshot-id"] ?? null;
   const always = [
     { type: "assert-table-uuid", uuid: metadata["table-uuid"] },
@@ -189,7 +192,7 @@ function requirementsOf(metadata: TableMetadata, updates: readonly Update[]): re
 }
 
 /** Older catalogs accept only one snapshot in each update. */
-function oneByOne(update: Update): readonly Update[] {
+function oneByOne(update: MetadataUpdate): readonly MetadataUpdate[] {
   if (update.action !== "remove-snapshots") return [update];
   return update["snapshot-ids"].map((id) => ({ ...update, "snapshot-ids": [id] }));
 }

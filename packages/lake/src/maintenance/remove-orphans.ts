@@ -5,7 +5,7 @@
  * Samsa's names contain the time.
  */
 import { readManifest, readManifestList } from "../files/manifest.ts";
-import { writtenMs } from "../table/file-names.ts";
+import { fileCreationMs } from "../table/file-names.ts";
 import type { TableVersions } from "../table/table-versions.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 
@@ -27,7 +27,7 @@ export async function removeOrphans(warehouse: Warehouse, versions: TableVersion
         needed.add(data_file.file_path);
     }
   }
-  const isOrphan = (url: string) => !needed.has(url) && (writtenMs(url) ?? nowMs) < nowMs - youngMs;
+  const isOrphan = (url: string) => !needed.has(url) && (fileCreationMs(url) ?? nowMs) < nowMs - youngMs;
   const orphans: string[] = [];
   const metadata: string[] = [];
   for await (const { key } of warehouse.list(location)) {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import type { Column } from "../columns/column.ts";
-import { firstColumns, grownColumns } from "../columns/grown-columns.ts";
+import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
 import { tableRows } from "../columns/table-rows.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
 import { appendRows } from "../table/append-rows.ts";
@@ -11,7 +11,7 @@ import { currentManifests, isRewritable } from "../table/live-files.ts";
 import { StoredVersions } from "../table/stored-versions.ts";
 import { currentSchema, newMetadata, offsetsOf, type Snapshot, type TableMetadata } from "../table/table-metadata.ts";
 import { MemoryStore } from "../testing/memory-store.ts";
-import { rowsOf } from "../testing/rows-of.ts";
+import { readTableRows } from "../testing/rows-of.ts";
 import { jsonValue } from "../values/json-values.ts";
 import { expiredSnapshots } from "./expire-snapshots.ts";
 import { filesToMerge, mergeFiles } from "./merge-files.ts";
@@ -25,7 +25,7 @@ async function openTable() {
   const { warehouse } = store;
   const versions = new StoredVersions(warehouse, "orders");
   const { random, clock } = createSimulation({ seed: 1 }).world("writer");
-  const { columns, lastId } = firstColumns;
+  const { columns, lastId } = initialColumns;
   const owner = { uuid: "u", topic: "orders", topicId: "1", location: warehouse.locationOf("orders") };
   await versions.create(newMetadata({ ...owner, columns, lastColumnId: lastId, nowMs: startMs }));
   let nowMs = startMs;
@@ -42,7 +42,7 @@ async function openTable() {
         ...{ partition: 0, offset, timestampMs: nowMs, key: null, headers: null },
         ...jsonValue(Buffer.from(JSON.stringify(value))),
       };
-      const grown = grownColumns({ columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] }, [
+      const grown = evolveColumns({ columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] }, [
         record,
       ]);
       const rows = {
@@ -85,7 +85,7 @@ test("small data files are merged into one, and concurrently appended rows are k
   assert.equal(merged, 16);
   const sizes = (await files()).map(({ data_file }) => data_file.record_count);
   assert.deepEqual(sizes.sort(), [1, 16]);
-  const rows = await rowsOf(warehouse, "orders");
+  const rows = await readTableRows(warehouse, "orders");
   assert.deepEqual(
     rows.map(({ n }) => Number(n)).sort((a, b) => a - b),
     Array.from({ length: 17 }, (_, n) => n),
@@ -115,7 +115,7 @@ test("columns with types that only other engines write keep their values through
   const { metadata } = await versions.commit(version, { updates, nowMs: startMs });
   for (let n = 1; n < 4; n++) await append({ n, score: 0.5 });
   assert.equal(await merge(), 4);
-  const rows = await rowsOf(warehouse, "orders");
+  const rows = await readTableRows(warehouse, "orders");
   assert.deepEqual(
     rows.map(({ at, kafka_unfit }) => [at, kafka_unfit]),
     [0n, 1n, 2n, 3n].map((offset) => [offset, offset === 0n ? null : '{"score":0.5}']),
@@ -211,6 +211,6 @@ test("orphan removal deletes files that no snapshot references, but never recent
   assert((await removeOrphans(warehouse, versions, nowMs + 2 * dayMs)) > 150);
   assert(store.objects.size < filesBefore - 150);
   assert(store.objects.has("shop/orders/data/of-another-engine.parquet"));
-  assert.equal((await rowsOf(warehouse, "orders")).length, 64);
+  assert.equal((await readTableRows(warehouse, "orders")).length, 64);
   assert.equal((await new StoredVersions(warehouse, "orders").load())?.number, (await versions.load())?.number);
 });

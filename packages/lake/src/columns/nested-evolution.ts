@@ -20,7 +20,7 @@ export function nestedFieldCount(columns: readonly Column[]): number {
 }
 
 /** What is beyond the limits becomes JSON text. */
-export class ColumnGrowth {
+export class NestedEvolution {
   lastId: number;
   #room: number;
 

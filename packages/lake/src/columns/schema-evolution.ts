@@ -5,24 +5,24 @@
 import type { Type } from "@samsa/values";
 import { typeOfJson } from "./cells.ts";
 import { type Column, isRecordColumn, isSupported, nameKey, recordColumns } from "./column.ts";
-import { ColumnGrowth, isColumnName } from "./column-growth.ts";
 import { primitiveTypeOf, promotedType, typeOfColumn, widenedType } from "./column-types.ts";
-import { type DecodedRecord, type FieldTypes, Typed, Unfit } from "./decoded-record.ts";
+import { type DecodedRecord, type FieldTypes, TypedValue, UnfitValue } from "./decoded-record.ts";
+import { isColumnName, NestedEvolution } from "./nested-evolution.ts";
 
 /** Records whose keys are data, such as user names, would otherwise create columns without end. */
 export const columnsMax = 500;
 /** If a commit has more new fields than there is room for, only those in this share of its records get columns. */
 const commonShare = 0.01;
 
-export interface GrownColumns {
+export interface EvolvedColumns {
   /** The fields of the records, then those that every table has. */
   readonly columns: readonly Column[];
   readonly lastId: number;
 }
 
-export const firstColumns: GrownColumns = { columns: recordColumns, lastId: recordColumns.length };
+export const initialColumns: EvolvedColumns = { columns: recordColumns, lastId: recordColumns.length };
 
-export interface GrowthOptions {
+export interface EvolutionOptions {
   /** The types of `--columns`. Those of records do not change such a column. */
   readonly listed?: FieldTypes;
   /** The other records of the commit, which have no new fields. */
@@ -36,18 +36,18 @@ interface NewField {
   records: number;
 }
 
-export function grownColumns(
-  current: GrownColumns,
+export function evolveColumns(
+  current: EvolvedColumns,
   records: readonly DecodedRecord[],
-  { listed = new Map(), scanned = 0 }: GrowthOptions = {},
-): GrownColumns {
+  { listed = new Map(), scanned = 0 }: EvolutionOptions = {},
+): EvolvedColumns {
   const room = Math.max(0, columnsMax - current.columns.length);
   const declared = declaredTypes(records);
   const fields = room === 0 ? [] : newFields(current.columns, records, { listed, declared });
   // Generated keys must not take the room of the fields that come later.
   const recordsMin = fields.length <= room ? 0 : (records.length + scanned) * commonShare;
   const added = fields.filter((field) => field.records >= recordsMin).slice(0, room);
-  const growth = new ColumnGrowth(current.columns, current.lastId);
+  const growth = new NestedEvolution(current.columns, current.lastId);
   const own = [
     ...current.columns.filter((column) => !isRecordColumn(column)),
     ...added.map(({ name, type }) => growth.column(name, type)),
@@ -98,9 +98,9 @@ function newFields(
     for (const name of fields?.keys() ?? []) {
       if (known.has(name)) continue;
       const value = fields?.get(name);
-      if (value === null || value instanceof Unfit || types?.has(name) === true) continue;
+      if (value === null || value instanceof UnfitValue || types?.has(name) === true) continue;
       const own = expected?.get(name) ?? typeOfJson(value);
-      if (own !== undefined) add(name, value instanceof Typed ? value.type : typeOfColumn(own), 1);
+      if (own !== undefined) add(name, value instanceof TypedValue ? value.type : typeOfColumn(own), 1);
     }
   }
   return [...found.values()];

@@ -3,23 +3,23 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ObjectStoreError } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { firstColumns, grownColumns } from "../columns/grown-columns.ts";
+import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
 import { tableRows } from "../columns/table-rows.ts";
 import { LakeError } from "../lake-error.ts";
+import { removeOrphans } from "../maintenance/remove-orphans.ts";
 import { appendRows } from "../table/append-rows.ts";
 import { currentSchema, currentSnapshot, newMetadata, offsetsOf, topicOf } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 import { Warehouse } from "../table/warehouse.ts";
+import { FakeCatalog } from "../testing/fake-catalog.ts";
 import { MemoryStore } from "../testing/memory-store.ts";
 import { rowsIn } from "../testing/rows-of.ts";
-import { SmallCatalog } from "../testing/small-catalog.ts";
-import { removeOrphans } from "../upkeep/remove-orphans.ts";
 import { jsonValue } from "../values/json-values.ts";
 import { CatalogClient } from "./catalog-client.ts";
 import type { CatalogSettings } from "./catalog-settings.ts";
 import { CatalogVersions, type StoreConfig } from "./catalog-versions.ts";
 
-const { columns, lastId } = firstColumns;
+const { columns, lastId } = initialColumns;
 const empty = newMetadata({
   ...{ uuid: "u", topic: "orders", topicId: "1", nowMs: 1, location: "" },
   ...{ columns, lastColumnId: lastId },
@@ -28,7 +28,7 @@ const recordsMax = 60;
 
 class Lake {
   readonly store = new MemoryStore();
-  readonly catalog = new SmallCatalog();
+  readonly catalog = new FakeCatalog();
   readonly world = createSimulation({ seed: 1 }).world("writer");
   /** What the catalog has said about the store. */
   config: StoreConfig = {};
@@ -39,7 +39,7 @@ class Lake {
       settings: { url: "http://catalog/api/", warehouse: "shop", namespace: "eu.kafka", scope: "catalog", ...settings },
       login: login === "" ? undefined : { name: "LOGIN", read: async () => `${login}\n` },
       clock: this.world.clock,
-      ask: this.catalog.ask,
+      request: this.catalog.request,
     });
     return new CatalogVersions({
       catalog,
@@ -64,7 +64,7 @@ async function writeSome({ world: { random } }: Lake, versions: CatalogVersions,
   }));
   const { metadata } = version;
   const known = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
-  const grown = grownColumns(known, records);
+  const grown = evolveColumns(known, records);
   const offsets = new Map([[partition, from + count]]);
   const rows = { ...tableRows(grown.columns, records), lastColumnId: grown.lastId, offsets };
   await appendRows({ warehouse: versions.warehouse, versions, random }, version, rows, 1);

@@ -9,14 +9,14 @@ import { convert, floatOfText, isExactNumber, Misfit } from "@samsa/values";
 import { type Cell, type Column, isRecordColumn, isSupported, type PrimitiveType } from "../columns/column.ts";
 import { primitiveTypeOf, typeOfColumn, widenedType } from "../columns/column-types.ts";
 import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
-import { declaredTypes } from "../columns/grown-columns.ts";
+import { declaredTypes } from "../columns/schema-evolution.ts";
 import { entryStatus } from "../files/manifest.ts";
 import { ParquetFile } from "../files/parquet-file.ts";
 import type { TableAccess } from "../table/append-rows.ts";
 import { addedEntry, storeDataFile } from "../table/data-files.ts";
-import { currentManifests, deletedRows, isOfDeletes, isRewritable, liveRows } from "../table/live-files.ts";
+import { currentManifests, deletedRows, isDeleteManifest, isRewritable, liveRows } from "../table/live-files.ts";
 import { snapshotChange } from "../table/snapshot-changes.ts";
-import { currentSchema, currentSnapshot, type Mapping, nextSchemaId } from "../table/table-metadata.ts";
+import { currentSchema, currentSnapshot, nextSchemaId, type TypeMappingVersion } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 
 /** They are written again within a few seconds, into one file in memory. */
@@ -27,7 +27,7 @@ const bytesMax = 256 * 1024 * 1024;
 export function widerTypes(
   columns: readonly Column[],
   records: readonly DecodedRecord[],
-  { mapping, listed }: { readonly mapping: Mapping; readonly listed: FieldTypes },
+  { mapping, listed }: { readonly mapping: TypeMappingVersion; readonly listed: FieldTypes },
 ): Map<string, PrimitiveType> {
   const present = new Map(
     columns.flatMap((column) => {
@@ -69,7 +69,7 @@ export async function widenColumns(
   const snapshot = currentSnapshot(metadata);
   const manifests = await currentManifests(warehouse, metadata);
   const deleted = await deletedRows(warehouse, manifests);
-  const old = manifests.filter((each) => !isOfDeletes(each)).flatMap(({ entries }) => entries);
+  const old = manifests.filter((each) => !isDeleteManifest(each)).flatMap(({ entries }) => entries);
   const bytes = old.reduce((sum, { data_file }) => sum + data_file.file_size_in_bytes, 0);
   const isLarge = Number(snapshot?.summary["total-records"] ?? 0) > rowsMax || bytes > bytesMax;
   if (deleted === undefined || isLarge || !old.every(isRewritable(metadata))) return new Set(types.keys());
