@@ -143,8 +143,8 @@ test("an invalid configuration, an unformatted directory and another node's dire
     const refused = (changes: object, reason: RegExp) =>
       assert.rejects(createNode(world, { ...testNodeConfig, ...changes }), reason);
     const listeners = testNodeConfig.listeners.slice(0, 1);
-    await refused({ listeners }, /none of controller.listener.names/);
-    await refused({ roles: ["controller"], listeners }, /none of controller.listener.names/);
+    await refused({ listeners }, /no listener from controller.listener.names/);
+    await refused({ roles: ["controller"], listeners }, /no listener from controller.listener.names/);
     const voter = { nodeId: 1, host: nodeHost, port: 9093 };
     await refused({ quorumVoters: [voter, voter] }, /never elect a leader: node 1 is specified twice/);
     await refused({ quorumVoters: [voter, { ...voter, nodeId: 2 }] }, /nodes 1 and 2 have the same address node:9093/);

@@ -213,7 +213,9 @@ test("during a store outage, remote reads wait, new records flow, and no uncopie
     await until(simulation, async () => (await metricOf(node, "remotecopyerrors_total")) > 3);
     assert((await offset(kafka, "earliest-local")) <= uncopied);
     assert((await metricOf(node, "remotecopylagsegments")) > 5);
-    await until(simulation, () => logLines.some((line) => /stay here: the disk of \/data is full in \d+ /.test(line)));
+    await until(simulation, () =>
+      logLines.some((line) => /stay on the local disk: the disk of \/data is full in \d+ /.test(line)),
+    );
     assert.match(await pageOf(node), /^samsa_remotestorage_disk_seconds_left \d/m);
     isAway = false;
     assert.deepEqual(await old, [...values, ...values]);

@@ -1,4 +1,4 @@
-/** A log whose files are lost continues behind its copies. */
+/** A log whose files are lost continues after its remote segments. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RemoteLog } from "../metadata/remote-log.ts";
