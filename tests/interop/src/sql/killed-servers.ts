@@ -60,7 +60,8 @@ export class KilledServers {
     for (let index = 0; ; index++) {
       const answer = await this.#ask(index, "ksql", { ksql: statement, streamsProperties }).catch(() => undefined);
       if (answer?.status === 200) return JSON.parse(answer.text);
-      if (answer !== undefined) assert.match(answer.text, /stopping|not be stored|does not answer/, statement);
+      if (answer !== undefined)
+        assert.match(answer.text, /stopping|not be stored|does not (answer|respond)/, statement);
       await sleep(askAgainMs);
     }
   }

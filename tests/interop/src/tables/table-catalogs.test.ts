@@ -72,7 +72,7 @@ test("a topic is written as a table in an external catalog, with each record onc
 
   await daemon.end("SIGKILL");
   for (let round = 1; round <= 20; round++) await send();
-  while (!/does not answer/.test((await state()).problem));
+  while (!/does not respond/.test((await state()).problem));
   daemon = await startCatalog();
   while ((await state()).lag !== 0);
   const sql = "SELECT count(*)::INT, count(DISTINCT kafka_offset)::INT FROM iceberg";
